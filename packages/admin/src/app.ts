@@ -35,8 +35,11 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
   for (const name of ["livez", "readyz"] as const) {
     app.get(`/${name}`, (context) => {
       const { port, stage } = attached;
+      const asker = context.req.query("for") ?? "clients";
+      if (asker !== "clients" && asker !== "members")
+        return context.text(`for=${JSON.stringify(asker.slice(0, 100))}: must be clients or members\n`, 400);
       const starting = { name: "leader", ok: false, why: stage };
-      const checks = port?.health() ?? [{ name: "process", ok: true, why: undefined }, starting];
+      const checks = port?.health(asker) ?? [{ name: "process", ok: true, why: undefined }, starting];
       const { status, text } = healthOf(name, checks, context.req.query("verbose") !== undefined);
       return context.text(text, status);
     });

@@ -167,6 +167,19 @@ describe("a disk that was emptied (D11)", () => {
     expect(lone.fatal).toBeUndefined();
   });
 
+  it("is not stopped by the refusal of another disk that its server had before", () => {
+    const witness = new Lone({ sid: 1, promises: { founders: FOUNDERS, belongs: true } });
+    witness.sent = [];
+    witness.hear(2, hail(2, { nonce: 999 }));
+    const [refusal] = witness.taken("refuse");
+    const lone = fresh({ sid: 2 });
+    if (refusal === undefined) expect.fail("it refused nobody");
+    lone.hear(1, refusal.message);
+    expect(lone.fatal).toBeUndefined();
+    lone.hear(1, { ...refusal.message, disk: lone.core.promises.nonce });
+    expect(lone.fatal?.code).toBe("emptied");
+  });
+
   it("does not vote: with the only other server that is left it elects nobody, and what was written is not lost", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
@@ -380,6 +393,26 @@ describe("a disk that was put back to an older day", () => {
     expect(lone.taken("refuse")).toEqual([]);
   });
 
+  it("is not taken for one by a follower that lacks entries, which may give the vote to another disk", () => {
+    const lone = new Lone({ sid: 3, log: older });
+    lone.led(2, 2, older[2] as Entry);
+    lone.hear(2, heartbeat(2, 3, { levels: [{ sid: 1, index: 3 }] }));
+    expect(lone.core.witnessed.get(1)).toBeUndefined();
+    lone.hear(2, heartbeat(2, 0, { levels: [{ sid: 1, index: 3 }] }));
+    expect(lone.core.witnessed.get(1)).toMatchObject({ index: 3 });
+  });
+
+  it("may come with another identity: what was seen of its server counts until an operator vouches for the disk", () => {
+    const lone = new Lone({ sid: 3, log: older });
+    lone.led(2, 2, older[2] as Entry);
+    lone.hear(2, heartbeat(2, 0, { levels: [{ sid: 1, index: 3 }] }));
+    const belongs = { founders: FOUNDERS, belongs: true };
+    lone.hear(1, hail(1, { ...belongs, nonce: 998, vouched: false }));
+    expect(lone.core.witnessed.get(1)).toMatchObject({ index: 3 });
+    lone.hear(1, hail(1, { ...belongs, nonce: 999, vouched: true }));
+    expect(lone.core.witnessed.get(1)).toBeUndefined();
+  });
+
   it("stops its server, if it does lack what it is told, and not otherwise", () => {
     const refuse = (index: number) => ({ type: "refuse", reason: "rolledBack", epoch: 1, leader: 3, index }) as const;
     const lone = new Lone({ sid: 1, log: older });
@@ -390,7 +423,7 @@ describe("a disk that was put back to an older day", () => {
     expect(lone.fatal?.message).toContain("entry 4 of epoch 1");
   });
 
-  it("is recognised although another had taken its place meanwhile, vouched for", () => {
+  it("has no vote any more once another has taken its place, vouched for", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();
@@ -410,8 +443,9 @@ describe("a disk that was put back to an older day", () => {
     cluster.restoreDisk(1);
     cluster.start(1);
     cluster.advance(3000);
-    expect(cluster.server(1).core).toBeUndefined();
-    expect(cluster.leader).toBe(leader);
+    expect(cluster.core(1).role).toMatchObject({ role: "observing", canServe: true });
+    expect(cluster.core(leader).learners.get(1)?.voter).toBe(false);
+    expect(cluster.core(leader).lostDisks).toEqual([{ sid: 1, why: "off" }]);
   });
 
   it("does not vote in a running ensemble, and the others go on", () => {

@@ -8,10 +8,12 @@
  *    as the founders, with the identity of each disk.
  * 2. When every voter has written down the same founders, they belong to the ensemble and take part.
  *
- * An emptied disk has a new identity. Every member that belongs knows that the founders name another disk in its place, and
- * refuses it: the server may have promised and acknowledged things that it no longer knows.
+ * An emptied disk has a new identity. The server may have promised and acknowledged things that it no longer knows, so this disk has no
+ * vote. A member that serves lets it follow as a guest, and the leader gives it the vote of the lost one (`reconfiguring.ts`). If that is
+ * switched off, it is refused.
  */
 import type { Context } from "./context.ts";
+import { NO_DISK } from "./roster.ts";
 import type { Founder, Hail, Refuse } from "./types.ts";
 
 export class Bootstrap {
@@ -21,6 +23,8 @@ export class Bootstrap {
   /** The identity of the disk that each member was last seen with, by sid. */
   private readonly disks = new Map<number, number>();
   private readonly seen = new Map<number, Hail>();
+  /** The last hail on each present connection. */
+  private readonly hails = new Map<number, Hail>();
   /** The founders, as a member that belongs has told them. */
   private founders: readonly Founder[] = [];
   /** A change of the persistent record is on its way to the disk. It does not count until it is there. */
@@ -47,6 +51,10 @@ export class Bootstrap {
     else this.consider();
   }
 
+  get isWriting(): boolean {
+    return this.writing;
+  }
+
   /** Hails are repeated until this member belongs, since a lost one must not hold up the founding for ever. */
   get nextWakeup(): number {
     return this.context.belongs ? Number.POSITIVE_INFINITY : this.hailAt;
@@ -66,10 +74,28 @@ export class Bootstrap {
   linkDown(sid: number): void {
     // A hail holds only for the life of the process that sent it. The next connection brings a new one.
     this.seen.delete(sid);
+    this.hails.delete(sid);
+  }
+
+  /** Voters with another disk than the one that has their vote, as far as this member hears. It may be one of them. */
+  get lost(): readonly number[] {
+    const { context } = this;
+    const { roster, membership, promises, sid: self } = context;
+    const all = [...this.hails.values()];
+    if (!promises.belongs && !all.some(({ belongs }) => belongs)) return [];
+    // A vouched disk that has no log yet knows the disks of the founders alone.
+    const known = context.log.last.index === 0 ? promises.founders : (context.logged.at(-1)?.disks ?? []);
+    return membership.voters.filter((sid) => {
+      const disk = sid === self ? promises : this.hails.get(sid);
+      if (disk === undefined) return false;
+      const named = roster.diskOf(sid) || known.find((one) => one.sid === sid)?.nonce;
+      return named ? named !== disk.nonce : !disk.belongs;
+    });
   }
 
   receive(from: number, hail: Hail): void {
     const { context } = this;
+    this.hails.set(from, hail);
     if (hail.belongs && hail.founders.length > 0 && this.founders.length === 0) {
       this.founders = hail.founders;
       this.settle();
@@ -102,6 +128,8 @@ export class Bootstrap {
   private noteDisk(from: number, { nonce, vouched }: Hail, founders: readonly Founder[]): void {
     const before = this.disks.get(from) ?? founders.find(({ sid }) => sid === from)?.nonce;
     this.disks.set(from, nonce);
+    // A server that has joined the founders since is not among them. What was seen of it before can only be of another disk.
+    if (before === undefined && vouched === true) this.context.witnessed.delete(from);
     if (before === undefined || before === nonce) return;
     // Members that do not report `vouched` have to be believed.
     const believed = vouched !== false;
@@ -114,11 +142,20 @@ export class Bootstrap {
   private judge(from: number, hail: Hail, founders: readonly Founder[]): void {
     const { context } = this;
     const named = founders.some(({ sid, nonce }) => sid === from && nonce === hail.nonce);
-    // Where members change, a member that has not served yet may not know to whom a vote was given since.
-    const mayJudge = context.level || context.config.guests !== true;
-    if (!named && context.roster.diskOf(from) !== hail.nonce && mayJudge) {
-      context.trace("refused an empty disk", { peer: from });
-      context.send(from, { type: "refuse", reason: "emptied", epoch: 0, leader: 0, index: 0 });
+    const { guests, replacesDisks } = context.config;
+    const disk = context.roster.diskOf(from);
+    if (!named && disk !== hail.nonce) {
+      if (replacesDisks === true || disk === NO_DISK) {
+        // Who serves has a leader, so a quorum of other disks is there. Who is vouched for asks nobody.
+        if (context.level && hail.vouched !== true) {
+          context.send(from, { ...this.hail(), guest: true });
+          return;
+        }
+      } else if (context.level || guests !== true) {
+        // Where members change, a member that has not served yet may not know to whom a vote was given since.
+        context.trace("refused an empty disk", { peer: from });
+        context.send(from, { type: "refuse", reason: "emptied", epoch: 0, leader: 0, index: 0, disk: hail.nonce });
+      }
     }
     // In both cases the sender needs the founders: to belong with them, or because its operator vouches for it.
     if (context.belongs) context.send(from, this.hail());
@@ -136,10 +173,11 @@ export class Bootstrap {
     else if (disk !== hail.nonce) this.judge(from, hail, founders);
   }
 
-  /** A member that serves says that no configuration gives this server a vote. So this server founds nothing, and follows as a guest. */
+  /** A member that serves says that no configuration gives this disk a vote. So this server founds nothing, and follows as a guest. */
   private invited({ founders }: Hail): void {
     const { context } = this;
-    if (context.belongs || context.vouched || this.writing || context.config.guests !== true) return;
+    const { guests, replacesDisks } = context.config;
+    if (context.belongs || context.vouched || this.writing || (guests !== true && replacesDisks !== true)) return;
     this.writing = true;
     // The founders on this disk do not include it. By that a later start knows that it is a guest's.
     context.persist({ founders }, () => {
@@ -253,11 +291,13 @@ export class Bootstrap {
   }
 
   /** Another member refuses this one. The refusal counts only if this member's own records agree with it. */
-  refused(from: number, { reason, epoch, leader, index }: Refuse): void {
+  refused(from: number, { reason, epoch, leader, index, disk }: Refuse): void {
     const { context } = this;
     if (reason === "emptied") {
+      // A late hail of another disk may have been refused.
+      const isOther = disk !== undefined && disk !== context.promises.nonce;
       const isSafe = context.guest ? context.isEntitled : context.belongs;
-      if (isSafe || context.vouched || this.writing) return;
+      if (isOther || isSafe || context.vouched || this.writing) return;
       context.fail(
         "emptied",
         `This server's data is empty, but server ${from} belongs to an ensemble that does not know this disk. If the data ` +
@@ -268,8 +308,11 @@ export class Bootstrap {
       return;
     }
     // The refusal is about this server's previous disk. A leader that does not know the new one yet may still send it; ignore it.
-    if (context.vouchedEmpty) return;
-    const { promises, log } = context;
+    if (context.vouchedEmpty || context.guestDisk !== undefined) return;
+    const { promises, log, roster } = context;
+    // A server that does not know to which disk an entry gave the vote means the one before.
+    const isAdded = log.configurations.length > 0 && roster.diskOf(context.sid) === promises.nonce;
+    if (disk === undefined ? isAdded : disk !== promises.nonce) return;
     const shorter = promises.acceptedEpoch === epoch && log.last.index < index;
     if (!shorter && !context.hasForgotten(epoch, leader)) return;
     this.failRolledBack(

@@ -1,8 +1,9 @@
 /** What the parts of the core share: configuration, log, persistent record, connections, effects and the time. */
 
 import { CoreLog } from "./log.ts";
+import { loggedMembers } from "./logged.ts";
 import type { Membership } from "./membership.ts";
-import { Roster } from "./roster.ts";
+import { type Disk, isGiven, Roster } from "./roster.ts";
 import type {
   BootState,
   Configuration,
@@ -26,6 +27,12 @@ export interface PeerView {
   readonly heardAt: number;
 }
 
+/** Versions that know only lower formats go by server ids, and would count a new disk with those that the lost one had a say with. */
+export const DISKS_FORMAT = 4;
+/** Both summands of a name are below this, so that their sum is an exact integer. */
+const HALF = 2 ** 52;
+/** The distance between the names of two connections. It is a prime number, so that few names of two lives are the same. */
+const LIFE_STEP = 4_294_967_311;
 /** How many of its own promises this member remembers. */
 const PROMISED_MAX = 16;
 /** Subtracted from the priority of an unfit member. It is more than the priorities that operators set differ by. */
@@ -43,12 +50,16 @@ export class Context {
   level = false;
   readonly log: CoreLog;
   roster: Roster;
+  /** The log names the disks that have a vote, so the ensemble is not being founded. */
+  private hasBegun = false;
   /** Called when {@link roster} is another one than before. */
   onRoster: () => void = () => {};
   /** This disk has no vote before an entry of the log gives it one: a member that serves has let it follow as a guest (§11.3). */
   guest: boolean;
   /** Members with a connection. */
   readonly links = new Set<number>();
+  /** How many connections each member has had in the life of this process. */
+  private readonly connected = new Map<number, number>();
   /** Members whose connection has too much queued. They get no more entries for now. */
   readonly paused = new Set<number>();
   readonly views = new Map<number, PeerView>();
@@ -57,6 +68,8 @@ export class Context {
   /** The newest promises of this member: the one that was on the disk at the start, and those made since. */
   private readonly promised: { readonly epoch: number; readonly leader: number }[];
   now: number;
+  /** The newest format of what may be written. Members of earlier versions know only lower ones. */
+  format: number = Number.POSITIVE_INFINITY;
   /** The newest record. Its write may still be under way. */
   promises: Promises;
   /** The record that is on the disk. */
@@ -123,8 +136,41 @@ export class Context {
     return this.roster.membership;
   }
 
+  /** The configurations that the log names, or the one that was given if it names none. */
+  get logged(): readonly Configuration[] {
+    const inForce = this.membership.inForce.map(({ configuration }) => configuration);
+    const { named } = this;
+    return named === undefined || !inForce.every(isGiven) ? inForce : [named];
+  }
+
+  /** An entry of the log has set the members, and not the settings of the servers. */
+  get isChanged(): boolean {
+    return !isGiven(this.roster.configurations.at(-1) as Configuration);
+  }
+
+  /** The log gives this disk a vote, and not only the settings of its own server. */
+  get isGivenVote(): boolean {
+    return this.isChanged || this.roster.diskOf(this.sid) === this.promises.nonce;
+  }
+
+  private get named(): Configuration | undefined {
+    const { sid, promises, log } = this;
+    const { rows: epochs, configurations } = log;
+    return loggedMembers({ sid, promises, epochs, configurations });
+  }
+
   private newRoster(): Roster {
-    return new Roster(this.config.configuration, this.log.configurations, this.commit);
+    const { configuration } = this.config;
+    // Members of earlier versions go by server ids. As long as such a version may have to lead, so does everybody.
+    const disks = this.format >= DISKS_FORMAT ? this.named?.disks : undefined;
+    this.hasBegun = disks !== undefined || this.log.configurations.length > 0;
+    return new Roster({ ...configuration, disks }, this.log.configurations, this.commit);
+  }
+
+  setFormat(format: number): void {
+    if (format === this.format) return;
+    this.format = format;
+    this.renewRoster();
   }
 
   /** The log has set another configuration, or one that it set was committed. */
@@ -140,12 +186,14 @@ export class Context {
 
   /** A vote belongs to a disk and not to a server id (§13.4). This disk has one wherever a configuration gives its server one. */
   get isEntitled(): boolean {
-    return this.promises.belongs || this.roster.diskOf(this.sid) === this.promises.nonce;
+    const { belongs, nonce } = this.promises;
+    const named = this.roster.diskOf(this.sid);
+    return named ? named === nonce : belongs;
   }
 
   /** An ensemble that has not begun is founded by the servers that the given configuration names. */
   private get mayFound(): boolean {
-    return !this.guest && this.log.configurations.length === 0;
+    return !this.guest && !this.hasBegun;
   }
 
   get isVoter(): boolean {
@@ -163,11 +211,16 @@ export class Context {
   }
 
   /**
-   * The identity of this disk, if it belongs to no ensemble and this log gives it no vote. A leader whose log names the disk counts it all
-   * the same. A disk that belongs needs no name: whatever log gives its server a vote means this disk.
+   * The identity of this disk, if it has no vote for certain: it belongs to no ensemble yet, or this log gives the vote to another disk. A
+   * leader whose log names the disk counts it all the same.
    */
   get guestDisk(): number | undefined {
-    return this.promises.belongs || this.isVoter ? undefined : this.promises.nonce;
+    return this.promises.belongs && this.isEntitled ? undefined : this.promises.nonce;
+  }
+
+  /** This member's own disk, as it would report it to others. */
+  get ownDisk(): Disk {
+    return { sid: this.sid, nonce: this.promises.nonce, isGuest: this.guestDisk !== undefined };
   }
 
   /** Members with a connection, in the order of their sids. */
@@ -192,6 +245,21 @@ export class Context {
     return this.vouched && !this.level && founders.length > 0 && !isKnown;
   }
 
+  linkUp(sid: number): void {
+    this.links.add(sid);
+    this.paused.delete(sid);
+    this.connected.set(sid, (this.connected.get(sid) ?? 0) + 1);
+  }
+
+  /**
+   * Names the life of this process and its present connection to `sid`. An answer that repeats it was given over this connection, and not
+   * by an earlier life of that server (P3).
+   */
+  lifeFor(sid: number): number {
+    const before = (this.connected.get(sid) ?? 1) - 1;
+    return before === 0 ? this.bootId : (this.bootId % HALF) + ((before * LIFE_STEP) % HALF);
+  }
+
   send(to: number, message: Message): void {
     if (to !== this.sid && this.links.has(to)) this.out.sends.push({ to, message });
   }
@@ -204,6 +272,8 @@ export class Context {
   persist(change: Partial<Promises>, then: () => void): void {
     const promises = { ...this.promises, ...change };
     this.promises = promises;
+    // Whether the log is of this life of the data depends on the founders.
+    if (change.founders !== undefined || change.belongs !== undefined) this.renewRoster();
     if (change.acceptedEpoch !== undefined) {
       this.promised.push({ epoch: promises.acceptedEpoch, leader: promises.acceptedLeader });
       if (this.promised.length > PROMISED_MAX) this.promised.shift();
@@ -244,10 +314,11 @@ export class Context {
     return Math.round(ms * (0.6 + 0.8 * this.random()));
   }
 
-  witness(epoch: number, leader: number, { sid, index }: Level): void {
+  witness(epoch: number, leader: number, { sid, index }: Level, disk = this.roster.diskOf(sid) || undefined): void {
     const seen = this.witnessed.get(sid);
-    if (seen === undefined || epoch > seen.epoch || (epoch === seen.epoch && index > seen.index))
-      this.witnessed.set(sid, { epoch, leader, index });
+    const isOther = disk !== undefined && seen?.disk !== undefined && disk !== seen.disk;
+    if (seen === undefined || isOther || epoch > seen.epoch || (epoch === seen.epoch && index > seen.index))
+      this.witnessed.set(sid, { epoch, leader, index, disk });
   }
 
   /** Whether this disk lacks a promise of `epoch` to `leader` that it would know if it had lost nothing. */
@@ -265,15 +336,24 @@ export class Context {
    * older day, so its votes and promises do not count.
    *
    * The server is told. It believes that only if its own records agree.
-   * `acceptedLeader` is undefined for messages that do not carry it.
+   * `acceptedLeader` and the disk are undefined for messages that do not carry them.
    */
-  isRolledBack(from: number, acceptedEpoch: number, lastIndex: number, acceptedLeader?: number): boolean {
+  isRolledBack(
+    from: number,
+    acceptedEpoch: number,
+    lastIndex: number,
+    { acceptedLeader, disk, guest }: { acceptedLeader?: number; disk?: number | undefined; guest?: number | undefined },
+  ): boolean {
     const seen = this.witnessed.get(from);
     if (seen === undefined || !this.membership.isVoter(from)) return false;
+    const named = this.roster.diskOf(from) || undefined;
+    // A disk without the vote has promised nothing in its server's name, and follows like any other guest.
+    if (guest !== undefined && guest !== named) return false;
+    if (named !== undefined && ((disk !== undefined && disk !== named) || seen.disk !== named)) return false;
     const same = acceptedEpoch === seen.epoch;
     const elsewhere = same && acceptedLeader !== undefined && acceptedLeader !== seen.leader;
     const behind = acceptedEpoch < seen.epoch || (same && lastIndex < seen.index) || elsewhere;
-    if (behind) this.send(from, { type: "refuse", reason: "rolledBack", ...seen });
+    if (behind) this.send(from, { type: "refuse", reason: "rolledBack", ...seen, disk: named });
     return behind;
   }
 

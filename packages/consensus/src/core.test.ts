@@ -167,7 +167,7 @@ describe("the core", () => {
     cluster.crash(1);
     cluster.start(1);
     expect(cluster.core(1).last).toMatchObject({ epoch: 1, counter: 0 });
-    expect(cluster.core(1).epochs.at(-1)).toEqual({ epoch: 1, leader: 3, startIndex: 1 });
+    expect(cluster.core(1).epochs.at(-1)).toMatchObject({ epoch: 1, leader: 3, startIndex: 1 });
   });
 
   it("a vote is not heard by who has failed", () => {

@@ -27,6 +27,7 @@ import {
   type Entry,
   type EpochRow,
   type Join,
+  type LostDisk,
   type MayReconfigure,
   type MemberSpec,
   type Message,
@@ -74,7 +75,8 @@ export class Core {
       this.bootstrap.settle();
     };
     this.bootstrap.begin();
-    if (this.context.belongs) this.look("started");
+    // A disk that is only now written down as one that belongs takes part when that is durable.
+    if (this.context.belongs && !this.bootstrap.isWriting) this.look("started");
   }
 
   // ── What is ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -134,6 +136,26 @@ export class Core {
     return membership.voters.filter((voter) => voter !== sid && !links.has(voter));
   }
 
+  /**
+   * Whether server `sid` has a part in this ensemble: it is a member, or may follow as a guest, or this member follows it. Others may be
+   * connected, since one of the two may have slept through a change. They get nothing, and nothing is done for them.
+   */
+  admits(sid: number): boolean {
+    return this.context.admits(sid) || this.follower?.leader === sid;
+  }
+
+  /**
+   * The voters that are there with another disk than the one that has their vote (§13.4). This member may be one of them. Empty in good
+   * times.
+   */
+  get lostDisks(): readonly LostDisk[] {
+    const serving = this.leader?.serving === true || this.follower?.serving === true;
+    return this.bootstrap.lost.map((sid) => ({
+      sid,
+      why: serving ? (this.leader?.reconfiguring.whyNot(sid) ?? "notInLine") : "noLeader",
+    }));
+  }
+
   /** The entry at `index`, if it is still in memory. */
   entry(index: number): Entry | undefined {
     return this.context.log.entry(index);
@@ -166,6 +188,7 @@ export class Core {
     const isKnown = this.context.links.has(from) || this.context.isKnown(from);
     if (!this.at(now) || !isKnown || from === this.context.sid) return;
     if (message.type === "hail") {
+      this.leader?.meet(from, message.nonce);
       this.bootstrap.receive(from, message);
       return;
     }
@@ -179,8 +202,7 @@ export class Core {
 
   linkUp(now: number, sid: number): void {
     if (!this.at(now)) return;
-    this.context.links.add(sid);
-    this.context.paused.delete(sid);
+    this.context.linkUp(sid);
     this.bootstrap.linkUp(sid);
     if (this.takesPart) this.election.linkUp(sid);
   }
@@ -303,6 +325,14 @@ export class Core {
     this.context.trace(fit ? "is fit" : "is unfit", {});
     this.election.fitnessChanged();
     this.follower?.fitnessChanged();
+  }
+
+  /**
+   * Says which format of entries and messages may be written. Without it, all that this version knows may be. Members of earlier versions
+   * know only lower formats, and so does the version to which an ensemble may still go back.
+   */
+  setFormat(format: number): void {
+    this.context.setFormat(format);
   }
 
   /** Reports whether this member's disk has room for new data. The member passes that on to its leader. */
@@ -497,7 +527,11 @@ export class Core {
     const { context, leader, follower } = this;
     // A server that votes for itself reports the end of its own log. That is checked before the server can win votes.
     const own = notify.state === "looking" && notify.vote.sid === from;
-    if (own && context.isRolledBack(from, notify.acceptedEpoch, indexOf(context.log.rows, notify.vote))) return;
+    if (own && context.isRolledBack(from, notify.acceptedEpoch, indexOf(context.log.rows, notify.vote), {})) {
+      // The message does not name the disk. One that has no vote any more may follow, and has to hear whom.
+      if (context.roster.diskOf(from) && !this.election.active) context.send(from, this.notifyMessage());
+      return;
+    }
     context.views.set(from, { notify, heardAt: context.now });
     if (this.election.active) {
       if (notify.state === "looking") this.election.heard(from, notify);

@@ -195,7 +195,7 @@ export class Election {
       leader: 0,
       established: false,
       unfit: !context.fit,
-      asks: context.log.configurations.length > 0 && context.isElector ? true : undefined,
+      asks: context.log.configurations.length > 0 && context.isElector && context.isGivenVote ? true : undefined,
     };
   }
 

@@ -2,7 +2,8 @@
  * The epochs of a log, one row per epoch, and the point where two logs part (§7.2). Within an epoch, the counter grows by one per
  * entry, as the index does. So the rows alone give the zxid of any entry.
  */
-import type { EpochRow, Zxid } from "./types.ts";
+import { encodeConfigurations } from "./configuration.ts";
+import type { Configuration, EpochRow, Zxid } from "./types.ts";
 
 /** The row for entries before the first epoch start. A log that began without an epoch start gives them the zxids (0, index). */
 export const GENESIS_ROW: EpochRow = { epoch: 0, leader: 0, startIndex: 0 };
@@ -53,9 +54,17 @@ function endOf(rows: readonly EpochRow[], at: number, last: number): number {
   return next === undefined ? last : next.startIndex - 1;
 }
 
-/** The payload of an epoch start: one byte, the sid of the leader that opens the epoch. */
-export function encodeEpochStart(leader: number): Uint8Array {
-  return Uint8Array.of(leader);
+/**
+ * The payload of an epoch start: one byte with the sid of the leader that opens the epoch, and behind it the members, if the settings of
+ * the servers give them (§11.2). Earlier versions read the first byte alone.
+ */
+export function encodeEpochStart(leader: number, members?: Configuration): Uint8Array {
+  if (members === undefined) return Uint8Array.of(leader);
+  const named = encodeConfigurations([members]);
+  const bytes = new Uint8Array(1 + named.length);
+  bytes[0] = leader;
+  bytes.set(named, 1);
+  return bytes;
 }
 
 /** The epoch row that belongs to an epoch-start entry. */
@@ -64,5 +73,8 @@ export function rowOf(entry: {
   readonly index: number;
   readonly payload: Uint8Array;
 }): EpochRow {
-  return { epoch: entry.epoch, leader: entry.payload[0] ?? 0, startIndex: entry.index };
+  const { epoch, index, payload } = entry;
+  const row = { epoch, leader: payload[0] ?? 0, startIndex: index };
+  // A copy, since the payload may be a view of a much longer message.
+  return payload.length > 1 ? { ...row, members: payload.slice(1) } : row;
 }

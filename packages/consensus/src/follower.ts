@@ -135,7 +135,8 @@ export class Follower {
     const { context } = this;
     const { acceptedEpoch, acceptedLeader } = context.promises;
     const last = positionOf(context.log.last);
-    context.send(this.leader, { type: "join", acceptedEpoch, acceptedLeader, last, guest: context.guestDisk });
+    const { nonce: disk } = context.promises;
+    context.send(this.leader, { type: "join", acceptedEpoch, acceptedLeader, last, guest: context.guestDisk, disk });
     this.retryAt = context.now + context.spread(context.config.timeouts.heartbeatMs);
   }
 
@@ -186,7 +187,9 @@ export class Follower {
     this.heard(message.sentAt, message.commit);
     this.ackDue = true;
     this.ackReadSeq = Math.max(this.ackReadSeq, message.readSeq);
-    for (const level of message.levels) context.witness(message.epoch, this.leader, level);
+    // A log that lacks something committed may name disks whose votes others have got since.
+    if (this.verified >= message.commit)
+      for (const level of message.levels) context.witness(message.epoch, this.leader, level);
     this.commit(message.commit);
   }
 

@@ -5,9 +5,11 @@ export { Core } from "./core.ts";
 export { encodeEpochStart, GENESIS_ROW, matchPoint, rowOf, zxidAt } from "./epoch-table.ts";
 export { InvariantError } from "./invariants.ts";
 export { DEFAULT_LIMITS, timeoutsOf } from "./limits.ts";
+export { type LoggedRows, loggedMembers } from "./logged.ts";
 export { type ConfigurationInForce, Membership } from "./membership.ts";
 export type { Progress } from "./progress.ts";
 export { type QuorumSystem, quorumSystemOf } from "./quorum.ts";
+export { NO_DISK } from "./roster.ts";
 export {
   type AckEpoch,
   type Append,
@@ -30,6 +32,7 @@ export {
   type Level,
   type Limits,
   type LogReadRequest,
+  type LostDisk,
   type MayReconfigure,
   type MemberSpec,
   type Message,

@@ -226,6 +226,20 @@ describe("synchronization (§7.2)", () => {
     expect(lone.snapshots).toEqual([2]);
   });
 
+  it("needs no snapshot for entries that cannot be read any more and that the learner has meanwhile", () => {
+    const lone = new Lone({ sid: 3, log: history({ epoch: 1, leader: 2, writes: 2 }) });
+    for (const from of [1, 2]) lone.hear(from, looking(3, 1, { epoch: 1, counter: 2 }));
+    for (const from of [1, 2]) lone.hear(from, join());
+    lone.persist();
+    for (const from of [1, 2]) lone.hear(from, ackEpoch(2));
+    const [{ id } = { id: 0 }] = lone.logReads;
+    lone.hear(1, ack(2, 3));
+    lone.core.logReadFailed(lone.now, id);
+    lone.flush();
+    expect(lone.snapshots).toEqual([]);
+    expect(lone.taken("append")).toMatchObject([{ to: 1, message: { entries: [{ index: 4 }] } }]);
+  });
+
   it("snapshots that have lost their point are called off", () => {
     const lone = new Lone({ sid: 3 });
     lone.lead([2]);
@@ -380,9 +394,40 @@ describe("commitment", () => {
     const lone = established({}, 1);
     lone.hear(4, ackEpoch(1));
     lone.hear(4, ack(1, 1, lone.now));
-    expect(lone.core.learners.get(4)).toMatchObject({ match: 1, disk: 1 });
+    expect(lone.core.learners.get(4)).toMatchObject({ match: 1, disk: 401 });
     lone.hear(4, { ...ackEpoch(1), disk: 7 });
     expect(lone.core.learners.get(4)).toMatchObject({ match: 0, disk: 7 });
+  });
+
+  it("a late acknowledgement of a lost disk does not count for the disk that has come since", () => {
+    const lone = established({}, 1);
+    propose(lone, "a");
+    lone.persist();
+    const sentAt = lone.now;
+    lone.hear(4, ackEpoch(1));
+    lone.wait(10);
+    lone.core.linkDown(lone.now, 4);
+    lone.core.linkUp(lone.now, 4);
+    const hail = { type: "hail", nonce: 7, configHash: 1, founders: [], belongs: true, vouched: true } as const;
+    lone.hear(4, hail);
+    lone.sent = [];
+    lone.hear(4, { ...join(), disk: 7 });
+    const { leaderBoot } = lone.taken("newEpoch")[0]?.message ?? { leaderBoot: 0 };
+    lone.hear(4, { ...ackEpoch(1, [], leaderBoot), disk: 7 });
+    lone.hear(4, ack(1, 2, sentAt));
+    expect(lone.core.learners.get(4)).toMatchObject({ match: 0, disk: 7 });
+  });
+
+  it("a server with a new disk is not taken for one that is in line, whatever its lost disk says late", () => {
+    const lone = established({}, 1);
+    lone.hear(4, { ...join(), disk: 9 });
+    lone.hear(4, { ...ackEpoch(1), disk: 9 });
+    expect(lone.core.learners.get(4)).toMatchObject({ active: true, disk: 9 });
+    lone.core.linkDown(lone.now, 4);
+    lone.core.linkUp(lone.now, 4);
+    lone.hear(4, { type: "hail", nonce: 7, configHash: 1, founders: [], belongs: false, vouched: false });
+    lone.hear(4, ack(1, 1, lone.now));
+    expect(lone.core.learners.get(4)).toBeUndefined();
   });
 
   it("B3 a rejection moves what is sent next, and counts for nothing durable", () => {
@@ -649,7 +694,7 @@ describe("the bounds of a leader (§4.5)", () => {
     lone.core.trimmed(4);
     for (const from of [1, 2, 3]) {
       lone.core.receive(lone.now, from, join());
-      lone.core.receive(lone.now, from, { ...ackEpoch(1), epochs: [] });
+      lone.core.receive(lone.now, from, { ...ackEpoch(1), epochs: [], disk: from * 100 + 1 });
     }
     lone.flush();
     expect(lone.snapshots).toEqual([2]);

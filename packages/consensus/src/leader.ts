@@ -2,12 +2,26 @@
  * A member that leads. It claims an epoch (discovery, P1–P4), brings a quorum in line, opens the epoch in the log, and replicates
  * from then on (§7, §8). It can leave the epoch for a higher one by the same steps, without an election (§10).
  */
-import { type Context, positionOf } from "./context.ts";
+import { type Context, DISKS_FORMAT, positionOf } from "./context.ts";
 import { encodeEpochStart, matchPoint } from "./epoch-table.ts";
 import { invariant } from "./invariants.ts";
+import { Membership } from "./membership.ts";
 import { Progress } from "./progress.ts";
 import { Reconfiguring } from "./reconfiguring.ts";
-import type { AckEpoch, AppendAck, Entry, Heartbeat, Join, Level, Notify, Position, Proposal, Room } from "./types.ts";
+import { isGiven } from "./roster.ts";
+import type {
+  AckEpoch,
+  AppendAck,
+  Configuration,
+  Entry,
+  Heartbeat,
+  Join,
+  Level,
+  Notify,
+  Position,
+  Proposal,
+  Room,
+} from "./types.ts";
 import { ENTRY } from "./types.ts";
 import { compareVote, compareZxid } from "./zxid.ts";
 
@@ -80,6 +94,9 @@ export class Leader {
       this.uncommittedBytes += context.log.entry(at)?.payload.length ?? 0;
   }
 
+  /** When a server was last forgotten, on this member's clock. What it had been sent by then may have gone to another disk. */
+  private readonly forgotten = new Map<number, number>();
+
   /** Not part of the constructor, since an ensemble of one claims its epoch at once. */
   begin(): void {
     this.claimWhenJoined();
@@ -129,32 +146,43 @@ export class Leader {
 
   // ── Who counts ─────────────────────────────────────────────────────────────────────────────────────────────
 
-  /**
-   * Whether this server counts in quorums. A server whose own log gives it no vote counts if this log gives one to its very disk.
-   * @param guest - The disk of a server that says that it has no vote.
-   */
-  private counts(sid: number, guest: number | undefined): boolean {
-    const { membership, roster } = this.context;
-    return membership.isVoter(sid) && (guest === undefined || roster.diskOf(sid) === guest);
-  }
-
   /** The configurations in force are others than before. */
   recount(): void {
-    for (const progress of this.learners.values()) progress.voter = this.counts(progress.sid, progress.guest);
+    for (const progress of this.learners.values()) this.judgeVotes(progress);
+    this.ownVotes = undefined;
   }
 
-  /** What is known of a learner that counts. Undefined for any other. */
-  private voter(sid: number): Progress | undefined {
+  /** In which of the configurations in force the learner's disk has a vote (§13.4). */
+  private judgeVotes(progress: Progress): void {
+    const { sid, disk: nonce, guest } = progress;
+    progress.votes = this.context.roster.votesOf({ sid, nonce, isGuest: guest !== undefined });
+    progress.voter = progress.votes.includes(true);
+  }
+
+  private ownVotes: readonly boolean[] | undefined;
+
+  /** Whether this member's own disk has a vote in configuration `at` of those in force. */
+  private isOwnVote(at: number): boolean {
+    this.ownVotes ??= this.context.roster.votesOf(this.context.ownDisk);
+    return this.ownVotes[at] === true;
+  }
+
+  /** What is known of a learner that counts in configuration `at` of those in force. Undefined for any other. */
+  voter(sid: number, at: number): Progress | undefined {
     const progress = this.learners.get(sid);
-    return progress?.voter === true ? progress : undefined;
+    return progress?.votes[at] === true ? progress : undefined;
+  }
+
+  private counts(sid: number, { disk: nonce, guest }: Pick<Join, "disk" | "guest">): boolean {
+    return this.context.roster.votesOf({ sid, nonce, isGuest: guest !== undefined }).includes(true);
   }
 
   // ── Discovery ──────────────────────────────────────────────────────────────────────────────────────────────
 
   join(from: number, message: Join): void {
     const { context } = this;
-    if (context.isRolledBack(from, message.acceptedEpoch, message.last.index, message.acceptedLeader)) return;
-    const voter = this.counts(from, message.guest);
+    if (context.isRolledBack(from, message.acceptedEpoch, message.last.index, message)) return;
+    const voter = this.counts(from, message);
     if (voter) this.joins.set(from, { acceptedEpoch: message.acceptedEpoch });
     if (!this.elected) {
       if (!voter) return;
@@ -215,7 +243,7 @@ export class Leader {
     context.send(to, {
       type: "newEpoch",
       epoch: claim?.epoch ?? this.epoch,
-      leaderBoot: context.bootId,
+      leaderBoot: context.lifeFor(to),
       last: claim?.last ?? this.lastBefore,
       established: claim === undefined && this.established,
     });
@@ -223,11 +251,16 @@ export class Leader {
 
   ackEpoch(from: number, message: AckEpoch): void {
     const { context, claim } = this;
-    if (message.leaderBoot !== context.bootId) return; // P3: to an earlier life
-    if (context.isRolledBack(from, message.epoch, message.last.index)) return;
+    if (message.leaderBoot !== context.lifeFor(from)) {
+      // P3: to an earlier life, or over an earlier connection. Behind this one there may be another disk.
+      if (this.elected || this.claim !== undefined) this.offerEpochIfJoined(from);
+      return;
+    }
+    if (context.isRolledBack(from, message.epoch, message.last.index, { disk: message.disk, guest: message.guest }))
+      return;
     // The promise counts from now on, whatever the log of that server holds.
-    const voter = this.counts(from, message.guest);
-    if (voter) context.witness(message.epoch, context.sid, { sid: from, index: 0 });
+    const voter = this.counts(from, message);
+    if (voter) context.witness(message.epoch, context.sid, { sid: from, index: 0 }, message.disk);
     if (claim?.durable && message.epoch === claim.epoch) {
       if (compareZxid(message.last, claim.last) > 0) {
         if (voter) this.leave("a follower's log is newer"); // P3
@@ -243,8 +276,9 @@ export class Leader {
   /** Opens the epoch in the log as soon as a quorum has promised it (P4). */
   private electWhenAcknowledged(): void {
     const { context, claim } = this;
-    if (claim === undefined || !context.membership.isQuorum((sid) => this.hasPromised(sid, claim))) return;
-    if (!this.foundersAgree(claim)) return;
+    if (claim === undefined || !context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;
+    if (!this.isIntact(claim)) return;
+    const start = encodeEpochStart(context.sid, this.givenMembers(claim));
     this.claim = undefined;
     this.epoch = claim.epoch;
     this.electedAt = context.now;
@@ -263,38 +297,53 @@ export class Leader {
       // It is offered the epoch over the connection by which it joined. On another connection it joins anew, and its log is checked anew.
       if (progress.active) this.joins.set(progress.sid, { acceptedEpoch: 0 });
     }
-    const entry = this.append(ENTRY.epochStart, encodeEpochStart(context.sid), claim.epoch, 0);
+    const entry = this.append(ENTRY.epochStart, start, claim.epoch, 0);
     this.start = entry.index;
     context.trace("elected", { epoch: claim.epoch, start: entry.index, inPlace: wasEstablished });
     for (const [sid, ack] of claim.acks) if (ack !== undefined) this.learn(sid, ack);
     this.heartbeat();
   }
 
-  private hasPromised(sid: number, { acks }: Claim): boolean {
-    return acks.has(sid) && (sid === this.context.sid || this.counts(sid, acks.get(sid)?.guest));
+  private hasPromised(sid: number, at: number, { acks }: Claim): boolean {
+    const ack = acks.get(sid);
+    if (ack === undefined) return acks.has(sid) && this.isOwnVote(at);
+    return this.context.roster.votesOf({ sid, nonce: ack.disk, isGuest: ack.guest !== undefined })[at] === true;
   }
 
   /**
-   * A newcomer holds nothing that was committed before it came, so a quorum that contains one proves little. In that case more
-   * than half of the founders must belong to the quorum, too, and must not be newcomers themselves (§13.4).
-   *
-   * Founders may have been removed since. Once the log has a configuration, newcomers therefore do not count at all.
+   * A newcomer holds nothing that was committed before it came, so a quorum that contains one proves little. In that case a quorum of the
+   * members that the log names must have promised, too, and newcomers do not count in it (§13.4).
    */
-  private foundersAgree(claim: Claim): boolean {
+  private isIntact({ acks }: Claim): boolean {
     const { context } = this;
-    const { acks } = claim;
-    const isNew = (sid: number): boolean => {
-      if (sid === context.sid) return context.isNewcomer;
-      const ack = acks.get(sid);
-      // A disk that got its vote by a reconfiguration has lost nothing that it ever said. It may not know yet that it has a vote.
-      return ack?.newcomer === true && (ack.disk === undefined || context.roster.diskOf(sid) !== ack.disk);
-    };
+    const { logged } = context;
+    const named = logged.at(-1)?.disks ?? [];
+    // A disk that the log names has lost nothing since, whether or not it has served.
+    const isNamed = (sid: number) => named.some((one) => one.sid === sid && one.nonce === acks.get(sid)?.disk);
+    const isNew = (sid: number): boolean =>
+      sid === context.sid ? context.isNewcomer : acks.get(sid)?.newcomer === true && !isNamed(sid);
     if (![...acks.keys()].some(isNew)) return true;
-    if (context.log.configurations.length > 0)
-      return context.membership.isQuorum((sid) => this.hasPromised(sid, claim) && !isNew(sid));
-    const { founders } = context.promises;
-    const intact = founders.filter(({ sid }) => acks.has(sid) && !isNew(sid));
-    return 2 * intact.length > founders.length;
+    const isWhole = (sid: number) => !isNew(sid) && (acks.get(sid)?.guest === undefined || isNamed(sid));
+    return new Membership(logged).isQuorum((sid) => acks.has(sid) && isWhole(sid));
+  }
+
+  /** What the start of the epoch says of the members: nothing, if entries that change them have said it (§11.2). */
+  private givenMembers({ acks }: Claim): Configuration | undefined {
+    const { context } = this;
+    const { inForce } = context.membership;
+    const configuration = inForce[0]?.configuration;
+    if (configuration === undefined || inForce.length > 1 || !isGiven(configuration)) return undefined;
+    const { version, members } = configuration;
+    // Nobody but the founders can have had a vote before the first epoch. A name stays until another entry gives the vote to another disk.
+    const isFirst = context.log.last.index === 0;
+    const before = isFirst ? context.promises.founders : (context.logged.at(-1)?.disks ?? []);
+    const disks = context.membership.voters.map((sid) => {
+      const known = before.find((disk) => disk.sid === sid)?.nonce;
+      if (known || sid === context.sid) return { sid, nonce: known || context.promises.nonce };
+      const { guest, disk } = acks.get(sid) ?? this.learners.get(sid) ?? {};
+      return { sid, nonce: (guest === undefined && disk) || 0 };
+    });
+    return { version, members: [...members].sort((a, b) => a.sid - b.sid), disks };
   }
 
   /** Admits a learner to this epoch, and finds the point from which its log must be continued (§7.2). */
@@ -312,7 +361,7 @@ export class Leader {
     // Behind another disk is another life of the server, whatever an old message has said since.
     if (known?.active && known.disk === ack.disk) {
       known.guest = ack.guest;
-      known.voter = this.counts(sid, ack.guest);
+      this.judgeVotes(known);
       // The follower rejoined on the same connection and no longer knows how far our logs match. The next append settles that.
       // What its message reports is durable (§5.3), so it counts.
       this.counted(known, match ?? 0);
@@ -323,9 +372,14 @@ export class Leader {
       return;
     }
     if (known !== undefined) this.freeSnapshot(known);
-    const progress = new Progress(sid, this.counts(sid, ack.guest), match, context.now);
+    const progress = new Progress(sid, this.counts(sid, ack), match, context.now);
     progress.guest = ack.guest;
     progress.disk = ack.disk;
+    progress.isVouched = ack.newcomer === true;
+    // What was sent before went to the other disk.
+    if (known !== undefined && known.disk !== ack.disk) this.forgotten.set(sid, context.now);
+    progress.since = this.forgotten.get(sid) ?? progress.since;
+    this.judgeVotes(progress);
     this.learners.set(sid, progress);
     this.witness(progress);
     this.continueFrom(progress, match);
@@ -339,6 +393,17 @@ export class Leader {
   }
 
   // ── Epochs in place (§10) ──────────────────────────────────────────────────────────────────────────────────
+
+  /**
+   * Opens another epoch if a voter is in line whose disk the log does not name yet, since its start names the disk. Until then, a disk that takes
+   * the place of this one could pass for it.
+   */
+  nameDisks(isReady: (sid: number) => boolean): void {
+    const { roster, format } = this.context;
+    if (format < DISKS_FORMAT || !this.settled) return;
+    const isUnnamed = ({ sid, voter, disk }: Progress) => voter && disk !== undefined && !roster.diskOf(sid);
+    if ([...this.learners.values()].some((one) => isUnnamed(one) && isReady(one.sid))) this.bumpAbove(this.epoch);
+  }
 
   private bumpAbove(acceptedEpoch: number): void {
     this.bumpTo = Math.max(this.bumpTo, acceptedEpoch + 1);
@@ -412,9 +477,10 @@ export class Leader {
   private commitWhenDurable(): void {
     const { context } = this;
     if (!this.elected) return;
-    const index = context.membership.quorumIndex((sid) =>
-      sid === context.sid ? context.log.durable : (this.voter(sid)?.match ?? 0),
-    );
+    const index = context.membership.quorumIndex((sid, at) => {
+      if (sid === context.sid) return this.isOwnVote(at) ? context.log.durable : 0;
+      return this.voter(sid, at)?.match ?? 0;
+    });
     if (index < this.start || index <= context.commit) return;
     invariant(index <= context.log.last.index, () => `commit of ${index} beyond the log`);
     for (let at = context.commit + 1; at <= index; at++)
@@ -439,6 +505,9 @@ export class Leader {
     if (!this.elected || message.epoch !== this.epoch) return;
     const progress = this.learners.get(from);
     if (progress === undefined) return;
+    // Another disk of that server has sent this, in its time.
+    const isOther = message.guest !== undefined && progress.disk !== undefined && message.guest !== progress.disk;
+    if (isOther || message.sentAt < progress.since) return;
     invariant(message.durable <= context.log.last.index, () => `server ${from} acknowledged ${message.durable}`);
     if (!progress.active) {
       // Either the connection was replaced before one side gave the other up, or it never broke. In the second case nothing was lost.
@@ -456,7 +525,7 @@ export class Leader {
     progress.full = message.full === true;
     if (message.guest !== progress.guest) {
       progress.guest = message.guest;
-      progress.voter = this.counts(from, message.guest);
+      this.judgeVotes(progress);
     }
     if (progress.full) this.someAreFull = true;
     if (message.durable > progress.match) {
@@ -479,9 +548,9 @@ export class Leader {
   }
 
   /** Records at once what a voter has acknowledged. Its disk may be put back to an older day before the next heartbeat. */
-  private witness({ sid, voter, match }: Progress): void {
+  private witness({ sid, voter, match, disk }: Progress): void {
     const { context } = this;
-    if (voter) context.witness(this.epoch, context.sid, { sid, index: match });
+    if (voter) context.witness(this.epoch, context.sid, { sid, index: match }, disk);
   }
 
   private snapshotArrived(progress: Progress): void {
@@ -519,12 +588,19 @@ export class Leader {
    * acknowledged does not count any more. Or it was removed and is not let in as a guest.
    */
   forget(sid: number): void {
+    this.forgotten.set(sid, this.context.now);
     this.joins.delete(sid);
     this.claim?.acks.delete(sid);
     const progress = this.learners.get(sid);
     if (progress === undefined) return;
     this.freeSnapshot(progress);
     this.learners.delete(sid);
+  }
+
+  /** A server names its disk on a new connection. What another disk has acknowledged, and may still seem to, is not of this one. */
+  meet(sid: number, disk: number): void {
+    const known = this.learners.get(sid)?.disk;
+    if (known !== undefined && known !== disk) this.forget(sid);
   }
 
   linkDown(sid: number): void {
@@ -611,12 +687,14 @@ export class Leader {
     const progress = this.learners.get(read.sid);
     if (progress === undefined || progress.reading !== id) return;
     progress.reading = undefined;
+    // The learner has reported meanwhile that it holds them.
+    if (progress.next !== read.from) return;
     if (entries === undefined) {
       // The entries were deleted meanwhile, or cannot be read. A snapshot contains them.
       progress.needsSnapshot = true;
       return;
     }
-    if (!progress.active || progress.needsSnapshot || progress.next !== read.from || entries.length === 0) return;
+    if (!progress.active || progress.needsSnapshot || entries.length === 0) return;
     const { limits } = this.context.config;
     let chunk: Entry[] = [];
     let bytes = 0;
@@ -667,9 +745,9 @@ export class Leader {
     const { context } = this;
     const since = context.now - context.config.timeouts.electionMs;
     if (this.electedAt > since) return true;
-    return context.membership.isQuorum((sid) => {
-      if (sid === context.sid) return true;
-      const progress = this.voter(sid);
+    return context.membership.isQuorum((sid, at) => {
+      if (sid === context.sid) return this.isOwnVote(at);
+      const progress = this.voter(sid, at);
       return progress !== undefined && progress.ackAt > since;
     });
   }
@@ -678,6 +756,7 @@ export class Leader {
     const { context } = this;
     const { heartbeatMs } = context.config.timeouts;
     this.heartbeatAt = context.now + heartbeatMs;
+    this.reconfiguring.replaceDisk();
     const message = this.elected ? this.heartbeatMessage() : undefined;
     for (const sid of context.peers) {
       if (!context.admits(sid)) {
@@ -726,8 +805,9 @@ export class Leader {
 
   private heartbeatMessage(): Heartbeat {
     const { context } = this;
-    const levels: Level[] = [{ sid: context.sid, index: context.log.durable }];
-    for (const { sid, voter, match } of this.learners.values()) if (voter) levels.push({ sid, index: match });
+    // A disk that is only now getting its vote is left out: who has not heard of that would take it for the one before.
+    const levels: Level[] = this.isOwnVote(0) ? [{ sid: context.sid, index: context.log.durable }] : [];
+    for (const { sid, votes, match } of this.learners.values()) if (votes[0]) levels.push({ sid, index: match });
     return {
       type: "heartbeat",
       epoch: this.epoch,
@@ -751,9 +831,10 @@ export class Leader {
   /** The newest round of reads that a quorum has answered. */
   get roundAnswered(): number {
     const { context } = this;
-    return context.membership.quorumIndex((sid) =>
-      sid === context.sid ? this.readSeqSent : (this.voter(sid)?.readSeq ?? 0),
-    );
+    return context.membership.quorumIndex((sid, at) => {
+      if (sid === context.sid) return this.isOwnVote(at) ? this.readSeqSent : 0;
+      return this.voter(sid, at)?.readSeq ?? 0;
+    });
   }
 
   setDigest(index: number, value: number): void {
@@ -799,9 +880,9 @@ export class Leader {
     this.someAreFull = [...this.learners.values()].some(({ full }) => full);
     if (!this.someAreFull) return false;
     const { context } = this;
-    return !context.membership.isQuorum((sid) => {
+    return !context.membership.isQuorum((sid, at) => {
       if (sid === context.sid) return !context.full;
-      const progress = this.voter(sid);
+      const progress = this.voter(sid, at);
       return progress?.active === true && !progress.full;
     });
   }
@@ -816,8 +897,8 @@ export class Leader {
   private isQuorumFit(): boolean {
     const { context } = this;
     const since = context.now - context.config.timeouts.electionMs;
-    return context.membership.isQuorum((sid) => {
-      const progress = this.voter(sid);
+    return context.membership.isQuorum((sid, at) => {
+      const progress = this.voter(sid, at);
       return progress?.active === true && progress.fit && progress.ackAt > since;
     });
   }
@@ -854,8 +935,8 @@ export class Leader {
     const heard = context.now - 2 * context.config.timeouts.heartbeatMs;
     let best: Progress | undefined;
     for (const sid of context.membership.voters) {
-      const progress = this.voter(sid);
-      if (progress === undefined || !progress.active || progress.match !== last.index || progress.ackAt < heard)
+      const progress = this.learners.get(sid);
+      if (progress?.voter !== true || !progress.active || progress.match !== last.index || progress.ackAt < heard)
         continue;
       if (transferTo === sid || (transferTo === 0 && (progress.fit || best === undefined))) best = progress;
     }

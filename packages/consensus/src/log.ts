@@ -34,7 +34,7 @@ export class CoreLog {
   rows: EpochRow[];
   /** The entries that set the configuration (D9): the last one that is applied, and all behind it. */
   configurations: ConfigurationRow[];
-  /** Called when the last of {@link configurations} is another one than before. */
+  /** Called when the last of {@link configurations} is another one than before, or the last epoch start that names the members is. */
   onConfiguration: () => void = () => {};
   /** The commit index of the core. */
   committed: number;
@@ -125,11 +125,13 @@ export class CoreLog {
     this.unstored.push(entry);
     this.last = entry;
     if (opens) {
-      this.rows.push(rowOf(entry));
+      const row = rowOf(entry);
+      this.rows.push(row);
       // Drops the oldest rows. Epochs of entries that may still be compared with a leader's stay: the
       // epoch of the last committed entry, and all later ones.
       while (this.rows.length > this.limits.epochRows && (this.rows[1] as EpochRow).startIndex <= this.committed)
         this.rows.shift();
+      if (row.members !== undefined) this.onConfiguration();
     } else if (entry.kind !== ENTRY.transaction && isConfiguration(entry.kind)) {
       this.configure(entry);
     }
@@ -156,6 +158,7 @@ export class CoreLog {
       this.tailBytes -= (this.tail.pop() as Entry).payload.length;
     }
     if (this.before.index > index) this.before = position;
+    const rows = this.rows.length;
     while (this.rows.length > 1 && (this.rows.at(-1) as EpochRow).startIndex > index) this.rows.pop();
     const before = this.configurations.length;
     while ((this.configurations.at(-1)?.index ?? 0) > index) this.configurations.pop();
@@ -164,7 +167,7 @@ export class CoreLog {
     for (const pending of this.pending) pending.upTo = Math.min(pending.upTo, index);
     const sequence = this.push(this.durable, undefined);
     stores.push({ sequence, type: "truncate", index });
-    if (this.configurations.length < before) this.onConfiguration();
+    if (this.configurations.length < before || this.rows.length < rows) this.onConfiguration();
   }
 
   /**

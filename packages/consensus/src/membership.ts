@@ -43,14 +43,19 @@ export class Membership {
     return undefined;
   }
 
-  isQuorum(has: (sid: number) => boolean): boolean {
-    return this.inForce.every(({ quorum }) => quorum.isQuorum(has));
+  /** @param has - Asked for each configuration, by its place in {@link inForce}: a server may have a vote in one with another disk. */
+  isQuorum(has: (sid: number, at: number) => boolean): boolean {
+    return this.inForce.every(({ quorum }, at) => quorum.isQuorum((sid) => has(sid, at)));
   }
 
   /** The highest value that a quorum of every configuration has reached. */
-  quorumIndex(reached: (sid: number) => number): number {
+  quorumIndex(reached: (sid: number, at: number) => number): number {
     let least = Number.POSITIVE_INFINITY;
-    for (const { quorum } of this.inForce) least = Math.min(least, quorum.quorumIndex(reached));
+    for (const [at, { quorum }] of this.inForce.entries())
+      least = Math.min(
+        least,
+        quorum.quorumIndex((sid) => reached(sid, at)),
+      );
     return least;
   }
 }

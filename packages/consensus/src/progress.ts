@@ -8,12 +8,18 @@ interface Sent {
 
 export class Progress {
   readonly sid: number;
-  /** The learner counts in quorums, and may hold entries that are not committed. */
+  /** The learner's disk has a vote in some configuration in force, and may hold entries that are not committed. */
   voter: boolean;
-  /** The identity of the learner's disk, if its own log gives it no vote. */
+  /** The same for each configuration in force. */
+  votes: readonly boolean[] = [];
+  /** The identity of the learner's disk, if it does not know for certain that it has a vote. */
   guest: number | undefined;
   /** The identity of the learner's disk. Undefined if its version knows no change of the members. */
   disk: number | undefined;
+  /** The learner's operator has vouched for its disk, which was empty. */
+  isVouched = false;
+  /** Answers to messages that were sent earlier come from another disk of that server. In milliseconds on the leader's clock. */
+  since = Number.NEGATIVE_INFINITY;
   /** The learner has acknowledged the epoch over its present connection. */
   active = true;
   /** The leader does not speak to the learner, which has been silent for an election timeout although its connection is up. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterOptions, ensembleOf } from "../test/cluster.ts";
-import { ack, ackEpoch, join, Lone } from "../test/lone.ts";
+import { ack, ackEpoch, join, Lone, TIMEOUTS } from "../test/lone.ts";
+import { NO_DISK } from "./roster.ts";
 import type { Entry, MemberSpec } from "./types.ts";
 
 function voters(...sids: number[]): MemberSpec[] {
@@ -210,6 +211,73 @@ describe("changing the members (§11.3)", () => {
   });
 });
 
+describe("a voter that is away when it is added", () => {
+  /** Servers 1 to 3 are an ensemble that does not replace disks by itself. Server 4 has never been started. */
+  function joined(): Cluster {
+    const members = ensembleOf(4);
+    const given = Object.fromEntries([1, 2, 3].map((sid) => [sid, ensembleOf(3)]));
+    const cluster = new Cluster({ members, given, guests: true });
+    cluster.start(1, 2, 3);
+    cluster.elect();
+    cluster.advance(500);
+    change(cluster, 1, 2, 3, 4);
+    cluster.advance(500);
+    return cluster;
+  }
+
+  it("counts in the size of a quorum and for nothing else, and gets its vote with the first disk that comes", () => {
+    const cluster = joined();
+    const disks = () =>
+      cluster
+        .core(cluster.leader)
+        .configurations.at(-1)
+        ?.disks?.map(({ nonce }) => nonce);
+    expect(disks()?.[3]).toBe(NO_DISK);
+    cluster.propose(cluster.leader, "a");
+    cluster.start(4);
+    cluster.advanceUntil(() => cluster.core(4).promises.belongs);
+    cluster.advance(500);
+    expect([disks()?.[3], cluster.core(4).role.role]).toEqual([cluster.core(4).promises.nonce, "following"]);
+    cluster.crash([1, 2, 3].find((sid) => sid !== cluster.leader) as number);
+    cluster.propose(cluster.elect(), "b");
+    cluster.advance(100);
+    expect(cluster.values(4)).toEqual(["a", "b"]);
+  });
+
+  it("may come with another disk than the one with which it was a guest", () => {
+    const cluster = ensemble(3, 4);
+    cluster.crash(4);
+    cluster.advance(3000);
+    change(cluster, 1, 2, 3, 4);
+    cluster.wipe(4);
+    cluster.start(4);
+    cluster.advanceUntil(() => cluster.core(4).promises.belongs);
+    expect(cluster.core(4).role.role).toBe("following");
+  });
+
+  it("is missed when one more is away, as in ZooKeeper", () => {
+    const cluster = joined();
+    cluster.crash([1, 2, 3].find((sid) => sid !== cluster.leader) as number);
+    cluster.advance(5000);
+    expect(cluster.leader).toBe(0);
+  });
+
+  it("has its vote with the disk that it had before, if it was a member once", () => {
+    const cluster = ensemble(3, 4);
+    change(cluster, 1, 2, 3, 4);
+    change(cluster, 1, 2, 3);
+    cluster.advance(500);
+    cluster.crash(4);
+    cluster.advance(3000);
+    change(cluster, 1, 2, 3, 4);
+    const before = cluster.core(cluster.leader).configurationRows.at(-1)?.index;
+    cluster.start(4);
+    cluster.advanceUntil(() => cluster.core(4).role.role === "following" && cluster.core(4).role.canServe);
+    cluster.advance(500);
+    expect(cluster.core(cluster.leader).configurationRows.at(-1)?.index).toBe(before);
+  });
+});
+
 describe("a change of members is refused", () => {
   it("by who does not lead", () => {
     const cluster = ensemble(3);
@@ -228,13 +296,17 @@ describe("a change of members is refused", () => {
     expect(cluster.core(leader).mayReconfigure(cluster.now, voters(1, 2, 3))).toBe("yes");
   });
 
-  it("when too few of the new members are there, or one that is to get a vote is not", () => {
-    const cluster = ensemble(3, 5);
+  it("when too few of the new members are there", () => {
+    const cluster = ensemble(3, 6);
     const { leader } = cluster;
     const may = (...sids: number[]) => cluster.core(leader).mayReconfigure(cluster.now, voters(...sids));
     cluster.crash(5);
-    expect(may(1, 2, 3, 5)).toBe("noQuorum");
+    cluster.crash(6);
+    expect(may(1, 2, 3, 5)).toBe("yes");
+    expect(may(1, 2, 5, 6)).toBe("noQuorum");
     expect(may(1, 2, 3, 4)).toBe("yes");
+    cluster.core(leader).setFormat(3);
+    expect(may(1, 2, 3, 5)).toBe("noQuorum");
     const absent = [1, 2, 3].find((sid) => sid !== leader) as number;
     cluster.crash(absent);
     expect(may(1, 2, 3)).toBe("yes");
@@ -245,18 +317,20 @@ describe("a change of members is refused", () => {
   it("while a server of an earlier version follows, and such a server does not follow later", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(3), guests: true });
     const epoch = lone.lead([2, 3]);
-    const old = { ...ackEpoch(epoch, [lone.core.entry(1) as Entry]), disk: undefined };
-    lone.core.linkDown(lone.now, 3);
-    lone.core.linkUp(lone.now, 3);
-    lone.hear(3, old);
-    lone.hear(3, ack(epoch, 1, lone.now));
+    const comeBack = () => {
+      lone.core.linkDown(lone.now, 3);
+      lone.core.linkUp(lone.now, 3);
+      lone.sent = [];
+      lone.hear(3, join(epoch, 1, lone.core.entry(1)));
+      const { leaderBoot } = lone.taken("newEpoch")[0]?.message ?? { leaderBoot: 0 };
+      lone.hear(3, { ...ackEpoch(epoch, [lone.core.entry(1) as Entry], leaderBoot), disk: undefined });
+      lone.hear(3, ack(epoch, 1, lone.now));
+    };
+    comeBack();
     expect(lone.core.mayReconfigure(lone.now, voters(1, 2))).toBe("noQuorum");
     lone.core.linkDown(lone.now, 3);
     expect(lone.core.reconfigure(lone.now, { members: voters(1, 2) }).accepted).toBe(true);
-    lone.taken("append");
-    lone.core.linkUp(lone.now, 3);
-    lone.hear(3, old);
-    lone.hear(3, ack(epoch, 1, lone.now));
+    comeBack();
     expect(lone.taken("append").filter(({ to }) => to === 3)).toEqual([]);
   });
 
@@ -291,6 +365,21 @@ describe("a vote belongs to a disk, and not to a server id (§13.4)", () => {
     lone.lead([2]);
     lone.hear(3, stranger);
     expect(lone.taken("refuse")).toMatchObject([{ to: 3, message: { reason: "emptied" } }]);
+  });
+
+  it("a removed id with another disk follows as a guest where disks are replaced, and can get a vote again", () => {
+    const cluster = ensemble(3, 4, { replacesDisks: true });
+    change(cluster, 1, 2, 3, 4);
+    change(cluster, 1, 2, 3);
+    cluster.advance(500);
+    cluster.crash(4);
+    cluster.wipe(4);
+    cluster.start(4);
+    cluster.advanceUntil(() => cluster.core(4).role.canServe);
+    expect(cluster.core(4).role.role).toBe("observing");
+    change(cluster, 1, 2, 3, 4);
+    cluster.advance(500);
+    expect(cluster.core(4).role.role).toBe("following");
   });
 
   it("a removed id with another disk needs the word of its operator, and can then get a vote again", () => {
@@ -346,6 +435,26 @@ describe("a vote belongs to a disk, and not to a server id (§13.4)", () => {
     expect(lone.core.commit).toBeLessThan(index);
     lone.hear(3, ack(epoch, index, lone.now, { guest }));
     expect(lone.core.commit).toBe(index);
+  });
+
+  it("what a disk acknowledges before its vote is committed is not told to others, who may know another one", () => {
+    const lone = new Lone({ sid: 1, members: ensembleOf(2), links: [2, 3], guests: true });
+    const epoch = lone.lead([2]);
+    const guest = 301;
+    lone.hear(3, { ...join(), guest });
+    lone.hear(3, { ...ackEpoch(epoch), guest, disk: guest });
+    lone.hear(3, ack(epoch, lone.core.last.index, lone.now, { guest }));
+    expect(lone.core.reconfigure(lone.now, { members: voters(1, 2, 3) }).accepted).toBe(true);
+    const told = (): number[] => {
+      lone.sent = [];
+      lone.wait(TIMEOUTS.heartbeatMs);
+      return lone.taken("heartbeat")[0]?.message.levels.map(({ sid }) => sid) ?? [];
+    };
+    expect(told()).toEqual([1, 2]);
+    lone.persist();
+    for (const [sid, disk] of [[2], [3, guest]] as const)
+      lone.hear(sid, ack(epoch, lone.core.last.index, lone.now, { guest: disk }));
+    expect(told()).toEqual([1, 2, 3]);
   });
 
   it("a guest elects nobody with those that do not know its disk", () => {

@@ -3,14 +3,16 @@
  * it, a second entry makes the new one count alone.
  */
 import { encodeConfigurations } from "./configuration.ts";
-import type { Context } from "./context.ts";
+import { type Context, DISKS_FORMAT } from "./context.ts";
 import type { Progress } from "./progress.ts";
 import { quorumSystemOf } from "./quorum.ts";
+import { NO_DISK } from "./roster.ts";
 import {
   type Configuration,
   ENTRY,
   type Entry,
   type Founder,
+  type LostDisk,
   type MayReconfigure,
   type MemberSpec,
   type Room,
@@ -18,6 +20,8 @@ import {
 
 /** What this needs of the leader. */
 interface Lead {
+  /** What is known of a learner that counts in one of the configurations in force. */
+  voter(sid: number, at: number): Progress | undefined;
   readonly learners: ReadonlyMap<number, Progress>;
   /** Index of the start of the open epoch. */
   readonly start: number;
@@ -25,6 +29,7 @@ interface Lead {
   readonly serving: boolean;
   /** The epoch is established, and no other is being opened. */
   readonly settled: boolean;
+  nameDisks(isReady: (sid: number) => boolean): void;
   mayPropose(bytes: number): Room;
   append(kind: number, payload: Uint8Array): Entry;
   transfer(to: number): void;
@@ -56,30 +61,43 @@ export class Reconfiguring {
   }
 
   /**
-   * Whether a quorum of these members could commit at once. Who is to get a vote must be in line, too: only then is its disk known, and a
-   * server that is not there makes an ensemble weaker and not stronger. Nobody who follows may be of a version that knows no such change.
+   * Whether a quorum of these members could commit at once, as ZooKeeper demands it. Others may be away, also those that get a vote: the
+   * vote then waits for a disk. Nobody who follows may be of a version that knows no such change.
    */
   private isInLine(members: readonly MemberSpec[]): boolean {
     const { context, lead } = this;
-    const { limits, timeouts } = context.config;
-    const since = context.now - timeouts.electionMs;
-    const isReady = (sid: number): boolean => {
-      if (sid === context.sid) return true;
-      const progress = lead.learners.get(sid);
-      if (progress?.active !== true || progress.needsSnapshot || progress.ackAt <= since) return false;
-      return progress.match >= lead.start && context.commit - progress.match <= limits.windowEntries;
-    };
+    const { membership, sid: self, format } = context;
     for (const { active, disk } of lead.learners.values()) if (active && disk === undefined) return false;
     const { voters, isQuorum } = quorumSystemOf(members);
-    return isQuorum(isReady) && voters.every((sid) => context.membership.isVoter(sid) || isReady(sid));
+    const newest = membership.inForce.length - 1;
+    // A server that keeps its vote counts with the disk that has the vote, and not with another one that follows.
+    const isThere = (sid: number) =>
+      this.isReady(sid) && (sid === self || !membership.isVoter(sid) || lead.voter(sid, newest) !== undefined);
+    const mayBeAway = format >= DISKS_FORMAT;
+    return isQuorum(isThere) && (mayBeAway || voters.every((sid) => membership.isVoter(sid) || isThere(sid)));
+  }
+
+  private isHeard(progress: Progress | undefined): progress is Progress {
+    const { now, config } = this.context;
+    return progress?.active === true && progress.ackAt > now - config.timeouts.electionMs;
+  }
+
+  /** Whether this server has been heard, and holds nearly everything. */
+  private isReady(sid: number): boolean {
+    const { context, lead } = this;
+    if (sid === context.sid) return true;
+    const { limits } = context.config;
+    const progress = lead.learners.get(sid);
+    if (!this.isHeard(progress) || progress.needsSnapshot) return false;
+    return progress.match >= lead.start && context.commit - progress.match <= limits.windowEntries;
   }
 
   /** The caller has asked {@link may}. */
   begin({ members, data }: Pick<Configuration, "members" | "data">): Entry {
     const { context } = this;
-    const [before] = context.roster.configurations.slice(-1) as [Configuration];
     const { epoch, counter } = context.log.last;
     const sorted = [...members].sort((a, b) => a.sid - b.sid);
+    const [before] = context.roster.configurations.slice(-1) as [Configuration];
     const next = {
       version: { epoch, counter: counter + 1 },
       members: sorted,
@@ -90,14 +108,51 @@ export class Reconfiguring {
     return this.lead.append(ENTRY.reconfig, encodeConfigurations([before, next]));
   }
 
-  /** Every server that has had a vote, and the disks of those that get one by this change. */
+  /**
+   * Gives the vote of a lost disk to the disk that its server has now, one at a time (§13.4). The members stay the same. The lost disk
+   * still counts in the old configuration, so that one needs its quorum of other disks.
+   */
+  replaceDisk(): void {
+    const { context, lead } = this;
+    if (!lead.serving || !lead.settled || !this.isOver) return;
+    if (!context.isChanged) lead.nameDisks((sid) => this.isReady(sid));
+    const found = [...lead.learners.values()].find((progress) => this.whyNot(progress.sid, progress) === undefined);
+    if (found?.disk === undefined || lead.mayPropose(1) !== "yes") return;
+    const { sid, disk } = found;
+    const [before] = context.roster.configurations.slice(-1) as [Configuration];
+    const disks = this.disksOf(before, before.members).map((one) => (one.sid === sid ? { sid, nonce: disk } : one));
+    context.trace("replaces a disk", { peer: sid });
+    lead.append(ENTRY.reconfig, encodeConfigurations([before, { ...before, disks }]));
+  }
+
+  /** Why the disk of this server cannot have the server's vote now. Undefined if it can. */
+  whyNot(sid: number, progress = this.lead.learners.get(sid)): LostDisk["why"] | undefined {
+    const { context, lead } = this;
+    const { membership, roster, config } = context;
+    const isVoter = membership.inForce.at(-1)?.quorum.voters.includes(sid) === true;
+    if (!isVoter || progress?.disk === undefined || progress.voter || !this.isReady(sid)) return "notInLine";
+    if (config.replacesDisks !== true && !progress.isVouched && roster.diskOf(sid) !== NO_DISK) return "off";
+    if (context.format < DISKS_FORMAT) return "format";
+    const isThere = (one: number, at: number) =>
+      this.isReady(one) && (one === context.sid || lead.voter(one, at) !== undefined);
+    return membership.isQuorum(isThere) ? undefined : "noQuorum";
+  }
+
+  /**
+   * Every server that has had a vote, and the disks of those that get one by this change. A server that is away keeps the disk with which it
+   * had a vote before. If it never had one, the first disk that comes gets it: the one with which it was here may be lost.
+   */
   private disksOf({ disks = [] }: Configuration, members: readonly MemberSpec[]): Founder[] {
     const { membership, sid: self, promises } = this.context;
     const nonces = new Map(disks.map(({ sid, nonce }) => [sid, nonce]));
     for (const sid of membership.voters) if (!nonces.has(sid)) nonces.set(sid, 0);
-    for (const sid of quorumSystemOf(members).voters)
-      if (!membership.isVoter(sid))
-        nonces.set(sid, (sid === self ? promises.nonce : this.lead.learners.get(sid)?.disk) ?? 0);
+    for (const sid of quorumSystemOf(members).voters) {
+      if (membership.isVoter(sid)) continue;
+      const learner = this.lead.learners.get(sid);
+      const isKnown = nonces.has(sid) || this.isHeard(learner);
+      const disk = sid === self ? promises.nonce : isKnown ? learner?.disk : undefined;
+      nonces.set(sid, disk ?? nonces.get(sid) ?? NO_DISK);
+    }
     return [...nonces].map(([sid, nonce]) => ({ sid, nonce })).sort((a, b) => a.sid - b.sid);
   }
 

@@ -44,3 +44,13 @@ describe("D9, E5: who has to do with a change", () => {
     expect(after(rows, commit)).toEqual(expected);
   });
 });
+
+it("§13.4: a disk that is replaced behind an earlier change has its vote as soon as the entry is there", () => {
+  const disks = [{ sid: 1, nonce: 12 }];
+  const rows = [row(3, second), row(4, given, given), row(5, given)];
+  const next = row(7, given, { ...given, disks });
+  // The newest names are those of the newest entry, whatever the rows in front of it said.
+  const roster = new Roster({ ...given, disks }, [...rows, next], 5);
+  expect(roster.diskOf(1)).toBe(12);
+  expect(roster.votesOf({ sid: 1, nonce: 12, isGuest: true })).toEqual([false, true]);
+});

@@ -1,10 +1,24 @@
 /**
  * The configurations that this member has to do with, as a function of its log and its commit index (D9, §11.2). They are computed when
  * the log's configuration changes, and never per entry.
+ *
+ * A vote belongs to a disk and not to a server id. So each configuration is asked for itself whether a disk counts (§13.4).
  */
 import { configurationsOf } from "./configuration.ts";
-import { Membership } from "./membership.ts";
-import type { Configuration, ConfigurationRow } from "./types.ts";
+import { type ConfigurationInForce, Membership } from "./membership.ts";
+import { type Configuration, type ConfigurationRow, ENTRY } from "./types.ts";
+
+/** In a list of disks: the vote waits for a disk. No disk has this identity. */
+export const NO_DISK = -1;
+
+/** A disk as its server reports it. */
+export interface Disk {
+  readonly sid: number;
+  /** Undefined if the server's version does not report it. */
+  readonly nonce: number | undefined;
+  /** The server does not know for certain that this disk has a vote. Then it counts only where an entry names it. */
+  readonly isGuest: boolean;
+}
 
 export class Roster {
   /** The configurations in force as of the end of the log. Only they count. */
@@ -19,30 +33,66 @@ export class Roster {
   /** Index of the first row that is not committed. Infinity when all are. */
   readonly settlesAt: number;
 
-  /** @param given - The configuration that holds while the log has none. */
+  /** @param given - The configuration that holds while the log has none, with the disks that the start of an epoch has named. */
   constructor(given: Configuration, rows: readonly ConfigurationRow[], commit: number) {
     // Only the last row may not be committed: no leader writes one before the row in front of it is committed (I11).
     const settled = (rows.at(-1)?.index ?? 0) <= commit ? rows.length - 1 : rows.length - 2;
-    const kept = rows.slice(Math.max(0, settled)).map(configurationsOf);
+    // What the newest epoch start names counts for the newest row alone.
+    const kept = rows
+      .slice(Math.max(0, settled))
+      .map((row) => inForceBy(row, row === rows.at(-1) ? given : { ...given, disks: undefined }));
     this.membership = new Membership(kept.at(-1) ?? [given]);
     this.configurations = distinct(kept.length === 0 ? [given] : kept.flat());
     this.electors = new Membership(this.configurations).voters;
     this.settlesAt = rows[settled + 1]?.index ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The disk to which a reconfiguration gave the vote of this server. 0: the server had its vote before. Undefined: it never had one. */
+  /**
+   * The disk that has the vote of this server, as the log names it. 0: the log has not seen that disk. Undefined: the log has never given
+   * the server a vote.
+   */
   diskOf(sid: number): number | undefined {
-    const { disks } = this.configurations.at(-1) as Configuration;
-    return disks?.find((disk) => disk.sid === sid)?.nonce;
+    return nonceIn(this.configurations.at(-1) as Configuration, sid);
+  }
+
+  /** Whether the disk has a vote in each of the configurations in force. */
+  votesOf(disk: Disk): readonly boolean[] {
+    return this.membership.inForce.map((_, at) => this.isVote(disk, at));
+  }
+
+  private isVote({ sid, nonce, isGuest }: Disk, at: number): boolean {
+    const { inForce } = this.membership;
+    const here = inForce[at];
+    if (here?.quorum.voters.includes(sid) !== true) return false;
+    const named = nonceIn(here.configuration, sid);
+    if (named) return nonce === undefined ? !isGuest : nonce === named;
+    // The vote belongs to the disk that had it when the configuration was made. A disk that a later one names has come since.
+    const isLater = ({ configuration }: ConfigurationInForce) => nonceIn(configuration, sid) === nonce;
+    return !isGuest && (nonce === undefined || !inForce.slice(at + 1).some(isLater));
   }
 }
 
-/** An entry names the configuration before its own once more. */
+/** Whether the settings of the servers give these members, and not an entry of the log. */
+export function isGiven({ version }: Configuration): boolean {
+  return version.epoch === 0 && version.counter === 0;
+}
+
+/** An entry that only gave a vote to another disk leaves the members to the settings, once the change has ended (§11.2). */
+function inForceBy(row: ConfigurationRow, given: Configuration): readonly Configuration[] {
+  const named = configurationsOf(row);
+  const [last] = named;
+  const isLeft = row.kind === ENTRY.reconfigDone && last !== undefined && isGiven(last);
+  return isLeft ? [{ ...given, disks: given.disks ?? last.disks }] : named;
+}
+
+function nonceIn({ disks }: Configuration, sid: number): number | undefined {
+  return disks?.find((disk) => disk.sid === sid)?.nonce;
+}
+
+/** An entry names the configuration before its own once more. The newest one stays the last. */
 function distinct(configurations: readonly Configuration[]): Configuration[] {
-  return configurations.filter(
-    ({ version }, at) =>
-      !configurations.slice(0, at).some((other) => {
-        return other.version.epoch === version.epoch && other.version.counter === version.counter;
-      }),
+  const keys = configurations.map(({ version, disks = [] }) =>
+    [version.epoch, version.counter, ...disks.flatMap(({ sid, nonce }) => [sid, nonce])].join(),
   );
+  return configurations.filter((_, at) => keys.lastIndexOf(keys[at] as string) === at);
 }

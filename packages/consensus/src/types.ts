@@ -70,8 +70,8 @@ export interface Configuration {
   /** What the driver needs to know of the members, such as their addresses. The core keeps it and never reads it. */
   readonly data?: Uint8Array | undefined;
   /**
-   * Every server that has had a vote, in the order of their sids. `nonce` is the disk to which a reconfiguration gave the vote. It
-   * is 0 for a server that had its vote before, by the founding or by the word of its operator. The core sets this list.
+   * Every server that has had a vote, in the order of their sids. `nonce` is the disk to which an entry gave the vote. It is 0 for
+   * a server that had its vote before, by the founding or by the word of its operator. The core sets this list.
    */
   readonly disks?: readonly Founder[] | undefined;
 }
@@ -132,6 +132,11 @@ export interface CoreConfig {
    * and one that was removed stays in line. False by default.
    */
   readonly guests?: boolean | undefined;
+  /**
+   * Lets a server with an empty disk follow, and gives it the vote of its lost disk as soon as that is safe (§13.4). Otherwise such a
+   * server is refused until its operator vouches for it. False by default.
+   */
+  readonly replacesDisks?: boolean | undefined;
   readonly timeouts: Timeouts;
   readonly limits: Limits;
   /** Decides between votes with equal zxids, before the sid does (E9). With 0 on all servers, nobody is preferred. */
@@ -181,11 +186,26 @@ export interface BootState {
   readonly autocreate?: boolean | undefined;
 }
 
+/**
+ * A voter whose disk is another one than that which has its vote, and why it has not got the vote yet.
+ * - `noLeader`: too few voters with the disks of old are there, so nobody leads. Only these disks can help, or a backup.
+ * - `noQuorum`: too few voters with the disks of old are in line with the leader.
+ * - `notInLine`: the new disk does not hold everything yet.
+ * - `off`: `CoreConfig.replacesDisks` is not set.
+ * - `format`: the ensemble may still go back to a version that does not know of this.
+ */
+export interface LostDisk {
+  readonly sid: number;
+  readonly why: "noLeader" | "noQuorum" | "notInLine" | "off" | "format";
+}
+
 /** What a voter was seen to promise and acknowledge: it promised `epoch` to `leader`, and acknowledged entries up to `index` in it. */
 export interface Witnessed {
   readonly epoch: number;
   readonly leader: number;
   readonly index: number;
+  /** The identity of the voter's disk, if it is known. */
+  readonly disk?: number | undefined;
 }
 
 // ── Effects ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -275,7 +295,7 @@ export type Proposal =
  * Whether the configuration may be changed now.
  * - `notLeader`: this member does not lead an established epoch.
  * - `inProgress`: an earlier change has not ended.
- * - `noQuorum`: too few members of the new configuration are in line and heard, or a server that is to get a vote is not.
+ * - `noQuorum`: too few members of the new configuration are in line and heard, or a server follows that knows no such change.
  * - `later`: the log has no room. The effect `room` says when to ask again.
  */
 export type MayReconfigure = "yes" | "notLeader" | "inProgress" | "noQuorum" | "later";

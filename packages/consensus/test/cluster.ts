@@ -112,6 +112,7 @@ export interface ClusterOptions {
   /** The configuration with which a server starts, by its sid. */
   readonly given?: Readonly<Record<number, readonly MemberSpec[]>>;
   readonly guests?: boolean;
+  readonly replacesDisks?: boolean;
   readonly timeouts?: Timeouts;
   readonly limits?: Partial<Limits>;
   readonly latencyMs?: number;
@@ -315,6 +316,7 @@ export class Cluster {
         sid,
         configuration: { version: { epoch: 0, counter: 0 }, members: options.given?.[sid] ?? options.members },
         guests: options.guests,
+        replacesDisks: options.replacesDisks,
         timeouts: this.timeouts,
         limits: { ...DEFAULT_LIMITS, ...options.limits },
         priority: options.priorities?.[sid] ?? 0,

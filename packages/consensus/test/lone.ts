@@ -50,12 +50,19 @@ export interface LoneOptions {
   readonly vouched?: boolean;
   readonly autocreate?: boolean;
   readonly guests?: boolean;
+  readonly replacesDisks?: boolean;
   /** The peers that have a connection from the start. By default all have one. */
   readonly links?: readonly number[];
 }
 
 export const TIMEOUTS = timeoutsOf(2000, 10, 5);
 const BOOT_ID = 77;
+/** In an acknowledgement: the disk with which its sender founded the ensemble. {@link Lone.hear} fills it in. */
+const ITS_OWN = 1;
+
+function diskOf(sid: number): number {
+  return sid * 100 + 1;
+}
 
 export class Lone {
   now = 1000;
@@ -89,6 +96,7 @@ export class Lone {
         sid,
         configuration,
         guests: options.guests,
+        replacesDisks: options.replacesDisks,
         timeouts,
         limits: { ...DEFAULT_LIMITS, ...options.limits },
         priority: options.priority ?? 0,
@@ -99,8 +107,8 @@ export class Lone {
         promises: {
           acceptedEpoch: last.epoch,
           acceptedLeader: rowsOf(log).at(-1)?.leader ?? 0,
-          nonce: sid * 100 + 1,
-          founders: members.map((member) => ({ sid: member.sid, nonce: member.sid * 100 + 1 })),
+          nonce: diskOf(sid),
+          founders: members.map((member) => ({ sid: member.sid, nonce: diskOf(member.sid) })),
           belongs: true,
           ...options.promises,
         },
@@ -140,7 +148,8 @@ export class Lone {
 
   /** Delivers one message in a turn of its own. */
   hear(from: number, message: Message): void {
-    this.core.receive(this.now, from, message);
+    const isFounder = message.type === "ackEpoch" && message.disk === ITS_OWN;
+    this.core.receive(this.now, from, isFounder ? { ...message, disk: diskOf(from) } : message);
     this.flush();
   }
 
@@ -273,7 +282,7 @@ export function ackEpoch(epoch: number, log: readonly Entry[] = [], leaderBoot =
     last: positionOf(log.at(-1) ?? GENESIS),
     commit,
     epochs: rowsOf(log),
-    disk: 1,
+    disk: ITS_OWN,
   };
 }
 

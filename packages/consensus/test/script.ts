@@ -12,8 +12,9 @@
  *
  * The commands follow. NAME is the name of a server, TIME is in milliseconds.
  *
- * - `cluster N [observers=N] [guests=N] [first=NAME] [heartbeat=TIME] [election=TIME] [latency=TIME] [disk=TIME] [LIMIT=N …]`: must be
- *   the first command. Names count from `first`, which is 1 by default. sids always count from 1.
+ * - `cluster N [observers=N] [guests=N] [replaces=1] [first=NAME] [heartbeat=TIME] [election=TIME] [latency=TIME] [disk=TIME]
+ *   [LIMIT=N …]`: must be the first command. With `replaces`, lost disks are replaced. Names count from `first`, which is 1 by default.
+ *   sids always count from 1.
  * - `start [NAME …]`, `crash NAME` (connections close), `poweroff NAME` (they do not)
  * - `advance TIME`, `elect` (until a leader serves), `until NAME PHASE`
  * - `propose NAME TEXT`, `read NAME COOKIE`, `transfer NAME [TO]`, `members NAME NAME …` (asks the first to change them to the others)
@@ -92,6 +93,7 @@ class Session {
     this.first = take("first") ?? 1;
     const observers = take("observers") ?? 0;
     const guests = take("guests") ?? 0;
+    const replaces = take("replaces") ?? 0;
     const heartbeatMs = take("heartbeat");
     const defaults = timeoutsOf(2000, 10, 5, take("election"));
     const limits: Partial<Record<keyof Limits, number>> = {};
@@ -106,6 +108,7 @@ class Session {
       members: guests === 0 ? founders : ensembleOf(founders.length + guests),
       given: Object.fromEntries(founders.map(({ sid }) => [sid, founders])),
       guests: guests > 0,
+      replacesDisks: replaces > 0,
       timeouts: heartbeatMs === undefined ? defaults : { ...defaults, heartbeatMs },
       limits,
       ...options,

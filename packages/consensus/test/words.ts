@@ -110,6 +110,8 @@ export function wordsOfTrace({ sid, what, detail }: TraceEvent, name: NameOf): s
       return `${self} belongs to the ensemble`;
     case "is a guest":
       return `${self} is told that it has no vote, and follows as a guest`;
+    case "replaces a disk":
+      return `${self} gives the vote of the lost disk of ${peer("peer")} to the new one`;
     case "refused an empty disk":
       return `${self} refuses ${peer("peer")}: its disk is not the one that founded the ensemble`;
     default:

@@ -177,6 +177,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
     acceptedLeader: sidOrNone,
     last: position,
     guest: fc.option(positive, { nil: undefined }),
+    disk: fc.option(positive, { nil: undefined }),
   }),
   newEpoch: fc.record({
     type: is("newEpoch"),
@@ -204,6 +205,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
     reason: fc.constantFrom("emptied", "rolledBack"),
     epoch: uint32,
     index: safe,
+    disk: fc.option(positive, { nil: undefined }),
   }),
   snapshotOffer: fc.record(
     {
@@ -244,15 +246,26 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
       toSid: sid,
       bootId: positive,
       plane: fc.constantFrom("control", "bulk", "pulse"),
+      proof: fc.option(
+        fc.uint8Array({ minLength: 1, maxLength: 32 }).map((each) => Buffer.from(each)),
+        { nil: undefined },
+      ),
     })
-    .map(({ versions, clusterId, ...rest }) => ({
+    .map(({ versions, clusterId, proof, ...rest }) => ({
       type: "hello",
       protoMin: Math.min(...versions),
       protoMax: Math.max(...versions),
       clusterId: clusterId.toString(16).padStart(16, "0"),
       ...rest,
+      ...(proof && { proof }),
     })),
-  ping: fc.record({ type: is("ping") }),
+  ping: fc.record(
+    {
+      type: is("ping"),
+      places: fc.array(fc.record({ sid, address: fc.ipV4() }), { minLength: 1, maxLength: 9 }),
+    },
+    { requiredKeys: ["type"] },
+  ),
   helloAck: fc.record({ type: is("helloAck"), proto: uint32 }),
   helloReject: fc.record({ type: is("helloReject"), reason: fc.string({ unit: "grapheme", maxLength: 40 }) }),
 };

@@ -5,10 +5,12 @@
  */
 export { tellingOf } from "./ensemble/configuration-data.ts";
 export { membership, type Placed, sidOf } from "./ensemble/members.ts";
-export { readEpochs, writeEpochs } from "./member/boot.ts";
+export { othersIn } from "./member/belonging.ts";
+export { readEpochs, writeEpochMembers, writeEpochs, writeMembers } from "./member/boot.ts";
 export type { Bounds } from "./member/bounds.ts";
 export type { Client } from "./member/client.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
+export { keepsMembers } from "./member/membership.ts";
 export { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "./member/peers.ts";
 export type { Runtime, Timer, Transport } from "./member/ports.ts";
 export { ConsensusError } from "./member/replication.ts";

@@ -147,6 +147,17 @@ export interface ServerOptions {
    * servers need the same value. zoo.cfg: reconfigEnabled
    */
   readonly reconfigEnabled: boolean;
+  /**
+   * Whether a server with an empty disk comes back by itself, and gets the vote of the disk that it has lost. Otherwise it is refused until
+   * its operator vouches for it. The default is true. zoo.cfg: replaceDisks
+   */
+  readonly replaceDisks?: boolean;
+  /**
+   * Whether a server that the ensemble does not name joins by itself, and leaves when it has been away for `autoLeaveMs` milliseconds. The
+   * servers that `ensemble` names stay. zoo.cfg: autoJoin, autoLeave
+   */
+  readonly autoJoin?: boolean;
+  readonly autoLeaveMs?: number;
   /** Where the engine keeps its files. Only reports use it. zoo.cfg: dataDir */
   readonly dataFolder: string | undefined;
   /** Where the log is, if it is not in `dataFolder`. Only reports use it. zoo.cfg: dataLogDir */
@@ -200,6 +211,11 @@ export interface ServerOptions {
   readonly quantileIntervalMs?: number;
   /** How long a flush of the log may take before it counts as slow, in milliseconds. zoo.cfg: fsync.warningthresholdms */
   readonly slowFlushMs?: number;
+  /**
+   * How long an upgraded ensemble stays readable for the release before, in milliseconds, once all its servers are new. 0: not at all.
+   * zoo.cfg: wayBackHours
+   */
+  readonly wayBackMs?: number;
   /** How fast sessions may be opened: how many tokens the bucket holds (0 means no bound), and how they come back. connection_throttle_* */
   readonly connectionTokens?: number;
   readonly connectionTokenFillMs?: number;
@@ -253,6 +269,7 @@ export const DEFAULT_OPTIONS: SettledOptions = {
   unreadBytesMax: 512 << 20,
   sessionlessTimeoutMs: 10_000,
   extendedTypes: true,
+  wayBackMs: 7 * 24 * 3_600_000,
   containerCheckIntervalMs: 60_000,
   containersPerMinuteMax: 10_000,
   containerNeverUsedMs: 300_000,
@@ -264,6 +281,9 @@ export const DEFAULT_OPTIONS: SettledOptions = {
   enforceAuthSchemes: undefined,
   fourLetterWords: ["srvr", "ruok", "mntr", "isro"],
   reconfigEnabled: false,
+  replaceDisks: true,
+  autoJoin: false,
+  autoLeaveMs: 300_000,
   dataFolder: undefined,
   logFolder: undefined,
   cacheBytesMax: 32 << 20,

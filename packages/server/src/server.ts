@@ -41,8 +41,16 @@ export interface RunningServer extends AsyncDisposable {
   readonly serving: Promise<void>;
   /** Resolves when the member has stopped because `stop` was called; rejects with its error when it failed. */
   readonly stopped: Promise<void>;
-  /** Resolves when the engine's state holds everything that was acknowledged before the call. A backup needs that. */
+  /**
+   * Resolves when the engine's state holds everything that was acknowledged before the call. A backup needs that. While the disk is full, it
+   * rejects with the `StorageError` `FULL`, and only the log holds everything.
+   */
   commit(): Promise<void>;
+  /**
+   * Like `commit`, and resolves to whether a leader confirmed that nothing is missing. It waits up to `patienceMs` for one. Without a leader,
+   * the state is what this server has, and other servers may have acknowledged more.
+   */
+  commitConfirmed(patienceMs?: number): Promise<boolean>;
   /** What tools for operators may ask and do. */
   readonly admin: AdminPort;
   /** Takes no more connections, lets what is in flight finish, closes clients and the engine. */
@@ -64,11 +72,12 @@ export async function startServer(
   let member: Member | undefined;
   let identity: TlsIdentity | undefined;
   try {
-    refuseOthersData(full, engine);
     identity = await clientTls(full, logger);
     if (engine.recovery.stateLost !== undefined) {
       if (full.ensemble === undefined) throw new StorageError("CORRUPT", engine.recovery.stateLost);
-      await fetchState(engine, await meshOf(full, full.ensemble, engine, bootId, logger), RUNTIME, logger);
+      // The members may have changed, and who they are now was in that state.
+      const open = { ...full, reconfigEnabled: true };
+      await fetchState(engine, await meshOf(open, full.ensemble, engine, bootId, logger), RUNTIME, logger);
     }
     const peers = full.ensemble === undefined ? undefined : await meshOf(full, full.ensemble, engine, bootId, logger);
     const ports = { engine, runtime: RUNTIME, logger, bootId, jitterSeed: randomInt(0, 2 ** 32), audit };
@@ -114,20 +123,9 @@ function listenAttempts({ listenAttempts = 3 }: EnsembleOptions): number {
   return listenAttempts;
 }
 
-/** A member's data belongs to its ensemble. If the member were served alone, it would accept writes that the other members do not know. */
-function refuseOthersData({ ensemble }: ServerOptions, { meta }: StorageEngine): void {
-  const others = meta.founders.filter(({ sid }) => sid !== meta.sid).map(({ sid }) => sid);
-  if (ensemble !== undefined || others.length === 0) return;
-  throw new StorageError(
-    "UNUSABLE",
-    `the data belongs to server ${meta.sid} of an ensemble with the servers ${others.join(", ")}. Served alone, it would go its own ` +
-      "way. Nothing was changed. Start it with its ensemble's server lines, or choose another folder.",
-  );
-}
-
 /** Connections to the other servers of the ensemble. */
 async function meshOf(
-  { frameBytesMax, reconfigEnabled }: SettledOptions,
+  { frameBytesMax, reconfigEnabled, autoJoin }: SettledOptions,
   ensemble: EnsembleOptions,
   engine: StorageEngine,
   bootId: number,
@@ -142,12 +140,14 @@ async function meshOf(
   return new PeerMesh({
     ...(security && { security }),
     ...(login && { authenticate: login.authenticate, loginDemanded: login.isDemanded }),
-    onMembers: (all) => login?.admit(hostsOf(all)),
+    // Whoever writes the settings may let servers in, also while this one has slept through a change and knows an old list.
+    onMembers: (all) => login?.admit(hostsOf([...all, ...members])),
     sid,
     members,
-    guests: reconfigEnabled,
+    guests: reconfigEnabled || autoJoin,
     bootId,
     clusterId: () => engine.meta.clusterId,
+    founders: () => engine.meta.founders,
     configHash: configHash(configurationOf(members)),
     listenHost: listenOnAllIps ? "*" : self.host,
     listenPort: self.peerPort,
@@ -213,7 +213,8 @@ function running(
     secureAddress: secure,
     serving: member.firstServing,
     stopped,
-    commit: () => member.commitAcknowledged(),
+    commit: async () => void (await member.commitAcknowledged()),
+    commitConfirmed: (patienceMs) => member.commitAcknowledged(patienceMs),
     admin,
     stop,
     [Symbol.asyncDispose]: stop,

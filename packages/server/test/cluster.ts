@@ -36,6 +36,8 @@ class HandNetwork {
   private readonly links: Link[] = [];
   /** Sees each message before it goes out, and may put another in its place or, with undefined, lose it. */
   pass: (message: PeerMessage, from: number, to: number) => PeerMessage | undefined = (message) => message;
+  /** What the connections show against these members. */
+  objection: (members: readonly EnsembleMember[]) => string | undefined = () => undefined;
 
   constructor(runtime: HandRuntime) {
     this.runtime = runtime;
@@ -133,6 +135,10 @@ class Port implements PeerNetwork {
 
   congested(): boolean {
     return false;
+  }
+
+  objectionToMembers(members: readonly EnsembleMember[]): string | undefined {
+    return this.network.objection(members);
   }
 
   linkTo(sid: number): Link | undefined {

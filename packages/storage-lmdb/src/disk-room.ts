@@ -5,7 +5,7 @@ import type { Files } from "./files.ts";
 import type { LogFiles } from "./log.ts";
 import type { Logger } from "./logger.ts";
 import { recordBytes } from "./record.ts";
-import type { LmdbState } from "./state.ts";
+import type { State } from "./state-in-memory.ts";
 
 /** A new folder needs at least this many free bytes. Its log needs more, and asks for that itself. */
 export const NEW_FOLDER_BYTES_MIN = 1024 * 1024;
@@ -31,7 +31,7 @@ export interface Judged {
   /** The data folder. */
   readonly name: string;
   readonly log: LogFiles;
-  readonly state: LmdbState;
+  readonly state: State;
   /** The file with the state. */
   readonly statePath: string;
   /** Throws when the meta record would be too large. */

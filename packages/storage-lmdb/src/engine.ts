@@ -8,14 +8,16 @@ import { checkIdentity, EngineOn, invariant, newMeta } from "@rookery/storage/in
 import { checkDataFile } from "./data-file.ts";
 import { NEW_FOLDER_BYTES_MIN } from "./disk-room.ts";
 import { type Files, realFiles } from "./files.ts";
-import { type Lock, lockFolder } from "./lock.ts";
-import { onTwoDisks, placeLog } from "./log-place.ts";
+import { type Lock, lockFolder, lockForReading } from "./lock.ts";
+import { asideOf, onTwoDisks, placeLog } from "./log-place.ts";
 import type { Logger } from "./logger.ts";
 import { LmdbMedium } from "./medium.ts";
-import { MetaFile } from "./meta.ts";
+import { FORMAT_WITH_SUMS, MetaFile } from "./meta.ts";
 import { type Recovered, recoverLog } from "./recovery.ts";
-import { LmdbState } from "./state.ts";
+import { LmdbState, type StateOptions } from "./state.ts";
 import { NO_STATE, stateFolder, statesBeside } from "./state-folders.ts";
+import { type State, StateInMemory } from "./state-in-memory.ts";
+import { UnwrittenFiles } from "./unwritten-files.ts";
 
 export interface LmdbEngineOptions {
   /** The data folder. The engine creates it if it does not exist. */
@@ -86,6 +88,41 @@ export async function openLmdbEngine(options: LmdbEngineOptions): Promise<Storag
   }
 }
 
+/** The least size of a segment. A log that is only read needs no room for more. */
+const SEGMENT_BYTES_MIN = 16_384;
+
+/**
+ * Opens the folder of a server that is stopped, and writes nothing there. The engine shows what a start would find: a torn tail is cut, and a
+ * damaged state is made anew, both in memory. What is committed to the state stays in memory, too. The log takes no entries.
+ *
+ * @throws {@link StorageError} like {@link openLmdbEngine}, and `UNUSABLE` when the folder has no data.
+ */
+export async function readLmdbEngine({
+  folder,
+  tables,
+}: Pick<LmdbEngineOptions, "folder" | "tables">): Promise<StorageEngine> {
+  const began = performance.now();
+  const metaPath = join(folder, "meta");
+  return usable(folder, async () => {
+    const files = new UnwrittenFiles(realFiles, await asideOf(folder));
+    const found = await MetaFile.read(files, metaPath);
+    if (found === undefined) throw new StorageError("UNUSABLE", `${folder} is not the data folder of a server.`);
+    await found.close();
+    const lock = await lockForReading(folder);
+    try {
+      const options = { folder, tables, segmentBytes: SEGMENT_BYTES_MIN, spaceIntervalMs: 0 };
+      return await openLocked(options, files, metaPath, lock, began, inMemory);
+    } catch (error) {
+      await lock.release();
+      throw error;
+    }
+  });
+}
+
+type OpenState = (options: StateOptions, isNew: boolean) => State;
+const inFolder: OpenState = (options) => new LmdbState(options);
+const inMemory: OpenState = (options, isNew) => new StateInMemory(options, isNew);
+
 /** Moves the log to where it should be. The file systems that tests pass know one disk only, so their log is not moved. */
 async function filesFor({ folder, logFolder, logger }: LmdbEngineOptions, files: Files): Promise<Files> {
   if (files !== realFiles) return files;
@@ -99,13 +136,14 @@ async function openLocked(
   metaPath: string,
   lock: Lock,
   began: number,
+  openState = inFolder,
 ): Promise<StorageEngine> {
   const { folder, tables, segmentBytes = 64 * 1024 * 1024, logBytesMax = 512 * 1024 * 1024, logger } = options;
-  invariant(segmentBytes % 4096 === 0 && segmentBytes >= 16_384, () => `segments of ${segmentBytes} bytes`);
+  invariant(segmentBytes % 4096 === 0 && segmentBytes >= SEGMENT_BYTES_MIN, () => `segments of ${segmentBytes} bytes`);
   const logFolder = join(folder, "log");
   const found = await MetaFile.read(files, metaPath);
   let metaFile = found;
-  let state: LmdbState | undefined;
+  let state: State | undefined;
   let recovered: Recovered | undefined;
   let medium: LmdbMedium | undefined;
   try {
@@ -147,10 +185,11 @@ async function openLocked(
       tables,
       freeBytes: () => files.freeBytes(folder),
       copiesOnWrite: (await files.copiesOnWrite?.(folder)) ?? false,
+      hasSums: () => (metaFile?.format ?? FORMAT_WITH_SUMS) >= FORMAT_WITH_SUMS,
       onDamage: (error: StorageError) => medium?.damaged(error),
     };
     // Do not give LMDB a damaged file: it would crash.
-    let opened = broken === undefined ? new LmdbState({ ...stateOptions, path: statePath }) : undefined;
+    let opened = broken === undefined ? openState({ ...stateOptions, path: statePath }, false) : undefined;
     state = opened;
     let check = opened?.checking();
     const damage =
@@ -196,7 +235,7 @@ async function openLocked(
       const path = stateLost === undefined ? stateFolder(folder, ++number) : join(folder, NO_STATE);
       await files.removeFolder(path);
       await files.makeFolder(path);
-      opened = new LmdbState({ ...stateOptions, path });
+      opened = openState({ ...stateOptions, path }, true);
       state = opened;
       await files.syncFolder(path);
       await files.syncFolder(folder);
@@ -229,7 +268,7 @@ async function openLocked(
     const engine = new EngineOn(medium, { tables, drawNonce: newNonce, every }, room);
     medium.engine = engine;
     await room.begin();
-    if (stateLost === undefined) void medium.tend(check ?? opened.checking());
+    if (stateLost === undefined && openState === inFolder) void medium.tend(check ?? opened.checking());
     return engine;
   } catch (error) {
     await recovered?.active.close();
@@ -241,14 +280,14 @@ async function openLocked(
 
 /** Updates the meta record to what recovery made of the folder. */
 async function renewRecord(file: MetaFile, identity: Meta, state: number, damage: string | undefined): Promise<void> {
-  const { meta, start, clean, isOld } = file;
+  const { meta, start, clean } = file;
   const isSame = meta.nonce === identity.nonce && start?.begun !== false && file.state === state;
   // The mark of an orderly close must go before the log is written to. A new nonce must be stored, so that no second one is drawn.
-  if (!clean && isSame && !isOld && file.damage === damage) return;
+  if (!clean && isSame && file.damage === damage) return;
   const renewed = { meta: identity, state, start: start && { ...start, begun: true }, damage };
   await file.write(renewed);
-  // Write both slots. If one of them is damaged later, an earlier program still refuses the folder, or finds the state in force.
-  if (!isSame || isOld) await file.write(renewed);
+  // Write both slots. If one of them is damaged later, the state in force is still found.
+  if (!isSame) await file.write(renewed);
 }
 
 /** Checks records of the state for `ms` milliseconds. Returns what is wrong with a record, if it finds a damaged one. */

@@ -1,4 +1,7 @@
 /** Opens LMDB as this engine needs it, with the caller's tables and one table of the engine's own. */
+import { constants, copyFileSync, mkdtempSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import type { LogPosition } from "@rookery/storage";
 import { GENESIS } from "@rookery/storage";
 import { invariant } from "@rookery/storage/internal";
@@ -48,6 +51,46 @@ export function openEnvironment(path: string, names: readonly string[], durable:
   const table = (name: string): Table =>
     root.openDB<Buffer, Buffer>({ name, encoding: "binary", keyEncoding: "binary" }) as Table;
   return { root, control: table(CONTROL_TABLE), tables: names.map(table) };
+}
+
+/** A table that a stored state does not have yet. */
+const EMPTY = { get: () => undefined, getBinaryFast: () => undefined, getRange: () => [], getKeys: () => [] };
+
+/**
+ * Opens a state for reading, and writes nothing to its folder. LMDB needs a lock table even so, which lies in a folder of its own for that
+ * moment. Undefined when there is no state yet.
+ */
+export function readEnvironment(path: string, names: readonly string[]): Environment | undefined {
+  const file = resolve(path, "data.mdb");
+  if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) === 0) return undefined;
+  const scratch = mkdtempSync(join(tmpdir(), "rookery-"));
+  // Windows removes no file that is open.
+  process.once("exit", () => rmSync(scratch, { recursive: true, force: true }));
+  try {
+    lead(join(scratch, "data.mdb"), file);
+    const root = open<Buffer, Buffer>({
+      path: scratch,
+      noSubdir: false,
+      encoding: "binary",
+      keyEncoding: "binary",
+      readOnly: true,
+      maxDbs: names.length + 4,
+    });
+    const table = (name: string): Table =>
+      (root.openDB<Buffer, Buffer>({ name, encoding: "binary", keyEncoding: "binary" }) ?? EMPTY) as Table;
+    return { root, control: table(CONTROL_TABLE), tables: names.map(table) };
+  } finally {
+    if (process.platform !== "win32") rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+/** Gives a file another name. Not everybody may make links on Windows, and not every file system has them. */
+function lead(name: string, file: string): void {
+  try {
+    symlinkSync(file, name);
+  } catch {
+    copyFileSync(file, name, constants.COPYFILE_FICLONE);
+  }
 }
 
 /** @throws The cause when the batch failed. */

@@ -1,11 +1,13 @@
 /** Reads and cuts the log of a folder that no engine has open. This also works on a log that an engine refuses because of damage. */
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type LogPosition, StorageError } from "@rookery/storage";
-import { realFiles } from "./files.ts";
+import { type Files, realFiles } from "./files.ts";
+import { asideOf } from "./log-place.ts";
 import { MetaFile } from "./meta.ts";
 import { SEGMENT_HEADER_BYTES } from "./record.ts";
 import { liveSegments } from "./recovery.ts";
 import { corrupt, type Segment, walk, writeSegmentHeader } from "./segment.ts";
+import { UnwrittenFiles } from "./unwritten-files.ts";
 
 /** An entry and its offset. While a file is read, only the entries of one piece are in memory. */
 interface Visited {
@@ -18,10 +20,11 @@ interface Visited {
  * @throws {@link StorageError} `CORRUPT` where the log is damaged, after it has yielded all whole entries before the damage.
  */
 export async function* readStoredLog(folder: string): AsyncGenerator<LogEntry, void> {
-  const segments = await segmentsOf(folder);
+  const files = new UnwrittenFiles(realFiles, await asideOf(folder));
+  const segments = await segmentsOf(files, folder);
   let last: LogPosition = GENESIS;
   for (const [at, segment] of segments.entries()) {
-    const file = await realFiles.open(segment.path, "existing");
+    const file = await files.open(segment.path, "existing");
     try {
       let start = { offset: SEGMENT_HEADER_BYTES, previous: segment.header.previous };
       for (;;) {
@@ -56,7 +59,7 @@ const ENTRIES_AT_ONCE = 1024;
  * holds entries above `index`, the next engine refuses the folder.
  */
 export async function cutStoredLog(folder: string, index: number): Promise<void> {
-  const segments = await segmentsOf(folder);
+  const segments = await segmentsOf(realFiles, folder);
   for (const segment of segments.toReversed()) {
     if (segment.header.previous.index >= index && segment !== segments[0]) {
       await realFiles.remove(segment.path);
@@ -89,10 +92,10 @@ export async function cutStoredLog(folder: string, index: number): Promise<void>
 
 const ZEROS = Buffer.alloc(1024 * 1024);
 
-async function segmentsOf(folder: string): Promise<Segment[]> {
-  const found = await MetaFile.read(realFiles, join(folder, "meta"));
+async function segmentsOf(files: Files, folder: string): Promise<Segment[]> {
+  const found = await MetaFile.read(files, join(folder, "meta"));
   if (found === undefined) throw new StorageError("UNUSABLE", `${folder} is not the data folder of a server.`);
   const { meta, start } = found;
   await found.close();
-  return liveSegments(realFiles, join(folder, "log"), meta, start);
+  return liveSegments(files, join(folder, "log"), meta, start);
 }

@@ -53,6 +53,32 @@ export async function lockFolder(folder: string): Promise<Lock> {
   }
 }
 
+/**
+ * Like {@link lockFolder}, without a file in the folder. Containers that share the folder but not the network do not see this lock. A process
+ * that writes there is found in any case.
+ */
+export async function lockForReading(folder: string): Promise<Lock> {
+  const { dev, ino } = await fs.stat(folder, { bigint: true });
+  const name = `rookery-${dev}-${ino}`;
+  if (process.platform === "win32") return holding(await take(`\\\\.\\pipe\\${name}`, folder));
+  const servers = process.platform === "linux" ? await takeAbstract(name, folder) : [];
+  const release = async (): Promise<void> => {
+    for (const server of servers) await close(server);
+  };
+  const handle = await fs.open(folder, constants.O_RDONLY | constants.O_DIRECTORY);
+  try {
+    const prefix = process.platform === "linux" ? `/proc/self/fd/${handle.fd}/` : `${folder}/`;
+    const holder = await ask(`${prefix}lock`);
+    if (holder !== undefined) throw lockedBy(holder, folder);
+    return { release };
+  } catch (error) {
+    await release();
+    throw error;
+  } finally {
+    await handle.close();
+  }
+}
+
 /** Length of a socket's name on Linux, in bytes: `sun_path` of unix(7). */
 const SOCKET_NAME_BYTES = 108;
 

@@ -80,6 +80,12 @@ export async function placeLog(folder: string, wanted: string | undefined, logge
   return target;
 }
 
+/** The name of the log, and the one that it has on the disk, when a move was cut short between two names. */
+export async function asideOf(folder: string): Promise<readonly [name: string, found: string] | undefined> {
+  const [link, aside] = [join(folder, "log"), join(folder, ASIDE)];
+  return !(await exists(link)) && (await exists(aside)) ? [link, aside] : undefined;
+}
+
 /** A file system that watches both disks. Its free room is that of the fuller disk. */
 export function onTwoDisks(files: Files, logFolder: string): Files {
   return {

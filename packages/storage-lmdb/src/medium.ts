@@ -3,21 +3,32 @@
  * order and of failures.
  */
 import { join } from "node:path";
-import type { KeyRange, LogEntry, LogPosition, MediumReader, StateChange, StorageError } from "@rookery/storage";
+import {
+  EPOCH_START,
+  type KeyRange,
+  type LogEntry,
+  type LogPosition,
+  type MediumReader,
+  type StateChange,
+  type StorageError,
+} from "@rookery/storage";
 import { type EngineMedium, type EngineOn, type EngineWrite, invariant } from "@rookery/storage/internal";
 import { DiskRoom, type Judged, type RoomOptions } from "./disk-room.ts";
 import type { Files } from "./files.ts";
 import type { Lock } from "./lock.ts";
 import { LogFiles } from "./log.ts";
 import type { Logger } from "./logger.ts";
-import type { LogStart, MetaFile } from "./meta.ts";
+import { FORMAT_WITH_SUMS, type LogStart, type MetaFile } from "./meta.ts";
 import type { Recovered } from "./recovery.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
 import { StateDraft } from "./state-draft.ts";
 import { NO_STATE, stateFolder } from "./state-folders.ts";
+import type { State } from "./state-in-memory.ts";
 
 /** Pause between two steps of the upkeep in the background, in milliseconds. */
 const TEND_PAUSE_MS = 20;
+
+const NO_CHECK = (function* (): Generator<void, void> {})();
 
 /** What a start has found and made ready. */
 export interface MediumParts extends RoomOptions {
@@ -27,7 +38,7 @@ export interface MediumParts extends RoomOptions {
   readonly meta: MetaFile;
   readonly recovered: Recovered;
   readonly logBytesMax: number;
-  readonly state: LmdbState;
+  readonly state: State;
   readonly stateOptions: Omit<StateOptions, "path">;
   readonly recovery: EngineMedium["found"]["recovery"] & {};
   readonly logger: Logger | undefined;
@@ -42,7 +53,7 @@ export class LmdbMedium implements EngineMedium, Judged {
   readonly room: DiskRoom;
   readonly #parts: MediumParts;
   readonly #meta: MetaFile;
-  #state: LmdbState;
+  #state: State;
   /** True while the state is lost and no installation has replaced it. */
   #lacksState: boolean;
   /** The state that an installation writes. */
@@ -50,7 +61,7 @@ export class LmdbMedium implements EngineMedium, Judged {
   /** Where the log begins after the installation. */
   #start: LogStart | undefined;
   /** Replaced states that still have open snapshots, or whose folders are being removed. */
-  readonly #leaving = new Map<LmdbState, Promise<void>>();
+  readonly #leaving = new Map<State, Promise<void>>();
   #tending: NodeJS.Timeout | undefined;
   #isDamaged = false;
   #failure: StorageError | undefined;
@@ -77,7 +88,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     this.found = { meta: meta.meta, base: this.log.base, last: recovered.last, applied: state.applied, recovery };
   }
 
-  get state(): LmdbState {
+  get state(): State {
     return this.#state;
   }
 
@@ -90,6 +101,7 @@ export class LmdbMedium implements EngineMedium, Judged {
   write(write: EngineWrite): Promise<void> {
     switch (write.type) {
       case "append":
+        if (this.format < FORMAT_WITH_SUMS) return this.#appendToOld(write);
         return this.log.append(write.entries, write.checksums, write.commitHint);
       case "truncate":
         return this.log.truncate(write.last);
@@ -106,6 +118,23 @@ export class LmdbMedium implements EngineMedium, Judged {
       case "discard":
         return this.#discard();
     }
+  }
+
+  get format(): number {
+    return this.#meta.format;
+  }
+
+  async useFormat(format: number): Promise<void> {
+    if (format <= this.format) return;
+    await this.#meta.raise(format);
+    // Records of the state get their checksums in the background.
+    void this.tend(NO_CHECK);
+  }
+
+  /** Programs that know an early format alone must not open a log with entries that they do not know. */
+  async #appendToOld({ entries, checksums, commitHint }: Extract<EngineWrite, { type: "append" }>): Promise<void> {
+    if (entries.some(({ kind }) => kind > EPOCH_START)) await this.useFormat(FORMAT_WITH_SUMS);
+    await this.log.append(entries, checksums, commitHint);
   }
 
   assertMetaFits(meta: MetaFile["meta"]): void {
@@ -202,7 +231,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     const path = stateFolder(this.name, this.#meta.state + 1);
     await files.removeFolder(path);
     await files.makeFolder(path);
-    return new StateDraft(path, stateOptions.tables);
+    return new StateDraft(path, stateOptions.tables, stateOptions.hasSums());
   }
 
   /**
@@ -239,7 +268,7 @@ export class LmdbMedium implements EngineMedium, Judged {
   }
 
   /** Waits until nothing reads from a replaced state any more. Then removes its folder. */
-  async #leave(state: LmdbState, number: number): Promise<void> {
+  async #leave(state: State, number: number): Promise<void> {
     const stoodIn = this.#lacksState;
     await state.retire();
     if (stoodIn) await this.#removeState(join(this.name, NO_STATE));

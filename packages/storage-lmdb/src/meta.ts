@@ -9,11 +9,16 @@ import { checksumOf, invariant } from "@rookery/storage/internal";
 import type { File, Files } from "./files.ts";
 import { isZero } from "./record.ts";
 
-/**
- * Version 2 says which folder holds the state, and where the log begins. Version 3 adds checksums to the records of the state. A
- * program that knows only version 2 would take these checksums for data, so it has to refuse the folder.
- */
+/** The newest format. New folders have it. */
 const FORMAT_VERSION = 3;
+/**
+ * From this format on, records of the state have checksums, and the log has entries of any kind. Programs that know only version 2 would take
+ * the checksums for data, so they have to refuse the folder. A folder of an earlier format keeps it until somebody allows the next one:
+ * until then, the release that made it can open it.
+ */
+export const FORMAT_WITH_SUMS = 3;
+/** Version 2 says which folder holds the state, and where the log begins. Whoever knows version 1 knows this one, too. */
+const FORMAT_WITHOUT_SUMS = 2;
 const SLOT_BYTES = 4096;
 const HEADER_BYTES = 28;
 const MAGIC = Buffer.from("ROOKMETA", "latin1");
@@ -52,14 +57,13 @@ export class MetaFile {
   readonly #file: File;
   #body: Body;
   #sequence: number;
-  /** Format version of the newest slot. */
-  #version: number;
+  #format: number;
   /** Writes run one at a time, in the order in which they were requested. */
   #writes: Promise<void> = Promise.resolve();
 
-  private constructor(file: File, body: Body, sequence: number, version = FORMAT_VERSION) {
+  private constructor(file: File, body: Body, sequence: number, format = FORMAT_VERSION) {
     this.#file = file;
-    this.#version = version;
+    this.#format = Math.max(format, FORMAT_WITHOUT_SUMS);
     this.#body = body;
     this.#sequence = sequence;
   }
@@ -84,9 +88,17 @@ export class MetaFile {
     return this.#body.damage;
   }
 
-  /** True when the record has an earlier format. */
-  get isOld(): boolean {
-    return this.#version < FORMAT_VERSION;
+  /** The format of the folder. */
+  get format(): number {
+    return this.#format;
+  }
+
+  /** Gives the folder a later format. Resolves when no earlier program opens it any more, whichever slot is damaged later. */
+  async raise(format: number): Promise<void> {
+    if (format <= this.#format) return;
+    this.#format = Math.min(format, FORMAT_VERSION);
+    await this.write({});
+    await this.write({});
   }
 
   /** Reads the record and changes nothing. Resolves to undefined when there is no record. */
@@ -124,7 +136,7 @@ export class MetaFile {
     await files.remove(draft);
     const file = await files.open(draft, "create");
     const body: Body = { meta, clean: undefined, state: 0, start: undefined };
-    await file.write(Buffer.concat([encode(body, 1), Buffer.alloc(SLOT_BYTES)]), 0);
+    await file.write(Buffer.concat([encode(body, 1, FORMAT_VERSION), Buffer.alloc(SLOT_BYTES)]), 0);
     await files.rename(draft, path);
     await files.syncFolder(folder);
     return new MetaFile(file, body, 1);
@@ -132,17 +144,16 @@ export class MetaFile {
 
   /** Throws when a record with `meta` would be too large. That is a bug of the caller, who need not wait for a write to find out. */
   assertFits(meta: Meta): void {
-    encode({ ...this.#body, meta }, this.#sequence);
+    encode({ ...this.#body, meta }, this.#sequence, this.#format);
   }
 
   /** Writes the record with these changes. This removes the mark of an orderly close, unless `changes` has a new one. */
   write(changes: Partial<Body>): Promise<void> {
     const body = { ...this.#body, clean: undefined, ...changes };
     const sequence = this.#sequence + 1;
-    const slot = encode(body, sequence);
+    const slot = encode(body, sequence, this.#format);
     this.#body = body;
     this.#sequence = sequence;
-    this.#version = FORMAT_VERSION;
     const write = this.#writes.then(() => this.#file.write(slot, sequence % 2 === 1 ? 0 : SLOT_BYTES));
     this.#writes = write.catch(() => {});
     return write;
@@ -154,7 +165,7 @@ export class MetaFile {
   }
 }
 
-function encode(body: Body, sequence: number): Buffer {
+function encode(body: Body, sequence: number, format: number): Buffer {
   const text = Buffer.from(JSON.stringify(body));
   invariant(
     text.length <= SLOT_BYTES - HEADER_BYTES,
@@ -162,7 +173,7 @@ function encode(body: Body, sequence: number): Buffer {
   );
   const slot = Buffer.alloc(SLOT_BYTES);
   MAGIC.copy(slot);
-  slot.writeUInt32LE(FORMAT_VERSION, 8);
+  slot.writeUInt32LE(format, 8);
   slot.writeUInt32LE(text.length, 12);
   slot.writeBigUInt64LE(BigInt(sequence), 16);
   text.copy(slot, HEADER_BYTES);

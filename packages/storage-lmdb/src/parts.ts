@@ -80,17 +80,30 @@ export class Parts {
   finish(path: string): boolean {
     const notes = [...this.#notes.getKeys(NOTES)];
     if (notes.length === 0) return false;
-    const mark = this.#notes.get(MARK_KEY);
-    const count = mark && this.#noted(MARK_KEY, mark, path).readUInt32BE(NOTE.length);
+    const parts = this.noted(path);
     this.#root.transactionSync(() => {
       // Without a mark the notes are incomplete, and none of their changes has been made. Then they are only removed.
-      for (let part = 0; part < (count ?? 0); part++) {
-        const key = keyOf(part);
-        this.#put(decode(this.#noted(key, this.#notes.get(key), path)));
-      }
+      for (const part of parts ?? []) this.#put(part);
       for (const key of notes) void this.#notes.remove(key);
     });
-    return count !== undefined;
+    return parts !== undefined;
+  }
+
+  /**
+   * The changes of a commit that an earlier run had noted and not finished. Undefined if there are none.
+   * @throws {@link StorageError} `CORRUPT` when the disk has changed the notes.
+   */
+  noted(path: string): Iterable<Iterable<StoredChange>> | undefined {
+    const mark = this.#notes.get(MARK_KEY);
+    if (mark === undefined) return undefined;
+    const count = this.#noted(MARK_KEY, mark, path).readUInt32BE(NOTE.length);
+    const read = (part: number): Iterable<StoredChange> => {
+      const key = keyOf(part);
+      return decode(this.#noted(key, this.#notes.get(key), path));
+    };
+    return (function* () {
+      for (let part = 0; part < count; part++) yield read(part);
+    })();
   }
 
   #noted(key: Buffer, stored: Buffer | undefined, path: string): Buffer {

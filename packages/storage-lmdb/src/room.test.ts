@@ -7,6 +7,7 @@ import { describe, expect, it } from "vitest";
 import { openLmdbEngine } from "./index.ts";
 import type { LmdbMedium } from "./medium.ts";
 import { needOf, PAGE_BYTES } from "./room.ts";
+import type { LmdbState } from "./state.ts";
 
 describe("the room that a commit asks for", () => {
   it("counts a page for each change in a place of its own, and pages above them", () => {
@@ -38,7 +39,7 @@ describe("the room that a commit asks for", () => {
               key: key((from + n * 31) % 20_000),
               value: bytes === 0 ? undefined : Buffer.alloc(bytes, n),
             }));
-            const { scattered, together } = needOf(changes, medium.state.shapes);
+            const { scattered, together } = needOf(changes, (medium.state as LmdbState).shapes);
             const before = (await stat(data)).size;
             await engine.state.commit(changes, GENESIS);
             const grown = ((await stat(data)).size - before) / PAGE_BYTES;

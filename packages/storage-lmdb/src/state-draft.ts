@@ -22,10 +22,12 @@ export class StateDraft {
   readonly #path: string;
   readonly #names: readonly string[];
   readonly #environment: Environment;
+  readonly #hasSums: boolean;
   #closing: Promise<void> | undefined;
 
-  constructor(path: string, tables: readonly string[]) {
+  constructor(path: string, tables: readonly string[], hasSums: boolean) {
     this.#path = path;
+    this.#hasSums = hasSums;
     this.#names = tables;
     this.#environment = openEnvironment(path, tables, false);
   }
@@ -36,7 +38,8 @@ export class StateDraft {
       root.batch(() => {
         // Append the rows, so that pages become full. Inserts in the middle of a table would split pages in halves.
         for (const { table, key, value } of rows) {
-          void (tables[table] as Table).put(bufferOf(key), withSum(key, value as Uint8Array), { append: true });
+          const stored = this.#hasSums ? withSum(key, value as Uint8Array) : bufferOf(value as Uint8Array);
+          void (tables[table] as Table).put(bufferOf(key), stored, { append: true });
         }
       }),
     );
@@ -48,7 +51,8 @@ export class StateDraft {
     await committed(
       root.batch(() => {
         void control.put(APPLIED_KEY, encodePosition(position));
-        void control.put(SUMS_KEY, Sums.everywhere(this.#names).encode());
+        const sums = this.#hasSums ? Sums.everywhere(this.#names) : Sums.nowhere(this.#names);
+        void control.put(SUMS_KEY, sums.encode());
       }),
     );
     await this.close();

@@ -12,6 +12,7 @@ import {
   causeOf,
   committed,
   decodePosition,
+  type Environment,
   encodePosition,
   openEnvironment,
   PLACE_KEY,
@@ -54,6 +55,8 @@ export interface StateOptions {
   readonly freeBytes: () => Promise<number>;
   /** Whether overwriting a page takes new room. If so, free pages within the file do not count as room. */
   readonly copiesOnWrite: boolean;
+  /** Whether records may have checksums. A folder of an early format has none, so that early programs can read it. */
+  readonly hasSums: () => boolean;
   /** Called when a record is not what was written. The read that found it throws the same error. */
   readonly onDamage: (error: StorageError) => void;
 }
@@ -78,15 +81,15 @@ export class LmdbState implements MediumReader {
   #onLastSnapshot: (() => void) | undefined;
   #closed = false;
 
-  constructor(options: StateOptions) {
+  constructor(options: StateOptions, environment: Environment = openEnvironment(options.path, options.tables, true)) {
     this.#options = options;
-    const { root, control, tables } = openEnvironment(options.path, options.tables, true);
+    const { root, control, tables } = environment;
     this.#root = root;
     this.#control = control;
     this.#tables = tables;
     this.#parts = new Parts(root, control, [...tables, control]);
     this.#applied = GENESIS;
-    this.#sums = Sums.everywhere(options.tables);
+    this.#sums = options.hasSums() ? Sums.everywhere(options.tables) : Sums.nowhere(options.tables);
     this.#learn();
   }
 
@@ -96,6 +99,22 @@ export class LmdbState implements MediumReader {
    */
   finishCommit(): void {
     if (this.#parts.finish(this.#options.path)) this.#learn();
+  }
+
+  /** What {@link finishCommit} would change, in memory: rows, and the position that they belong to. */
+  begunCommit(): { readonly changes: Iterable<StateChange>; readonly applied: LogPosition } | undefined {
+    const parts = this.#parts.noted(this.#options.path);
+    if (parts === undefined) return undefined;
+    const changes: StateChange[] = [];
+    let applied = this.#applied;
+    for (const part of parts) {
+      for (const { table, key, value } of part) {
+        if (table < this.#tables.length)
+          changes.push({ table, key, value: value && this.#sums.has(table, key) ? withoutSum(key, value) : value });
+        else if (key.equals(APPLIED_KEY)) applied = decodePosition(value);
+      }
+    }
+    return { changes, applied };
   }
 
   #learn(): void {
@@ -129,7 +148,8 @@ export class LmdbState implements MediumReader {
   async refusal(changes: readonly StateChange[]): Promise<StorageError | undefined> {
     this.#committing = "at once";
     await this.#summing?.catch(() => {});
-    if (changes.length > WHOLE_ROWS_MAX && (await this.#hasRoomForParts(changes))) {
+    // Programs that know no checksums know no commit in parts either.
+    if (changes.length > WHOLE_ROWS_MAX && this.#options.hasSums() && (await this.#hasRoomForParts(changes))) {
       this.#committing = "in parts";
       return undefined;
     }
@@ -223,7 +243,7 @@ export class LmdbState implements MediumReader {
    */
   async addSums(): Promise<boolean> {
     const { next } = this.#sums;
-    if (next === undefined || this.#closed) return false;
+    if (next === undefined || this.#closed || !this.#options.hasSums()) return false;
     if (this.#committing !== undefined) return true;
     this.#summing = this.#addSums(next.table, next.after);
     try {

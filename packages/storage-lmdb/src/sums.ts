@@ -56,6 +56,10 @@ export class Sums {
     );
   }
 
+  static nowhere(names: readonly string[]): Sums {
+    return Sums.decode(names, undefined);
+  }
+
   /** Tables are stored by name, since a later version may have other tables, or another order. */
   static decode(names: readonly string[], bytes: Uint8Array | undefined): Sums {
     const stored = (bytes ? JSON.parse(Buffer.from(bytes).toString()) : {}) as Stored;

@@ -1,7 +1,9 @@
+import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { mediumSuite } from "@rookery/storage/conformance";
-import { describe, expect, it } from "vitest";
-import { openEngine, openSqliteMedium } from "./index.ts";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { openEngine, openSqliteMedium, readEngine } from "./index.ts";
 import { findSqlite } from "./sqlite.ts";
 
 const here = findSqlite() !== undefined;
@@ -15,6 +17,32 @@ describe.runIf(here)("sqlite", () => {
     open: openSqliteMedium,
     module: runsSources ? new URL("./index.ts", import.meta.url) : undefined,
     execArgv: ["--conditions=@rookery/source"],
+  });
+});
+
+describe.runIf(here)("a folder of SQLite's", () => {
+  it("of a newer format is refused, and is read without a change", async () => {
+    const folder = await mkdtemp(join(tmpdir(), "rookery-sqlite-"));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    const options = { folder, tables: ["t"] };
+    const engine = await openEngine(options);
+    await expect(readEngine(options)).rejects.toMatchObject({ code: "LOCKED" });
+    const key = Buffer.from("a");
+    await engine.state.commit([{ table: 0, key, value: Buffer.from("1") }], engine.log.last);
+    await engine.close();
+    const contents = async () =>
+      Promise.all((await readdir(folder)).map(async (name) => [name, await readFile(join(folder, name))]));
+    const before = await contents();
+    const reading = await readEngine(options);
+    await reading.state.commit([{ table: 0, key: Buffer.from("b"), value: key }], reading.log.last);
+    expect(Buffer.from(reading.state.get(0, key) ?? []).toString()).toBe("1");
+    await reading.close();
+    expect(await contents()).toEqual(before);
+    const { DatabaseSync } = findSqlite() as NonNullable<ReturnType<typeof findSqlite>>;
+    const database = new DatabaseSync(join(folder, "rookery.sqlite"));
+    database.exec("PRAGMA user_version = 1");
+    database.close();
+    await expect(openEngine(options)).rejects.toMatchObject({ code: "NEWER_FORMAT" });
   });
 });
 

@@ -1,8 +1,11 @@
 /** A storage engine for Rookery on SQLite: one file, and nothing to install. Slower than the default engine, and a small example of a medium. */
 import { randomBytes } from "node:crypto";
-import { mkdir } from "node:fs/promises";
+import { constants } from "node:fs";
+import { copyFile, mkdir, mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { type EngineOptions, engineOn, type StorageEngine } from "@rookery/storage";
-import { openSqliteMedium } from "./medium.ts";
+import { assertStopped, DATA_FILES, openSqliteMedium } from "./medium.ts";
 
 /** As every engine package exports it: `storageEngine=@rookery/storage-sqlite` in zoo.cfg. */
 export async function openEngine({ folder, ...options }: EngineOptions): Promise<StorageEngine> {
@@ -12,6 +15,30 @@ export async function openEngine({ folder, ...options }: EngineOptions): Promise
     return engineOn(medium, { ...options, drawNonce, every });
   } catch (error) {
     await medium.close();
+    throw error;
+  }
+}
+
+/** Opens a copy of the data, and writes nothing to the folder. SQLite cannot read a database that was not closed without writing. */
+export async function readEngine({ folder, ...options }: EngineOptions): Promise<StorageEngine> {
+  assertStopped(folder);
+  const copy = await mkdtemp(join(tmpdir(), "rookery-"));
+  const remove = (): Promise<void> => rm(copy, { recursive: true, force: true });
+  try {
+    for (const name of DATA_FILES) {
+      await copyFile(join(folder, name), join(copy, name), constants.COPYFILE_FICLONE).catch((error) => {
+        if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+      });
+    }
+    const medium = openSqliteMedium(copy, options.tables);
+    const closeMedium = medium.close.bind(medium);
+    const close = async (): Promise<void> => {
+      await closeMedium();
+      await remove();
+    };
+    return engineOn(Object.assign(medium, { close }), { ...options, drawNonce });
+  } catch (error) {
+    await remove();
     throw error;
   }
 }

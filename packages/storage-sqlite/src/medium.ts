@@ -21,6 +21,9 @@ import {
 import { type Database, findSqlite, type Statement } from "./sqlite.ts";
 
 const FILE = "rookery.sqlite";
+const LOCK = "lock.sqlite";
+/** The database, and what was written to it last. */
+export const DATA_FILES = [FILE, `${FILE}-wal`] as const;
 /** Rows that a scan takes at a time; its visitor may read and write between them. */
 const SCAN_ROWS = 256;
 
@@ -31,12 +34,12 @@ export function openSqliteMedium(folder: string, tables: readonly string[]): Med
     throw new StorageError("UNUSABLE", `Node ${process.versions.node} has no SQLite: 22.13 or newer has.`);
   const path = join(folder, FILE);
   // Held for as long as the medium is open. Not on the data itself, which snapshots read over connections of their own.
-  const lock = new sqlite.DatabaseSync(join(folder, "lock.sqlite"));
+  const lock = new sqlite.DatabaseSync(join(folder, LOCK));
   try {
     lock.exec("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE");
   } catch (cause) {
     lock.close();
-    throw new StorageError("LOCKED", `another process has ${folder} open. Stop it, or use another folder.`, { cause });
+    throw lockedError(folder, cause);
   }
   try {
     return new SqliteMedium(path, tables, lock, () => new sqlite.DatabaseSync(path));
@@ -44,6 +47,38 @@ export function openSqliteMedium(folder: string, tables: readonly string[]): Med
     lock.close();
     throw error;
   }
+}
+
+/** The format of the file. A later release that writes another one raises it, so that this one refuses the file. */
+const FORMAT = 0;
+
+function assertKnown(database: Database, path: string): void {
+  const { user_version: format } = database.prepare("PRAGMA user_version").get() as { readonly user_version: number };
+  if (format <= FORMAT) return;
+  database.close();
+  throw new StorageError(
+    "NEWER_FORMAT",
+    `${path} has format ${format}, and this program knows formats up to ${FORMAT}. Nothing was changed. Start the newer program that wrote it.`,
+  );
+}
+
+/** Writes nothing. @throws `StorageError` `LOCKED` when another process has the folder. */
+export function assertStopped(folder: string): void {
+  const path = join(folder, LOCK);
+  const sqlite = findSqlite();
+  if (sqlite === undefined || statSync(path, { throwIfNoEntry: false }) === undefined) return;
+  const lock = new sqlite.DatabaseSync(path, { readOnly: true });
+  try {
+    lock.prepare("SELECT count(*) FROM sqlite_schema").get();
+  } catch (cause) {
+    throw lockedError(folder, cause);
+  } finally {
+    lock.close();
+  }
+}
+
+function lockedError(folder: string, cause: unknown): StorageError {
+  return new StorageError("LOCKED", `another process has ${folder} open. Stop it, or use another folder.`, { cause });
 }
 
 class SqliteMedium implements Medium {
@@ -64,6 +99,7 @@ class SqliteMedium implements Medium {
     this.#connect = connect;
     const database = connect();
     this.#database = database;
+    assertKnown(database, path);
     // FULL flushes at each commit.
     database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
     database.exec(`

@@ -1,5 +1,5 @@
 /** What the log and the state of an engine on a medium need from the engine itself, and what the engine can use of its medium. */
-import type { Recovery, StorageError } from "./engine.ts";
+import type { Recovery, StorageEngine, StorageError } from "./engine.ts";
 import type { LogEntry, LogPosition } from "./log.ts";
 import type { Medium, Write } from "./medium.ts";
 import type { Done } from "./write-queue.ts";
@@ -31,6 +31,9 @@ export interface EngineMedium extends Omit<Medium, "found" | "readLog" | "sizes"
   /** Whether the log stays when a state at `position` is put in force. By default an installation empties the log. */
   keepsLog?(position: LogPosition): Promise<boolean>;
   sizes(): { readonly stateBytes: number; readonly logBytes: number; readonly freeBytes?: number };
+  /** See {@link StorageEngine.format}. */
+  readonly format?: number;
+  useFormat?(format: number): Promise<void>;
   /** Called once, when the engine has ended because of this error. */
   failed?(error: StorageError): void;
 }

@@ -96,6 +96,13 @@ export interface StorageEngine extends AsyncDisposable {
    */
   install(position: LogPosition): Promise<Installation>;
   readonly recovery: Recovery;
+  /**
+   * The format of what is stored, for an engine with several. Folders of earlier releases keep theirs, so that these can open them again,
+   * until {@link StorageEngine.useFormat} allows a later one.
+   */
+  readonly format?: number | undefined;
+  /** Allows this format, and those before it. Resolves when programs that do not know it refuse the data. */
+  useFormat?(format: number): Promise<void>;
   readonly space: Space;
   /** Called on each change of `space`. */
   onSpace: ((space: Space) => void) | undefined;
@@ -125,6 +132,11 @@ export interface EngineOptions {
 export interface EnginePackage {
   /** Rejects with a {@link StorageError}. */
   openEngine(options: EngineOptions): Promise<StorageEngine>;
+  /**
+   * Opens the folder of a server that is stopped, and writes nothing there. What is committed to the engine's state stays in memory or in
+   * a copy. Commands that only read use it. Without it, they copy the whole folder.
+   */
+  readEngine?(options: EngineOptions): Promise<StorageEngine>;
 }
 
 export type StorageErrorCode =
@@ -146,7 +158,7 @@ export class StorageError extends Error {
   override readonly name = "StorageError";
   readonly code: StorageErrorCode;
 
-  constructor(code: StorageErrorCode, message: string, options?: ErrorOptions) {
+  constructor(code: StorageErrorCode, message: string, options?: { readonly cause?: unknown }) {
     super(message, options);
     this.code = code;
   }

@@ -6,4 +6,5 @@ export type { Room } from "./free-room.ts";
 export { checkIdentity, newMeta } from "./identity.ts";
 export { invariant, name } from "./invariant.ts";
 export { LogOn } from "./log-on.ts";
+export { Overlay } from "./overlay.ts";
 export { WriteQueue } from "./write-queue.ts";

@@ -131,6 +131,9 @@ function applyChange(tree: Tree, transaction: Transaction, results: OperationRes
     case "closeSession":
       closeSession(tree, sessionIdOf(transaction), change.paths);
       return;
+    case "format":
+      tree.setFormat(change.format, change.fromMs);
+      return;
     case "failure":
       return;
     default:

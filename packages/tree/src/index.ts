@@ -25,18 +25,19 @@ export {
   writeMultiHeader,
   writeStat,
 } from "./reads.ts";
-export { MEMBERS_KEY, STATE_TABLES, TABLE } from "./schema.ts";
+export { MEMBERS_KEY, rowOfFormat, STATE_TABLES, TABLE } from "./schema.ts";
 export type { RecordedDigest } from "./state-digest.ts";
 export { type NewState, type NewZnode, rowsOfState, StoredState, type StoredZnode } from "./stored.ts";
 export {
   type Change,
   decodeTransaction,
   encodeTransaction,
+  type FormatChange,
   type Operation,
   sessionIdOf,
   type Transaction,
 } from "./transaction.ts";
-export { Tree, type TreeCommit, type TreeOptions, type TreeSession } from "./tree.ts";
+export { type Formats, Tree, type TreeCommit, type TreeOptions, type TreeSession } from "./tree.ts";
 export { type Registration, type WatchCounts, type Watcher, type WatchLimits, WatchManager } from "./watches.ts";
 export type { Size, Weight } from "./weights.ts";
 export { KIND, type Kind, STAT, type Znode } from "./znode.ts";

@@ -4,6 +4,7 @@
  * listing children is one range scan. Ids are never reused.
  */
 import { createHash } from "node:crypto";
+import type { StateChange } from "@rookery/storage";
 
 /** Names of the tables, in the order of {@link TABLE}. An engine is opened with these. */
 export const STATE_TABLES: readonly string[] = ["meta", "node", "acl", "session", "ephemeral", "due"];
@@ -27,6 +28,15 @@ export const DIGEST_SINCE_FORMAT = 2;
 export const META_KEY: Uint8Array = Buffer.from("tree");
 export const CONSENSUS_KEY: Uint8Array = Buffer.from("consensus");
 export const MEMBERS_KEY: Uint8Array = Buffer.from("members");
+/** The formats that the ensemble may use, as JSON. Releases that do not know this key leave the row alone. */
+export const FORMATS_KEY: Uint8Array = Buffer.from("formats");
+/** What the start of an epoch says of the members. Earlier releases leave it alone. */
+export const EPOCH_MEMBERS_KEY: Uint8Array = Buffer.from("epochMembers");
+
+/** The row of a state that may use this format from now on. */
+export function rowOfFormat(format: number): StateChange {
+  return { table: TABLE.meta, key: FORMATS_KEY, value: Buffer.from(JSON.stringify({ allowed: format })) };
+}
 
 /**
  * How many bytes the id of a znode or an ACL takes in keys and records. That is enough for 2^48 of each over a tree's life. An

@@ -65,6 +65,13 @@ export interface CloseSessionChange {
   readonly paths: readonly string[];
 }
 
+/** Which format the ensemble may use: now, or from `fromMs` on, when the leader says so again. */
+export interface FormatChange {
+  readonly type: "format";
+  readonly format: number;
+  readonly fromMs: number | undefined;
+}
+
 export type Operation = CreateChange | DeleteChange | SetDataChange | SetAclChange | CheckChange | FailureChange;
 
 export interface MultiChange {
@@ -80,6 +87,7 @@ export type Change =
   | FailureChange
   | CreateSessionChange
   | CloseSessionChange
+  | FormatChange
   | MultiChange;
 
 export interface Transaction {
@@ -114,6 +122,10 @@ export function encodeTransaction({ sessionHigh, sessionLow, xid, timeMs, change
       return encode({ session, xid, timeMs: time, createSession: change });
     case "closeSession":
       return encode({ session, xid, timeMs: time, closeSession: { paths: [...change.paths] } });
+    case "format": {
+      const format = { number: change.format, fromMs: longOfNumber(change.fromMs ?? 0) };
+      return encode({ session, xid, timeMs: time, failure: 0, format });
+    }
     case "multi":
       return encode({ session, xid, timeMs: time, multi: { operations: change.operations.map(operationMessage) } });
   }
@@ -162,6 +174,10 @@ function changeOf(message: Message.DecodedTransaction): Change {
   if (message.createSession != null) return { type: "createSession", timeoutMs: message.createSession.timeoutMs ?? 0 };
   if (message.closeSession != null) return { type: "closeSession", paths: message.closeSession.paths ?? [] };
   if (message.multi != null) return { type: "multi", operations: (message.multi.operations ?? []).map(operationOf) };
+  if (message.format != null) {
+    const { number, fromMs } = message.format;
+    return { type: "format", format: number ?? 0, fromMs: (fromMs && numberOf(fromMs)) || undefined };
+  }
   const operation = operationOf(message);
   if (operation.type === "check") throw new Error("a transaction that is a lone check");
   return operation;

@@ -16,7 +16,9 @@ import { Quotas } from "./quotas.ts";
 import {
   CONSENSUS_KEY,
   DIGEST_SINCE_FORMAT,
+  EPOCH_MEMBERS_KEY,
   FORMAT_WITHOUT_MEMBERS,
+  FORMATS_KEY,
   MEMBERS_KEY,
   META_KEY,
   nodeKey,
@@ -54,6 +56,14 @@ export interface TreeOptions {
 }
 
 /** What a commit must write, and up to which transaction the state then reaches. */
+/** Which formats of data and messages the ensemble may use. */
+export interface Formats {
+  /** Undefined while only a later one was announced. */
+  readonly allowed?: number | undefined;
+  /** The one that comes next, and the time from which it may be used, in milliseconds since 1970. */
+  readonly next?: { readonly format: number; readonly fromMs: number } | undefined;
+}
+
 export interface TreeCommit {
   readonly changes: readonly StateChange[];
   readonly applied: LogPosition;
@@ -101,6 +111,10 @@ export class Tree {
   private consensusDirty = false;
   private membersBytes: Uint8Array | undefined;
   private membersDirty = false;
+  private formatsHeld: Formats | undefined;
+  private formatsDirty = false;
+  private epochMembersBytes: Uint8Array | undefined;
+  private epochMembersDirty = false;
   private readonly digests = new StateDigest();
 
   constructor(store: StateStore, options: TreeOptions) {
@@ -477,6 +491,29 @@ export class Tree {
     this.membersDirty = true;
   }
 
+  /** Which formats the ensemble may use. Undefined until a leader has said so. */
+  get formats(): Formats | undefined {
+    return this.formatsHeld;
+  }
+
+  /** @param fromMs - Undefined: now. Else the format is only announced. */
+  setFormat(format: number, fromMs: number | undefined): void {
+    const allowed = this.formatsHeld?.allowed;
+    this.formatsHeld = fromMs === undefined ? { allowed: format } : { allowed, next: { format, fromMs } };
+    this.formatsDirty = true;
+  }
+
+  /** Who belongs by the start of an epoch, in the form of the caller. Undefined if no epoch in the state has said it. */
+  get epochMembers(): Uint8Array | undefined {
+    return this.epochMembersBytes;
+  }
+
+  /** The bytes go with the next commit. They belong to the tree from now on. */
+  setEpochMembers(bytes: Uint8Array): void {
+    this.epochMembersBytes = bytes;
+    this.epochMembersDirty = true;
+  }
+
   private existing(path: string): Znode {
     const node = this.cache.find(path);
     if (node === undefined)
@@ -560,8 +597,13 @@ export class Tree {
     const meta: StateChange[] = [{ table: TABLE.meta, key: META_KEY, value: this.encodeMeta() }];
     if (this.consensusDirty) meta.push({ table: TABLE.meta, key: CONSENSUS_KEY, value: this.consensusBytes });
     if (this.membersDirty) meta.push({ table: TABLE.meta, key: MEMBERS_KEY, value: this.membersBytes });
+    if (this.formatsDirty)
+      meta.push({ table: TABLE.meta, key: FORMATS_KEY, value: Buffer.from(JSON.stringify(this.formatsHeld)) });
+    this.formatsDirty = false;
+    if (this.epochMembersDirty) meta.push({ table: TABLE.meta, key: EPOCH_MEMBERS_KEY, value: this.epochMembersBytes });
     this.consensusDirty = false;
     this.membersDirty = false;
+    this.epochMembersDirty = false;
     this.digests.mark();
     return { changes: yield* this.commits.taking(applied.index, meta), applied };
   }
@@ -634,6 +676,10 @@ export class Tree {
     if (consensus !== undefined) this.consensusBytes = Uint8Array.from(consensus);
     const members = this.store.get(TABLE.meta, MEMBERS_KEY);
     if (members !== undefined) this.membersBytes = Uint8Array.from(members);
+    const formats = this.store.get(TABLE.meta, FORMATS_KEY);
+    if (formats !== undefined) this.formatsHeld = JSON.parse(Buffer.from(formats).toString()) as Formats;
+    const epochMembers = this.store.get(TABLE.meta, EPOCH_MEMBERS_KEY);
+    if (epochMembers !== undefined) this.epochMembersBytes = Uint8Array.from(epochMembers);
     const root = this.store.get(TABLE.node, nodeKey(0, "").key);
     if (root === undefined) throw new Error("the state has no root");
     const { aclId } = decodeRecord(this.cache.root, root);

@@ -130,6 +130,11 @@ export class Znode {
     return this.wire.length - STAT.bytes - 4;
   }
 
+  /** The epoch of the last change of the data. */
+  get modifiedIn(): number {
+    return this.wire.readUInt32BE(this.stat + STAT.mzxid);
+  }
+
   get mtimeMs(): number {
     const at = this.wire.length - STAT.bytes + STAT.mtime;
     return this.wire.readInt32BE(at) * 2 ** 32 + this.wire.readUInt32BE(at + 4);

@@ -17,9 +17,18 @@ import {
   type RoleState,
   type StoreOperation,
 } from "@rookery/consensus";
-import { inForce, isConfiguration, isQuorumOfAll, isVoter, listsOf } from "./configurations.ts";
+import {
+  type Ballot,
+  inForce,
+  isConfiguration,
+  isNamed,
+  isQuorumOfAll,
+  isVoter,
+  type List,
+  listsOf,
+} from "./configurations.ts";
 import type { Disk } from "./disk.ts";
-import type { Log } from "./log.ts";
+import { type Log, saidBy } from "./log.ts";
 import type { Plan } from "./plan.ts";
 import { specsOf } from "./plan.ts";
 import { Violation } from "./violation.ts";
@@ -34,10 +43,10 @@ export interface Watched {
   readonly view: Log;
   /** Index of the last entry that the state machine has applied. */
   readonly applied: number;
-  /** The member has lost something that it had acknowledged. It must never count as a voter again. */
-  readonly damaged: boolean;
-  /** The disk was emptied at some time. */
-  readonly wiped: boolean;
+  /** The disk lacks something that it had acknowledged. It must never count again. */
+  readonly putBack: boolean;
+  /** The disk as one that may have a vote. */
+  readonly ballot: Ballot;
   /** The disk was put back to an older state. It may have forgotten promises up to this epoch, which nobody had counted. */
   readonly forgottenEpoch: number;
   /** Number of the member's starts. What one process has done does not count for the next. */
@@ -57,8 +66,8 @@ interface Watch {
   /** What the core reported at the end of its last turn, in this life. */
   commit: number;
   acceptedEpoch: number;
-  /** Logs of disks that were lost later. Earlier acknowledgements of their entries were true. */
-  readonly formerLogs: Log[];
+  /** Disks that were lost later. Earlier acknowledgements of their entries were true. */
+  readonly former: { readonly ballot: Ballot; readonly log: Log }[];
 }
 
 /** A working ensemble never begins this many epochs without a commit. */
@@ -69,7 +78,8 @@ export class Checker {
   /** Highest index that some leader has committed. */
   committedMax = 0;
   private readonly plan: Plan;
-  private readonly specs: readonly MemberSpec[];
+  /** What the ensemble begins with. */
+  private readonly given: List;
   private readonly members: readonly Watched[];
   private readonly watches: Watch[] = [];
   /** Every entry that was ever made, by index. Several entries at one index are of different epochs. */
@@ -78,17 +88,17 @@ export class Checker {
   private readonly elections = new Map<number, Election>();
   /** Highest index committed by the leader of each epoch, ascending by epoch. */
   private readonly commitsByEpoch = new Map<number, number>();
-  /** For each epoch, the leader to which each member has durably promised it. */
-  private readonly promises = new Map<number, Map<number, number>>();
-  /** For each epoch, the end of the log that each member reported when it acknowledged the epoch. */
+  /** For each epoch, the leader to which each disk has durably promised it, by the disk's identity. */
+  private readonly promises = new Map<number, Map<number, { readonly leader: number; readonly ballot: Ballot }>>();
+  /** For each epoch, the end of the log that each disk reported when its member acknowledged the epoch. */
   private readonly acknowledged = new Map<number, Map<number, Position>>();
   private lastLeader = 0;
 
   constructor(plan: Plan, members: readonly Watched[]) {
     this.plan = plan;
-    this.specs = specsOf(plan);
+    this.given = { members: specsOf(plan) };
     this.members = members;
-    for (const { sid } of members) this.watches[sid] = { commit: 0, acceptedEpoch: 0, formerLogs: [] };
+    for (const { sid } of members) this.watches[sid] = { commit: 0, acceptedEpoch: 0, former: [] };
   }
 
   /** Registers what there was before the run. `leader`, which was alone, has committed it. */
@@ -114,7 +124,7 @@ export class Checker {
 
   /** Called before a disk loses its contents. */
   onDamage(member: Watched): void {
-    this.watch(member).formerLogs.push(member.disk.log.copy());
+    this.watch(member).former.push({ ballot: member.ballot, log: member.disk.log.copy() });
   }
 
   onProposed(member: Watched, entry: Entry): void {
@@ -158,13 +168,14 @@ export class Checker {
   onDurable(member: Watched): void {
     const { acceptedEpoch, acceptedLeader } = member.disk.promises;
     if (acceptedEpoch === 0) return;
-    const given = this.promises.get(acceptedEpoch) ?? new Map<number, number>();
+    const given = this.promises.get(acceptedEpoch) ?? new Map();
     this.promises.set(acceptedEpoch, given);
-    const before = given.get(member.sid);
-    if (before !== undefined && before !== acceptedLeader && !member.damaged && acceptedEpoch > member.forgottenEpoch) {
-      throw new Violation("I1", `${member.sid} promised epoch ${acceptedEpoch} to ${before} and to ${acceptedLeader}`);
+    const { ballot, putBack, sid } = member;
+    const before = given.get(ballot.nonce)?.leader;
+    if (before !== undefined && before !== acceptedLeader && !putBack && acceptedEpoch > member.forgottenEpoch) {
+      throw new Violation("I1", `${sid} promised epoch ${acceptedEpoch} to ${before} and to ${acceptedLeader}`);
     }
-    if (!member.damaged) given.set(member.sid, acceptedLeader);
+    if (!putBack) given.set(ballot.nonce, { leader: acceptedLeader, ballot });
   }
 
   onSend(member: Watched, to: number, message: Message): void {
@@ -280,7 +291,7 @@ export class Checker {
   }
 
   /** Every configuration that any leader has ever asked for. */
-  readonly listsMade: (readonly MemberSpec[])[] = [];
+  readonly listsMade: List[] = [];
 
   isCommittedRow({ index, epoch }: ConfigurationRow): boolean {
     return this.committed[index]?.epoch === epoch;
@@ -295,7 +306,7 @@ export class Checker {
 
   private onAppend(member: Watched, entries: readonly Entry[]): void {
     let last = member.view.last;
-    let { rows } = member.view;
+    let { rows, said } = member.view;
     for (const entry of entries) {
       const opens = entry.kind === ENTRY.epochStart;
       const follows = entry.epoch === last.epoch ? entry.counter === last.counter + 1 : entry.epoch > last.epoch;
@@ -303,18 +314,20 @@ export class Checker {
         throw new Violation("I18", `${member.sid} appends ${name(entry)} behind ${name(last)}`);
       }
       if (!this.isKnown(entry)) {
-        const ends = entry.kind === ENTRY.reconfigDone && this.elections.get(entry.epoch)?.leader === member.sid;
+        const leads = this.elections.get(entry.epoch)?.leader === member.sid;
+        const ends = leads && (entry.kind === ENTRY.reconfigDone || isExchange(entry));
         if (!ends && (!opens || entry.payload[0] !== member.sid)) {
           throw new Violation("I3", `${member.sid} holds ${name(entry)}, which nobody proposed`);
         }
-        if (opens) this.onElected(member, entry, last, rows);
+        if (opens) this.onElected(member, entry, last, rows, said);
         if (ends) this.onConfigurationMade(member, entry, rows.at(-1));
         this.register(entry);
       }
       if (isConfiguration(entry)) {
         this.onConfiguration(member, entry, rows.at(-1));
         rows = [...rows, entry];
-      }
+        said = [...said, entry];
+      } else if (opens) said = [...said, ...saidBy(entry)];
       last = entry;
     }
   }
@@ -406,7 +419,7 @@ export class Checker {
     }
   }
 
-  private onAckEpoch(member: Watched, to: number, { epoch, last }: AckEpoch): void {
+  private onAckEpoch(member: Watched, to: number, { epoch, last, guest }: AckEpoch): void {
     const { acceptedEpoch, acceptedLeader } = member.disk.promises;
     if (acceptedEpoch !== epoch || acceptedLeader !== to) {
       throw new Violation(
@@ -421,36 +434,45 @@ export class Checker {
       );
     }
     // A disk that was put back is recognised by this message, so it may send it. An emptied disk may not.
-    if (member.damaged && member.wiped && votes(member)) {
-      throw new Violation("I15", `${member.sid}, damaged, acknowledges epoch ${epoch}`);
+    if (guest === undefined && this.isUnnamed(member)) {
+      throw new Violation("I15", `${member.sid}, emptied, acknowledges epoch ${epoch}`);
     }
     const said = this.acknowledged.get(epoch) ?? new Map<number, Position>();
     this.acknowledged.set(epoch, said);
+    const { nonce } = member.ballot;
     // Elections are decided on the first acknowledgement. Later ones come from members that are already in step.
-    if (!said.has(member.sid)) said.set(member.sid, last);
+    if (!said.has(nonce)) said.set(nonce, last);
   }
 
-  /** @param rows - What the leader's log says of the members. */
-  private onElected(member: Watched, start: Entry, last: Position, rows: readonly ConfigurationRow[]): void {
+  /** @param rows - The changes of the members in the leader's log. `said` also has what starts of epochs say. */
+  private onElected(
+    member: Watched,
+    start: Entry,
+    last: Position,
+    rows: readonly ConfigurationRow[],
+    said: readonly ConfigurationRow[],
+  ): void {
     const { epoch } = start;
     const { sid } = member;
     const before = this.elections.get(epoch);
     if (before !== undefined) throw new Violation("I1", `epoch ${epoch} has two leaders: ${before.leader} and ${sid}`);
-    const lists = inForce(this.specs, rows);
+    const lists = inForce(this.given, said);
     // E5: a server that was removed may lead as long as it does not know that its removal is committed.
     const isLeaving = (rows.at(-1)?.index ?? 0) > (member.core?.commit ?? 0);
-    const former = isLeaving ? inForce(this.specs, rows.slice(0, -1)) : [];
-    if (member.damaged || !isVoter([...lists, ...former], sid)) {
+    const former = isLeaving ? inForce(this.given, rows.slice(0, -1)) : [];
+    const stands = [...lists, ...former].some((list) => isVoter([list], sid) && isNamed(list, member.ballot));
+    if (member.putBack || !stands) {
       throw new Violation("I15", `${sid} is elected in epoch ${epoch} and may not vote`);
     }
-    const promised = this.promises.get(epoch) ?? new Map<number, number>();
-    const voters = [...promised.keys()].filter((voter) => promised.get(voter) === sid);
+    const promised = [...(this.promises.get(epoch)?.values() ?? [])];
+    const voters = promised.filter(({ leader }) => leader === sid).map(({ ballot }) => ballot);
     if (!isQuorumOfAll(lists, voters)) {
-      throw new Violation("I1", `${sid} is elected in epoch ${epoch} by durable promises of ${voters.join(" ")} only`);
+      const sids = voters.map((voter) => voter.sid).join(" ");
+      throw new Violation("I1", `${sid} is elected in epoch ${epoch} by durable promises of ${sids} only`);
     }
-    const said = this.acknowledged.get(epoch);
+    const reported = this.acknowledged.get(epoch);
     const behind = voters.filter((voter) => {
-      const theirs = voter === sid ? last : said?.get(voter);
+      const theirs = voter.sid === sid ? last : reported?.get(voter.nonce);
       return theirs !== undefined && !isNewer(theirs, last);
     });
     if (!isQuorumOfAll(lists, behind)) {
@@ -486,14 +508,15 @@ export class Checker {
       throw new Violation("I16", `${member.sid} sends ${entries.length} entries of ${bytes} bytes at once`);
     }
     if (entries.length === 0 || index <= (member.core?.commit ?? 0)) return;
-    if (!isVoter(inForce(this.specs, member.view.rows), to)) {
+    if (!isVoter(inForce(this.given, member.view.said), to)) {
       throw new Violation("I16", `${member.sid} sends the uncommitted ${index} to ${to}, which has no vote`);
     }
   }
 
-  private onAppendAck(member: Watched, to: number, { epoch, durable, applied }: AppendAck): void {
+  private onAppendAck(member: Watched, to: number, { epoch, durable, applied, guest }: AppendAck): void {
     const { disk, sid } = member;
-    if (member.damaged && votes(member)) {
+    const isCounted = member.putBack && votes(member) && this.isNamedBy(to, member.ballot);
+    if (guest === undefined && (isCounted || this.isUnnamed(member))) {
       throw new Violation("I15", `${sid}, damaged, acknowledges ${durable} in epoch ${epoch}`);
     }
     if (applied > member.applied) {
@@ -518,7 +541,7 @@ export class Checker {
   private onTransferLead(member: Watched, to: number): void {
     const receiver = this.members[to - 1] as Watched;
     const { last } = member.view;
-    if (!receiver.damaged && receiver.disk.log.lastIndex < last.index) {
+    if (!receiver.putBack && receiver.disk.log.lastIndex < last.index) {
       throw new Violation(
         "§6.2",
         `${member.sid}, at ${name(last)}, hands over to ${to}, at ${name(receiver.disk.log.last)}`,
@@ -554,7 +577,7 @@ export class Checker {
     if (entry === undefined || election?.leader !== sid || election.life !== member.life) {
       throw new Violation("I4", `${sid} commits ${commit} (${name(entry)}), which is of no epoch of its own`);
     }
-    this.checkHeld(sid, entry, inForce(this.specs, view.rows));
+    this.checkHeld(sid, entry, inForce(this.given, view.said));
     for (const row of view.rows) {
       if (row.index <= this.committedMax || row.index > commit) continue;
       // The end of a change may be in the log already. The change itself needs quorums of both configurations all the same.
@@ -571,22 +594,50 @@ export class Checker {
     this.commitsByEpoch.set(entry.epoch, commit);
   }
 
-  private checkHeld(sid: number, entry: Entry, lists: ReturnType<typeof inForce>): void {
-    const holders = this.members.filter((other) => this.everHeld(other, entry)).map((other) => other.sid);
+  private checkHeld(sid: number, entry: Entry, lists: readonly List[]): void {
+    const holders = this.members.flatMap((other) => this.holdersAt(other, entry));
     if (isQuorumOfAll(lists, holders)) return;
-    throw new Violation("I4", `${sid} commits ${name(entry)}, which is durable at ${holders.join(" ") || "none"} only`);
+    const sids = holders.map((holder) => holder.sid).join(" ");
+    throw new Violation("I4", `${sid} commits ${name(entry)}, which is durable at ${sids || "none"} only`);
   }
 
-  private everHeld(member: Watched, entry: Entry): boolean {
-    if (member.disk.holds(entry) && member.disk.log.lastIndex >= entry.index) return true;
-    return this.watch(member).formerLogs.some(
-      (log) => entry.index <= log.base.index || log.at(entry.index)?.chain === entry.chain,
+  /** The disks of this member that hold an entry, or held it before they were lost. */
+  private holdersAt(member: Watched, entry: Entry): Ballot[] {
+    const holders = this.watch(member)
+      .former.filter(({ log }) => entry.index <= log.base.index || log.at(entry.index)?.chain === entry.chain)
+      .map(({ ballot }) => ballot);
+    if (member.disk.holds(entry) && member.disk.log.lastIndex >= entry.index) holders.push(member.ballot);
+    return holders;
+  }
+
+  /** Whether the log of the receiver gives this very disk a vote. Only then can it count there. */
+  private isNamedBy(to: number, ballot: Ballot): boolean {
+    const { view } = this.members[to - 1] as Watched;
+    return inForce(this.given, view.said).some((list) => isNamed(list, ballot));
+  }
+
+  /** I15: the disk took the place of a lost one, and no entry of its own log has ever given it a vote. */
+  private isUnnamed(member: Watched): boolean {
+    return (
+      !member.ballot.first &&
+      votes(member) &&
+      !inForce(this.given, member.view.said).some((list) => isNamed(list, member.ballot))
     );
   }
 
   private watch(member: Watched): Watch {
     return this.watches[member.sid] as Watch;
   }
+}
+
+/** Whether an entry gives the vote of one lost disk to another, and changes nothing else. A leader does that by itself. */
+function isExchange(entry: Entry): boolean {
+  if (entry.kind !== ENTRY.reconfig) return false;
+  const [before, after] = listsOf(entry);
+  const disksOf = (list: List | undefined) => new Map(list?.disks?.map(({ sid, nonce }) => [sid, nonce]));
+  const old = disksOf(before);
+  const changed = [...disksOf(after)].filter(([sid, nonce]) => (old.get(sid) ?? 0) !== nonce);
+  return JSON.stringify(before?.members) === JSON.stringify(after?.members) && changed.length === 1;
 }
 
 /** A participant without weight is in no quorum. */

@@ -1,32 +1,53 @@
-/** Which configurations count, worked out a second time from logs, so that a mistake in the core is seen here. */
-import { type ConfigurationRow, configurationsOf, ENTRY, type MemberSpec } from "@rookery/consensus";
+/** Which configurations count, and whose disk has a vote in them, worked out a second time from logs, so that a mistake in the core is seen here. */
+import { type Configuration, type ConfigurationRow, configurationsOf, ENTRY } from "@rookery/consensus";
 import { isQuorum } from "./quorum.ts";
 
-type Lists = readonly (readonly MemberSpec[])[];
+/** Who belongs, and which disk has the vote of each server. */
+export type List = Pick<Configuration, "members" | "disks"> & Partial<Pick<Configuration, "version">>;
+type Lists = readonly List[];
+
+/** A disk that may have the vote of its server. */
+export interface Ballot {
+  readonly sid: number;
+  readonly nonce: number;
+  /** The disk has the vote where a configuration names none. An emptied disk has not: its server had the vote with another one. */
+  readonly first: boolean;
+}
 
 const read = new WeakMap<Uint8Array, Lists>();
 
-/** The members of each configuration that an entry names: the old ones and the new ones, or the new ones alone. */
+/** Each configuration that an entry names: the old one and the new one, or the new one alone. */
 export function listsOf(row: ConfigurationRow): Lists {
   const known = read.get(row.payload);
   if (known !== undefined) return known;
-  const lists = configurationsOf(row).map(({ members }) => members);
+  const lists = configurationsOf(row);
   read.set(row.payload, lists);
   return lists;
 }
 
 /** What counts behind the last of these entries. Before the first, what the ensemble began with counts. */
-export function inForce(given: readonly MemberSpec[], rows: readonly ConfigurationRow[]): Lists {
+export function inForce(given: List, rows: readonly ConfigurationRow[]): Lists {
   const last = rows.at(-1);
   return last === undefined ? [given] : listsOf(last);
 }
 
-export function isQuorumOfAll(lists: Lists, sids: readonly number[]): boolean {
-  return lists.every((members) => isQuorum(members, sids));
+/** Whether this very disk has the vote that the configuration gives its server. */
+export function isNamed({ disks }: List, { sid, nonce, first }: Ballot): boolean {
+  const named = disks?.find((disk) => disk.sid === sid)?.nonce ?? 0;
+  return named === 0 ? first : named === nonce;
+}
+
+export function isQuorumOfAll(lists: Lists, ballots: readonly Ballot[]): boolean {
+  return lists.every((list) => {
+    const sids = ballots.filter((ballot) => isNamed(list, ballot)).map(({ sid }) => sid);
+    return isQuorum(list.members, sids);
+  });
 }
 
 export function isVoter(lists: Lists, sid: number): boolean {
-  return lists.flat().some((spec) => spec.sid === sid && spec.role === "participant" && spec.weight > 0);
+  return lists.some(({ members }) =>
+    members.some((spec) => spec.sid === sid && spec.role === "participant" && spec.weight > 0),
+  );
 }
 
 export function isConfiguration({ kind }: { readonly kind: number }): boolean {

@@ -9,6 +9,7 @@ import {
   GENESIS,
   type Position,
   type Promises,
+  rowOf,
   type StoreOperation,
 } from "@rookery/consensus";
 import type { Stream } from "./chance.ts";
@@ -86,6 +87,7 @@ export class Disk {
     this.log.reset(from.log.base);
     this.log.append(from.log.entries);
     this.log.rows = from.log.rows.slice();
+    this.log.starts = from.log.starts.slice();
     this.state = from.state;
   }
 
@@ -101,7 +103,7 @@ export class Disk {
     const rows = [...this.state.rows];
     for (const { kind, index, epoch, payload } of this.log.entries) {
       if (kind === ENTRY.epochStart && index > this.state.position.index) {
-        rows.push({ epoch, leader: payload[0] ?? 0, startIndex: index });
+        rows.push(rowOf({ index, epoch, payload }));
       }
     }
     return rows;
@@ -135,7 +137,7 @@ export class Disk {
         this.log.truncate(store.index);
         break;
       case "install":
-        this.log.reset(store.position, operation.state?.configuration);
+        this.log.reset(store.position, operation.state?.configuration, operation.state?.rows);
         if (operation.state !== undefined) this.state = operation.state;
         break;
       case "promise":

@@ -1,6 +1,6 @@
 /** Carries out the faults of a schedule. Every fault ends by itself, or with the phase of faults. */
 import type { Notify, PeerState } from "@rookery/consensus";
-import { isVoter } from "./configurations.ts";
+import { isVoter, listsOf } from "./configurations.ts";
 import type { Disk } from "./disk.ts";
 import { type Fault, membersOf } from "./plan.ts";
 import type { Member, World } from "./world.ts";
@@ -62,10 +62,23 @@ export class Faults {
         world.network.replay(fault.peer, fault.member, fault.count);
         break;
       case "reconfigure":
-        for (const member of leaders(world)) world.reconfigure(member, membersOf(fault));
+        for (const member of leaders(world))
+          if (!fault.voters.some((sid) => world.isUnaware(member, sid))) world.reconfigure(member, membersOf(fault));
         break;
       case "renew":
         this.renew(world.member(fault.member), fault.downMs);
+        break;
+      case "empty":
+        this.empty(world.member(fault.member), fault.downMs, fault.vouched === 1);
+        break;
+      case "oldDisk":
+        this.findOldDisk(world.member(fault.member), fault.downMs);
+        break;
+      case "sleep":
+        world.crashFor(world.member(fault.member), fault.downMs, "goes away for long");
+        break;
+      case "alone":
+        this.startAlone(world.member(fault.member), fault.ms);
         break;
       case "transfer":
         for (const member of leaders(world)) world.input(member, (core, now) => core.transfer(now, fault.to));
@@ -113,6 +126,50 @@ export class Faults {
     });
   }
 
+  /** The disk is lost while the process runs or is down. The others must be able to do without it. */
+  private empty(member: Member, downMs: number, vouched: boolean): void {
+    const { world } = this;
+    if (!world.canSpare(member)) return;
+    world.crash(member, "is killed");
+    // Another disk has voted in its place, if an operator vouched for that one. Putting the old one back is the fault `rollBack`.
+    member.lostDisk = vouched || member.vouched ? undefined : member.keepDisk();
+    // Whoever has vouched for a disk that is lost before it has served does that again.
+    if (vouched || member.vouched) world.replace(member);
+    else world.wipe(member);
+    // Lines that name no other voter would make an empty server begin an ensemble of its own.
+    const { lines: members, sid } = member;
+    if (!members.some((other) => other.sid !== sid && isVoter([{ members }], other.sid))) world.renewLines(member);
+    world.restartLater(member, downMs);
+  }
+
+  private findOldDisk(member: Member, downMs: number): void {
+    const { world } = this;
+    const { lostDisk } = member;
+    if (lostDisk === undefined || !world.canSpare(member)) return;
+    world.crash(member, "is killed");
+    member.lostDisk = member.keepDisk();
+    world.findAgain(member, lostDisk);
+    world.restartLater(member, downMs);
+  }
+
+  /** Before a client has changed the members, the server itself refuses this. From then on the lines of a server count no more. */
+  private startAlone(member: Member, ms: number): void {
+    const { world } = this;
+    const version = member.disk.log.rows.flatMap(listsOf).at(-1)?.version;
+    if (version === undefined || version.epoch === 0) return;
+    world.crash(member, "is killed");
+    const { lines } = member;
+    member.lines = [member.spec];
+    world.start(member);
+    const { life } = member;
+    world.after(ms * 1000, () => {
+      member.lines = lines;
+      if (member.life !== life || world.quiet) return;
+      world.crash(member, "gets its server lines again");
+      world.start(member);
+    });
+  }
+
   private wipe(member: Member, downMs: number): void {
     const { world } = this;
     if (member.core !== undefined) {
@@ -146,11 +203,12 @@ export class Faults {
       if (world.quiet || member.life !== life || member.role?.role !== "following") return;
       world.crash(member, "is killed");
       // A copy from before the founding has no founders. The member must not find out anew that it has a vote.
-      member.damaged = copy.promises.founders.length === 0 && member.disk.promises.belongs;
+      const isUnaware = copy.promises.founders.length === 0 && member.disk.promises.belongs;
       member.restored = true;
       if (member.disk.promises.acceptedEpoch > copy.promises.acceptedEpoch)
         member.forgottenEpoch = member.disk.promises.acceptedEpoch;
       world.checker.onDamage(member);
+      member.putBack = isUnaware;
       member.disk.restore(copy);
       world.judge(member);
       world.say(member.sid, () => `its disk is put back to entry ${copy.log.lastIndex}`);

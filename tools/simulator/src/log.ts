@@ -1,5 +1,5 @@
 /** A log in the simulator: dense entries behind a base. A snapshot has replaced everything up to the base. */
-import type { ConfigurationRow, Entry, Position } from "@rookery/consensus";
+import { type ConfigurationRow, ENTRY, type Entry, type EpochRow, type Position, rowOf } from "@rookery/consensus";
 import { isConfiguration } from "./configurations.ts";
 
 export class Log {
@@ -8,11 +8,19 @@ export class Log {
   readonly entries: Entry[];
   /** The entries that have set the configuration, oldest first. Those from before the base stay. */
   rows: ConfigurationRow[];
+  /** What the starts of epochs have said of the members, oldest first. They say so only as long as nobody has changed the members. */
+  starts: ConfigurationRow[];
 
-  constructor(base: Position, entries: Entry[] = [], rows: ConfigurationRow[] = []) {
+  constructor(base: Position, entries: Entry[] = [], rows: ConfigurationRow[] = [], starts: ConfigurationRow[] = []) {
     this.base = base;
     this.entries = entries;
     this.rows = rows;
+    this.starts = starts;
+  }
+
+  /** All that the log says of the members, in order. */
+  get said(): ConfigurationRow[] {
+    return [...this.starts, ...this.rows].sort((a, b) => a.index - b.index);
   }
 
   get last(): Position {
@@ -37,6 +45,7 @@ export class Log {
     for (const entry of entries) {
       this.entries.push(entry);
       if (isConfiguration(entry)) this.rows.push(entry);
+      else this.starts.push(...saidBy(entry));
     }
   }
 
@@ -44,6 +53,7 @@ export class Log {
   truncate(index: number): void {
     this.entries.length = Math.max(0, Math.min(this.entries.length, index - this.base.index));
     while ((this.rows.at(-1)?.index ?? 0) > index) this.rows.pop();
+    while ((this.starts.at(-1)?.index ?? 0) > index) this.starts.pop();
   }
 
   /** Drops the entries up to `index`. */
@@ -54,14 +64,26 @@ export class Log {
     this.base = base;
   }
 
-  /** Replaces everything by a snapshot at `position`. `configuration` is what the log had set up to there. */
-  reset(position: Position, configuration?: ConfigurationRow): void {
+  /** Replaces everything by a snapshot at `position`. `configuration` is what the log had set up to there, and `epochs` its epochs. */
+  reset(position: Position, configuration?: ConfigurationRow, epochs: readonly EpochRow[] = []): void {
     this.base = position;
     this.entries.length = 0;
     this.rows = configuration === undefined ? [] : [configuration];
+    this.starts = startsOf(epochs);
   }
 
   copy(): Log {
-    return new Log(this.base, this.entries.slice(), this.rows.slice());
+    return new Log(this.base, this.entries.slice(), this.rows.slice(), this.starts.slice());
   }
+}
+
+/** What the start of an epoch says of the members, if the entry is one and says something. */
+export function saidBy(entry: Entry): ConfigurationRow[] {
+  return entry.kind === ENTRY.epochStart ? startsOf([rowOf(entry)]) : [];
+}
+
+function startsOf(epochs: readonly EpochRow[]): ConfigurationRow[] {
+  return epochs.flatMap(({ epoch, startIndex: index, members: payload }) =>
+    payload === undefined ? [] : [{ index, epoch, counter: 0, kind: ENTRY.epochStart, payload }],
+  );
 }

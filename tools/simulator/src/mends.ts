@@ -138,6 +138,82 @@ export const MENDS: readonly Mend[] = [
     file: `${CONSENSUS}/leader.test.ts`,
     test: "a server that comes back with another disk has none of what the one before had",
   },
+  {
+    name: "a server that slept through a change cannot ask those that it has never heard of for the state",
+    edits: [
+      edit(`${PEER}/peer-mesh.ts`, "      peer.connections.control?.send(frame);\n      return;", "      return;"),
+    ],
+    file: `${PEER}/peer-mesh.test.ts`,
+    test: "leaves a server that slept through it able to ask those that it has never heard of",
+  },
+  {
+    name: "a client's certificate is enough to follow as a guest",
+    edits: [
+      edit(
+        `${PEER}/peer-mesh.ts`,
+        "security?.couldBeServer(proof, this.peers.members) !== false) return undefined;",
+        "security !== null) return undefined;",
+      ),
+    ],
+    file: `${PEER}/peer-security.test.ts`,
+    test: "asks for more than a client's certificate",
+  },
+  {
+    name: "a command that reads a stopped server's folder does not see the members that its log names last",
+    edits: [edit("packages/backup/src/replay.ts", "if (withMembers) tree.setMembers(writeMembers(entry));", "")],
+    file: "apps/rookery/src/backup/reading.test.ts",
+    test: "a folder that ended just behind a reconfig stays as it is, and is read with the new members",
+  },
+  {
+    name: "a voter cannot be added while it is away",
+    edits: [
+      edit(`${CONSENSUS}/reconfiguring.ts`, "const mayBeAway = format >= DISKS_FORMAT;", "const mayBeAway = false;"),
+    ],
+    file: `${CONSENSUS}/reconfiguring.test.ts`,
+    test: "counts in the size of a quorum and for nothing else, and gets its vote with the first disk that comes",
+  },
+  {
+    name: "a late acknowledgement makes a lost disk look as if it were in line",
+    edits: [edit(`${CONSENSUS}/core.ts`, "this.leader?.meet(from, message.nonce);", "")],
+    file: `${CONSENSUS}/leader.test.ts`,
+    test: "a server with a new disk is not taken for one that is in line",
+  },
+  {
+    name: "a lost disk that is found again is held to what the one in its place has acknowledged",
+    edits: [edit(`${CONSENSUS}/leader.ts`, "if (votes[0]) levels.push(", "if (votes.includes(true)) levels.push(")],
+    file: `${CONSENSUS}/reconfiguring.test.ts`,
+    test: "what a disk acknowledges before its vote is committed is not told to others, who may know another one",
+  },
+  {
+    name: "a server that lags holds a lost disk to what the one in its place has acknowledged",
+    edits: [edit(`${CONSENSUS}/follower.ts`, "if (this.verified >= message.commit)\n", "")],
+    file: `${CONSENSUS}/bootstrap.test.ts`,
+    test: "is not taken for one by a follower that lacks entries, which may give the vote to another disk",
+  },
+  {
+    name: "a late hail of another disk that is refused stops the server",
+    edits: [edit(`${CONSENSUS}/bootstrap.ts`, "if (isOther || isSafe ||", "if (isSafe ||")],
+    file: `${CONSENSUS}/bootstrap.test.ts`,
+    test: "is not stopped by the refusal of another disk that its server had before",
+  },
+  {
+    name: "a voter that is away when it is added gets its vote with a disk that may be lost",
+    edits: [edit(`${CONSENSUS}/reconfiguring.ts`, "isKnown ? learner?.disk : undefined", "learner?.disk")],
+    file: `${CONSENSUS}/reconfiguring.test.ts`,
+    test: "may come with another disk than the one with which it was a guest",
+  },
+  {
+    name: "any other disk is taken for vouched for, which matters where the log names no disks",
+    edits: [edit(`${CONSENSUS}/bootstrap.ts`, "const believed = vouched !== false;", "const believed = true;")],
+    file: `${CONSENSUS}/bootstrap.test.ts`,
+    test: "what was seen of its server counts until an operator vouches for the disk",
+  },
+  {
+    name: "a learner that has caught up is sent a snapshot, since what it lacked cannot be read any more",
+    edits: [edit(`${CONSENSUS}/leader.ts`, "    if (progress.next !== read.from) return;\n", "")],
+    file: `${CONSENSUS}/leader.test.ts`,
+    test: "needs no snapshot for entries that cannot be read any more and that the learner has meanwhile",
+  },
 ];
 
 function edit(file: string, find: string, replace: string): Edit {

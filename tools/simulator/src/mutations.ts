@@ -134,7 +134,7 @@ export const MUTATIONS: readonly Hunt[] = [
     edits: [
       edit(
         "leader",
-        "if (claim === undefined || !context.membership.isQuorum((sid) => this.hasPromised(sid, claim))) return;",
+        "if (claim === undefined || !context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;",
         "if (claim === undefined) return;",
       ),
     ],
@@ -183,7 +183,7 @@ export const MUTATIONS: readonly Hunt[] = [
     seeds: 100,
     rules: ["I4"],
     edits: [
-      edit("leader", "sid === context.sid ? context.log.durable :", "sid === context.sid ? context.log.last.index :"),
+      edit("leader", "this.isOwnVote(at) ? context.log.durable : 0", "this.isOwnVote(at) ? context.log.last.index : 0"),
     ],
   },
   {
@@ -472,7 +472,7 @@ export const MUTATIONS: readonly Hunt[] = [
     edits: [
       edit(
         "election",
-        "asks: context.log.configurations.length > 0 && context.isElector ? true : undefined",
+        "asks: context.log.configurations.length > 0 && context.isElector && context.isGivenVote ? true : undefined",
         "asks: undefined",
       ),
     ],
@@ -497,9 +497,9 @@ export const MUTATIONS: readonly Hunt[] = [
     rules: ["I1", "I2", "I4", "I5", "I6"],
     edits: [
       edit(
-        "leader",
-        "return membership.isVoter(sid) && (guest === undefined || roster.diskOf(sid) === guest);",
-        "return membership.isVoter(sid) && roster !== undefined && guest !== 0;",
+        "roster",
+        "if (here?.quorum.voters.includes(sid) !== true) return false;",
+        "if (here !== undefined) return here.quorum.voters.includes(sid);",
       ),
     ],
   },
@@ -538,8 +538,8 @@ export const MUTATIONS: readonly Hunt[] = [
     edits: [
       edit(
         "core",
-        "if (own && context.isRolledBack(from, notify.acceptedEpoch, indexOf(context.log.rows, notify.vote))) return;",
-        "void own;",
+        "if (own && context.isRolledBack(from, notify.acceptedEpoch, indexOf(context.log.rows, notify.vote), {})) {",
+        "void own;\n    if (false) {",
       ),
       edit(
         "leader",
@@ -547,6 +547,57 @@ export const MUTATIONS: readonly Hunt[] = [
         "|| this.learners.has(sid)) this.offerEpoch(sid);",
       ),
     ],
+  },
+  {
+    name: "the disks that the start of an epoch names do not bind (§13.4)",
+    seeds: 300,
+    swarm: "one founder",
+    rules: ["I1", "I2", "I4", "I5", "I15"],
+    edits: [
+      edit(
+        "context",
+        "const disks = this.format >= DISKS_FORMAT ? this.named?.disks : undefined;",
+        "const disks = undefined;",
+      ),
+    ],
+  },
+  {
+    name: "what a lost disk had acknowledged counts against the one in its place (D11)",
+    seeds: 100,
+    swarm: "one founder",
+    rules: ["L1", "L2", "L7", "fatal"],
+    edits: [
+      edit("context", "if (guest !== undefined && guest !== named) return false;", ""),
+      edit(
+        "context",
+        "if (named !== undefined && ((disk !== undefined && disk !== named) || seen.disk !== named)) return false;",
+        "void disk;",
+      ),
+    ],
+  },
+  {
+    name: "an answer of a server's earlier life counts for the disk that it has now (P3)",
+    seeds: 300,
+    swarm: "earlier lives",
+    rules: ["I1", "I4", "I5", "I10", "L1", "L2", "L7", "assertion"],
+    edits: [
+      edit("context", "return before === 0 ? this.bootId :", "return before >= 0 ? this.bootId :"),
+      edit("leader", "if (isOther || message.sentAt < progress.since) return;", "void isOther;"),
+    ],
+  },
+  {
+    name: "an emptied server is refused, though the others could let it in (§13.4)",
+    seeds: 20,
+    swarm: "lost disks",
+    rules: ["fatal"],
+    edits: [edit("bootstrap", "if (replacesDisks === true || disk === NO_DISK) {", "if (disk === NO_DISK) {")],
+  },
+  {
+    name: "nobody gives the vote of a lost disk to the one in its place (§13.4)",
+    seeds: 50,
+    swarm: "lost disks",
+    rules: ["L1", "L2", "L7"],
+    edits: [edit("leader", "this.reconfiguring.replaceDisk();", "")],
   },
   // ── Room, links and disks that are slow ──────────────────────────────────────────────────────────────────────
   {
@@ -598,16 +649,9 @@ export const MUTATIONS: readonly Hunt[] = [
     swarm: "growing",
     rules: ["I5", "I10", "I2", "I7", "L1", "fatal"],
     edits: [
-      edit("leader", "if (!this.foundersAgree(claim)) return;", ""),
+      edit("leader", "if (!this.isIntact(claim)) return;", ""),
       edit("election", "if (context.isNewcomer || ", "if ("),
     ],
-  },
-  {
-    name: "any other disk is taken for vouched for (D11)",
-    seeds: 200,
-    swarm: "replaced",
-    rules: ["I1", "I15"],
-    edits: [edit("bootstrap", "const believed = vouched !== false;", "const believed = true;")],
   },
   // ── Liveness ─────────────────────────────────────────────────────────────────────────────────────────────────
   {
@@ -706,7 +750,7 @@ export const HARMLESS: readonly (Hunt & { readonly because: string })[] = [
     seeds: 150,
     swarm: "echo",
     rules: ["I1", "I5", "I10"],
-    edits: [edit("leader", "if (message.leaderBoot !== context.bootId) return; // P3: to an earlier life", "")],
+    edits: [edit("leader", "if (message.leaderBoot !== context.lifeFor(from)) {", "if (false) {")],
   },
   {
     name: "a claim does not look at what followers have promised (P1)",

@@ -280,6 +280,11 @@ export class Network {
     return stale;
   }
 
+  /** The connection to `peer` that the core of `sid` knows of. 0 for none. */
+  knownTo(sid: number, peer: number): number {
+    return this.direction(sid, peer).told;
+  }
+
   toldDown(sid: number, peer: number): void {
     const direction = this.direction(sid, peer);
     direction.told = 0;

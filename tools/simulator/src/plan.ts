@@ -62,6 +62,14 @@ export type Fault = { readonly at: number } & (
     }
   /** A server without a vote comes back with an empty disk. If it ever had a vote, its operator vouches for the disk. */
   | { readonly kind: "renew"; readonly member: number; readonly downMs: number }
+  /** The disk is lost while the others can spare it, and the server comes back with an empty one. With 1, its operator vouches for that one. */
+  | { readonly kind: "empty"; readonly member: number; readonly downMs: number; readonly vouched: number }
+  /** The disk that the member lost last is found again, and is put back. */
+  | { readonly kind: "oldDisk"; readonly member: number; readonly downMs: number }
+  /** The member is away for long. */
+  | { readonly kind: "sleep"; readonly member: number; readonly downMs: number }
+  /** The member is started with server lines that name nobody else, and after `ms` with its own again. */
+  | { readonly kind: "alone"; readonly member: number; readonly ms: number }
   /** The leader hands over to this member. 0: the leader chooses. */
   | { readonly kind: "transfer"; readonly to: number }
   /** The leader hands over and leaves in good order. */
@@ -86,6 +94,10 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   "replay",
   "reconfigure",
   "renew",
+  "empty",
+  "oldDisk",
+  "sleep",
+  "alone",
   "transfer",
   "drain",
 ];
@@ -104,8 +116,12 @@ export interface Plan {
   readonly vouched: boolean;
   /** Server 1 was alone before, and has data. The others are new. */
   readonly grown?: boolean;
+  /** That data was restored from a backup or imported: a state without a log, and nobody who founded the ensemble. */
+  readonly restored?: boolean;
   /** How many servers run that are no members at first. The members change in such a run. Undefined: they stay. */
   readonly joiners?: number;
+  /** Disks are lost again and again. True: the leader gives their votes to the disks that take their place. False: that is switched off. */
+  readonly replaces?: boolean;
   /** How long faults go on, in milliseconds. The quiet phase follows. */
   readonly faultMs: number;
   readonly network: Network;
@@ -279,6 +295,8 @@ export function planOf(seed: number, swarm?: Swarm): Plan {
   if (hung) drawn = { ...drawn, quiet: { ...drawn.quiet, hung } };
   const changing = stream(seed, "members");
   if (swarm === undefined && changing.happens(0.2)) drawn = changingMembers({ ...drawn, joiners: changing.below(4) });
+  const disks = stream(seed, "replaced disks");
+  if (swarm === undefined && disks.happens(0.25)) drawn = losingDisks(drawn, disks.happens(0.85));
   const plan = swarm === undefined ? drawn : swarm.shape(drawn);
   const rollBack = swarm === undefined || swarm.rollBack !== undefined ? rollBackOf(plan, swarm) : undefined;
   if (rollBack === undefined) return { ...plan, faults: faultsOf(plan, swarm) };
@@ -286,17 +304,27 @@ export function planOf(seed: number, swarm?: Swarm): Plan {
   return { ...plan, network: { ...network, breaking: 0, loss: 0, duplication: 0, reordering: 0 }, faults: [rollBack] };
 }
 
-/** Which quorums a damaged disk may leave over is a question of its own, so disks stay intact where members change. */
+/** Who has one link left may not know the members that count by now. */
 export function changingMembers(plan: Shape): Shape {
   const { others } = plan.quiet;
   return { ...plan, quiet: { ...plan.quiet, others: others === "partly" ? "cut" : others } };
+}
+
+/** Disks are lost, and others take their place. */
+export function losingDisks(plan: Shape, replaces: boolean): Shape {
+  return { ...changingMembers(plan), replaces };
 }
 
 /** Puts a disk back to what it was a little before. One seed of thirty does that, and every seed of such a swarm. */
 function rollBackOf(plan: Shape, swarm: Swarm | undefined): Fault | undefined {
   const chance = stream(plan.seed, "faults roll back");
   const specs = specsOf(plan);
-  if (plan.voters < 3 || plan.joiners !== undefined || !chance.happens(swarm === undefined ? 1 / 30 : 1))
+  if (
+    plan.voters < 3 ||
+    plan.joiners !== undefined ||
+    plan.replaces !== undefined ||
+    !chance.happens(swarm === undefined ? 1 / 30 : 1)
+  )
     return undefined;
   const member = 1 + chance.below(plan.voters);
   const rest = specs.filter(({ sid }) => sid !== member).map(({ sid }) => sid);
@@ -337,6 +365,10 @@ const RATES: Readonly<Record<RatedKind, { readonly share: number; readonly every
   replay: { share: 0.3, every: [0.1, 0.5] },
   reconfigure: { share: 1, every: [0.3, 1, 3] },
   renew: { share: 0.5, every: [1, 3] },
+  empty: { share: 1, every: [1, 2, 5] },
+  oldDisk: { share: 0.3, every: [2, 5] },
+  sleep: { share: 0.3, every: [4, 10] },
+  alone: { share: 0.2, every: [4, 10] },
   transfer: { share: 0.35, every: [1, 4] },
   drain: { share: 0.25, every: [3, 8] },
 };
@@ -350,8 +382,9 @@ function faultsOf(plan: Shape, swarm: Swarm | undefined): Fault[] {
   const faults: Fault[] = [];
   for (const [kind, { share, every }] of Object.entries(RATES)) {
     if ((kind === "reconfigure" || kind === "renew") && plan.joiners === undefined) continue;
-    const chance = stream(seed, `faults ${kind}`);
     const pinned = swarm?.every?.[kind as RatedKind];
+    if (DISK_KINDS.includes(kind) && plan.replaces === undefined && pinned === undefined) continue;
+    const chance = stream(seed, `faults ${kind}`);
     if (!chance.happens(swarm?.every === undefined ? share : Number(pinned !== undefined))) continue;
     const mean = (pinned ?? chance.one(every)) * election;
     const length = chance.one([0.1, 0.5, 2]) * election;
@@ -362,9 +395,12 @@ function faultsOf(plan: Shape, swarm: Swarm | undefined): Fault[] {
     }
   }
   // Only one disk has the data, and it cannot be spared.
-  if (plan.grown !== true && plan.joiners === undefined) faults.push(...damageOf(plan));
+  if (plan.grown !== true && plan.joiners === undefined && plan.replaces === undefined) faults.push(...damageOf(plan));
   return faults.sort((a, b) => a.at - b.at);
 }
+
+/** The faults of runs in which disks are lost again and again. */
+const DISK_KINDS: readonly string[] = ["empty", "oldDisk", "sleep", "alone"];
 
 /** Damages so few disks that the other voters are still a quorum. An ensemble cannot survive more. */
 function damageOf(plan: Shape): Fault[] {
@@ -453,6 +489,17 @@ const makers: Readonly<Record<RatedKind, Maker>> = {
     return { kind: "reconfigure", at, voters, weights, observers };
   },
   renew: (at, downMs, chance, members) => ({ kind: "renew", at, member: chance.one(members), downMs }),
+  empty: (at, ms, chance, members) => ({
+    kind: "empty",
+    at,
+    member: chance.one(members),
+    // Some disks are replaced at once, and some much later.
+    downMs: chance.one([1, ms, 4 * ms]),
+    vouched: Number(chance.happens(0.2)),
+  }),
+  oldDisk: (at, downMs, chance, members) => ({ kind: "oldDisk", at, member: chance.one(members), downMs }),
+  sleep: (at, ms, chance, members) => ({ kind: "sleep", at, member: chance.one(members), downMs: 8 * ms }),
+  alone: (at, ms, chance, members) => ({ kind: "alone", at, member: chance.one(members), ms }),
   transfer: (at, _, chance, _members, voters) => ({
     kind: "transfer",
     at,

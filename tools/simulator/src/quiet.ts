@@ -4,7 +4,7 @@
  */
 
 import { stream } from "./chance.ts";
-import { inForce, isQuorumOfAll, isVoter } from "./configurations.ts";
+import { inForce, isNamed, isQuorumOfAll, isVoter, type List, listsOf } from "./configurations.ts";
 import type { Network } from "./plan.ts";
 import { specsOf } from "./plan.ts";
 import { isQuorum } from "./quorum.ts";
@@ -131,7 +131,7 @@ export class Quiet {
   private isSettled(): boolean {
     const leader = this.reigning();
     const rows = leader?.view.rows ?? [];
-    const lists = inForce(specsOf(this.world.plan), rows);
+    const lists = inForce({ members: specsOf(this.world.plan) }, rows);
     return (
       leader !== undefined &&
       lists.length === 1 &&
@@ -159,7 +159,8 @@ export class Quiet {
    */
   private standStill(leader: Member | undefined): void {
     const { world } = this;
-    const [members = []] = inForce(specsOf(world.plan), leader?.view.rows ?? []);
+    const [list] = inForce({ members: specsOf(world.plan) }, leader?.view.rows ?? []);
+    const { members = [] } = list ?? {};
     if (leader === undefined || members.filter(({ role, weight }) => role === "participant" && weight > 0).length > 1) {
       this.rejoin(leader);
       return;
@@ -176,7 +177,7 @@ export class Quiet {
   /** L5: the members that come back must not unseat the leader. */
   private rejoin(leader: Member | undefined): void {
     const { world } = this;
-    const returning = this.others.filter(({ damaged }) => !damaged);
+    const returning = this.others.filter((member) => this.isUseful(member));
     world.say(0, () => `the others come back: ${this.others.map(({ sid }) => sid).join(" ")}`);
     world.network.heal(
       CALM,
@@ -208,11 +209,32 @@ export class Quiet {
       () => {
         const waiting = this.healed.find(({ reads }) => reads.size > 100);
         if (waiting !== undefined) throw new Violation("L2", `${waiting.reads.size} reads wait at ${waiting.sid}`);
-        world.end();
+        this.awaitVotes(since);
       },
       () => {
         const sids = behind().map(({ sid }) => sid);
         return new Violation("L2", `${sids.join(" ")} did not catch up in ${this.seconds(since)} s; ${this.roles()}`);
+      },
+    );
+  }
+
+  /** L7: a disk that has taken the place of a lost one must get its vote, if nobody has switched that off. */
+  private awaitVotes(since: number): void {
+    const { world } = this;
+    const without = (): Member[] => {
+      const [list] = inForce({ members: specsOf(world.plan) }, this.reigning()?.view.said ?? []);
+      return this.present().filter(({ sid, ballot }) => list && isVoter([list], sid) && !isNamed(list, ballot));
+    };
+    this.until(
+      world.now + 10 * this.electionUs,
+      () => world.plan.replaces !== true || without().length === 0,
+      () => world.end(),
+      () => {
+        const sids = without().map(({ sid }) => sid);
+        return new Violation(
+          "L7",
+          `the disk of ${sids.join(" ")} has no vote after ${this.seconds(since)} s; ${this.roles()}`,
+        );
       },
     );
   }
@@ -231,36 +253,55 @@ export class Quiet {
     const { plan } = world;
     const specs = specsOf(plan);
     for (const member of world.members) world.judge(member);
-    const intact = world.members.filter(({ damaged }) => !damaged);
-    let chosen = intact.map(({ sid }) => sid);
-    const belonging = intact.filter(({ disk }) => disk.promises.belongs).map(({ sid }) => sid);
-    const founded = isQuorum(specs, belonging);
+    const intact = world.members.filter((member) => this.isUseful(member));
+    let chosen = intact;
+    const belonging = intact.filter(({ disk }) => disk.promises.belongs);
+    const changes = plan.joiners !== undefined || plan.replaces !== undefined;
+    const founded = isQuorum(
+      specs,
+      belonging.map(({ sid }) => sid),
+    );
+    const begun = founded || (plan.replaces !== undefined && world.checker.committedMax > 0);
     const lists = world.listsToServe();
+    // A new disk that an operator vouched for elects nobody before it has served.
+    const isQuorumWith = (members: readonly Member[]) => {
+      const level = members.filter(({ vouched }) => plan.replaces === undefined || !vouched);
+      return isQuorumOfAll(
+        lists,
+        level.map(({ ballot }) => ballot),
+      );
+    };
     // A server that came later belongs by the entry that added it.
-    const able = (sids: readonly number[]) =>
-      sids.filter((sid) => plan.joiners !== undefined || belonging.includes(sid));
+    const able = (members: readonly Member[]) => members.filter((member) => changes || belonging.includes(member));
     const whole = world.members.every(({ spec, damaged, wiped }) => spec.role === "observer" || (!damaged && !wiped));
-    if (!founded && !whole) return false;
-    if (!plan.quiet.everybody && founded) {
+    if (!begun && !whole) return false;
+    if (!plan.quiet.everybody && begun) {
       const chance = stream(plan.seed, "quiet");
-      for (const { sid } of intact) {
-        const without = chosen.filter((other) => other !== sid);
-        const stands = without.some((other) => isVoter(lists, other));
-        const enough = isQuorumOfAll(lists, without) && isQuorumOfAll(lists, able(without));
+      for (const member of intact) {
+        const without = chosen.filter((other) => other !== member);
+        const stands = without.some(({ sid }) => isVoter(lists, sid));
+        const enough = isQuorumWith(without) && isQuorumWith(able(without));
         if (chance.happens(0.6) && stands && enough) chosen = without;
       }
     }
-    if (plan.quiet.hung === true && founded) {
+    if (plan.quiet.hung === true && begun) {
       const chance = stream(plan.seed, "hung");
-      const spare = chosen.filter((sid) => {
-        const rest = able(chosen).filter((other) => other !== sid);
-        return isVoter(lists, sid) && isQuorumOfAll(lists, rest);
+      const spare = chosen.filter((member) => {
+        const rest = able(chosen).filter((other) => other !== member);
+        return isVoter(lists, member.sid) && isQuorumWith(rest);
       });
-      if (spare.length > 0) this.hung = world.member(chance.one(spare));
+      if (spare.length > 0) this.hung = chance.one(spare);
     }
-    this.healed = world.members.filter(({ sid }) => chosen.includes(sid));
-    this.others = world.members.filter(({ sid }) => !chosen.includes(sid));
+    this.healed = chosen;
+    this.others = world.members.filter((member) => !chosen.includes(member));
     return true;
+  }
+
+  /** Whether the member must serve in the end. One with an emptied disk must if the ensemble has let it in, or does so by itself. */
+  private isUseful(member: Member): boolean {
+    const { world } = this;
+    const isLetIn = !member.emptied || world.plan.replaces === true || world.hasVote(member);
+    return !member.putBack && !member.stopped && isLetIn;
   }
 
   private cut(member: Member, how: "cut" | "deaf" | "mute"): void {
@@ -319,11 +360,22 @@ export class Quiet {
   }
 
   private roles(): string {
-    const lines = this.world.members.map(({ sid, core, role, applied, damaged }) => {
+    const lines = this.world.members.map(({ sid, core, role, applied, damaged, view, disk }) => {
+      const row = (core === undefined ? disk.log : view).rows.at(-1);
+      const lists = row === undefined ? "" : ` by ${row.index}: ${listsOf(row).map(told).join(" and ")}`;
       const state =
         core === undefined ? "down" : `${role?.role ?? "new"}/${role?.phase ?? "-"} of ${role?.leader ?? 0}`;
-      return `${sid}${damaged ? " damaged" : ""} ${state} epoch ${core?.promises.acceptedEpoch ?? "-"} at ${applied}/${core?.last.index ?? "-"}`;
+      return `${sid}${damaged ? " damaged" : ""} ${state} epoch ${core?.promises.acceptedEpoch ?? "-"} at ${applied}/${core?.last.index ?? "-"}${lists}`;
     });
     return lines.join("; ");
   }
+}
+
+/** The voters, with the disks that an entry names. */
+function told({ members, disks = [] }: List): string {
+  const voters = members.filter(({ role }) => role === "participant");
+  return voters
+    .map(({ sid }) => [sid, disks.find((disk) => disk.sid === sid)?.nonce ?? 0])
+    .map(([sid, nonce]) => (nonce === 0 ? sid : `${sid}:${nonce}`))
+    .join(" ");
 }

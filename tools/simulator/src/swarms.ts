@@ -1,5 +1,5 @@
 /** Families of plans in which one thing in particular is likely. They look for what random seeds reach too seldom. */
-import { changingMembers, type Shape, type Swarm } from "./plan.ts";
+import { changingMembers, losingDisks, type Shape, type Swarm } from "./plan.ts";
 
 /** A small ensemble with little to do, so that many elections go into few events. */
 function small(plan: Shape, voters = 3): Shape {
@@ -202,6 +202,45 @@ export const SWARMS: Readonly<Record<string, Swarm>> = {
       });
     },
     every: { reconfigure: 0.4, renew: 1, crash: 1, crashAfter: 1, cut: 1, slowDisk: 4, transfer: 4 },
+  },
+  /** Disks are lost and found again, while servers come and go. New disks take the place of the lost ones without help. */
+  "lost disks": {
+    shape: (plan) => losingDisks(small(plan, plan.seed % 3 === 0 ? 5 : 3), true),
+    every: { empty: 1.5, oldDisk: 5, crash: 2, crashAfter: 2, cut: 2, replay: 0.5 },
+  },
+  /** The same in an ensemble whose operator wants to replace disks by hand. */
+  "lost for good": {
+    shape: (plan) => ({ ...losingDisks(small(plan, 5), false), joiners: plan.seed % 2 }),
+    every: { empty: 3, reconfigure: 3, crash: 2, cut: 2, replay: 0.5 },
+  },
+  /** One server founded the ensemble, or its data was restored. Others have joined it since. Then disks are lost, its own, too. */
+  "one founder": {
+    shape: (plan) => ({
+      ...losingDisks(small(plan, plan.seed % 3 === 0 ? 5 : 3), true),
+      vouched: true,
+      grown: true,
+      restored: plan.seed % 2 === 0,
+      quiet: { everybody: true, others: "down" },
+    }),
+    every: { empty: 2, crash: 1, crashAfter: 2, cut: 1 },
+  },
+  /** The members change, and disks are lost. Messages of all earlier lives of a server arrive again. */
+  "earlier lives": {
+    shape: (plan) => ({
+      ...losingDisks(small(plan, 1 + (plan.seed % 3)), true),
+      joiners: 2,
+      disk: { meanUs: 4000, tearing: 0 },
+    }),
+    every: { renew: 0.5, replay: 0.03, reconfigure: 0.5, empty: 2, crash: 3, flap: 1 },
+  },
+  /** Servers sleep through several changes of the members, and need the whole state when they are back. */
+  asleep: {
+    shape: (plan) => {
+      const shape = small(plan, 2 + (plan.seed % 2));
+      const state = { ...shape.state, persistEvery: 1, keep: 0 };
+      return { ...losingDisks(shape, true), joiners: 2 + (plan.seed % 2), state };
+    },
+    every: { sleep: 1, alone: 3, reconfigure: 0.4, cut: 3, renew: 2 },
   },
   /** Many messages are lost. */
   lossy: {

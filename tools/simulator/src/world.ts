@@ -17,11 +17,12 @@ import {
   type Message,
   type Position,
   type RoleState,
+  rowOf,
   type StoreOperation,
 } from "@rookery/consensus";
 import { type Stream, stream } from "./chance.ts";
 import { Checker } from "./checker.ts";
-import { isConfiguration, isVoter, listsOf } from "./configurations.ts";
+import { type Ballot, isConfiguration, isNamed, isQuorumOfAll, isVoter, type List, listsOf } from "./configurations.ts";
 import { Disk, type State } from "./disk.ts";
 import { Hash } from "./hash.ts";
 import { Log } from "./log.ts";
@@ -79,6 +80,12 @@ interface Transfer {
   readonly state: State;
 }
 
+/** A disk that a member has lost, and that may be found again. */
+interface LostDisk extends ReturnType<Disk["copy"]> {
+  readonly ballot: Ballot;
+  readonly putBack: boolean;
+}
+
 export class Member {
   readonly sid: number;
   readonly spec: MemberSpec;
@@ -86,13 +93,20 @@ export class Member {
   core: Core | undefined = undefined;
   view: Log;
   life = 0;
-  damaged = false;
+  /** The disk lacks something that it had acknowledged, since it was put back to an older state. */
+  putBack = false;
+  /** The disk took the place of one that had acknowledged something, and nobody vouched for it. */
+  emptied = false;
   /** The disk was emptied at some time, perhaps before it held anything. */
   wiped = false;
   /** The disk was put back to an older state at some time. */
   restored = false;
   /** Promises up to this epoch may be forgotten, because the disk was put back or replaced. */
   forgottenEpoch = 0;
+  /** The last disk that the member lost, as it was then. */
+  lostDisk: LostDisk | undefined = undefined;
+  /** When the member last lost a disk, and over which connection each of the others, by sid, knew it then. */
+  loss: { readonly at: number; readonly known: readonly number[] } | undefined = undefined;
   /** The member needs its operator. It is not started again by itself. */
   stopped = false;
   role: RoleState | undefined = undefined;
@@ -143,6 +157,19 @@ export class Member {
     this.lines = lines;
     this.disk = new Disk(nonce);
     this.view = new Log(this.disk.log.base);
+  }
+
+  get damaged(): boolean {
+    return this.putBack || this.emptied;
+  }
+
+  get ballot(): Ballot {
+    return { sid: this.sid, nonce: this.disk.promises.nonce, first: !this.emptied };
+  }
+
+  /** The disk as it is when the member loses it. */
+  keepDisk(): LostDisk {
+    return { ...this.disk.copy(), ballot: this.ballot, putBack: this.putBack };
   }
 }
 
@@ -303,6 +330,7 @@ export class World {
         sid: member.sid,
         configuration: { ...this.configuration, members: member.lines },
         guests: plan.joiners !== undefined,
+        ...(plan.replaces === true && { replacesDisks: true }),
         timeouts: plan.timeouts,
         limits: plan.limits,
         priority: 0,
@@ -360,23 +388,68 @@ export class World {
   replace(member: Member): void {
     const { disk } = member;
     this.checker.onDamage(member);
+    this.noteLoss(member);
     member.forgottenEpoch = Math.max(member.forgottenEpoch, disk.promises.acceptedEpoch);
     member.vouched = true;
+    member.emptied = false;
+    member.putBack = false;
+    member.stopped = false;
     disk.wipe(this.nonce(member.sid));
     this.say(member.sid, () => "it gets another disk, vouched for");
   }
 
+  /** Whether the ensemble works, and goes on without this disk: the others that are whole are a quorum of all that may count. */
+  canSpare(member: Member): boolean {
+    const rest = this.members.filter((other) => other !== member && !other.putBack && !other.vouched);
+    const ballots = rest.map(({ ballot }) => ballot);
+    return this.checker.committedMax > 0 && isQuorumOfAll(this.listsToServe(), ballots);
+  }
+
+  /** The member gets the disk back that it had lost. */
+  findAgain(member: Member, found: LostDisk): void {
+    const { ballot } = found;
+    this.checker.onDamage(member);
+    this.noteLoss(member);
+    member.putBack = found.putBack;
+    member.emptied = !ballot.first;
+    member.vouched = false;
+    member.stopped = false;
+    member.disk.restore(found);
+    this.say(member.sid, () => `its old disk is found: it ends at entry ${found.log.lastIndex}`);
+  }
+
+  private noteLoss(member: Member): void {
+    const known = this.members.map(({ sid }) => (sid === member.sid ? 0 : this.network.knownTo(sid, member.sid)));
+    member.loss = { at: this.now, known: [0, ...known] };
+  }
+
+  /**
+   * Whether the disk of server `sid` was lost so short a time ago that `leader` can only take it for present. A change that needs the disk
+   * would then need it for ever, like one that had begun a moment before the loss.
+   */
+  isUnaware(leader: Member, sid: number): boolean {
+    const { loss } = this.member(sid);
+    if (loss === undefined || leader.sid === sid) return false;
+    const known = this.network.knownTo(leader.sid, sid);
+    // The clock of the leader may be slow.
+    const isRecent = this.now < loss.at + 1100 * this.plan.timeouts.electionMs;
+    return isRecent && known !== 0 && known === loss.known[leader.sid];
+  }
+
   /** Every configuration that may still count somewhere: the last one that is committed, and all that any log has behind it. */
-  listsToServe(): readonly (readonly MemberSpec[])[] {
-    const rows = this.members.flatMap(({ disk, core, view }) => (core === undefined ? disk.log : view).rows);
+  listsToServe(): readonly List[] {
+    // A core may have made an entry of which it has not told yet.
+    const rows = this.members.flatMap(({ disk, core, view }) =>
+      core === undefined ? disk.log.said : [...view.said, ...core.configurationRows],
+    );
     const settled = Math.max(0, ...rows.filter((row) => this.checker.isCommittedRow(row)).map(({ index }) => index));
     const lists = rows.filter(({ index }) => index >= settled).flatMap(listsOf);
-    return settled === 0 ? [specsOf(this.plan), ...lists] : lists;
+    return settled === 0 ? [{ members: specsOf(this.plan) }, ...lists] : lists;
   }
 
   /** Whether any entry that was ever made, or the first configuration, gives this server a vote. */
   private hadVote(sid: number): boolean {
-    return isVoter([this.configuration.members, ...this.checker.listsMade], sid);
+    return isVoter([this.configuration, ...this.checker.listsMade], sid);
   }
 
   /** A server without a vote gets an empty disk. */
@@ -384,17 +457,23 @@ export class World {
     const had = this.hadVote(member.sid);
     this.replace(member);
     member.vouched = had;
-    // Its operator writes server lines that name the present members and itself.
-    member.lines = withServer(this.listsToServe()[0] ?? [], member.spec);
+    this.renewLines(member);
+  }
+
+  /** Its operator writes server lines that name the present members and itself. */
+  renewLines(member: Member): void {
+    member.lines = withServer(this.listsToServe()[0]?.members ?? [], member.spec);
   }
 
   wipe(member: Member): void {
     const { disk } = member;
     const { promises, log } = disk;
+    this.noteLoss(member);
     member.wiped = true;
     if (promises.acceptedEpoch > 0 || promises.belongs || log.lastIndex > 0) {
-      member.damaged = true;
       this.checker.onDamage(member);
+      member.emptied = true;
+      member.putBack = false;
     }
     disk.wipe(this.nonce(member.sid));
     this.say(member.sid, () => "its disk is emptied");
@@ -418,7 +497,7 @@ export class World {
       const told =
         seen !== undefined &&
         (seen.epoch > acceptedEpoch || (seen.epoch === acceptedEpoch && seen.index > disk.log.lastIndex));
-      if (lacks || told) member.damaged = true;
+      if (lacks || told) member.putBack = true;
     }
   }
 
@@ -489,8 +568,14 @@ export class World {
     disk.log.append(entries);
     const founders = [{ sid: 1, nonce: disk.promises.nonce }];
     disk.promises = { ...disk.promises, acceptedEpoch: 1, acceptedLeader: 1, founders, belongs: true };
-    first.view = disk.log.copy();
     this.checker.begin(first, entries);
+    if (this.plan.restored === true) {
+      const { index, epoch, counter, chain } = entries.at(-1) as Entry;
+      disk.state = { position: { index, epoch, counter, chain }, rows: disk.rows() };
+      disk.log.trim(index);
+      disk.promises = { ...disk.promises, acceptedEpoch: 4, acceptedLeader: 0, founders: [], belongs: false };
+    }
+    first.view = disk.log.copy();
     for (const member of this.members) member.vouched = member !== first;
   }
 
@@ -786,18 +871,25 @@ export class World {
     this.checker.onRead(member, bound, index);
   }
 
+  /** Whether any configuration that may still count names this member's disk. */
+  hasVote({ ballot }: Member): boolean {
+    return this.listsToServe().some((list) => isNamed(list, ballot));
+  }
+
   private onFatal(member: Member, core: Core, { code, message }: NonNullable<Effects["fatal"]>): void {
     this.say(member.sid, () => `stops: ${code}: ${message}`);
     if (code === "diverged") throw new Violation("fatal", `${member.sid} says that states differ: ${message}`);
     if (code !== "storage") {
       // A message of the past can show that an emptied disk once held more.
       this.judge(member);
-      const lacks = member.damaged || member.forgottenEpoch > 0;
-      const founded = code === "emptied" ? member.wiped : lacks && (member.restored || member.wiped);
+      const lacks = member.damaged || member.forgottenEpoch > 0 || !this.hasVote(member);
+      const isRefused = member.wiped && this.plan.replaces !== true;
+      const founded = code === "emptied" ? isRefused : lacks && (member.restored || member.wiped);
       if (!founded) {
         throw new Violation("fatal", `${member.sid} is intact and stops: ${code}: ${message}`);
       }
-      member.damaged = true;
+      if (code === "emptied") member.emptied = true;
+      else member.putBack = true;
       member.stopped = true;
     }
     if (member.core === core && code !== "storage") this.crash(member, "has stopped");
@@ -820,7 +912,7 @@ export class World {
     for (let index = member.applied + 1; index <= to; index++) {
       const entry = member.view.at(index) as Entry;
       if (entry.kind === ENTRY.epochStart) {
-        member.rows.push({ epoch: entry.epoch, leader: entry.payload[0] ?? 0, startIndex: index });
+        member.rows.push(rowOf(entry));
         if (member.rows.length > this.plan.limits.epochRows) member.rows.shift();
       } else if (isConfiguration(entry)) member.configuration = entry;
       member.appliedDigest = entry.chain;
@@ -927,7 +1019,7 @@ export class World {
     if (state?.position.index !== index) {
       throw new Violation("I7", `${member.sid} installs a snapshot at ${index} that it was not sent`);
     }
-    member.view.reset(state.position, state.configuration);
+    member.view.reset(state.position, state.configuration, state.rows);
     member.rows = [...state.rows];
     member.configuration = state.configuration;
     member.applied = index;

@@ -20,6 +20,8 @@ export interface RunOptions {
   readonly rate: number;
   readonly faults: readonly FaultKind[];
   readonly kazoo: boolean;
+  /** Whether an ensemble also grows to five servers and back. */
+  readonly growth: boolean;
   /** Name of the spoil to apply to the evidence, to see a run fail. */
   readonly spoil: string | undefined;
   /** An environment variable that gives each server the name of a file with disk faults. */
@@ -38,6 +40,7 @@ export const HELP = `pnpm torture [flags]: an ensemble of real processes under l
   --rate <n>                    operations a second, at most (600)
   --faults <kinds>              a comma-separated list of kinds, "none" for none; by default all but wipe-majority,
                                 which no ensemble survives: it shows what a failed run looks like
+  --growth                      first, an ensemble grows to five servers and back, and loses one disk after the other
   --no-kazoo                    without the clients of kazoo
   --fault-variable <name>       each server gets a file's name in it, which says "slow" or "fail" while its disk should
   --spoil <name>                spoils what was seen before it is judged, to see a run fail; "list" lists the names
@@ -60,6 +63,7 @@ export function readArguments(words: readonly string[]): RunOptions {
     rate: number("rate", values.rate ?? "600", 1, 5000),
     faults: faultKinds(values.faults),
     kazoo: !values["no-kazoo"],
+    growth: values.growth ?? false,
     faultVariable: values["fault-variable"],
     spoil:
       values.spoil === undefined
@@ -89,6 +93,7 @@ function parse(words: readonly string[]) {
         rate: text,
         faults: text,
         "no-kazoo": whether,
+        growth: whether,
         "fault-variable": text,
         spoil: text,
         keep: whether,

@@ -25,6 +25,10 @@ export interface EnsembleOptions {
   readonly folder: string;
   /** The host name that the members' configurations have for a server. */
   readonly hostOf: (server: number) => string;
+  /** Settings beside the usual ones. */
+  readonly settings?: readonly string[];
+  /** The servers reach each other without {@link Links}, so that their addresses are the same for all. They come one by one. */
+  readonly isDirect?: boolean;
   /** Called when a server's process is started. */
   readonly onStart: (server: number) => void;
   /** Environment variables for one server's process. */
@@ -66,11 +70,20 @@ export class Ensemble {
   readonly links = new Links();
   readonly #options: EnsembleOptions;
   readonly #members: readonly OwnMember[];
+  /** The servers that belong to the ensemble at this time. */
+  readonly #present = new Set<number>();
+  readonly #portOf: (from: number, to: number, which: 1 | 2) => number;
   #ended = false;
 
-  private constructor(options: EnsembleOptions, members: readonly OwnMember[]) {
+  private constructor(
+    options: EnsembleOptions,
+    members: readonly OwnMember[],
+    portOf: (from: number, to: number, which: 1 | 2) => number,
+  ) {
     this.#options = options;
     this.#members = members;
+    this.#portOf = portOf;
+    if (options.isDirect !== true) for (const { server } of members) this.#present.add(server);
   }
 
   /** Writes the configurations and opens the links. Starts no server. */
@@ -102,9 +115,10 @@ export class Ensemble {
         alone: false,
       };
     });
-    const ensemble = new Ensemble(options, members);
+    const portOf = (from: number, to: number, which: 1 | 2) => proxies.get(`${from}>${to}:${which}`) ?? own(to, which);
+    const ensemble = new Ensemble(options, members, portOf);
     let port = base + 3 * count;
-    for (const from of servers) {
+    for (const from of options.isDirect === true ? [] : servers) {
       for (const to of servers) {
         if (from === to) continue;
         for (const which of [1, 2] as const) {
@@ -115,29 +129,42 @@ export class Ensemble {
       }
     }
     for (const member of members) {
-      const lines = members.map(({ server, observer }) => {
-        const address = (which: 1 | 2) =>
-          server === member.server ? own(server, which) : proxies.get(`${member.server}>${server}:${which}`);
-        return `server.${server}=${options.hostOf(server)}:${address(1)}:${address(2)}${observer ? ":observer" : ""}`;
-      });
-      writeFileSync(member.config, `${[...settings(member), ...lines].join("\n")}\n`);
+      ensemble.setLines(member.server, servers);
       writeFileSync(member.loneConfig, `${settings(member).join("\n")}\n`);
       writeFileSync(join(member.dataFolder, "myid"), `${member.server}\n`);
     }
     return ensemble;
   }
 
+  /** Writes the configuration of a server, with lines for these servers. It counts from the next start on. */
+  setLines(server: number, names: readonly number[]): void {
+    const { hostOf, settings: more = [] } = this.#options;
+    const member = this.#member(server);
+    const lines = names.map((name) => {
+      const ports = `${this.#portOf(server, name, 1)}:${this.#portOf(server, name, 2)}`;
+      return `server.${name}=${hostOf(name)}:${ports}${this.#member(name).observer ? ":observer" : ""}`;
+    });
+    writeFileSync(member.config, `${[...settings(member), ...more, ...lines].join("\n")}\n`);
+  }
+
+  /** The servers that belong to the ensemble. */
   get members(): readonly Member[] {
-    return this.#members;
+    return this.#members.filter(({ server }) => this.#present.has(server));
   }
 
   get endpoints(): readonly Endpoint[] {
+    return this.members.map(({ server, clientPort }) => ({ server, port: clientPort }));
+  }
+
+  /** Where the servers listen for clients, also those that have not come yet or have gone. */
+  get allEndpoints(): readonly Endpoint[] {
     return this.#members.map(({ server, clientPort }) => ({ server, port: clientPort }));
   }
 
   /** Starts a member, as soon as its last process has ended. Does nothing if the member is running. */
   start(server: number): void {
     const member = this.#member(server);
+    this.#present.add(server);
     if (member.process !== undefined || this.#ended) return;
     if (member.ending !== undefined) {
       // Another fault ends the member at this moment. Two processes would fight for its folder and its ports.
@@ -170,6 +197,12 @@ export class Ensemble {
   /** Asks a member to stop. Resolves when its process is gone. @returns Whether it stopped by itself, in time. */
   async shutDown(server: number): Promise<boolean> {
     return this.#stop(this.#member(server), "SIGTERM");
+  }
+
+  /** Stops a member for good. */
+  async retire(server: number): Promise<void> {
+    await this.shutDown(server);
+    this.#present.delete(server);
   }
 
   pause(server: number): void {
@@ -205,7 +238,7 @@ export class Ensemble {
 
   /** The role that each server says it has. "" for a server that serves nobody. */
   async roles(): Promise<ReadonlyMap<number, string>> {
-    const roles = this.#members.map(async ({ server, state }): Promise<[number, string]> => {
+    const roles = this.members.map(async ({ server, state }): Promise<[number, string]> => {
       const said = state === "up" ? await this.ask(server, "srvr") : "";
       return [server, /^Mode: (\w+)$/m.exec(said)?.[1] ?? ""];
     });

@@ -445,7 +445,7 @@ async function rollingRestart({ ensemble, onIncident }: FaultContext, servers: r
 }
 
 /** Removes everything except the file with the server's id. */
-async function wipe(dataFolder: string): Promise<void> {
+export async function wipe(dataFolder: string): Promise<void> {
   for (const name of readdirSync(dataFolder)) {
     if (name !== "myid") await rm(join(dataFolder, name), { recursive: true, force: true });
   }

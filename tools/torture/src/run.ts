@@ -2,47 +2,35 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { CreateFlag, ErrorCode, OPEN_ACL, OpCode } from "@rookery/protocol/client";
 import { abilities } from "./abilities.ts";
 import type { RunOptions } from "./arguments.ts";
 import { availability, type FaultSpan, stoppages } from "./availability.ts";
 import { Chance } from "./chance.ts";
-import { leftBehind } from "./checks/ephemerals.ts";
 import { judge } from "./checks/judge.ts";
-import { treeDigest } from "./checks/trees.ts";
 import { Ensemble } from "./ensemble.ts";
-import type { Digests, Evidence, Tree, Violation } from "./evidence.ts";
+import type { Violation } from "./evidence.ts";
 import { begin, type FaultContext, mountSmallDisk } from "./faults.ts";
-import { type Kazoo, startKazoo } from "./kazoo.ts";
+import { growAndShrink } from "./growth.ts";
+import { startKazoo } from "./kazoo.ts";
 import { makeFolder } from "./processes.ts";
 import { Recorder } from "./recorder.ts";
+import { gather, Incidents, makeFolders, messageOf, recovered, SESSION_TIMEOUT_MS } from "./remains.ts";
 import { progress, reportOutages, reportSummary, reportViolations } from "./report.ts";
 import { describeSchedule, FAULT_KINDS, type Fault, mayOverlap, schedule } from "./schedule.ts";
-import type { SessionClient } from "./session-client.ts";
 import { SPOILS, selfCheck } from "./spoils.ts";
 import { targetNamed } from "./targets.ts";
 import { serves } from "./waits.ts";
-import { Lost, must, Refused, walk, withSession } from "./walk.ts";
-import { FOLDERS, ROOT, Workload } from "./workload.ts";
+import { Workload } from "./workload.ts";
 
-const SESSION_TIMEOUT_MS = 4000;
-/** How long the ensemble has to serve through every member again, in milliseconds, once nothing is wrong any more. */
-const RECOVERY_MS = 90_000;
 /** How long after a disk fault a leader may still refuse requests, in milliseconds. It looks at its disk now and then. */
 const DISK_NOTICED_MS = 5000;
-/** How long ephemerals may outlive their sessions, in milliseconds. An election may start the sessions' timeout anew. */
-const EXPIRY_MS = 8 * SESSION_TIMEOUT_MS;
 /** Pause between a fault and the next one if the first took longer than planned, in milliseconds. */
 const RECOVERY_PAUSE_MS = 4000;
-const RECONNECT_MS = 90_000;
-const POLL_MS = 250;
 /** How long after the empty servers the one that has the data is started. */
 const GROWS_LATER_MS = 2000;
-const WALKS_MAX = 3;
 const STATUS_MS = 1000;
 /** How many znodes are searched for a linearization. */
 const SAMPLE = 400;
-const INCIDENTS_MAX = 50;
 /** The end of the servers' host names in runs with slow look-ups, and the module that slows down look-ups in a server's process. */
 const SLOW_NAMES = ".rookery.test";
 const SLOW_NAMES_MODULE = new URL("../slow-names.mjs", import.meta.url).href;
@@ -54,7 +42,8 @@ export async function run(options: RunOptions): Promise<boolean> {
   const faulty = selfCheck();
   if (faulty.length > 0) throw new Error(`the checks do not check: ${faulty.join("; ")}`);
   let passed = false;
-  const keep = () => options.keep || !passed;
+  let grewWell = true;
+  const keep = () => options.keep || !passed || !grewWell;
   const folder = makeFolder(keep);
   const able = abilities(options.faultVariable !== undefined, target, options.servers);
   const kinds = options.faults.filter((kind) => able.kinds.includes(kind));
@@ -63,12 +52,21 @@ export async function run(options: RunOptions): Promise<boolean> {
   process.stdout.write(`${minutes} minutes, --seed ${seed}\n${describeSchedule(faults)}`);
   for (const reason of able.missing) process.stdout.write(`  not run: ${reason}\n`);
 
-  const incidents = new Map<string, number>();
-  const onIncident = (message: string) => {
-    const times = incidents.get(message) ?? 0;
-    if (times === 0) progress(`INCIDENT: ${message}`);
-    if (times > 0 || incidents.size < INCIDENTS_MAX) incidents.set(message, times + 1);
-  };
+  const began = performance.now();
+  if (options.growth && target.growth === undefined) {
+    const growth = await growAndShrink({ target, folder: join(folder, "growth"), seed, rate: options.rate });
+    const { ensemble, evidence, judgement } = growth;
+    grewWell = judgement.violations.length === 0;
+    const seconds = ((performance.now() - began) / 1000).toFixed(0);
+    process.stdout.write(`An ensemble grew from one server to five and back in ${seconds} s, and lost five disks:\n`);
+    reportSummary(evidence, judgement, Number(seconds));
+    reportViolations(judgement.violations, { seed, folder, ensemble, history: evidence.history });
+  }
+  /** What is left of the time for the load, in milliseconds. */
+  const loadMs = Math.max(30_000 * minutes, 60_000 * minutes - (performance.now() - began));
+
+  const incidents = new Incidents();
+  const onIncident = incidents.add;
   const mayCrash = new Set<number>();
   const fakeTimeFile = (server: number) => join(folder, `server-${server}`, "clock");
   const diskFaultFile = (server: number) => join(folder, `server-${server}`, "disk-faults");
@@ -139,18 +137,18 @@ export async function run(options: RunOptions): Promise<boolean> {
           onIncident(`server ${server} refused a request with ${error}`);
       },
     });
-    const began = recorder.now();
+    const loadBegan = recorder.now();
     const status = new Status(ensemble, recorder, workload);
     workload.start();
-    const until = began + minutes * 60_000;
-    const spans = await doFaults(faults, { context, recorder, began, until, status });
+    const until = loadBegan + loadMs;
+    const spans = await doFaults(faults, { context, recorder, began: loadBegan, until, status });
     await sleep(Math.max(0, until - recorder.now()));
     const ended = recorder.now();
     progress("no more load; waiting for all servers and sessions");
     await workload.stop();
     const remains = await gather({ ensemble, recorder, workload, kazoo, onIncident, seed });
     for (const stoppage of stoppages(recorder.history, spans)) onIncident(stoppage);
-    const evidence = { ...remains, incidents: counted(incidents) };
+    const evidence = { ...remains, incidents: incidents.all };
     status.stop();
     workload.end();
     const spoil = SPOILS.find(({ name }) => name === options.spoil);
@@ -160,14 +158,12 @@ export async function run(options: RunOptions): Promise<boolean> {
     const judgement = judge(judged, { sample: SAMPLE, staleSyncs: target.staleSyncs });
     passed = judgement.violations.every(({ known }) => known !== undefined);
     reportOutages(availability(evidence.history, spans, ended));
-    reportSummary(judged, judgement, (ended - began) / 1000);
+    reportSummary(judged, judgement, (ended - loadBegan) / 1000);
     reportViolations(judgement.violations, { seed, folder, ensemble, history: judged.history });
-    return passed;
+    return passed && grewWell;
   } catch (error) {
     onIncident(messageOf(error));
-    const violations = counted(incidents).map(
-      (message): Violation => ({ check: "incidents", message, operations: [] }),
-    );
+    const violations = incidents.all.map((message): Violation => ({ check: "incidents", message, operations: [] }));
     reportViolations(violations, { seed, folder, ensemble, history: recorder.history });
     return false;
   } finally {
@@ -237,61 +233,6 @@ async function doFaults(faults: readonly Fault[], run: FaultRun): Promise<readon
   return spans.sort((a, b) => a.from - b.from);
 }
 
-interface Remains {
-  readonly ensemble: Ensemble;
-  readonly recorder: Recorder;
-  readonly workload: Workload;
-  readonly kazoo: Kazoo | undefined;
-  readonly onIncident: (message: string) => void;
-  readonly seed: number;
-}
-
-/** Waits until nothing changes any more, and then reads everything that is left. */
-async function gather(remains: Remains): Promise<Omit<Evidence, "incidents">> {
-  const { ensemble, recorder, workload, kazoo, onIncident, seed } = remains;
-  for (const { server } of ensemble.members) ensemble.start(server);
-  await recovered(ensemble, seed);
-  const kazooReport = await kazoo?.stop();
-  try {
-    await within(workload.allConnected(), RECONNECT_MS, "not all sessions could come back");
-  } catch (error) {
-    onIncident(messageOf(error)); // What there is can be judged all the same.
-  }
-  await expired(ensemble, recorder, seed);
-  const trees = await settled(ensemble, seed);
-  const digests: Digests[] = [];
-  for (const { server } of ensemble.members) {
-    digests.push({ server, byZxid: readDigests(await ensemble.ask(server, "hash")) });
-  }
-  const { history, sessions, starts } = recorder;
-  return { history, sessions, starts, trees, digests, kazoo: kazooReport };
-}
-
-/** Resolves when a write and a sync have passed through each server. */
-async function recovered(ensemble: Ensemble, seed: number, endpoints = ensemble.endpoints): Promise<void> {
-  const began = performance.now();
-  for (const endpoint of endpoints) {
-    const write = async (client: SessionClient) => {
-      const request = { path: "/", data: null, version: -1 };
-      must(await client.request(OpCode.setData, request, () => undefined));
-      must(await client.request(OpCode.sync, { path: "/" }, () => undefined));
-    };
-    const trying = async () => {
-      for (;;) {
-        try {
-          return await withSession(endpoint, Chance.stream(seed, "recovered"), write);
-        } catch (error) {
-          // A leader whose disk was full a moment ago refuses writes until it looks again.
-          if (!(error instanceof Lost || error instanceof Refused)) throw error;
-          await sleep(POLL_MS);
-        }
-      }
-    };
-    await within(trying(), RECOVERY_MS, `no write passes through server ${endpoint.server}`);
-  }
-  progress(`${endpoints.length} servers serve after ${((performance.now() - began) / 1000).toFixed(1)} s`);
-}
-
 /** Lets server 1 take writes alone. Then the others join it with empty disks. They start first, and could elect one of themselves. */
 async function grow(ensemble: Ensemble, seed: number): Promise<void> {
   progress("server 1 begins alone");
@@ -308,75 +249,6 @@ async function grow(ensemble: Ensemble, seed: number): Promise<void> {
   }
   await sleep(GROWS_LATER_MS);
   ensemble.start(1);
-}
-
-/** @returns How many folders were not there. */
-async function makeFolders(ensemble: Ensemble, seed: number): Promise<number> {
-  const [endpoint] = ensemble.endpoints;
-  let missing = 0;
-  if (endpoint === undefined) return missing;
-  await withSession(endpoint, Chance.stream(seed, "folders"), async (client) => {
-    for (const path of [ROOT, ...FOLDERS]) {
-      const request = { path, data: null, acl: OPEN_ACL, flags: CreateFlag.PERSISTENT };
-      const made = await client.request(OpCode.create, request, () => undefined);
-      if (made !== "lost" && made.err === ErrorCode.NODEEXISTS) continue;
-      must(made);
-      missing++;
-    }
-  });
-  return missing;
-}
-
-/** Resolves when the ephemerals of ended sessions are gone, or when they should be. The checks find those that are still there. */
-async function expired(ensemble: Ensemble, { sessions }: Recorder, seed: number): Promise<void> {
-  const until = performance.now() + EXPIRY_MS;
-  for (;;) {
-    const trees: Tree[] = [];
-    for (const endpoint of ensemble.endpoints) {
-      trees.push(await walk(endpoint, Chance.stream(seed, "expiry"), `${ROOT}/live`));
-    }
-    if (leftBehind({ sessions, trees }).length === 0 || performance.now() > until) return;
-    await sleep(POLL_MS);
-  }
-}
-
-/** Every server's tree. If the trees differ, they are read again, since a session of kazoo may have ended in between. */
-async function settled(ensemble: Ensemble, seed: number): Promise<readonly Tree[]> {
-  for (let tries = 1; ; tries++) {
-    const trees: Tree[] = [];
-    for (const endpoint of ensemble.endpoints) {
-      trees.push(await walk(endpoint, Chance.stream(seed, `walk ${endpoint.server}`)));
-    }
-    if (new Set(trees.map(treeDigest)).size === 1 || tries === WALKS_MAX) return trees;
-    progress("the trees differ; reading them again");
-    await sleep(SESSION_TIMEOUT_MS);
-  }
-}
-
-function readDigests(text: string): ReadonlyMap<string, string> {
-  const lines = text.split("\n").map((line) => /^([0-9a-f]+): (\S+)$/.exec(line.trim()));
-  return new Map(lines.flatMap((match) => (match === null ? [] : [[match[1] as string, match[2] as string]])));
-}
-
-async function within<T>(work: Promise<T>, limitMs: number, complaint: string): Promise<T> {
-  const abort = new AbortController();
-  const late = sleep(limitMs, undefined, { signal: abort.signal }).then(() => {
-    throw new Error(`${complaint} within ${limitMs / 1000} s`);
-  });
-  try {
-    return await Promise.race([work, late]);
-  } finally {
-    abort.abort();
-    late.catch(() => {}); // It was stopped, not late.
-  }
-}
-
-function counted(incidents: ReadonlyMap<string, number>): string[] {
-  return [...incidents].map(([message, times]) => (times === 1 ? message : `${message} (${times} times)`));
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** Prints a status line every second. */

@@ -48,6 +48,14 @@ describe("the first sentence", () => {
     expect(text).toBe("There is no leader, so clients are not served: 1 server answers, and 2 are needed.");
   });
 
+  it("is the server's own explanation, which the log has too, if that server does not serve", () => {
+    const why = "There is no leader, so clients are not served. There is no connection to server 2, 3.";
+    expect(verdictOf({ ...ensemble("no leader", undefined, undefined), why })).toMatchObject({
+      state: "broken",
+      text: why,
+    });
+  });
+
   it("tells of a disk that is nearly full although all answer", () => {
     const full = { role: "follower", figures: { ...WELL, freeBytes: 5e8 } } as const;
     expect(verdictOf(ensemble("follower", "leader", full))).toMatchObject({

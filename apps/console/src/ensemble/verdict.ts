@@ -12,7 +12,12 @@ export interface Verdict {
 /** Free room below which a disk is worth a look, bytes. */
 const LITTLE_ROOM = 1e9;
 
-export function verdictOf({ servers, reigns, now }: Pick<StateAnswer, "servers" | "reigns" | "now">): Verdict {
+export function verdictOf({
+  servers,
+  reigns,
+  now,
+  why: told,
+}: Pick<StateAnswer, "servers" | "reigns" | "now" | "why">): Verdict {
   const voters = servers.filter(({ voter }) => voter);
   const quorum = Math.floor(voters.length / 2) + 1;
   const answering = servers.filter(({ role }) => role !== undefined);
@@ -26,6 +31,7 @@ export function verdictOf({ servers, reigns, now }: Pick<StateAnswer, "servers" 
     return { ...gradeOf(servers, more), text: `One server, running alone${since}.` };
   }
   const present = `${answering.length} of ${counted(servers.length, "server", "servers")}`;
+  if (leader === undefined && told !== undefined) return { state: "broken", text: told, more };
   if (leader === undefined) {
     const votersThere = voters.filter(({ role }) => role !== undefined).length;
     const why =

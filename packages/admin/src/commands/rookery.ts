@@ -14,6 +14,7 @@ export const ROOKERY_COMMANDS: readonly Command[] = [
   changing(["shed_connections", "shed"], shedConnections),
   changing(["end_session"], endSession),
   changing(["close_connection"], closeConnection),
+  changing(["finish_upgrade"], finishUpgrade),
 ];
 
 /** Only for callers that may do everything at the root. */
@@ -105,6 +106,11 @@ function endSession({ port, body }: Asked): Answer {
         ended === "unknown" ? "there is no such session" : "nobody leads now, so no session can be ended",
         404,
       );
+}
+
+function finishUpgrade({ port }: Asked): Answer {
+  const objection = port.finishUpgrade();
+  return objection === undefined ? {} : new Refusal(objection, 409);
 }
 
 function closeConnection({ port, body }: Asked): Answer {

@@ -20,6 +20,8 @@ export interface StateAnswer {
   readonly self: number;
   readonly user: string | undefined;
   readonly servers: readonly ServerState[];
+  /** Why this server does not serve clients, in whole sentences. Undefined while it does. */
+  readonly why?: string | undefined;
   readonly reigns: readonly Reign[];
   readonly marks: readonly Mark[];
   /** The time from which reigns and marks are known. */

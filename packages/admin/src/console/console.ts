@@ -107,7 +107,17 @@ export function addConsole(
     const admin = serving();
     const servers = await ensemble.look(admin);
     const { reigns, marks, sinceMs: since } = history;
-    return { now: nowMs(), self: admin.server().sid, user: visitorOf(context).user, servers, reigns, marks, since };
+    const why = admin.serving ? undefined : admin.health().find(({ ok }) => !ok)?.why;
+    return {
+      now: nowMs(),
+      self: admin.server().sid,
+      user: visitorOf(context).user,
+      servers,
+      why,
+      reigns,
+      marks,
+      since,
+    };
   });
   get("load", ({ req }) => {
     const now = nowMs();

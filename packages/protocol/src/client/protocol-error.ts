@@ -25,7 +25,7 @@ export class ProtocolError extends Error {
   /** The offending length, count or type, where there is one. */
   readonly value: number | undefined;
 
-  constructor(code: ProtocolErrorCode, message: string, value?: number, options?: ErrorOptions) {
+  constructor(code: ProtocolErrorCode, message: string, value?: number, options?: { readonly cause?: unknown }) {
     super(message, options);
     this.code = code;
     this.value = value;

@@ -26,6 +26,8 @@ export interface EpochRow {
   readonly epoch: number;
   readonly leader: number;
   readonly startIndex: number;
+  /** What the entry that starts the epoch says of the members (consensus §11.2). It stays with the log, and is not sent. */
+  readonly members?: Uint8Array | undefined;
 }
 
 export interface Founder {
@@ -82,15 +84,18 @@ export interface Join {
   readonly acceptedLeader: number;
   readonly last: Position;
   /**
-   * The identity of the sender's disk, if the sender's own log gives it no vote. It counts where the
+   * The identity of the sender's disk, if the sender does not know for certain that this disk has a vote. It counts where the
    * receiver's log gives a vote to this very disk (consensus §11.3).
    */
   readonly guest?: number | undefined;
+  /** The identity of the sender's disk. Earlier versions do not send it. */
+  readonly disk?: number | undefined;
 }
 
 export interface NewEpoch {
   readonly type: "newEpoch";
   readonly epoch: number;
+  /** Names the life of the leader's process and its connection to the receiver. The answer repeats it. */
   readonly leaderBoot: number;
   /** The leader's last entry before it opens the epoch. */
   readonly last: Position;
@@ -205,6 +210,11 @@ export interface Refuse {
   readonly epoch: number;
   readonly leader: number;
   readonly index: number;
+  /**
+   * With `emptied`: the disk that is refused. With `rolledBack`: the disk that has the receiver's vote, if an entry of the sender's log names
+   * it (consensus §13.4).
+   */
+  readonly disk?: number | undefined;
 }
 
 export type Message =

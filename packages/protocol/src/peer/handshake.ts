@@ -6,8 +6,11 @@
  * acknowledgement may send messages. It sends a ping when it has had no message to send for a while.
  */
 
-/** The versions of the peer protocol that this code speaks. The pulse connection came with version 2. */
-export const PEER_PROTO = { min: 1, max: 2 } as const;
+/**
+ * The versions of the peer protocol that this code speaks. The pulse connection came with version 2. Version 3 says no more than that the
+ * server knows format 4 (`formats.ts`).
+ */
+export const PEER_PROTO = { min: 1, max: 3 } as const;
 
 export interface Hello {
   readonly type: "hello";
@@ -24,6 +27,11 @@ export interface Hello {
   readonly bootId: number;
   /** `bulk` is for snapshots, `pulse` for heartbeats and acknowledgements, and `control` for everything else. */
   readonly plane: "control" | "bulk" | "pulse";
+  /**
+   * What only a server with the data of the ensemble can say on this connection. Undefined without TLS, from a new server, and from earlier
+   * versions.
+   */
+  readonly proof?: Uint8Array | undefined;
 }
 
 export interface HelloAck {
@@ -40,6 +48,17 @@ export interface HelloReject {
 
 export interface Ping {
   readonly type: "ping";
+  /**
+   * Where the sender has found other members, if it tells that now. Earlier releases neither send nor read it. After a move, the name servers
+   * may lead to the old address for half a minute.
+   */
+  readonly places?: readonly Place[];
+}
+
+export interface Place {
+  readonly sid: number;
+  /** An IP address. */
+  readonly address: string;
 }
 
 /** Messages of the connection itself. All other messages come from the members. */

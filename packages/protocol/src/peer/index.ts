@@ -30,7 +30,16 @@ export type {
   Zxid,
   Zxid as WireZxid,
 } from "./consensus-messages.ts";
-export { type Hello, type HelloAck, type HelloReject, type LinkMessage, PEER_PROTO, type Ping } from "./handshake.ts";
+export { FORMAT, FORMATS, formatOfPeer } from "./formats.ts";
+export {
+  type Hello,
+  type HelloAck,
+  type HelloReject,
+  type LinkMessage,
+  PEER_PROTO,
+  type Ping,
+  type Place,
+} from "./handshake.ts";
 export { longOf, longOfNumber, longOfParts, numberOf, signedOf, unsignedOf } from "./long.ts";
 export {
   type ForwardedRequest,

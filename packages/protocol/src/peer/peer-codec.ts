@@ -35,6 +35,8 @@ export type WireMessage = PeerMessage | LinkMessage;
 export const PEER_HEAD_BYTES = 8;
 /** How many characters of a text for people are read. */
 const TEXT_CHARS_MAX = 2000;
+/** The longest text of an IPv6 address with its zone. */
+const ADDRESS_CHARS_MAX = 64;
 
 const STATES = ["looking", "following", "leading", "observing"] as const;
 const REASONS = ["emptied", "rolledBack"] as const;
@@ -193,7 +195,8 @@ function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envel
     case "join": {
       const { acceptedEpoch, acceptedLeader, last } = message;
       const guest = longOfNumber(message.guest ?? 0);
-      return { join: { acceptedEpoch, acceptedLeader, last: shapeOf(last), guest } };
+      const disk = longOfNumber(message.disk ?? 0);
+      return { join: { acceptedEpoch, acceptedLeader, last: shapeOf(last), guest, disk } };
     }
     case "newEpoch": {
       const { epoch, leaderBoot, last, established } = message;
@@ -218,6 +221,7 @@ function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envel
           epoch: message.epoch,
           leader: message.leader,
           index: longOfNumber(message.index),
+          disk: longOfNumber(message.disk ?? 0),
         },
       };
     case "snapshotOffer": {
@@ -254,10 +258,13 @@ function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envel
         Number.parseInt(message.clusterId.slice(0, 8), 16),
         Number.parseInt(message.clusterId.slice(8), 16),
       );
-      return { hello: { protoMin, protoMax, clusterId, configHash, fromSid, toSid, bootId, plane } };
+      const { proof } = message;
+      return {
+        hello: { protoMin, protoMax, clusterId, configHash, fromSid, toSid, bootId, plane, ...(proof && { proof }) },
+      };
     }
     case "ping":
-      return { ping: {} };
+      return { ping: message.places === undefined ? {} : { places: [...message.places] } };
     case "helloAck":
       return { helloAck: { proto: message.proto } };
     case "helloReject":
@@ -322,16 +329,26 @@ function messageOf(
       const { position, credits } = peer.SnapshotCredit.decode(bytes);
       return { type: "snapshotCredit", position: positionOf(position), credits };
     }
-    case 14:
-      return { type: "ping" };
+    case 14: {
+      const { places } = peer.Ping.decode(bytes);
+      if (places.length === 0) return { type: "ping" };
+      return {
+        type: "ping",
+        places: places.slice(0, SID_MAX).map(({ sid, address }) => ({
+          sid: sidOf(sid ?? 0, 1),
+          address: (address ?? "").slice(0, ADDRESS_CHARS_MAX),
+        })),
+      };
+    }
     case 17: {
-      const { acceptedEpoch, acceptedLeader, last, guest } = peer.Join.decode(bytes);
+      const { acceptedEpoch, acceptedLeader, last, guest, disk } = peer.Join.decode(bytes);
       return {
         type: "join",
         acceptedEpoch,
         acceptedLeader: sidOf(acceptedLeader, 0),
         last: positionOf(last),
         guest: safeOf(guest) || undefined,
+        disk: safeOf(disk) || undefined,
       };
     }
     case 18: {
@@ -343,8 +360,15 @@ function messageOf(
     case 21:
       return { type: "followMe", epoch: peer.FollowMe.decode(bytes).epoch };
     case 22: {
-      const { reason, epoch, leader, index } = peer.Refuse.decode(bytes);
-      return { type: "refuse", reason: nameOf(REASONS, reason), epoch, leader: sidOf(leader, 0), index: safeOf(index) };
+      const { reason, epoch, leader, index, disk } = peer.Refuse.decode(bytes);
+      return {
+        type: "refuse",
+        reason: nameOf(REASONS, reason),
+        epoch,
+        leader: sidOf(leader, 0),
+        index: safeOf(index),
+        disk: safeOf(disk) || undefined,
+      };
     }
     case 24: {
       const { position, table, key, rows, checksum, credits } = peer.SnapshotRequest.decode(bytes);
@@ -386,6 +410,7 @@ function helloOf(hello: peer.Hello): Extract<WireMessage, { type: "hello" }> {
     toSid: sidOf(toSid, 1),
     bootId,
     plane: nameOf(PLANES, plane),
+    ...(hello.proof.length > 0 && { proof: hello.proof }),
   };
 }
 

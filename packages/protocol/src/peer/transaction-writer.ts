@@ -35,6 +35,19 @@ export function writeTransaction(message: rookery.Transaction.$Shape): Uint8Arra
 // without presence is left out if it has its default.
 
 function transaction(message: rookery.Transaction.$Shape): void {
+  if (message.format != null) {
+    const before = written();
+    const { number, fromMs } = message.format;
+    if (fromMs != null && (fromMs.low | fromMs.high) !== 0) {
+      uint64(fromMs.low, fromMs.high);
+      tag(2, VARINT);
+    }
+    if (number != null && number !== 0) {
+      uint32(number);
+      tag(1, VARINT);
+    }
+    bytesHead(before, 12);
+  }
   if (message.multi != null) {
     const before = written();
     multi(message.multi);

@@ -16,9 +16,10 @@ import {
   type Tree,
 } from "@rookery/tree";
 import type { Audit } from "../audit/audit.ts";
-import { writeEpochs } from "./boot.ts";
+import { writeEpochMembers, writeEpochs } from "./boot.ts";
 import type { Client, Proposal, ServerSession } from "./client.ts";
 import type { Connections } from "./connections.ts";
+import type { Formats } from "./formats.ts";
 import type { Handshakes } from "./handshakes.ts";
 import type { Insight } from "./insight.ts";
 import type { Leading } from "./leading.ts";
@@ -53,6 +54,7 @@ export interface ApplyingHost {
   readonly insight: Insight;
   readonly replication: Replication;
   readonly membership: Membership;
+  readonly formats: Formats;
   /** Set while this member leads. */
   readonly leading: Leading | undefined;
   /** Proposals that are not applied yet, in the order of their indexes. */
@@ -159,6 +161,8 @@ export class Applying {
     if (entry.kind === ENTRY.epochStart) {
       this.host.tree.advance(entry);
       this.host.tree.setConsensus(writeEpochs(this.epochsUpTo(entry)));
+      this.host.formats.founded(entry);
+      if (entry.payload.length > 1) this.host.tree.setEpochMembers(writeEpochMembers(entry));
       // An epoch can be opened while the ensemble changes. The entry that ends the change then comes behind the epoch's.
       const changing = this.host.inFlight.peek();
       if (changing?.index === entry.index) changing.index++;
@@ -286,6 +290,7 @@ export class Applying {
     else if (change.type === "closeSession") this.operationsInRun += change.paths.length;
     if (change.type === "createSession") this.sessions.created(sessionIdOf(transaction), change.timeoutMs);
     else if (change.type === "closeSession") this.sessions.closed(sessionIdOf(transaction), client);
+    else if (change.type === "format") this.host.formats.changed(change);
   }
 
   /**

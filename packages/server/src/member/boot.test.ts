@@ -5,6 +5,7 @@ import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { Cluster, requests } from "../../test/cluster.ts";
 import { ask, rig } from "../../test/harness.ts";
+import { SILENT } from "../logger.ts";
 import { bootOf, configHash, configurationOf, foundersId, readEpochs, writeEpochs } from "./boot.ts";
 
 const LIFE = { bootId: 1, jitterSeed: 1, vouched: false };
@@ -67,8 +68,33 @@ describe("founding an ensemble", () => {
 });
 
 describe("a voter whose disk was emptied", () => {
-  it("is refused, says why, and nothing is lost by it", async () => {
-    const cluster = await Cluster.start();
+  it("comes back without help, also twice, and the server lines go on to count", async () => {
+    const told: string[] = [];
+    const info = (_: unknown, text?: string) => void told.push(text ?? "");
+    const cluster = await Cluster.start({ logger: { ...SILENT, info } });
+    const [emptied, other] = cluster.followers as [number, number];
+    const client = await cluster.open(other);
+    await cluster.ask(client, requests.create(1, "/a"));
+    for (const times of [1, 2]) {
+      cluster.crash(emptied);
+      cluster.replaceDisk(emptied);
+      await cluster.restart(emptied);
+      const isReplaced = () => cluster.member(cluster.leader).stats.disksReplaced === times;
+      await cluster.until(() => isReplaced() && cluster.member(emptied).mode === "follower", 10_000);
+    }
+    expect(told).toContain("a server had lost its disk: the new one has all data and the vote of the old one now");
+    expect(cluster.member(emptied).membership.isLogged).toBe(false);
+    const reader = await cluster.open(emptied);
+    expect(await cluster.ask(reader, requests.exists(1, "/a"))).toEqual(["1: ok"]);
+    cluster.crash(other);
+    expect(await cluster.ask(reader, requests.create(2, "/b"))).toEqual(["2: /b"]);
+    cluster.crash(emptied);
+    for (const sid of [emptied, other]) await cluster.restart(sid);
+    await cluster.untilAllServe();
+  });
+
+  it("is refused where that is switched off, says why, and nothing is lost by it", async () => {
+    const cluster = await Cluster.start({ options: { replaceDisks: false } });
     const [emptied, other] = cluster.followers as [number, number];
     const client = await cluster.open(other);
     await cluster.ask(client, requests.create(1, "/a"));
@@ -224,7 +250,7 @@ describe("what recovery tells consensus", () => {
       { epoch: 1, leader: 1, startIndex: 1 },
       { epoch: 4, leader: 4, startIndex: 3 },
     ];
-    const boot = await bootOf(engine, writeEpochs(rows), LIFE);
+    const boot = await bootOf(engine, { consensus: writeEpochs(rows) }, LIFE);
     expect(boot.epochs).toEqual([...rows, { epoch: 9, leader: 9, startIndex: 5 }]);
     expect(boot).toMatchObject({
       ...LIFE,
@@ -235,7 +261,7 @@ describe("what recovery tells consensus", () => {
   });
 
   it("of an empty disk has the first row only", async () => {
-    const boot = await bootOf(openMemoryEngine({ tables: STATE_TABLES }), new Uint8Array(), LIFE);
+    const boot = await bootOf(openMemoryEngine({ tables: STATE_TABLES }), { consensus: new Uint8Array() }, LIFE);
     expect(boot.epochs).toEqual([GENESIS_ROW]);
     expect(boot.promises).toMatchObject({ acceptedEpoch: 0, founders: [], belongs: false });
   });

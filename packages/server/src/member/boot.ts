@@ -31,7 +31,8 @@ export function coreConfigOf(options: ServerOptions, sid: number, logger: Logger
   return {
     sid,
     configuration: ensemble === undefined ? configuration : { ...configuration, data: dataOf(ensemble.members) },
-    guests: options.reconfigEnabled,
+    guests: options.reconfigEnabled || options.autoJoin === true,
+    replacesDisks: options.replaceDisks !== false,
     timeouts: timeoutsOf(tickTimeMs, ensemble?.initLimit ?? 10, ensemble?.syncLimit ?? 5, ensemble?.electionTimeoutMs),
     limits: {
       ...DEFAULT_LIMITS,
@@ -82,24 +83,23 @@ export function foundersId(founders: readonly Founder[]): string {
   return half("ensemble") + half("founders");
 }
 
-/**
- * @param epochBytes - The bytes that {@link writeEpochs} made when the state was last committed.
- * @param memberBytes - The bytes that {@link writeMembers} made by then. Undefined unless the ensemble had been changed.
- */
-export async function bootOf(
-  engine: StorageEngine,
-  epochBytes: Uint8Array,
-  life: {
-    readonly bootId: number;
-    readonly jitterSeed: number;
-    readonly vouched: boolean;
-    readonly autocreate?: boolean | undefined;
-  },
-  memberBytes?: Uint8Array,
-): Promise<BootState> {
-  const { log, state, meta } = engine;
-  const epochs = [...readEpochs(epochBytes)];
-  const configurations: ConfigurationRow[] = memberBytes === undefined ? [] : [readMembers(memberBytes)];
+/** What consensus keeps with the state. A tree has it. */
+export interface Kept {
+  /** The bytes that {@link writeEpochs} made when the state was last committed. */
+  readonly consensus: Uint8Array;
+  /** The bytes that {@link writeMembers} made by then. Undefined unless the ensemble had been changed. */
+  readonly members?: Uint8Array | undefined;
+  /** The bytes that {@link writeEpochMembers} made by then. */
+  readonly epochMembers?: Uint8Array | undefined;
+}
+
+/** The epochs of state and log, and the entries that have set the members. */
+export async function rowsOf(
+  { log, state }: StorageEngine,
+  kept: Kept,
+): Promise<{ readonly epochs: readonly EpochRow[]; readonly configurations: readonly ConfigurationRow[] }> {
+  const epochs = withEpochMembers(readEpochs(kept.consensus), kept.epochMembers);
+  const configurations: ConfigurationRow[] = kept.members === undefined ? [] : [readMembers(kept.members)];
   let from = state.applied.index + 1;
   while (from <= log.last.index) {
     const entries = await log.read(from, READ);
@@ -109,6 +109,21 @@ export async function bootOf(
     }
     from += entries.length;
   }
+  return { epochs, configurations };
+}
+
+export async function bootOf(
+  engine: StorageEngine,
+  kept: Kept,
+  life: {
+    readonly bootId: number;
+    readonly jitterSeed: number;
+    readonly vouched: boolean;
+    readonly autocreate?: boolean | undefined;
+  },
+): Promise<BootState> {
+  const { log, state, meta } = engine;
+  const { epochs, configurations } = await rowsOf(engine, kept);
   const { acceptedEpoch, acceptedLeader, nonce, founders, belongs } = meta;
   return {
     ...life,
@@ -143,6 +158,21 @@ export function readMembers(bytes: Uint8Array): ConfigurationRow {
     kind: view.readUInt8(16),
     payload: view.subarray(MEMBERS_HEAD_BYTES),
   };
+}
+
+/** What an epoch's start says of the members: its index f64, little-endian, and then the bytes behind the leader's. */
+export function writeEpochMembers({ index, payload }: Pick<ConfigurationRow, "index" | "payload">): Uint8Array {
+  const bytes = Buffer.alloc(8 + payload.length - 1);
+  bytes.writeDoubleLE(index, 0);
+  bytes.set(payload.subarray(1), 8);
+  return bytes;
+}
+
+/** The epochs, with what the start of one of them has said of the members. */
+function withEpochMembers(rows: readonly EpochRow[], bytes: Uint8Array | undefined): EpochRow[] {
+  if (bytes === undefined) return [...rows];
+  const startIndex = Buffer.from(bytes.buffer, bytes.byteOffset, 8).readDoubleLE(0);
+  return rows.map((row) => (row.startIndex === startIndex ? { ...row, members: bytes.subarray(8) } : row));
 }
 
 /** Twelve bytes per row, little-endian: epoch u32, start index u56, leader u8. */

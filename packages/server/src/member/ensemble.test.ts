@@ -1,6 +1,7 @@
 /** What clients see of several servers, on a clock and a network that the test moves by hand. */
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../test/cluster.ts";
+import { whyNoLeader } from "../report/no-leader.ts";
 
 const EPHEMERAL = 1;
 const SEQUENTIAL = 2;
@@ -1176,3 +1177,18 @@ async function aloneOf(settings: ClusterOptions) {
   await cluster.until(() => cluster.serves(alone) && cluster.member(alone).readOnly);
   return { cluster, alone, session };
 }
+
+describe("two of three disks that are lost", () => {
+  it.each([false, true])("are named by every server, whether or not they are vouched for: %s", async (vouched) => {
+    const cluster = await Cluster.start();
+    for (const sid of cluster.sids) cluster.crash(sid);
+    for (const sid of [2, 3]) cluster.replaceDisk(sid);
+    for (const sid of cluster.sids) await cluster.restart(sid, { vouched: vouched && sid > 1 });
+    await cluster.advance(30_000);
+    expect(cluster.leader).toBe(0);
+    for (const sid of cluster.sids)
+      expect(whyNoLeader(cluster.member(sid).replication.core)).toMatch(
+        /data of server 2, 3 is gone.*data of server 1:/,
+      );
+  });
+});

@@ -67,7 +67,12 @@ export class Forwarding {
   }
 
   /** @param body - The request's record, without xid and opcode. */
-  write(proposal: Proposal, session: ServerSession, identities: readonly Identity[], body: Uint8Array): void {
+  write(
+    proposal: Proposal,
+    session: Pick<ServerSession, "high" | "low">,
+    identities: readonly Identity[],
+    body: Uint8Array,
+  ): void {
     if (this.requests.length >= BATCH_MAX || this.bytes + body.length > BATCH_BYTES_MAX) this.flush();
     const encoded = encodeIdentities(identities);
     let identity = this.identities.indexOf(encoded);

@@ -5,6 +5,7 @@
 import type { RoleState } from "@rookery/consensus";
 import type { Logger } from "../logger.ts";
 import type { ServerOptions } from "../options.ts";
+import { whyNoLeader } from "../report/no-leader.ts";
 import type { Forwarding } from "./forwarding.ts";
 import type { Leading } from "./leading.ts";
 import type { Replication } from "./replication.ts";
@@ -31,7 +32,7 @@ export class Leaderless {
   isReadOnly = false;
   private readonly host: LeaderlessHost;
   /** Since when there is no leader, by the monotonic clock. Stands still while there is one. */
-  private sinceMs: number;
+  sinceMs: number;
   /** When a warning last said why no client is served. */
   private explainedMs = Number.NEGATIVE_INFINITY;
   /** When the member began to look for a leader; 0 while it has one. */
@@ -92,13 +93,6 @@ export class Leaderless {
     const { replication, logger, nowMs } = this.host;
     if (nowMs < Math.max(this.sinceMs + EXPLAIN_AFTER_MS, this.explainedMs + EXPLAIN_EVERY_MS)) return;
     this.explainedMs = nowMs;
-    const { belongs, missing } = replication.core;
-    const absent = missing.length === 0 ? "" : ` There is no connection to server ${missing.join(", ")}.`;
-    logger.warn(
-      { missing },
-      belongs
-        ? `There is no leader, so clients are not served.${absent}`
-        : `A new ensemble begins when all its voters have been there once.${absent}`,
-    );
+    logger.warn({ missing: replication.core.missing }, whyNoLeader(replication.core));
   }
 }

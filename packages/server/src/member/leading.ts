@@ -2,7 +2,13 @@
  * The work that only the leader does. It decides requests, both those of its own clients and those that other members forward, and proposes
  * the results. It owns the expiry of sessions, and decides which server may write for each session (§12 of the consensus design).
  */
-import { ErrorCode, type JuteReader, OpCode, JuteReader as Reader } from "@rookery/protocol/client";
+import {
+  ErrorCode,
+  type JuteReader,
+  OpCode,
+  JuteReader as Reader,
+  type ReconfigRequest,
+} from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
 import type { ForwardedRequest } from "@rookery/protocol/peer";
 import type { Space } from "@rookery/storage";
@@ -22,10 +28,11 @@ import type { ServerOptions } from "../options.ts";
 import type { Bounds } from "./bounds.ts";
 import { type Client, type Proposal, proposalOf, ServerSession } from "./client.ts";
 import type { Connections } from "./connections.ts";
+import type { Formats } from "./formats.ts";
 import { IdentityReader } from "./identities.ts";
 import type { Membership } from "./membership.ts";
 import type { Runtime, Timer } from "./ports.ts";
-import { Reconfiguring } from "./reconfiguring.ts";
+import { Reconfiguring, requestIn } from "./reconfiguring.ts";
 import type { Replication } from "./replication.ts";
 import { makesRoom } from "./room-making.ts";
 import { SessionClock } from "./session-clock.ts";
@@ -43,6 +50,7 @@ export interface LeadingHost {
   readonly logger: Logger;
   readonly replication: Replication;
   readonly membership: Membership;
+  readonly formats: Formats;
   /** Proposals that are not applied yet, in the order of their indexes. */
   readonly inFlight: Fifo<Proposal>;
   readonly nowMs: number;
@@ -76,6 +84,9 @@ const TURN_MS = 10;
 /** How many sessions may end in one turn. */
 const EXPIRED_AT_ONCE = 256;
 const NOBODY: readonly Identity[] = [];
+
+/** How often a leader looks whether the ensemble may use another format. Servers that are upgraded in turn are left alone meanwhile. */
+const FORMAT_LOOK_MS = 60_000;
 
 export class Leading {
   readonly clock: SessionClock<ServerSession>;
@@ -125,6 +136,7 @@ export class Leading {
       runtime.every(checkMs, () => this.expire()),
       runtime.every(options.containerCheckIntervalMs, () => this.collect()),
       runtime.every(COLLECT_PAUSE_MS, () => this.collectSome()),
+      runtime.every(FORMAT_LOOK_MS, () => this.tellFormat()),
     ];
   }
 
@@ -189,6 +201,31 @@ export class Leading {
     const makes = makesRoom(opcode, input);
     input.position = position;
     return makes ? ErrorCode.OK : ErrorCode.SYSTEMERROR;
+  }
+
+  /** Changes who belongs without a client. Returns the code of an error if that cannot be now. */
+  changeMembers(change: Partial<Pick<ReconfigRequest, "joiningServers" | "leavingServers">>): number {
+    const { nowMs, runtime } = this.host;
+    if (!this.canPropose()) return ErrorCode.RECONFIGINPROGRESS;
+    const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, nowMs);
+    const request = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n, ...change };
+    const nobody = { sessionHigh: 0, sessionLow: 0 };
+    const code = this.reconfiguring.change(proposal, request, nobody, () => true, runtime.wallMs());
+    if (code === ErrorCode.OK) this.begun(proposal);
+    return code;
+  }
+
+  /** Server `from` asks to be added (`auto-join.ts`). It can add nobody but itself. Returns the code of its answer. */
+  private joins(from: number, body: Uint8Array): number {
+    const { options, membership, logger } = this.host;
+    if (options.autoJoin !== true) return ErrorCode.RECONFIGDISABLED;
+    if (membership.ensemble?.members.some(({ sid }) => sid === from)) return ErrorCode.NODEEXISTS;
+    const request = requestIn(new Reader(Buffer.from(body.buffer, body.byteOffset, body.length)));
+    const line = request?.joiningServers ?? "";
+    if (!line.startsWith(`server.${from}=`) || line.includes(",")) return ErrorCode.BADARGUMENTS;
+    const code = this.changeMembers({ joiningServers: line });
+    if (code === ErrorCode.OK) logger.info({ server: from, line }, "a server joins by itself (autoJoin)");
+    return code === ErrorCode.OK ? ErrorCode.RECONFIGINPROGRESS : code;
   }
 
   private decideCommand(proposal: Proposal, timeoutMs: number): void {
@@ -372,6 +409,7 @@ export class Leading {
   private take(from: number, request: ForwardedRequest, identities: readonly Identity[]): number {
     const { host, input } = this;
     const { sessionHigh, sessionLow, opcode, xid, body } = request;
+    if (opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0) return this.joins(from, body);
     let session = this.sessionOf(from, sessionHigh, sessionLow);
     if (opcode === OpCode.createSession) {
       if (body.length !== 4) return ErrorCode.MARSHALLINGERROR;
@@ -517,6 +555,23 @@ export class Leading {
       this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.deleteContainer, host.nowMs), 1);
     }
     host.endTurn();
+  }
+
+  /** Writes to the log which format the ensemble may use, if that has changed. */
+  tellFormat(): void {
+    const { host } = this;
+    const timeMs = host.runtime.wallMs();
+    const change = host.formats.due(timeMs);
+    if (change === undefined || this.isTellingFormat || host.space !== "ok" || !this.canPropose()) return;
+    host.beginTurn();
+    const transaction: Transaction = { sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change };
+    this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.setData, host.nowMs), 1);
+    host.endTurn();
+  }
+
+  private get isTellingFormat(): boolean {
+    for (const { transaction } of this.host.inFlight) if (transaction?.change.type === "format") return true;
+    return false;
   }
 
   /**

@@ -2,7 +2,7 @@
  * The connections to other members, with measurements: how long each follower takes to acknowledge entries, and how much waits for it. Only
  * one entry per follower is timed at once, so that a message costs a comparison.
  */
-import type { PeerMessage } from "@rookery/protocol/peer";
+import { FORMAT, type PeerMessage } from "@rookery/protocol/peer";
 import type { EnsembleMember } from "../options.ts";
 import type { PeerHandlers, PeerNetwork } from "./peers.ts";
 import { FollowerTimes, type Stats } from "./stats.ts";
@@ -32,6 +32,14 @@ export class MeasuredPeers implements PeerNetwork {
         handlers.onMessage(sid, message);
       },
     };
+  }
+
+  isAbsent(sid: number): boolean {
+    return this.peers.isAbsent?.(sid) ?? false;
+  }
+
+  formatOf(sid: number): number | undefined {
+    return this.peers.formatOf === undefined ? FORMAT : this.peers.formatOf(sid);
   }
 
   send(to: number, message: PeerMessage): void {

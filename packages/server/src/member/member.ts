@@ -19,6 +19,8 @@ import { aclSchemes } from "../sasl/acl-schemes.ts";
 import { Applying } from "./applying.ts";
 import { Arrivals } from "./arrivals.ts";
 import { Authentication } from "./authentication.ts";
+import { AutoJoin } from "./auto-join.ts";
+import { refuseOthersData, withMembersTold } from "./belonging.ts";
 import { bootOf, coreConfigOf, foundersId } from "./boot.ts";
 import { type Bounds, DEFAULT_BOUNDS } from "./bounds.ts";
 import type { Client, Proposal, ServerSession } from "./client.ts";
@@ -27,6 +29,7 @@ import { recountDigest } from "./digest-recount.ts";
 import { EarlyMessages } from "./early-messages.ts";
 import { Fitness } from "./fitness.ts";
 import { lookAtFitness } from "./fitness-look.ts";
+import { Formats } from "./formats.ts";
 import { Forwarding } from "./forwarding.ts";
 import { HandOver } from "./hand-over.ts";
 import { Handshakes } from "./handshakes.ts";
@@ -35,7 +38,7 @@ import { Leaderless } from "./leaderless.ts";
 import { Leading } from "./leading.ts";
 import { LongWork } from "./long-work.ts";
 import { MeasuredPeers } from "./measured-peers.ts";
-import { Membership } from "./membership.ts";
+import { isChange, Membership } from "./membership.ts";
 import { Pauses } from "./pauses.ts";
 import type { PeerNetwork } from "./peers.ts";
 import type { Runtime, Timer, Transport } from "./ports.ts";
@@ -87,6 +90,7 @@ export class Member implements StateMachine {
   readonly insight = new Insight();
   readonly longWork: LongWork;
   readonly membership: Membership;
+  readonly formats: Formats;
   readonly connections = new Connections(this);
   private readonly replies = new Replies(this);
   readonly syncs = new Syncs(this, this.replies);
@@ -120,6 +124,8 @@ export class Member implements StateMachine {
   overslept = false;
   /** When this member began to lead or to follow, by the wall clock; 0 while it does neither. */
   roleSinceMs = 0;
+  /** When this member began to serve for the first time, by the monotonic clock. */
+  servesFromMs = Number.POSITIVE_INFINITY;
   /** Called once, when the member cannot go on. */
   onFailed: (error: Error) => void = () => {};
 
@@ -137,6 +143,7 @@ export class Member implements StateMachine {
   private readonly applying: Applying;
   readonly fitness: Fitness;
   private readonly leaderless: Leaderless;
+  private readonly autoJoin = new AutoJoin(this);
   private readonly registry: Sessions;
   private readonly snapshots: Snapshots;
   private failed: Error | undefined;
@@ -179,6 +186,7 @@ export class Member implements StateMachine {
     this.longWork = new LongWork(this);
     this.tree = this.openTree();
     this.membership = new Membership(this, peers);
+    this.formats = new Formats(this, peers, options.wayBackMs ?? DEFAULT_OPTIONS.wayBackMs);
     this.nowMs = runtime.monotonicMs();
     this.leaderless = new Leaderless(this);
     this.startedMs = runtime.wallMs();
@@ -361,11 +369,13 @@ export class Member implements StateMachine {
       this.replication.retry();
     }
     this.forwarding?.giveUp();
+    this.formats.tell();
     this.insight.pass(this.nowMs);
     this.stats.pass(this.nowMs, this.options.quantileIntervalMs ?? DEFAULT_OPTIONS.quantileIntervalMs);
     this.throttle?.release();
     lookAtFitness(this, this.commits.committingMs);
     this.leaderless.look();
+    this.autoJoin.look();
     this.commits.commitWhenDue();
     this.endTurn();
   };
@@ -405,6 +415,7 @@ export class Member implements StateMachine {
     this.snapshots.onRole(role, changed && role.canServe);
     this.endTurn();
     if (this.leading !== undefined || this.forwarding !== undefined) {
+      this.servesFromMs = Math.min(this.servesFromMs, this.nowMs);
       this.markServing();
     }
   }
@@ -497,7 +508,8 @@ export class Member implements StateMachine {
   }
 
   refused(proposal: Proposal, code: number): void {
-    this.writes.refused(proposal, code);
+    if (proposal.session === undefined) this.autoJoin.answered(code);
+    else this.writes.refused(proposal, code);
   }
 
   // ── Commits ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -548,8 +560,8 @@ export class Member implements StateMachine {
   }
 
   /** See {@link StateCommits.commitAcknowledged}. */
-  commitAcknowledged(): Promise<void> {
-    return this.commits.commitAcknowledged();
+  commitAcknowledged(patienceMs?: number): Promise<boolean> {
+    return this.commits.commitAcknowledged(patienceMs);
   }
 
   /** A snapshot has replaced the state. No client is served during the replacement, so none can notice it. */
@@ -579,7 +591,10 @@ export class Member implements StateMachine {
     const vouched = options.ensemble?.vouched ?? false;
     const { bootId, jitterSeed } = ports;
     const life = { bootId, jitterSeed, vouched, autocreate: options.ensemble?.autocreate };
-    const boot = await bootOf(engine, this.tree.consensus, life, this.tree.members);
+    const found = await bootOf(engine, this.tree, life);
+    const boot = { ...found, epochs: withMembersTold(found.epochs, this.tree, engine.meta) };
+    const { epochs, configurations = [] } = boot;
+    if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations });
     this.beginTurn();
     this.registry.remember();
     this.timers = [
@@ -600,7 +615,7 @@ export class Member implements StateMachine {
     this.leaderless.start();
     const base = coreConfigOf(options, this.sid, logger);
     // A server that slept through changes of the ensemble must be able to follow a leader that it has never heard of.
-    const guests = base.guests === true || (boot.configurations ?? []).length > 0;
+    const guests = base.guests === true || this.membership.isLogged || configurations.some(isChange);
     const config = { ...base, guests, limits: { ...base.limits, ...ports.limits } };
     this.replication = new Replication(config, boot, { engine, runtime, logger, peers }, this, foundersId);
     this.membership.begin(this.replication.core.configurations);
@@ -626,9 +641,9 @@ export class Member implements StateMachine {
     return this.tree.digestOf(index);
   }
 
-  onFlushed(ms: number): void {
+  onFlushed(ms: number, isAsked: boolean): void {
     this.stats.flushTime.add(ms);
-    this.pauses?.flushed(ms);
+    this.pauses?.flushed(ms, isAsked);
     this.commits.commitWhenDue();
   }
 
@@ -669,6 +684,11 @@ export class Member implements StateMachine {
   /** Whether this member is a follower whose data is too old to be shown. */
   get isBehind(): boolean {
     return this.forwarding !== undefined && !this.fitness.follows;
+  }
+
+  /** Since when there is no leader, by the monotonic clock. Means nothing while there is one. */
+  get leaderlessSinceMs(): number {
+    return this.leaderless.sinceMs;
   }
 
   get readOnly(): boolean {

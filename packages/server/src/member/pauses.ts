@@ -49,9 +49,11 @@ export class Pauses {
     else this.logger.warn(fields, `${message}; look for swapping, a paused machine, or too little CPU time`);
   }
 
-  flushed(ms: number): void {
+  /** @param isAsked - Whether clients have waited for it. If nobody has, it is counted, and is no reason for a warning. */
+  flushed(ms: number, isAsked: boolean): void {
     if (ms < this.limits.slowFlushMs) return;
     this.stats.slowFlushes++;
+    if (!isAsked) return;
     const nowMs = this.runtime.monotonicMs();
     if (nowMs - this.toldMs < REPEAT_MS) {
       this.unsaid++;

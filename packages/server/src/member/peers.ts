@@ -11,8 +11,17 @@ export interface PeerNetwork {
   send(to: number, message: PeerMessage): void;
   /** Whether so much waits to be sent that further appends to this member should wait. */
   congested(to: number): boolean;
+  /**
+   * Whether the newest call found nobody where that member should be: its name or its port is not known there. A member that does not answer,
+   * or refuses this one, is not absent.
+   */
+  isAbsent?(sid: number): boolean;
+  /** The newest format that a connected member knows (`formats.ts` of the peer protocol). Undefined while it is not connected. */
+  formatOf?(sid: number): number | undefined;
   /** From now on there are connections to these members, where they say that they are. This member may be among them. */
   connectTo?(members: readonly EnsembleMember[]): void;
+  /** Why one of these members, as its connection has shown it, would be refused under its new line; for people. */
+  objectionToMembers?(members: readonly EnsembleMember[]): string | undefined;
   /** Must be set before {@link start}. */
   handlers: PeerHandlers;
   /** Resolves when this member can be reached; rejects with the system's error when it cannot listen. */

@@ -1,5 +1,6 @@
 /** How clients change the ensemble while it runs, on a clock and a network that the test moves by hand. */
 import { digestId } from "@rookery/protocol/client";
+import { isConsensus } from "@rookery/protocol/peer";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../test/cluster.ts";
 import type { Logger } from "../logger.ts";
@@ -37,7 +38,7 @@ describe("a change of the ensemble", () => {
       [nobody, { joining: "some thing" }, -8],
       [client, { leaving: "1,2,3" }, -8],
       [client, { leaving: "1", from: 5n }, -103],
-      [client, { joining: line(4) }, -13],
+      [client, { joining: [4, 5, 6].map((sid) => line(sid)).join() }, -13],
     ] as const;
     for (const [who, change, code] of refusals)
       expect(await cluster.ask(who, requests.reconfig(1, change)), JSON.stringify(change.toString())).toEqual([
@@ -45,6 +46,19 @@ describe("a change of the ensemble", () => {
       ]);
     const [config] = await cluster.ask(client, requests.get(2, "/zookeeper/config"));
     expect(configOf(config)).toEqual({ version: 0n, text: [line(1), line(2), line(3)] });
+  });
+
+  it("does not begin while a server shows a certificate that is not for its new line", async () => {
+    const cluster = await Cluster.start(SETTINGS);
+    const client = await operator(cluster, cluster.leader);
+    await cluster.add(4);
+    await cluster.untilAllServe();
+    cluster.network.objection = (members) => members.find(({ sid }) => sid === 4) && "it is for another host";
+    expect(await cluster.ask(client, requests.reconfig(1, { joining: line(4) }))).toEqual(["1: error -8"]);
+    expect(cluster.member(cluster.leader).replication.core.configurationRows).toEqual([]);
+    cluster.network.objection = () => undefined;
+    const [answer] = await cluster.ask(client, requests.reconfig(2, { joining: line(4) }));
+    expect(configOf(answer).text).toHaveLength(4);
   });
 
   it("is refused unless a setting allows it", async () => {
@@ -91,6 +105,27 @@ describe("a change of the ensemble", () => {
   });
 });
 
+describe("a server that has no part in the ensemble", () => {
+  it("gets no state, and no answer to its requests", async () => {
+    const cluster = await Cluster.start({ options: { ...OPTIONS, reconfigEnabled: false } });
+    const { leader } = cluster;
+    await cluster.add(4);
+    const answers: string[] = [];
+    cluster.network.pass = (message, from, to) => {
+      if (from === leader && to === 4 && !isConsensus(message)) answers.push(message.type);
+      return message;
+    };
+    const stranger = cluster.member(4);
+    const position = { index: 0, epoch: 0, counter: 0, chain: 0 };
+    const request = { position, table: 0, key: new Uint8Array(0), rows: 0, checksum: 0, credits: 1 };
+    stranger.send(leader, { type: "snapshotRequest", ...request });
+    const create = { sessionHigh: 1, sessionLow: 1, xid: 1, opcode: 1, identity: 0, body: requests.create(1, "/mine") };
+    stranger.send(leader, { type: "forward", first: 1, requests: [create], identities: [new Uint8Array(0)] });
+    await cluster.advance(2000);
+    expect(answers).toEqual([]);
+  });
+});
+
 describe("the servers of a changed ensemble", () => {
   it("are five where there were three, and go on without two", async () => {
     const cluster = await Cluster.start(SETTINGS);
@@ -110,6 +145,21 @@ describe("the servers of a changed ensemble", () => {
     cluster.crash(cluster.leader);
     await cluster.advance(10_000);
     expect(cluster.leader).toBe(0);
+  });
+
+  it("can be named before they are there, and then need nothing but a start", async () => {
+    const cluster = await Cluster.start(SETTINGS);
+    const client = await operator(cluster, cluster.leader);
+    const [answer] = await cluster.ask(client, requests.reconfig(1, { joining: line(4) }));
+    expect(configOf(answer).text).toHaveLength(4);
+    await cluster.ask(client, requests.create(2, "/a", "x"));
+    await cluster.add(4);
+    await cluster.until(() => cluster.member(4).mode === "follower");
+    const reader = await cluster.open(4);
+    expect(await cluster.ask(reader, requests.get(1, "/a"))).toEqual(['1: "x"']);
+    const [follower = 0] = cluster.followers.filter((sid) => sid !== 4);
+    cluster.crash(follower);
+    expect(await cluster.ask(client, requests.create(3, "/b"))).toEqual(["3: /b"]);
   });
 
   it("can be one that grows, and to which the others shrink again", async () => {

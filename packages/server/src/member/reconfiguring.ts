@@ -54,33 +54,43 @@ export class Reconfiguring {
    * @param input - Stands at the request's record.
    */
   begin(proposal: Proposal, input: JuteReader, who: Requester, preparer: Preparer, timeMs: number): number {
-    const { options, logger, membership, replication } = this.host;
+    if (!this.host.options.reconfigEnabled) return ErrorCode.RECONFIGDISABLED;
+    return this.change(proposal, requestIn(input), who, () => preparer.mayReconfigure(who), timeMs);
+  }
+
+  /** The same for a change that may have no client. Then it needs neither `reconfigEnabled` nor an ACL. */
+  change(
+    proposal: Proposal,
+    request: ReconfigRequest | undefined,
+    { sessionHigh, sessionLow }: Omit<Requester, "identities">,
+    isPermitted: () => boolean,
+    timeMs: number,
+  ): number {
+    const { logger, membership, replication } = this.host;
     const refuse = (code: number, reason: string) => {
-      logger.info({ code, reason }, "a client may not change the ensemble so");
+      logger.info({ code, reason }, "the ensemble may not be changed so");
       return code;
     };
-    if (!options.reconfigEnabled) return ErrorCode.RECONFIGDISABLED;
     const { ensemble, version } = membership;
     if (ensemble === undefined) return ErrorCode.UNIMPLEMENTED;
     if (replication.core.configurations.length > 1)
       return refuse(ErrorCode.RECONFIGINPROGRESS, "an earlier change has not ended");
-    const request = requestIn(input);
     if (request === undefined) return ErrorCode.MARSHALLINGERROR;
     if (request.curConfigId !== -1n && BigInt.asUintN(64, request.curConfigId) !== BigInt(`0x${version}`))
       return refuse(ErrorCode.BADVERSION, `the version is ${version}`);
     const members = changed(ensemble.members, request, ensemble.standaloneEnabled === false ? 1 : 2);
     if (typeof members === "string") return refuse(ErrorCode.BADARGUMENTS, members);
+    // Once the change has begun, the old members alone cannot end it any more. A new one must not be refused then.
+    const objection = membership.objectionTo(members);
+    if (objection !== undefined) return refuse(ErrorCode.BADARGUMENTS, objection);
     const { members: specs } = configurationOf(members);
     const may = replication.mayReconfigure(specs);
     if (may !== "yes")
       return refuse(
         REFUSALS[may],
-        may === "noQuorum"
-          ? "a new voter does not follow yet, too few voters are in line, or a server of an earlier release follows"
-          : may,
+        may === "noQuorum" ? "too few of the new voters are in line, or a server of an earlier release follows" : may,
       );
-    if (!preparer.mayReconfigure(who)) return ErrorCode.NOAUTH;
-    const { sessionHigh, sessionLow } = who;
+    if (!isPermitted()) return ErrorCode.NOAUTH;
     const data = dataOf(members, { sessionHigh, sessionLow, xid: proposal.xid, timeMs });
     const result = replication.reconfigure({ members: specs, data });
     if (!result.accepted) return refuse(REFUSALS[result.reason], result.reason);
@@ -91,7 +101,8 @@ export class Reconfiguring {
   }
 }
 
-function requestIn(input: JuteReader): ReconfigRequest | undefined {
+/** The request's record, or undefined if it is malformed. */
+export function requestIn(input: JuteReader): ReconfigRequest | undefined {
   try {
     return reconfigRequest.decode(input);
   } catch (error) {

@@ -235,7 +235,7 @@ async function alone(
 ) {
   const runtime = new HandRuntime();
   const machine = new Machine();
-  const boot = await bootOf(engine, new Uint8Array(), { bootId: 1, jitterSeed: 1, vouched: false });
+  const boot = await bootOf(engine, { consensus: new Uint8Array() }, { bootId: 1, jitterSeed: 1, vouched: false });
   const config = { ...coreConfigOf(DEFAULT_OPTIONS, 1, SILENT), limits: { ...DEFAULT_LIMITS, ...limits } };
   const ports = { engine, runtime, logger: SILENT, peers: undefined };
   const replication = new Replication(config, boot, ports, machine, foundersId);

@@ -12,6 +12,7 @@ import {
   Core,
   type CoreConfig,
   type Effects,
+  ENTRY,
   type Entry,
   type EpochRow,
   type Fatal,
@@ -59,7 +60,8 @@ export interface StateMachine {
   sendSnapshot(to: number): void;
   cancelSnapshot(to: number): void;
   onFailure(error: Error): void;
-  onFlushed(ms: number): void;
+  /** @param isAsked - Whether the flush held what clients had asked for. */
+  onFlushed(ms: number, isAsked: boolean): void;
   /** The digest of the state after the entry at a recent index; undefined when it is not known. */
   digestOf(index: number): number | undefined;
 }
@@ -163,6 +165,11 @@ export class Replication {
     return this.core.role;
   }
 
+  /** Whether nobody is where that member should be. */
+  isAbsent(sid: number): boolean {
+    return this.ports.peers?.isAbsent?.(sid) ?? false;
+  }
+
   /** Whether a short proposal would be taken now. If not, {@link StateMachine.onRoom} says when. */
   get canPropose(): boolean {
     return this.mayPropose(1) === "yes";
@@ -235,6 +242,11 @@ export class Replication {
   }
 
   private fit = true;
+
+  /** Tells the core which entries and messages may be written. A repeated call is cheap. */
+  setFormat(format: number): void {
+    this.core.setFormat(format);
+  }
 
   /** Tells the core whether this member's disk has room for new data. A repeated call is cheap. */
   setRoom(hasRoom: boolean): void {
@@ -369,10 +381,10 @@ export class Replication {
   private onMessage(from: number, message: PeerMessage): void {
     if (this.stopped) return;
     if (isConsensus(message)) {
-      if (message.type === "heartbeat" && message.digestIndex > 0)
+      if (message.type === "heartbeat" && message.digestIndex > 0 && from === this.core.role.leader)
         this.expectDigest(message.digestIndex, message.digest);
       this.guard(() => this.core.receive(this.now(), from, message));
-    } else this.guard(() => this.machine.onPeerMessage(from, message));
+    } else if (this.core.admits(from)) this.guard(() => this.machine.onPeerMessage(from, message));
   }
 
   /** B4: the leader tells the digest of its state at an index. This member's digest must be the same there. */
@@ -486,12 +498,12 @@ export class Replication {
     }
     this.storing = true;
     const begunMs = this.ports.runtime.monotonicMs();
-    const { last, done } = this.execute(next);
+    const { last, done, isAsked = false } = this.execute(next);
     done.then(
       () => {
         this.storing = false;
         if (this.stopped) return;
-        if (next.type === "append") this.machine.onFlushed(this.ports.runtime.monotonicMs() - begunMs);
+        if (next.type === "append") this.machine.onFlushed(this.ports.runtime.monotonicMs() - begunMs, isAsked);
         if (next.type === "install") this.installed(next.position);
         this.guard(() => this.core.stored(this.now(), last));
         // The disk gets its next batch first. Only then is there work on the entries that have become durable.
@@ -503,7 +515,12 @@ export class Replication {
   }
 
   /** Carries out the first operation. If it is an append, the appends directly behind it share its write. */
-  private execute(next: StoreOperation): { readonly last: number; readonly done: Promise<void> } {
+  private execute(next: StoreOperation): {
+    readonly last: number;
+    readonly done: Promise<void>;
+    /** Whether clients have asked for any of this. */
+    readonly isAsked?: boolean;
+  } {
     const { engine } = this.ports;
     this.operations.shift();
     if (next.type === "append") {
@@ -513,7 +530,8 @@ export class Replication {
         ({ sequence, commit } = more);
         this.operations.shift();
       }
-      return { last: sequence, done: this.append(entries, commit) };
+      const isAsked = entries.some(({ kind }) => kind === ENTRY.transaction);
+      return { last: sequence, done: this.append(entries, commit), isAsked };
     }
     if (next.type === "truncate")
       return { last: next.sequence, done: this.whenRoom(() => engine.log.truncate(next.index)) };

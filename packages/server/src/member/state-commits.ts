@@ -15,7 +15,7 @@ import type { Syncs } from "./syncs.ts";
 
 /** How long a change waits for a state commit at most, in milliseconds. */
 const COMMIT_DELAY_MS = 5000;
-/** The pause before a commit that found no room is tried again, in milliseconds. */
+/** The pause before a commit that found no room, or a question that no leader answered, is tried again, in milliseconds. */
 const RETRY_MS = 1000;
 /** How many steps' worth of changes, and how many bytes, are taken at once. A larger commit is taken over several turns. */
 const LONG = 8;
@@ -91,33 +91,61 @@ export class StateCommits {
     await this.committing;
   }
 
-  /** Resolves when the store holds everything applied until now, or when it never will. */
-  async commitNow(): Promise<void> {
+  /**
+   * Resolves when the store holds everything applied until now, or when it never will.
+   * @param isPatient - Whether to wait for room on a full disk. If not, this rejects with the `StorageError` `FULL`.
+   */
+  async commitNow(isPatient = true): Promise<void> {
     const { index } = this.host.tree.applied;
     while (this.host.engine.state.applied.index < index) {
       if (!this.host.mayCommit) return;
-      const mayCommit = this.committing === undefined && this.stuckCommit === undefined && !this.host.tree.busy;
-      if (mayCommit && this.logHasApplied()) this.commitState();
-      if (this.committing !== undefined) await this.committing;
-      else await new Promise<void>((resolve) => this.host.runtime.after(this.checkMs, resolve));
+      const isIdle = this.committing === undefined && !this.host.tree.busy;
+      if (isIdle && (this.stuckCommit === undefined || !isPatient) && this.logHasApplied()) this.commitState();
+      if (this.committing !== undefined) {
+        await this.committing;
+        if (!isPatient && this.stuckCommit !== undefined)
+          throw new StorageError("FULL", "the disk of the data is full, and its newest changes are in the log alone");
+      } else await new Promise<void>((resolve) => this.host.runtime.after(this.checkMs, resolve));
     }
   }
 
   /**
-   * Resolves when the store holds everything that any server had acknowledged before the call. Without a leader, it resolves when the store
-   * holds everything applied here.
+   * Resolves to true when the store holds everything that any server had acknowledged before the call. If no leader says within
+   * `patienceMs` what that is, it resolves to false when the store holds everything applied here. If the disk is full, it rejects with
+   * the `StorageError` `FULL`: the log holds everything then.
    */
-  async commitAcknowledged(): Promise<void> {
-    let patience: Timer | undefined;
-    await new Promise<void>((resolve) => {
-      patience = this.host.runtime.after(2 * this.host.options.tickTimeMs, resolve);
-      this.host.replication.readIndex((index) => {
-        if (index === undefined) resolve();
-        else this.host.syncs.whenApplied(index, resolve);
-      });
+  async commitAcknowledged(patienceMs = 2 * this.host.options.tickTimeMs): Promise<boolean> {
+    const isAll = await this.appliedAll(patienceMs);
+    const { index } = this.host.tree.applied;
+    try {
+      await this.commitNow(false);
+    } catch (error) {
+      // Whoever learns that something is missing need not know that the disk is full, too.
+      if (isAll) throw error;
+    }
+    return isAll && this.host.engine.state.applied.index >= index;
+  }
+
+  /** Resolves to true when everything is applied here that was acknowledged before the call. */
+  private appliedAll(patienceMs: number): Promise<boolean> {
+    const { runtime, replication, syncs } = this.host;
+    return new Promise((resolve) => {
+      let again: Timer | undefined;
+      const end = (isAll: boolean) => {
+        again?.stop();
+        patience.stop();
+        resolve(isAll);
+      };
+      const patience = runtime.after(patienceMs, () => end(false));
+      // The next leader answers a question that was lost with the one before.
+      const ask = () => {
+        again = runtime.after(RETRY_MS, ask);
+        replication.readIndex((index) => {
+          if (index !== undefined) syncs.whenApplied(index, () => end(true));
+        });
+      };
+      ask();
     });
-    patience?.stop();
-    await this.commitNow();
   }
 
   commitWhenDue(): void {

@@ -121,6 +121,8 @@ export class Stats {
   ensembleAuthFailures = 0;
   ensembleAuthSkips = 0;
   digestMismatches = 0;
+  /** How many servers got another disk in the place of a lost one. */
+  disksReplaced = 0;
   throttled = 0;
   /** What the throttles did: how many requests waited or were dropped, and how many connections were closed for large requests. */
   throttleWaits = 0;
@@ -244,6 +246,7 @@ export class Stats {
     this.sessionsExpired = 0;
     this.revalidations = 0;
     this.digestMismatches = 0;
+    this.disksReplaced = 0;
     this.throttled = 0;
     this.throttleWaits = 0;
     this.throttleQueueTime.reset();

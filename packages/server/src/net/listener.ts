@@ -3,6 +3,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import type { Logger } from "../logger.ts";
 import type { Member } from "../member/member.ts";
 import type { Runtime, Timer } from "../member/ports.ts";
+import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 import { Refusals } from "../refusals.ts";
 import { THIS_HOST } from "../report/host.ts";
 import { TlsAcceptor } from "../secure/acceptor.ts";
@@ -10,7 +11,8 @@ import type { TlsIdentity } from "../secure/tls-identity.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";
 import { type AnswerWord, Connection, plainAddress } from "./connection.ts";
 import { canOpenFile, descriptorOf, nextDescriptor } from "./descriptors.ts";
-import { listen } from "./listen.ts";
+import { isEveryAddress, type ListenPlace, listen } from "./listen.ts";
+import { MovedPort } from "./moved-port.ts";
 
 /** Where clients connect. A field is undefined where there is no such port. */
 export interface ClientAddresses {
@@ -30,6 +32,8 @@ export class Listener {
   private open = 0;
   private readonly byAddress = new Map<string, number>();
   private readonly reaper: Timer;
+  /** The ports that a `reconfig` has given this server, without TLS and with it. */
+  private readonly moved: { readonly plain: MovedPort; readonly secure: MovedPort };
   /** Read at the start, while there is still a descriptor to read it with. */
   private readonly filesMax = THIS_HOST.maxFiles();
 
@@ -46,6 +50,9 @@ export class Listener {
     this.refusals = new Refusals(logger, runtime);
     this.answerWord = answerWord;
     this.tls = identity && this.acceptorFor(identity, runtime);
+    const movedPort = (onAccepted: (socket: Socket) => void) =>
+      new MovedPort({ whom: "clients", logger, open: (place) => this.openServer(place, 1, onAccepted) });
+    this.moved = { plain: movedPort(this.onPlain), secure: movedPort(this.onSecure) };
     const { sessionlessTimeoutMs } = member.options;
     this.reaper = runtime.every(Math.max(50, Math.min(1000, sessionlessTimeoutMs / 4)), () => {
       if (!canOpenFile()) this.tellNoDescriptors();
@@ -66,24 +73,23 @@ export class Listener {
    * @param attempts - How often to try when a port is taken or a name is not known yet; 0 means without end.
    */
   async listen(attempts: number): Promise<ClientAddresses> {
-    const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress, clientPortUnification } =
-      this.member.options;
-    const { tls } = this;
+    const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress } = this.member.options;
+    const { membership } = this.member;
     try {
       if (!this.hasFileFor(nextDescriptor())) throw Object.assign(new Error("too many open files"), { code: "EMFILE" });
-      const both = clientPortUnification === true;
       const plain =
-        clientPort === NO_PORT
-          ? undefined
-          : await this.openPort(clientPortAddress, clientPort, attempts, (socket) =>
-              both && tls !== undefined ? this.overTls(tls, socket, true) : this.onClient(socket, undefined),
-            );
+        clientPort === NO_PORT ? undefined : await this.openPort(clientPortAddress, clientPort, attempts, this.onPlain);
       const secure =
-        secureClientPort === undefined || tls === undefined
+        secureClientPort === undefined || this.tls === undefined
           ? undefined
-          : await this.openPort(secureClientPortAddress ?? clientPortAddress, secureClientPort, attempts, (socket) =>
-              this.overTls(tls, socket, false),
+          : await this.openPort(
+              secureClientPortAddress ?? clientPortAddress,
+              secureClientPort,
+              attempts,
+              this.onSecure,
             );
+      membership.onChange = () => void this.followLine();
+      await this.followLine();
       return { plain, secure };
     } catch (error) {
       this.close();
@@ -91,12 +97,51 @@ export class Listener {
     }
   }
 
+  /** Listens where the ensemble sends clients, as ZooKeeper does, if that is somewhere else than the settings say. */
+  private async followLine(): Promise<void> {
+    const { options, membership, sid } = this.member;
+    const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress = clientPortAddress } = options;
+    const lineIn = (ensemble: EnsembleOptions | undefined) => ensemble?.members.find((member) => member.sid === sid);
+    const [given, line] = [lineIn(options.ensemble), lineIn(membership.ensemble)];
+    const kinds = [
+      { moved: this.moved.plain, secure: false, own: { host: clientPortAddress, port: clientPort } },
+      { moved: this.moved.secure, secure: true, own: { host: secureClientPortAddress, port: secureClientPort } },
+    ];
+    for (const { moved, secure, own } of kinds) {
+      // A server whose settings have no port of this kind opens none.
+      if (own.port === undefined || own.port === NO_PORT) continue;
+      const place = placeIn(line, secure, own.host);
+      const isOpen = place?.port === own.port && (place.host === own.host || isEveryAddress(own.host));
+      await moved.moveTo(isOpen || isSame(place, placeIn(given, secure, own.host)) ? undefined : place);
+    }
+  }
+
+  private readonly onPlain = (socket: Socket): void => {
+    const { tls } = this;
+    if (this.member.options.clientPortUnification === true && tls !== undefined) this.overTls(tls, socket, true);
+    else this.onClient(socket, undefined);
+  };
+
+  private readonly onSecure = (socket: Socket): void => {
+    if (this.tls !== undefined) this.overTls(this.tls, socket, false);
+  };
+
   private async openPort(
     host: string,
     port: number,
     attempts: number,
     onAccepted: (socket: Socket) => void,
   ): Promise<AddressInfo> {
+    const server = await this.openServer({ host, port }, attempts, onAccepted);
+    this.servers.push(server);
+    return server.address() as AddressInfo;
+  }
+
+  private async openServer(
+    { host, port }: ListenPlace,
+    attempts: number,
+    onAccepted: (socket: Socket) => void,
+  ): Promise<Server> {
     const { logger } = this;
     const server = createServer({ noDelay: true }, (socket) => {
       if (this.leavesFiles(socket) && this.hasPlace(socket)) onAccepted(socket);
@@ -107,15 +152,15 @@ export class Listener {
       if ((error as NodeJS.ErrnoException).code === "EMFILE") this.tellNoDescriptors();
       else logger.error({ error: error.message }, "the client port failed to accept");
     });
-    this.servers.push(server);
-    return server.address() as AddressInfo;
+    return server;
   }
 
   /** Takes no more connections. Open connections stay. */
   close(): void {
     this.reaper.stop();
     this.tls?.close();
-    for (const server of this.servers) server.close();
+    this.member.membership.onChange = () => {};
+    for (const port of [...this.servers, ...Object.values(this.moved)]) port.close();
   }
 
   /** How many clients are in their TLS handshake or wait for it. */
@@ -216,6 +261,17 @@ export class Listener {
     this.connections.add(connection);
     socket.on("close", () => this.connections.delete(connection));
   }
+}
+
+/** Where a line sends clients that use TLS, or those that do not. */
+function placeIn(line: EnsembleMember | undefined, secure: boolean, anywhere: string): ListenPlace | undefined {
+  const port = secure ? line?.secureClientPort : line?.clientPort;
+  const host = secure ? line?.secureClientHost : line?.clientHost;
+  return port === undefined ? undefined : { host: host ?? anywhere, port };
+}
+
+function isSame(a: ListenPlace | undefined, b: ListenPlace | undefined): boolean {
+  return a?.host === b?.host && a?.port === b?.port;
 }
 
 /**

@@ -47,6 +47,22 @@ export class Dialler {
     this.delayMs = 0;
   }
 
+  /** The other member has called. A call under way is given up. */
+  yield(): void {
+    this.giveUp("the other member has called");
+  }
+
+  /** The other member is somewhere else. */
+  redial(): void {
+    this.giveUp("the other member is at another address");
+    this.dial();
+  }
+
+  private giveUp(why: string): void {
+    this.rest();
+    if (this.connection?.established === false) this.connection.destroy(why);
+  }
+
   onUp(): void {
     this.upSinceMs = this.runtime.monotonicMs();
   }

@@ -1,16 +1,17 @@
 /**
  * Finds the addresses behind other members' names. With a dead name server each look-up takes seconds (resolv.conf(5) gives it five). So
- * while a look-up takes long, the address at which the member was last reached is used.
+ * while a look-up takes long, the address at which the member was last reached is used. A name server may also go on for half a minute with
+ * the address of a member that has moved. So the address from which the member has called since comes first.
  */
 import { type LookupAddress, lookup as lookUp } from "node:dns";
 import { isIPv6, type LookupFunction } from "node:net";
 import type { Logger } from "../logger.ts";
 import type { Runtime } from "../member/ports.ts";
 
-/** All addresses of a name, as `dns.lookup` finds them. */
+/** All addresses of a name, as `dns.lookup` finds them. Beside an error, Node gives no list. */
 export type FindAddresses = (
   name: string,
-  found: (error: NodeJS.ErrnoException | null, addresses: readonly LookupAddress[]) => void,
+  found: (error: NodeJS.ErrnoException | null, addresses?: readonly LookupAddress[]) => void,
 ) => void;
 
 /** How long a look-up may take, in milliseconds, before the last good address is used instead. */
@@ -24,6 +25,7 @@ export class Names {
   private readonly logger: Logger;
   private readonly find: FindAddresses;
   private readonly good = new Map<string, LookupAddress>();
+  private readonly callers = new Map<string, LookupAddress>();
   /** The callbacks that wait for a look-up under way, by name. */
   private readonly waiting = new Map<string, ((error: Error | null, addresses: readonly LookupAddress[]) => void)[]>();
   private readonly warnedMs = new Map<string, number>();
@@ -35,22 +37,38 @@ export class Names {
   }
 
   /** Notes the address at which a member was reached. */
-  remember(name: string, address: string): void {
-    this.good.set(name, { address, family: isIPv6(address) ? 6 : 4 });
+  reached(name: string, address: string): void {
+    this.good.set(name, lookedUp(address));
+    if (this.callers.get(name)?.address !== address) this.callers.delete(name);
+  }
+
+  /** Notes the address from which a member has called. Returns whether that is news. */
+  calledFrom(name: string, address: string): boolean {
+    const isNews = this.callers.get(name)?.address !== address;
+    this.callers.set(name, lookedUp(address));
+    return isNews;
+  }
+
+  /** Somebody else was found at the address. */
+  forget(name: string, address: string): void {
+    for (const known of [this.good, this.callers]) if (known.get(name)?.address === address) known.delete(name);
   }
 
   /** Takes the place of the system's look-up in `net.connect`. */
   readonly lookup: LookupFunction = (name, options, callback) => {
     let answered = false;
-    const answer = (error: Error | null, addresses: readonly LookupAddress[]) => {
+    const caller = this.callers.get(name);
+    const answer = (error: Error | null, found: readonly LookupAddress[]) => {
       if (answered) return;
       answered = true;
+      const addresses =
+        caller === undefined ? found : [caller, ...found.filter(({ address }) => address !== caller.address)];
       const [first] = addresses;
-      if (error !== null || first === undefined) callback(error ?? new Error(`${name} has no address`), "", 0);
-      else if (options.all === true) callback(null, [...addresses]);
+      if (first === undefined) callback(error ?? new Error(`${name} has no address`), "", 0);
+      else if (options.all === true) callback(null, addresses as LookupAddress[]);
       else callback(null, first.address, first.family);
     };
-    const good = this.good.get(name);
+    const good = this.good.get(name) ?? caller;
     const timer = good && this.runtime.after(PATIENCE_MS, () => answer(null, [good]));
     this.resolve(name, (error, addresses) => {
       timer?.stop();
@@ -72,7 +90,7 @@ export class Names {
     const all = [done];
     this.waiting.set(name, all);
     const slow = this.runtime.after(SLOW_MS, () => this.warn(name));
-    this.find(name, (error, addresses) => {
+    this.find(name, (error, addresses = []) => {
       slow.stop();
       this.waiting.delete(name);
       for (const each of all) each(error, addresses);
@@ -88,6 +106,10 @@ export class Names {
       `the name server takes more than ${SLOW_MS} ms for another member's name: see resolv.conf, or name the members by address`,
     );
   }
+}
+
+function lookedUp(address: string): LookupAddress {
+  return { address, family: isIPv6(address) ? 6 : 4 };
 }
 
 function findAddresses(name: string, found: Parameters<FindAddresses>[1]): void {

@@ -9,12 +9,14 @@ import {
   PEER_PROTO,
   PeerFrameSplitter,
   type PeerMessage,
+  type Place,
   ProtocolError,
   type WireMessage,
 } from "@rookery/protocol/peer";
 import type { Runtime, Timer } from "../member/ports.ts";
 import { plainAddress } from "../net/connection.ts";
 import type { Proof } from "../secure/acceptor.ts";
+import { ensembleProof, type Founder } from "./ensemble-proof.ts";
 import type { PeerBounds } from "./peer-bounds.ts";
 import type { Dialled, Secured } from "./peer-security.ts";
 
@@ -47,7 +49,7 @@ export interface ConnectionOwner {
   readonly secure: ((socket: Socket, dialled: Dialled | undefined) => Promise<Secured>) | undefined;
   readonly runtime: Runtime;
   readonly bounds: PeerBounds;
-  helloTo(sid: number, plane: Plane): Hello;
+  helloTo(sid: number, plane: Plane, connection: PeerConnection): Hello;
   /** Why this member cannot talk to the other one, for people; undefined when it can. */
   objectionTo(hello: Hello, connection: PeerConnection): string | undefined;
   onEstablished(connection: PeerConnection): void;
@@ -55,6 +57,8 @@ export interface ConnectionOwner {
   /** Called after `onEstablished`, and after all `onMessage` calls that came from the same bytes. */
   onTurnEnd(): void;
   onDrained(connection: PeerConnection): void;
+  /** The other side says where it has found members. */
+  onPlaces(places: readonly Place[]): void;
   /** One of the two members has refused the other. `onClosed` follows. */
   onRefused(connection: PeerConnection, reason: string): void;
   /** Called once, and never from within a call by the owner. `reason` is for people. */
@@ -69,12 +73,18 @@ export class PeerConnection {
   address: string;
   /** Whether this side opened the connection. */
   readonly dialled: boolean;
+  /** The name or address by which this side called the other; undefined if the other side called. */
+  readonly host: string | undefined;
   /** What the other side has said of itself. */
   hello: Hello | undefined;
   established = false;
+  /** When it was established, by the monotonic clock. */
+  establishedMs = Number.POSITIVE_INFINITY;
   refused = false;
   /** The other side sent bytes that no member sends. */
   malformed = false;
+  /** Nobody is at the address, or nobody knows the name. */
+  absent = false;
   /** Nothing is sent or received any more. */
   ended = false;
   /** What the connection itself proves of the other side; undefined without TLS. */
@@ -102,6 +112,7 @@ export class PeerConnection {
     this.socket = socket;
     this.owner = owner;
     this.dialled = dialled !== undefined;
+    this.host = dialled?.host;
     this.sid = dialled?.sid ?? 0;
     this.plane = dialled?.plane ?? "control";
     this.address = plainAddress(socket.remoteAddress ?? "");
@@ -163,16 +174,25 @@ export class PeerConnection {
     socket.on("drain", () => this.onDrain());
     // TLS or the login may have paused the socket.
     socket.resume();
-    if (dialled !== undefined) this.write(this.owner.helloTo(dialled.sid, dialled.plane));
+    if (dialled !== undefined) this.write(this.owner.helloTo(dialled.sid, dialled.plane, this));
   }
 
-  private readonly onError = (error: Error) => {
+  private readonly onError = (
+    error: NodeJS.ErrnoException & { readonly errors?: readonly NodeJS.ErrnoException[] },
+  ) => {
+    // A name with several addresses has an error for each.
+    this.absent = (error.errors ?? [error]).every(({ code = "" }) => NOBODY.includes(code));
     if (!this.ended) this.reason = error.message;
   };
 
   private limitOpening(): void {
     if (this.ended) return;
     this.deadline = this.owner.runtime.after(OPENING_MS_MAX, () => this.destroy("no connection in time"));
+  }
+
+  /** What server `caller` says on this connection if it has the data of the ensemble with these founders. */
+  proofOf(caller: number, founders: readonly Founder[]): Uint8Array | undefined {
+    return ensembleProof(this.socket, founders, caller);
   }
 
   /** Whether so much waits to be sent that other messages should wait. */
@@ -260,6 +280,7 @@ export class PeerConnection {
         this.owner.onRefused(this, message.reason);
         break;
       case "ping":
+        if (this.established && message.places !== undefined) this.owner.onPlaces(message.places);
         break;
       default:
         if (!this.established) {
@@ -293,7 +314,7 @@ export class PeerConnection {
     if (!this.dialled) {
       this.sid = hello.fromSid;
       this.plane = hello.plane;
-      this.write(this.owner.helloTo(hello.fromSid, hello.plane));
+      this.write(this.owner.helloTo(hello.fromSid, hello.plane, this));
     }
     this.proto = Math.min(hello.protoMax, PEER_PROTO.max);
     this.write({ type: "helloAck", proto: this.proto });
@@ -306,6 +327,7 @@ export class PeerConnection {
     }
     this.deadline?.stop();
     this.established = true;
+    this.establishedMs = this.owner.runtime.monotonicMs();
     this.splitter.frameBytesMax = this.owner.bounds.frameBytesMax;
     this.delivered = true;
     this.handling = true;
@@ -338,4 +360,5 @@ export class PeerConnection {
   }
 }
 
+const NOBODY: readonly string[] = ["ENOTFOUND", "ECONNREFUSED"];
 const PING = encodePeerMessage({ type: "ping" });

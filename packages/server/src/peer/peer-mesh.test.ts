@@ -1,3 +1,4 @@
+import { lookup } from "node:dns";
 import { EventEmitter, once } from "node:events";
 import { connect, type Socket } from "node:net";
 import {
@@ -113,6 +114,43 @@ async function pair(
 }
 
 describe("members that are connected", () => {
+  it("find each other when only one of them knows where the other is, whatever its id, and use the address from which it called", async () => {
+    const [a = 0, b = 0] = await freePorts(2);
+    const asked: string[] = [];
+    const moved = { ...member(2, b), host: "two.example" };
+    const one = station(1, [member(1, a), moved], {
+      // The name server still names the machine on which the member was before.
+      findAddresses: (name, done) => {
+        asked.push(name);
+        done(null, [{ address: "127.0.0.9", family: 4 }]);
+      },
+      silenceMs: 500,
+    });
+    const two = station(2, [member(1, a), moved], { silenceMs: 500 });
+    await started(one, two);
+    await Promise.all([one.hears("up 2"), two.hears("up 1")]);
+    expect(asked).toContain("two.example");
+    one.mesh.send(2, CREDIT);
+    await two.hears("1: snapshotCredit");
+  });
+
+  it("find each other through a third one while no name server knows where they are now", async () => {
+    const [a = 0, b = 0, c = 0] = await freePorts(3);
+    const members = [
+      member(1, a),
+      { ...member(2, b), host: "two.example" },
+      { ...member(3, c), host: "three.example" },
+    ];
+    const findAddresses: PeerMeshOptions["findAddresses"] = (_, done) => done(new Error("ENOTFOUND"));
+    const [one, two, three] = [1, 2, 3].map((sid) => station(sid, members, { findAddresses, silenceMs: 500 })) as [
+      Station,
+      Station,
+      Station,
+    ];
+    await started(one, two, three);
+    await Promise.all([two.hears("up 3"), three.hears("up 2"), one.hears("up 3")]);
+  });
+
   it("have one control connection, opened by the lower id", async () => {
     const [one, two] = await pair();
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
@@ -283,6 +321,7 @@ describe("heartbeats and data", () => {
     for (let times = 0; times < 2; times++) {
       const pulse = await called();
       expect(calls.plane).toBe("pulse");
+      expect(one.mesh.formatOf(2), "of the release that speaks version 2").toBe(3);
       await pulse.reads("helloAck");
       pulse.socket.destroy();
     }
@@ -327,6 +366,21 @@ describe("a member that is known by a name", () => {
     expect(one.logged.join()).toMatch(/name server takes more than.*two\.example/);
   });
 
+  it("is waited for while nobody knows its name, beside a member that is there", async () => {
+    const [a = 0, b = 0] = await freePorts(2);
+    const members = [member(1, a), member(2, b), { ...member(3, 1), host: "three.invalid" }];
+    // The system's own look-up.
+    const [one, two] = [station(1, members), station(2, members)];
+    await started(one, two);
+    await Promise.all([one.hears("up 2"), two.hears("up 1")]);
+    const found = new Promise<void>((resolve) => {
+      lookup("three.invalid", { all: true }, () => resolve());
+    });
+    await found;
+    one.mesh.send(2, TOUCH);
+    await two.hears("1: touch");
+  });
+
   it("is found where it was last while its name cannot be looked up, or not in time", async () => {
     const server = await listening(0);
     const answers = [LOOPBACK, undefined, new Error("EAI_AGAIN")];
@@ -334,7 +388,7 @@ describe("a member that is known by a name", () => {
       findAddresses: (_, done) => {
         const answer = answers.shift();
         if (Array.isArray(answer)) done(null, answer);
-        else if (answer !== undefined) done(answer, []);
+        else if (answer !== undefined) done(answer);
       },
     });
     const called = async (): Promise<Wire> => {
@@ -391,15 +445,14 @@ describe("a member that cannot be a peer", () => {
   it.each<[string, Hello, RegExp]>([
     [
       "speaks only newer versions",
-      hello(1, 2, { protoMin: 3, protoMax: 4 }),
-      /version 3 to 4 .* version 1 to 2: upgrade/,
+      hello(1, 2, { protoMin: 4, protoMax: 5 }),
+      /version 4 to 5 .* version 1 to 3: upgrade/,
     ],
-    ["speaks only older versions", hello(1, 2, { protoMin: 0, protoMax: 0 }), /version 0 .* version 1 to 2: upgrade/],
+    ["speaks only older versions", hello(1, 2, { protoMin: 0, protoMax: 0 }), /version 0 .* version 1 to 3: upgrade/],
     ["means another server", hello(1, 3), /this is server 2, not server 3/],
     ["is not in the configuration", hello(9, 2), /server 9 is not in the configuration of server 2/],
     ["has the same id", hello(2, 2), /two servers have the id 2/],
     ["belongs to another ensemble", hello(1, 2, { clusterId: "00000000000000bb" }), /ensemble 00000000000000bb/],
-    ["is to be called, not to call", hello(4, 2), /server 2 calls server 4/],
     ["is an observer, as this one is", hello(5, 6), /are observers/],
   ])("%s", async (_, greeting, reason) => {
     const members = [1, 2, 4].map((sid) => member(sid, 1)).concat([member(5, 1, "observer"), member(6, 1, "observer")]);
@@ -431,7 +484,7 @@ describe("a member that cannot be a peer", () => {
     await two.mesh.start();
     const wire = await Wire.to(two.mesh.port);
     wire.write(hello(1, 2, { protoMin: 0, protoMax: 9 }));
-    expect(await wire.reads("helloAck")).toEqual({ type: "helloAck", proto: 2 });
+    expect(await wire.reads("helloAck")).toEqual({ type: "helloAck", proto: 3 });
     wire.write({ type: "helloAck", proto: 9 });
     await wire.closed();
     expect(two.count(/^up/)).toBe(0);
@@ -517,6 +570,47 @@ describe("two connections of one kind", () => {
     await two.hears("up 1", 2);
     await old.closed();
     expect(two.said.filter((line) => line !== "turn")).toEqual(["up 1", "down 1", "up 1"]);
+  });
+
+  it("are one: of two calls at a time that of the lower id counts, and who calls later has lost the first", async () => {
+    const server = await listening(0);
+    const members = [member(1, 0), member(2, portOf(server))];
+    const accepted = once(server, "connection") as Promise<[Socket]>;
+    const one = station(1, members, { runtime: HASTY, silenceMs: 200_000 });
+    await one.mesh.start();
+    const first = new Wire((await accepted)[0]);
+    await first.reads("hello");
+    first.write(hello(2, 1), { type: "helloAck", proto: 1 });
+    await one.hears("up 2");
+    const call = async (): Promise<Wire> => {
+      const wire = await Wire.to(one.mesh.port);
+      wire.write(hello(2, 1));
+      await wire.reads("helloAck");
+      wire.write({ type: "helloAck", proto: 1 });
+      return wire;
+    };
+    await (await call()).closed();
+    expect(one.said).not.toContain("down 2");
+    await new Promise<void>((resolve) => void HASTY.after(3000, resolve));
+    const second = await call();
+    await Promise.all([one.hears("up 2", 2), first.closed()]);
+    one.mesh.send(2, TOUCH);
+    await second.reads("touch");
+  });
+
+  it("are one: a server of an earlier release refuses the call of a higher id without a word in the log, and calls by itself", async () => {
+    const server = await listening(0);
+    const accepted = once(server, "connection") as Promise<[Socket]>;
+    const two = station(2, [member(1, portOf(server)), member(2, 0)], { silenceMs: 500 });
+    await two.mesh.start();
+    const called = new Wire((await accepted)[0]);
+    await called.reads("hello");
+    const reason = "server 1 calls server 2, not the other way round: the lower id opens the control connection";
+    called.write({ type: "helloReject", reason });
+    await called.closed();
+    await shakenHands(two.mesh.port);
+    await two.hears("up 1");
+    expect(two.logged).toEqual([expect.stringMatching(/^connected to another member/)]);
   });
 
   it("are one: of two bulk calls at a time, that of the lower id counts", async () => {
@@ -662,13 +756,35 @@ describe("a change of the members", () => {
 
   it("leads to a member's new address", async () => {
     const [a = 0, b = 0, c = 0] = await freePorts(3);
-    const one = station(1, [member(1, a), member(2, b)]);
+    const findAddresses: PeerMeshOptions["findAddresses"] = (_, found) =>
+      found(null, [{ address: "127.0.0.1", family: 4 }]);
+    const one = station(1, [member(1, a), member(2, b)], { findAddresses });
     const before = station(2, [member(1, a), member(2, b)]);
     const after = station(2, [member(1, a), member(2, c)], { bootId: 77 });
     await started(one, before, after);
     await one.hears("up 2");
-    one.mesh.connectTo([member(1, a), member(2, c)]);
+    one.mesh.connectTo([member(1, a), { ...member(2, c), host: "another-machine" }]);
     await Promise.all([one.hears("up 2", 2), after.hears("up 1"), before.hears("down 1")]);
+  });
+
+  it("opens a member's new port at once, and leaves its connections and its old port as they are", async () => {
+    const [a = 0, b = 0, c = 0] = await freePorts(3);
+    const before = [member(1, a), member(2, b)];
+    const one = station(1, before);
+    const two = station(2, before);
+    await started(one, two);
+    await Promise.all([one.hears("up 2"), two.hears("up 1")]);
+    const after = [member(1, a), member(2, c)];
+    for (const { mesh } of [one, two]) mesh.connectTo(after);
+    const three = station(3, [member(3, 0), member(2, c)], OPEN);
+    const asleep = station(4, [member(4, 0), member(2, b)], OPEN);
+    await started(three, asleep);
+    await Promise.all([three.hears("up 2"), asleep.hears("up 2")]);
+    expect(one.count("down 2") + two.count("down 1")).toBe(0);
+    two.mesh.connectTo(before);
+    await three.mesh.close();
+    await expect(Wire.to(c)).rejects.toMatchObject({ code: "ECONNREFUSED" });
+    await Wire.to(b);
   });
 
   it("has either member call, since one of them may know nothing of the other", async () => {
@@ -678,6 +794,28 @@ describe("a change of the members", () => {
     await started(one, two);
     two.mesh.connectTo([member(1, a), member(2, b)]);
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
+  });
+
+  it("leaves a server that slept through it able to ask those that it has never heard of", async () => {
+    const [a = 0, b = 0] = await freePorts(2);
+    const asleep = station(1, [member(1, a)], OPEN);
+    const two = station(2, [member(1, a), member(2, b)], OPEN);
+    await started(asleep, two);
+    await Promise.all([asleep.hears("up 2"), two.hears("up 1")]);
+    asleep.mesh.send(2, CREDIT);
+    await two.hears("1: snapshotCredit");
+    two.mesh.send(1, CREDIT);
+    await asleep.hears("2: snapshotCredit");
+  });
+
+  it("may give a vote to one of two observers, and the other lets it in without having heard of that", async () => {
+    const [a = 0, b = 0] = await freePorts(2);
+    const lines = [member(1, a, "observer"), member(2, b, "observer")];
+    const asleep = station(1, lines, OPEN);
+    const two = station(2, lines, OPEN);
+    await started(asleep, two);
+    two.mesh.connectTo([member(1, a, "observer"), member(2, b)]);
+    await Promise.all([asleep.hears("up 2"), two.hears("up 1")]);
   });
 
   it("says where a server listens that has not started yet", async () => {

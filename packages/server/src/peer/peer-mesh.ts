@@ -1,18 +1,31 @@
 /**
  * The other members over TCP: who connects to whom, who is let in, and which connection counts.
  *
- * The member with the lower server id opens the control connection, so that there is only one. The member that first has something for the
- * bulk connection opens that one. Where both members know of the pulse connection, it stands beside the control connection. Over it they
+ * Either member may open the control connection, since one of them may not know where the other one is now. The member with the lower server
+ * id begins, and of two calls at a time its call counts. So there is only one. The member that first has something for the bulk connection
+ * opens that one. Where both members know of the pulse connection, it stands beside the control connection. Over it they
  * hear that the other one is alive, however much data is on its way.
  */
-import { connect as connectSocket, createServer, type Server, type Socket } from "node:net";
-import { encodePeerMessage, type Hello, isBulk, isPulse, PEER_PROTO, type PeerMessage } from "@rookery/protocol/peer";
+import { BlockList, connect as connectSocket, createServer, isIP, isIPv6, type Server, type Socket } from "node:net";
+import {
+  encodePeerMessage,
+  formatOfPeer,
+  type Hello,
+  isBulk,
+  isPulse,
+  PEER_PROTO,
+  type PeerMessage,
+  type Place,
+} from "@rookery/protocol/peer";
 import type { Logger } from "../logger.ts";
 import { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "../member/peers.ts";
 import type { Runtime, Timer } from "../member/ports.ts";
-import { listen } from "../net/listen.ts";
+import { type ListenPlace, listen } from "../net/listen.ts";
+import { MovedPort } from "../net/moved-port.ts";
 import type { EnsembleMember } from "../options.ts";
+import type { Proof } from "../secure/acceptor.ts";
 import { Dialler } from "./dialler.ts";
+import { type Founder, isEqual } from "./ensemble-proof.ts";
 import { publicAddresses } from "./exposure.ts";
 import { type FindAddresses, Names } from "./names.ts";
 import type { PeerBounds } from "./peer-bounds.ts";
@@ -33,6 +46,8 @@ export interface PeerMeshOptions {
   readonly bootId: number;
   /** 16 hexadecimal digits. They are zeros while this server belongs to no ensemble. */
   readonly clusterId: () => string;
+  /** The disks that founded the ensemble. They are known to its servers alone, so a server proves by them that it is one. */
+  readonly founders?: () => readonly Founder[];
   readonly configHash: number;
   readonly listenHost: string;
   /** 0 lets the system choose. */
@@ -72,6 +87,18 @@ const REPEAT_MS = 30_000;
 /** Errors for an address that is not this machine's. */
 const ELSEWHERE: readonly string[] = ["EADDRNOTAVAIL", "ENOTFOUND", "EAI_AGAIN"];
 const NO_CLUSTER = "0".repeat(16);
+const LOOPBACK = new BlockList();
+LOOPBACK.addSubnet("127.0.0.0", 8);
+LOOPBACK.addAddress("::1", "ipv6");
+/**
+ * A name may have several addresses, of which some are out of date. How long each is tried before the next one, in milliseconds. Node's own
+ * 250 ms are short for a busy machine.
+ */
+const ADDRESS_MS = 1000;
+/** Of two calls that are established within this time of each other, in milliseconds, that of the lower id counts. */
+const DUEL_MS = 3000;
+/** How a server of an earlier release answers a call from a higher id. It calls by itself. */
+const CALLS_ITSELF = ", not the other way round: the lower id opens the ";
 
 export class PeerMesh implements PeerNetwork {
   handlers: PeerHandlers = NO_HANDLERS;
@@ -79,13 +106,14 @@ export class PeerMesh implements PeerNetwork {
   private readonly owner: ConnectionOwner;
   private readonly names: Names;
   private readonly server: Server;
+  /** The port that a `reconfig` has given this server while it runs. */
+  private readonly moved: MovedPort;
   private readonly peers: Roster;
-  /**
-   * Servers that are not in the configuration are let in, and either of two members may call the other. One of them may have slept through a
-   * change, and not know who belongs now.
-   */
+  /** Servers that are not in the configuration are let in. This server may have slept through a change, and not know who belongs now. */
   private isOpen: boolean;
-  private place: { readonly host: string; readonly port: number };
+  /** Where the ensemble says that this server listens, and where it has listened since its start. */
+  private place: ListenPlace;
+  private home: ListenPlace | undefined;
   /** All connections that have a socket, whatever their state. */
   private readonly connections = new Set<PeerConnection>();
   private readonly tellings = new Map<number, { readonly reason: string; readonly atMs: number }>();
@@ -108,7 +136,7 @@ export class PeerMesh implements PeerNetwork {
               return secured;
             },
       bounds,
-      helloTo: (sid, plane) => this.helloTo(sid, plane),
+      helloTo: (sid, plane, connection) => this.helloTo(sid, plane, connection),
       objectionTo: (hello, connection) => this.objectionTo(hello, connection),
       onEstablished: (connection) => this.onEstablished(connection),
       onMessage: (connection, message) => this.onMessage(connection, message),
@@ -116,10 +144,20 @@ export class PeerMesh implements PeerNetwork {
       onDrained: ({ sid, plane }) => {
         if (plane === "control") this.handlers.onDrained(sid);
       },
+      onPlaces: (places) => this.onPlaces(places),
       onRefused: (connection, reason) => this.onRefused(connection, reason),
       onClosed: (connection, reason) => this.onClosed(connection, reason),
     };
-    this.server = createServer({ allowHalfOpen: false }, (socket) => this.onAccepted(socket));
+    this.server = this.makeServer();
+    this.moved = new MovedPort({
+      whom: "other servers",
+      logger: options.logger,
+      open: async (place) => {
+        const server = this.makeServer();
+        await listen(server, place, { attempts: 1, logger: options.logger });
+        return server;
+      },
+    });
     this.peers = new Roster(
       options.sid,
       (peer, plane) => new Dialler(runtime, options.random, () => this.open(peer, plane)),
@@ -138,13 +176,23 @@ export class PeerMesh implements PeerNetwork {
   async start(): Promise<void> {
     const { logger, runtime, silenceMs = SILENCE_MS } = this.options;
     await this.listen();
+    this.home = this.place;
     this.server.on("error", (error) => logger.error({ error: error.message }, "the peer port failed to accept"));
     this.warnOfExposure();
     this.checks = runtime.every(silenceMs / CHECKS_PER_SILENCE, () => {
       for (const connection of this.connections) connection.check();
-      if (this.isOpen) for (const peer of this.peers.all()) this.dialControl(peer);
+      // The other member has had the time of a check to call first. A server of an earlier release refuses who calls with a higher id.
+      for (const peer of this.peers.all()) this.dialControl(peer);
     });
     for (const peer of this.peers.all()) if (this.dials(peer.sid)) this.dialControl(peer);
+  }
+
+  private get isHome(): boolean {
+    return this.place.port === this.home?.port && this.place.host === this.home.host;
+  }
+
+  private makeServer(): Server {
+    return createServer({ allowHalfOpen: false }, (socket) => this.onAccepted(socket));
   }
 
   private async listen(): Promise<void> {
@@ -166,12 +214,13 @@ export class PeerMesh implements PeerNetwork {
   connectTo(members: readonly EnsembleMember[]): void {
     const { sid, listenHost } = this.options;
     this.isOpen = true;
+    const { place } = this;
     const lineOf = (list: readonly EnsembleMember[]) => list.find((member) => member.sid === sid);
     const before = lineOf(this.peers.members);
     const self = lineOf(members);
-    // An address of its own that has changed counts from the next start.
     if (self !== undefined && (self.host !== before?.host || self.peerPort !== before.peerPort))
       this.place = { host: listenHost === "*" ? listenHost : self.host, port: self.peerPort };
+    if (this.place !== place && this.home !== undefined) void this.moved.moveTo(this.isHome ? undefined : this.place);
     this.options.onMembers?.(members);
     for (const peer of this.peers.change(members)) {
       for (const connection of Object.values(peer.connections)) this.judgeAnew(peer, connection);
@@ -179,14 +228,29 @@ export class PeerMesh implements PeerNetwork {
     }
   }
 
+  objectionToMembers(members: readonly EnsembleMember[]): string | undefined {
+    for (const member of members) {
+      const { sid, host } = member;
+      if (this.peers.members.some((before) => before.sid === sid && before.host === host)) continue;
+      const proof = this.peers.get(sid)?.connections.control?.proof;
+      const impostor = proof && this.options.security?.impostor(proof, member);
+      if (impostor !== undefined) return impostor;
+    }
+    return undefined;
+  }
+
   /** The configuration says something new of a peer that is connected. */
   private judgeAnew({ member }: Peer, connection: PeerConnection | undefined): void {
     if (connection === undefined || member === undefined) return;
     const { security } = this.options;
-    const { dialled, proof } = connection;
-    const impostor = dialled || proof === undefined ? undefined : security?.impostor(proof, member);
+    const { dialled, proof, hello } = connection;
+    const isProven = dialled || proof === undefined || (hello !== undefined && this.isOfEnsemble(connection, hello));
+    const impostor = isProven ? undefined : security?.impostor(proof, member);
     if (impostor !== undefined) this.tell(member.sid, impostor, undefined);
-    if (impostor !== undefined || dialled) connection.destroy(impostor ?? "the other member has another address now");
+    // A server with another port on the same host opens that port as soon as it knows of it, and is the same server.
+    const isElsewhere = dialled && connection.host !== member.host;
+    if (impostor !== undefined || isElsewhere)
+      connection.destroy(impostor ?? "the other member has another address now");
   }
 
   private dialControl({ member, connections, diallers }: Peer): void {
@@ -245,6 +309,15 @@ export class PeerMesh implements PeerNetwork {
     return this.peers.get(to)?.connections.control?.congested ?? false;
   }
 
+  formatOf(sid: number): number | undefined {
+    const control = this.peers.get(sid)?.connections.control;
+    return control?.established === true ? formatOfPeer(control.proto) : undefined;
+  }
+
+  isAbsent(sid: number): boolean {
+    return this.peers.get(sid)?.absent ?? false;
+  }
+
   close(): Promise<void> {
     this.closing ??= this.shut();
     return this.closing;
@@ -263,13 +336,14 @@ export class PeerMesh implements PeerNetwork {
       connection.destroy("this server stops");
       return connection.whenClosed();
     });
+    this.moved.close();
     if (this.server.listening) {
       released.push(new Promise((resolve) => this.server.close(() => resolve())));
     }
     await Promise.all(released);
   }
 
-  /** Whether this member is the one of the two that calls: the one with the lower id does. */
+  /** Whether this member is the one of the two that calls first: the one with the lower id is. */
   private dials(sid: number): boolean {
     return this.options.sid < sid;
   }
@@ -279,7 +353,13 @@ export class PeerMesh implements PeerNetwork {
   private open({ sid, member }: Peer, plane: Plane): PeerConnection {
     if (member === undefined) throw new Error(`nobody knows where server ${sid} is`);
     const { host, peerPort } = member;
-    const socket = connectSocket({ host, port: peerPort, allowHalfOpen: false, lookup: this.names.lookup });
+    const socket = connectSocket({
+      host,
+      port: peerPort,
+      allowHalfOpen: false,
+      lookup: this.names.lookup,
+      autoSelectFamilyAttemptTimeout: ADDRESS_MS,
+    });
     const connection = new PeerConnection(socket, { sid, plane, host }, this.owner);
     this.connections.add(connection);
     return connection;
@@ -299,8 +379,9 @@ export class PeerMesh implements PeerNetwork {
     this.connections.add(new PeerConnection(socket, undefined, this.owner));
   }
 
-  private helloTo(toSid: number, plane: Plane): Hello {
-    const { sid, clusterId, configHash, bootId } = this.options;
+  private helloTo(toSid: number, plane: Plane, connection: PeerConnection): Hello {
+    const { sid, clusterId, configHash, bootId, founders } = this.options;
+    const proof = connection.dialled ? connection.proofOf(sid, founders?.() ?? []) : undefined;
     const { min, max } = PEER_PROTO;
     return {
       type: "hello",
@@ -312,12 +393,14 @@ export class PeerMesh implements PeerNetwork {
       toSid,
       bootId,
       plane,
+      ...(proof && { proof }),
     };
   }
 
-  private objectionTo(hello: Hello, { dialled, sid, proof }: PeerConnection): string | undefined {
+  private objectionTo(hello: Hello, connection: PeerConnection): string | undefined {
+    const { dialled, sid, proof } = connection;
     const { sid: self, security } = this.options;
-    const { protoMin, protoMax, clusterId, fromSid, toSid, plane } = hello;
+    const { protoMin, protoMax, clusterId, fromSid, toSid } = hello;
     // This comes first, because a stranger could learn something from the other objections.
     const stranger = dialled || proof === undefined ? undefined : security?.objectionTo(proof);
     if (stranger !== undefined) return stranger;
@@ -335,32 +418,56 @@ export class PeerMesh implements PeerNetwork {
     if (fromSid === self) {
       return `two servers have the id ${self}: every server needs a myid of its own`;
     }
-    const member = this.peers.get(fromSid)?.member;
-    if (this.peers.areObservers(fromSid))
+    const line = this.peers.members.find((member) => member.sid === fromSid);
+    // One that slept through a change may not know that the other has got a vote.
+    if (this.peers.areObservers(fromSid) && !this.isOpen)
       return `servers ${fromSid} and ${self} are observers, which do not connect to each other: the server lines differ`;
-    if (member === undefined && !this.isOpen)
+    if (line === undefined && !this.isOpen)
       return `server ${fromSid} is not in the configuration of server ${self}: add its server line, or set reconfigEnabled on both`;
-    const impostor = dialled || proof === undefined || !member ? undefined : security?.impostor(proof, member);
-    if (impostor !== undefined) return impostor;
+    const doubt = dialled || proof === undefined ? undefined : this.doubtOf(fromSid, line, proof);
+    if (doubt !== undefined && !this.isOfEnsemble(connection, hello)) return doubt;
     const ours = this.options.clusterId();
     if (clusterId !== ours && clusterId !== NO_CLUSTER && ours !== NO_CLUSTER) {
       return `server ${fromSid} belongs to ensemble ${clusterId} and server ${self} to ensemble ${ours}: a server line or a data folder is another ensemble's`;
     }
-    if (!dialled && plane !== "bulk" && this.dials(fromSid) && !this.isOpen) {
-      return `server ${self} calls server ${fromSid}, not the other way round: the lower id opens the ${plane} connection`;
-    }
     return undefined;
+  }
+
+  /**
+   * Whether the caller has the data of this ensemble. This server may have slept through a change, and its list then lacks the caller or
+   * names another host.
+   */
+  private isOfEnsemble(connection: PeerConnection, { fromSid, proof }: Hello): boolean {
+    return this.isOpen && isEqual(proof, connection.proofOf(fromSid, this.options.founders?.() ?? []));
+  }
+
+  /** Why a caller cannot be the server that it says it is, or no server at all, for people. */
+  private doubtOf(sid: number, line: EnsembleMember | undefined, proof: Proof): string | undefined {
+    const { security, loginDemanded } = this.options;
+    if (line !== undefined) return security?.impostor(proof, line);
+    // Who has logged in knows what no client knows.
+    if (loginDemanded === true || security?.couldBeServer(proof, this.peers.members) !== false) return undefined;
+    return (
+      `server ${sid} is not in the configuration of this ensemble, and a client could have its certificate: ` +
+      `let it in with "reconfig -add server.${sid}=…"`
+    );
   }
 
   // ── Established ────────────────────────────────────────────────────────────────────────────────────────────
 
   private onEstablished(connection: PeerConnection): void {
     const { sid, plane, hello } = connection;
+    const { runtime } = this.options;
     if (hello === undefined) return;
     const peer = this.peers.guest(sid);
     const before = peer.connections[plane];
     if (before !== undefined) {
-      const duel = before.hello?.bootId === hello.bootId && before.dialled !== connection.dialled && !before.ended;
+      const duel =
+        before.hello?.bootId === hello.bootId &&
+        before.dialled !== connection.dialled &&
+        !before.ended &&
+        // Who calls so much later has lost the first connection.
+        runtime.monotonicMs() - before.establishedMs < DUEL_MS;
       if (duel && connection.dialled !== this.dials(sid)) {
         connection.destroy("both sides have called, and the other call counts");
         return;
@@ -380,8 +487,12 @@ export class PeerMesh implements PeerNetwork {
     peer.connections[plane] = connection;
     if (connection.dialled) {
       peer.diallers[plane].onUp();
-      if (peer.member !== undefined) this.names.remember(peer.member.host, connection.address);
-    } else if (plane === "control") peer.diallers.control.rest();
+      if (peer.member !== undefined) this.names.reached(peer.member.host, connection.address);
+    } else if (plane === "control") {
+      if (this.dials(sid)) peer.diallers.control.rest();
+      else peer.diallers.control.yield();
+      if (peer.member !== undefined) this.names.calledFrom(peer.member.host, connection.address);
+    }
     if (plane === "control") this.onControlUp(connection, hello);
     else if (plane === "bulk") this.onBulkUp(peer, connection);
   }
@@ -399,6 +510,33 @@ export class PeerMesh implements PeerNetwork {
     }
     this.handlers.onLinkUp(sid);
     this.dialPulse(sid);
+    this.tellPlaces();
+  }
+
+  /**
+   * Two members that have both moved may not find each other, while the name servers still know their old addresses. So each member tells the
+   * others where it has found everybody.
+   */
+  private tellPlaces(): void {
+    const places: Place[] = [];
+    for (const { sid, connections } of this.peers.all())
+      if (isIP(connections.control?.address ?? "") !== 0)
+        places.push({ sid, address: (connections.control as PeerConnection).address });
+    if (places.length < 2) return;
+    // An address of the loopback means something else on another machine.
+    const forAll = places.filter(({ address }) => !isLoopback(address));
+    for (const { connections } of this.peers.all()) {
+      const { control } = connections;
+      control?.send(encodePeerMessage({ type: "ping", places: isLoopback(control.address) ? places : forAll }));
+    }
+  }
+
+  private onPlaces(places: readonly Place[]): void {
+    for (const { sid, address } of places) {
+      const peer = this.peers.get(sid);
+      if (peer?.member === undefined || peer.connections.control !== undefined || isIP(address) === 0) continue;
+      if (this.names.calledFrom(peer.member.host, address)) peer.diallers.control.redial();
+    }
   }
 
   private dialPulse(sid: number): void {
@@ -421,8 +559,11 @@ export class PeerMesh implements PeerNetwork {
       bulk.send(frame);
       return;
     }
-    // A guest opens this connection by itself.
-    if (peer.member === undefined) return;
+    // The other side has called, from an address that is not known here. It opens the bulk connection when it has something for it.
+    if (peer.member === undefined) {
+      peer.connections.control?.send(frame);
+      return;
+    }
     if (peer.waitingBytes + frame.length > this.options.bounds.outputBytesMax) {
       peer.waitingLost = true;
       return;
@@ -452,6 +593,7 @@ export class PeerMesh implements PeerNetwork {
     else logger.debug({ sid, plane, reason }, "no connection to another member");
     if (peer === undefined) return;
     this.onGone(connection);
+    if (dialled) peer.absent = connection.absent && !established;
     if (dialled) peer.diallers[plane].onDown(connection);
     this.peers.forget(peer);
     if (plane === "control" && this.dials(sid)) this.dialControl(peer);
@@ -480,8 +622,11 @@ export class PeerMesh implements PeerNetwork {
     this.handlers.onBulkDown(peer.sid);
   }
 
-  private onRefused({ hello, sid }: PeerConnection, reason: string): void {
+  private onRefused({ hello, sid, dialled, address }: PeerConnection, reason: string): void {
     const other = sid === 0 ? (hello?.fromSid ?? 0) : sid;
+    const host = dialled ? this.peers.get(sid)?.member?.host : undefined;
+    if (host !== undefined) this.names.forget(host, address);
+    if (dialled && reason.includes(CALLS_ITSELF)) return;
     this.tell(other, reason, () => this.handlers.onRefused(other, reason));
   }
 
@@ -498,6 +643,10 @@ export class PeerMesh implements PeerNetwork {
     );
     handler?.();
   }
+}
+
+function isLoopback(address: string): boolean {
+  return isIP(address) !== 0 && LOOPBACK.check(address, isIPv6(address) ? "ipv6" : "ipv4");
 }
 
 function range(min: number, max: number): string {

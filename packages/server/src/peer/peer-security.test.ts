@@ -97,20 +97,71 @@ describe("TLS between members", () => {
     expect(calls.count("up 2")).toBe(0);
   });
 
-  it("lets a server in that is to be added if its certificate can be trusted, and no longer if it is named with another host", async () => {
-    const [a = 0, b = 0, c = 0] = await freePorts(3);
-    const one = station(1, [member(1, a)], { ...(await security("TLS")), guests: true, silenceMs: 500 });
-    const joining = async (sid: number, port: number, by: Credential) => {
-      const own = { ...(await security("TLS", by)), guests: true, silenceMs: 500, clusterId: () => "0".repeat(16) };
-      return station(sid, [member(1, a), member(sid, port)], own);
-    };
-    const two = await joining(2, b, certificates.issue({ commonName: "new", hosts: ["zk2"] }));
-    const three = await joining(3, c, certificates.issue({ commonName: "x", hosts: ["127.0.0.1"] }, other));
-    for (const { mesh } of [one, two, three]) await mesh.start();
-    await Promise.all([one.hears("up 2"), two.hears("up 1"), tells(one, /no authority of the trust/)]);
-    one.mesh.connectTo([member(1, a), member(2, b)]);
-    await Promise.all([one.hears("down 2"), tells(one, /the certificate of server 2 is not for 127\.0\.0\.1/)]);
-    expect(one.count("up 3")).toBe(0);
+  describe("with a server that no configuration names", () => {
+    const client = certificates.issue({ commonName: "alice" });
+    const elsewhere = certificates.issue({ commonName: "zk2", hosts: ["zk2"] });
+    const shared = certificates.issue({ commonName: "all of us" });
+
+    /** Server 2 comes to server 1, which knows only itself. */
+    async function joining(
+      by: Credential,
+      own: Credential = good,
+      more: Partial<PeerMeshOptions> = {},
+      way: Way = "TLS",
+    ) {
+      const [a = 0, b = 0] = await freePorts(2);
+      const findAddresses: PeerMeshOptions["findAddresses"] = (_, found) =>
+        found(null, [{ address: "127.0.0.1", family: 4 }]);
+      const open = { guests: true, silenceMs: 500, findAddresses, ...more };
+      const one = station(1, [member(1, a)], { ...(await security(way, own)), ...open });
+      const lines = [member(1, a), member(2, b)];
+      const tls = await security("TLS", by, { checkHostNames: false });
+      const two = station(2, lines, { ...tls, ...open, clusterId: () => "0".repeat(16) });
+      for (const { mesh } of [one, two]) await mesh.start();
+      return { one, two, lines };
+    }
+
+    it.each<[string, Credential]>([
+      ["a client's certificate", client],
+      ["a certificate for a host of its own", elsewhere],
+    ])(
+      "asks for more than %s, and lets it in when it is named with a host that the certificate is for",
+      async (_, by) => {
+        const { one, two, lines } = await joining(by);
+        const reason = /server 2 is not in the configuration of this ensemble, and a client could have its certificate/;
+        await Promise.all([tells(one, reason), tells(two, reason)]);
+        one.mesh.connectTo(lines);
+        await tells(one, /the certificate of server 2 is not for 127\.0\.0\.1/);
+        expect([one.count("up 2"), two.count("up 1")]).toEqual([0, 0]);
+        if (by === client) return;
+        one.mesh.connectTo(lines.map((line) => (line.sid === 2 ? { ...line, host: "zk2" } : line)));
+        await Promise.all([one.hears("up 2"), two.hears("up 1")]);
+        // That is asked before the members change, and of those alone that get another line.
+        expect(one.mesh.objectionToMembers(lines)).toMatch(/server 2 is not for 127\.0\.0\.1/);
+        expect(one.mesh.objectionToMembers(lines.slice(0, 1))).toBeUndefined();
+      },
+    );
+
+    it("takes a certificate that is for one of the ensemble's hosts, or that all servers share", async () => {
+      const first = await joining(good);
+      const second = await joining(shared, shared);
+      await Promise.all([first.one.hears("up 2"), second.one.hears("up 2")]);
+    });
+
+    it("takes one that has the ensemble's data, wherever it is: this server may have slept through a change", async () => {
+      const founders = () => [{ sid: 1, nonce: 12_345 }];
+      const { one, two } = await joining(elsewhere, good, { founders });
+      await Promise.all([one.hears("up 2"), two.hears("up 1")]);
+      const others = await joining(elsewhere, good, { founders: () => [{ sid: 1, nonce: Math.random() }] });
+      await tells(others.one, /a client could have its certificate/);
+    });
+
+    it("takes a login, and asks for nothing while it takes connections without TLS", async () => {
+      const authenticate = () => Promise.resolve();
+      const first = await joining(client, good, { authenticate, loginDemanded: true });
+      const second = await joining(client, good, {}, "TLS, takes both");
+      await Promise.all([first.one.hears("up 2"), second.one.hears("up 2")]);
+    });
   });
 
   it("takes any name where that is not checked", async () => {

@@ -112,6 +112,17 @@ export class PeerSecurity {
     return `the certificate of server ${sid} is not for ${host}, by which its server line names it (ssl.quorum.clientHostnameVerification)`;
   }
 
+  /**
+   * Whether a server that no configuration names may be one. An authority also signs the certificates of clients, so its signature proves
+   * nothing. Good are this server's own certificate, which servers may share, and one with which the caller could come as a member.
+   */
+  couldBeServer({ certificate }: Proof, members: readonly { readonly host: string }[]): boolean {
+    if (this.takesStrangers) return true;
+    if (certificate === undefined) return false;
+    const isShared = certificate.fingerprint256 === this.identity.material.certificate.fingerprint256;
+    return isShared || members.some(({ host }) => isFor(certificate, host));
+  }
+
   close(): void {
     this.acceptor.close();
     this.identity.close();

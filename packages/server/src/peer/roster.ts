@@ -18,6 +18,8 @@ export interface Peer {
   waitingBytes: number;
   /** Some frames did not fit. The bulk connection is then of no use when it opens. */
   waitingLost: boolean;
+  /** The newest call has found nobody. */
+  absent: boolean;
   pulsedMs: number;
   /** A heartbeat has come over the pulse connection, and its answer must go the same way. */
   pulseDue: boolean;
@@ -91,6 +93,7 @@ export class Roster {
       waiting: [],
       waitingBytes: 0,
       waitingLost: false,
+      absent: false,
       pulsedMs: Number.NEGATIVE_INFINITY,
       pulseDue: false,
     };

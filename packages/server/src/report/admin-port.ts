@@ -10,8 +10,8 @@ import type { Member } from "../member/member.ts";
 import type { EnsembleOptions } from "../options.ts";
 import { letters } from "./connections.ts";
 import { type ConsolePort, consolePortOf } from "./console-port.ts";
-import { closeConnection, type Ended, endSession, shedConnections } from "./control.ts";
-import { type Check, checksOf } from "./health.ts";
+import { closeConnection, type Ended, endSession, finishUpgrade, shedConnections } from "./control.ts";
+import { type Asker, type Check, checksOf } from "./health.ts";
 import { type Metric, metrics } from "./metrics.ts";
 import { type Permit, permitOf } from "./permit.ts";
 import type { Report } from "./report.ts";
@@ -143,7 +143,7 @@ export interface AdminPort {
   /** Whether clients are answered. */
   readonly serving: boolean;
   traceMask: bigint;
-  health(): readonly Check[];
+  health(asker?: Asker): readonly Check[];
   server(): ServerFacts;
   configuration(): ConfigurationFacts;
   environment(): readonly (readonly [key: string, value: string])[];
@@ -173,6 +173,11 @@ export interface AdminPort {
   resetConnections(): void;
   /** Whether these credentials allow everything at the root, as ZooKeeper demands for its admin commands. */
   authorize(scheme: string, credentials: string, address: string): Permit;
+  /**
+   * Gives up the way back to the release before, so that new formats may be used at once. Returns what is in the way, if anything is. Only the
+   * leader can do this.
+   */
+  finishUpgrade(): string | undefined;
   endSession(id: bigint): Ended;
   closeConnection(address: string, port: number): boolean;
   /** Closes this percentage of the connections. Returns how many that are. */
@@ -208,8 +213,8 @@ class ReportingPort implements AdminPort {
     this.report.traceMask = mask;
   }
 
-  health(): readonly Check[] {
-    return checksOf(this.member);
+  health(asker?: Asker): readonly Check[] {
+    return checksOf(this.member, asker);
   }
 
   server(): ServerFacts {
@@ -366,6 +371,10 @@ class ReportingPort implements AdminPort {
 
   authorize(scheme: string, credentials: string, address: string): Permit {
     return permitOf(this.member, scheme, credentials, address);
+  }
+
+  finishUpgrade(): string | undefined {
+    return finishUpgrade(this.member);
   }
 
   endSession(id: bigint): Ended {

@@ -23,6 +23,17 @@ export function endSession(member: Member, id: bigint): Ended {
 }
 
 /** Closes a connection. The session lives on, and its client connects anew. Returns false if there is no such connection. */
+export function finishUpgrade(member: Member): string | undefined {
+  const { leading, formats, replication } = member;
+  if (leading === undefined) {
+    const { leader } = replication.role;
+    return leader === 0 ? "nobody leads now" : `server ${leader} leads: ask that one`;
+  }
+  const objection = formats.ask();
+  if (objection === undefined) leading.tellFormat();
+  return objection;
+}
+
 export function closeConnection(member: Member, address: string, port: number): boolean {
   for (const client of member.clients) {
     if (client.transport.address !== address || client.transport.port !== port) continue;

@@ -1,5 +1,12 @@
-/** Says whether this server is well, for load balancers, Kubernetes and operators. Every check explains itself in words. */
+/**
+ * Says whether this server is well, for load balancers, Kubernetes and operators. Every check explains itself in words.
+ *
+ * Clients and servers ask different questions. Clients ask whether this server serves them. Whoever starts and stops servers one by one asks
+ * whether to go on with the next one. A server that waits for others says yes to that, since they may be started only then.
+ */
+import { Membership } from "@rookery/consensus";
 import type { Member } from "../member/member.ts";
+import { whyNoLeader } from "./no-leader.ts";
 
 /** One thing that must be true. `why` says what is wrong; it is not part of a longer sentence. */
 export interface Check {
@@ -8,11 +15,23 @@ export interface Check {
   readonly why: string | undefined;
 }
 
-export function checksOf(member: Member): readonly Check[] {
+/** Who asks whether this server is ready: its clients, or whoever starts and stops the members of the ensemble one by one. */
+export type Asker = "clients" | "members";
+
+/**
+ * How long name servers may go on with an old answer, in milliseconds: that a member is where it was, or that nobody knows it. Whoever has
+ * not been found by then is gone, and not on its way.
+ */
+const NAMES_MS = 35_000;
+/** The same for a server without data. Most often its ensemble has not begun, and nobody waits for it but the next server. */
+const BEGINNING_MS = 10_000;
+
+export function checksOf(member: Member, asker: Asker = "clients"): readonly Check[] {
   const { fitness, options, failure } = member;
+  const waits = asker === "members" && waitsForOthers(member);
   return [
     check("process", failure === undefined ? undefined : `the server has failed: ${failure.message}`),
-    check("leader", unserved(member)),
+    check("leader", waits ? undefined : (unserved(member) ?? unacquainted(member))),
     // If a server stands alone, no other server could take its clients.
     check("fit", fitness.why === undefined || options.ensemble === undefined ? undefined : `not fit: ${fitness.why}`),
   ];
@@ -27,9 +46,30 @@ function unserved(member: Member): string | undefined {
   if (member.serving) return undefined;
   if (member.isStopping) return "the server is stopping";
   if (member.isBehind) return "this server's data is behind the leader's";
-  const { core } = member.replication;
-  const absent = core.missing.length === 0 ? "" : `; there is no connection to server ${core.missing.join(", ")}`;
-  return core.belongs
-    ? `there is no leader${absent}`
-    : `a new ensemble begins when all its voters have been there once${absent}`;
+  return whyNoLeader(member.replication.core);
+}
+
+/**
+ * Whom this server must still find. It has just started and has reached the leader. If the leader were stopped now, this server could not
+ * elect another one with the rest.
+ */
+function unacquainted({ options, replication, nowMs, servesFromMs }: Member): string | undefined {
+  if (options.ensemble === undefined || nowMs - servesFromMs >= NAMES_MS) return undefined;
+  const { missing, configurations } = replication.core;
+  if (missing.length === 0) return undefined;
+  const isThere = (sid: number) => sid !== options.ensemble?.sid && !missing.includes(sid);
+  if (new Membership(configurations).isQuorum(isThere)) return undefined;
+  return `this server has just started, and there is no connection to server ${missing.join(", ")} yet`;
+}
+
+/** Whether there is no leader because the others are not started. A server that is there and cannot be reached is another matter. */
+function waitsForOthers(member: Member): boolean {
+  const { serving, isStopping, isBehind, replication, nowMs, servesFromMs, leaderlessSinceMs } = member;
+  const { missing, belongs } = replication.core;
+  if (serving || isStopping || isBehind) return false;
+  // It has lost its quorum. Where the names of ready servers alone are known, the others must still find it.
+  if (nowMs - servesFromMs >= NAMES_MS) return true;
+  if (missing.length === 0) return false;
+  if (nowMs - leaderlessSinceMs < (belongs ? NAMES_MS : BEGINNING_MS)) return false;
+  return missing.every((sid) => replication.isAbsent(sid));
 }

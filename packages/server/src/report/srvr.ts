@@ -27,10 +27,18 @@ function serverLines(report: Report): string {
     `Zxid: 0x${hex64(tree.applied.epoch, tree.applied.counter)}`,
     `Mode: ${member.mode}`,
     ...(member.fitness.why === undefined ? [] : [`Not fit: ${member.fitness.why}`]),
+    ...formatLine(report),
     `Node count: ${nodeCount(report)}`,
     ...(member.mode === "leader" ? [`Proposal sizes last/min/max: ${proposalSizes(report).join("/")}`] : []),
     "",
   ].join("\n");
+}
+
+/** Only while an upgraded ensemble can still be taken back. */
+function formatLine({ member }: Report): string[] {
+  const { format, next } = member.formats.report;
+  if (next === undefined) return [];
+  return [`Format: ${format}, and ${next.format} from ${new Date(next.fromMs).toISOString()} on`];
 }
 
 function readOnlyLine({ member }: Report): string {

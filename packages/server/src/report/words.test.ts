@@ -334,7 +334,17 @@ describe("four-letter words of a server in use", () => {
     expect([...reference].filter((name) => !names.includes(name))).toEqual([]);
     const added = names.filter((name) => !reference.has(name) && !name.startsWith("zk_op_count_"));
     expect(added.sort()).toEqual([
-      ...["zk_behind_ms", "zk_disk_low", "zk_fit", "zk_flushing_ms", "zk_leads", "zk_serving", "zk_slow_flush_count"],
+      ...[
+        "zk_behind_ms",
+        "zk_disk_low",
+        "zk_disks_replaced",
+        "zk_fit",
+        "zk_flushing_ms",
+        "zk_format",
+        "zk_leads",
+        "zk_serving",
+        "zk_slow_flush_count",
+      ],
       ...["zk_ttl_node_created_count", "zk_ttl_node_deleted_count", "zk_watch_memory_bytes"],
     ]);
     expect(names.filter((name) => name.startsWith("zk_op_count_")).length).toBe(24);

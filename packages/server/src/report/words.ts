@@ -5,6 +5,7 @@ import type { ServerOptions } from "../options.ts";
 import { conf, dirs } from "./conf.ts";
 import { cons } from "./connections.ts";
 import { envi } from "./environment.ts";
+import { checksOf } from "./health.ts";
 import { mntr } from "./mntr.ts";
 import type { Text } from "./pieces.ts";
 import type { Report } from "./report.ts";
@@ -30,6 +31,8 @@ const ALWAYS = {
     report.traceMask = argument.readBigInt64BE(0);
     return report.traceMask.toString();
   },
+  // ZooKeeper has no such word. `rookery status` says with it why clients are not served.
+  well: ({ member }) => `${checksOf(member).find(({ ok }) => !ok)?.why ?? "yes"}\n`,
   hash: ({ member }) => (member.serving ? hash(member.tree.digestLog) : NOT_SERVING),
 } satisfies Partial<Answers>;
 
@@ -99,8 +102,8 @@ function answer(word: string, argument: Buffer, asker: Client, report: Report): 
   return (WHILE_SERVING as Readonly<Record<string, Answer>>)[word]?.(report, asker, argument) ?? "";
 }
 
-/** zkServer.sh needs srvr. Clients that look for a server that takes writes need isro. */
+/** zkServer.sh needs srvr, and `rookery status` needs well. Clients that look for a server that takes writes need isro. */
 function isAllowed(word: string, { fourLetterWords, ensemble }: ServerOptions): boolean {
-  if (word === "srvr" || (word === "isro" && ensemble?.readOnly === true)) return true;
+  if (word === "srvr" || word === "well" || (word === "isro" && ensemble?.readOnly === true)) return true;
   return fourLetterWords === "*" || fourLetterWords.includes(word);
 }

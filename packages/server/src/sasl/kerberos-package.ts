@@ -21,7 +21,10 @@ export async function loadKerberos(keytab: string | undefined): Promise<Kerberos
   // The package need not be installed, so its types are not here.
   const name: string = "kerberos";
   try {
-    const loaded = (await import(name).catch(() => import(besideWork(name)))) as {
+    // Bundlers must leave these imports to Node, which looks beside the bundle.
+    const loaded = (await import(/* webpackIgnore: true */ /* @vite-ignore */ name).catch(
+      () => import(/* webpackIgnore: true */ /* @vite-ignore */ besideWork(name)),
+    )) as {
       readonly default?: KerberosPackage;
     } & KerberosPackage;
     return loaded.default ?? loaded;

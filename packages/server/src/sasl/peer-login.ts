@@ -132,7 +132,9 @@ export class PeerLogin {
     const isMember = name?.host !== undefined && this.hosts.includes(name.host.toLowerCase());
     const isOwn = learner !== undefined && "service" in learner && learner.principal === user;
     if (isOwn || (isMember && name?.realm === own?.realm)) return;
-    throw new SaslError(`${user} is nobody of this ensemble: its host must be one of ${this.hosts.join(", ")}`);
+    throw new SaslError(
+      `${user} is nobody of this ensemble: its host must be one of ${[...new Set(this.hosts)].join(", ")}. Add a new server first (reconfig -add)`,
+    );
   }
 
   // ── The side that calls ────────────────────────────────────────────────────────────────────────────────────

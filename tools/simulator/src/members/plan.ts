@@ -27,6 +27,10 @@ export type MemberFault = { readonly atMs: number } & (
   | { readonly kind: "space"; readonly member: number; readonly space: "low" | "none"; readonly ms: number }
   | { readonly kind: "mostFull"; readonly first: number; readonly space: "low" | "none"; readonly ms: number }
   | { readonly kind: "wipe"; readonly member: number; readonly downMs: number }
+  /** The disk is lost while the others can spare it. The server comes back with an empty one, and nobody helps. */
+  | { readonly kind: "empty"; readonly member: number; readonly downMs: number }
+  /** The member is started with lines that name nobody else, and after `ms` with its own again. */
+  | { readonly kind: "alone"; readonly member: number; readonly ms: number }
   | { readonly kind: "rollBack"; readonly member: number; readonly backMs: number; readonly downMs: number }
   | { readonly kind: "clockJump"; readonly member: number; readonly ms: number }
   /** An operator asks any member for these voters and observers. */
@@ -41,6 +45,8 @@ export interface MembersPlan {
   readonly observers: number;
   /** How many servers run that are no members at first. The members change in such a run. Undefined: they stay. */
   readonly joiners?: number;
+  /** New disks take the place of lost ones without help. */
+  readonly replaces?: boolean;
   readonly tickMs: number;
   readonly electionMs: number;
   /** Messages between members pass through the codec. */
@@ -96,8 +102,33 @@ export function membersPlanOf(seed: number, edges = true): MembersPlan {
   if (!edges || seed <= STILL_SEEDS) return still;
   const plan = { ...still, limits: withLongEpochs(still.limits) };
   const chance = stream(seed, "changes");
-  if (!chance.happens(0.25)) return plan;
-  const joiners = chance.below(3);
+  const changing = chance.happens(0.25) ? changingPlan(plan, chance, chance.below(3)) : plan;
+  const disks = stream(seed, "lost disks");
+  return disks.happens(0.35) ? losingPlan(changing, disks) : changing;
+}
+
+/** Disks are lost again and again. In some runs server 1 begins alone, and the others are added later. */
+function losingPlan(given: MembersPlan, chance: Stream): MembersPlan {
+  const founded = { ...given, voters: 1, observers: 0 };
+  const others = given.voters + given.observers + (given.joiners ?? 0) - 1;
+  const plan = chance.happens(0.3) ? changingPlan(founded, chance, others) : given;
+  const sids = Array.from({ length: plan.voters + plan.observers + (plan.joiners ?? 0) }, (_, at) => at + 1);
+  const losses: MemberFault[] = [];
+  const meanMs = chance.one([500, 1500]);
+  for (let atMs = 800 + chance.around(meanMs); atMs < plan.faultsMs; atMs += 1 + chance.around(meanMs)) {
+    const member = chance.one(sids);
+    const kind = chance.one(["empty", "empty", "empty", "empty", "crash", "alone"] as const);
+    // While a server sleeps, the members may change several times, and the log may let go of what it needs.
+    if (kind === "crash") losses.push({ atMs, kind, member, downMs: 5000 });
+    else if (kind === "alone") losses.push({ atMs, kind, member, ms: 1000 });
+    else losses.push({ atMs, kind: "empty", member, downMs: chance.one([1, 400, 3000]) });
+  }
+  const faults = plan.faults.filter(({ kind }) => kind !== "wipe" && kind !== "rollBack");
+  return { ...plan, replaces: true, faults: [...faults, ...losses] };
+}
+
+/** Operators ask for other members again and again. */
+function changingPlan(plan: MembersPlan, chance: Stream, joiners: number): MembersPlan {
   const sids = Array.from({ length: plan.voters + plan.observers + joiners }, (_, at) => at + 1);
   const changes: MemberFault[] = [];
   const meanMs = chance.one([300, 1000]);

@@ -42,6 +42,8 @@ export class Process {
   private readonly slowFlushes = new Set<() => void>();
   /** The disk has lost something that was acknowledged. The ensemble must refuse it. */
   damaged: "" | "emptied" | "rolledBack" = "";
+  /** The disk took the place of one that had a vote. */
+  renewed = false;
   /** The ensemble must find out the damage: the disk lacks what it had acknowledged to a leader that is still there. */
   lacking = false;
   /** Why the member stopped by itself. It is not started again. */
@@ -264,6 +266,20 @@ export class Process {
     this.engine = undefined;
     this.damaged = "emptied";
     this.lacking = true;
+  }
+
+  /** Puts an empty disk in the place of a lost one. The ensemble has to let it in. */
+  renew(): void {
+    this.crash("is killed, and gets an empty disk");
+    this.disk = new MemoryDisk();
+    this.nonce = 1 + this.chance.below(0xffff_ffff);
+    this.engine = undefined;
+    this.renewed = true;
+  }
+
+  /** The identity of the disk. */
+  get diskNonce(): number {
+    return this.disk.meta?.nonce ?? this.nonce;
   }
 
   /** A copy of the disk as it is now, to be put back later. */

@@ -6,6 +6,7 @@ import { ConsensusError, DEFAULT_OPTIONS, type Member, type ServerOptions } from
 import { type MemoryDisk, StorageError } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { type Stream, stream } from "../chance.ts";
+import { type Ballot, isNamed, isQuorumOfAll } from "../configurations.ts";
 import { Hash } from "../hash.ts";
 import { EventQueue } from "../queue.ts";
 import { Violation } from "../violation.ts";
@@ -211,14 +212,22 @@ class World implements Host {
   optionsOf(sid: number): ServerOptions {
     let options = this.options.get(sid);
     if (options !== undefined) return options;
-    const { voters, observers, joiners, tickMs, electionMs } = this.plan;
+    const { voters, observers } = this.plan;
     const sids = Array.from({ length: voters + observers }, (_, at) => at + 1);
     // The lines of a server that is to be added name the others and itself.
     if (sid > sids.length) sids.push(sid);
+    options = this.optionsWith(sid, sids);
+    this.options.set(sid, options);
+    return options;
+  }
+
+  /** The options of a server whose lines name these servers. */
+  private optionsWith(sid: number, sids: readonly number[]): ServerOptions {
+    const { voters, observers, joiners, tickMs, electionMs, replaces } = this.plan;
     const members = sids.map((each) => ({
       sid: each,
       role: each > voters && each <= voters + observers ? ("observer" as const) : ("participant" as const),
-      host: joiners === undefined ? "sim" : `sim${each}`,
+      host: joiners === undefined && replaces !== true ? "sim" : `sim${each}`,
       peerPort: 2888,
       electionPort: 3888,
       clientHost: undefined,
@@ -226,8 +235,9 @@ class World implements Host {
       weight: 1,
       group: 0,
     }));
-    options = {
+    return {
       ...DEFAULT_OPTIONS,
+      ...{ replaceDisks: replaces === true },
       tickTimeMs: tickMs,
       containerCheckIntervalMs: 5000,
       globalOutstandingLimit: this.plan.outstandingLimit,
@@ -247,8 +257,6 @@ class World implements Host {
         vouched: false,
       },
     };
-    this.options.set(sid, options);
-    return options;
   }
 
   onOpened(process: Process, member: Member): void {
@@ -461,6 +469,19 @@ class World implements Host {
         victim.wipe();
         victim.startLater(fault.downMs);
         return;
+      case "empty": {
+        const members = this.canSpare(victim);
+        if (members === undefined) return;
+        this.tally.damaged++;
+        victim.renew();
+        // Lines that name nobody else would make an empty server begin an ensemble of its own.
+        this.options.set(sid, this.optionsWith(sid, union(members, sid)));
+        victim.startLater(fault.downMs);
+        return;
+      }
+      case "alone":
+        this.startAlone(victim, fault.ms);
+        return;
       case "rollBack":
         this.rollBack(victim, fault.backMs, fault.downMs);
         return;
@@ -488,6 +509,35 @@ class World implements Host {
     return (
       victim.damaged === "" && damaged < Math.floor((voters.length - 1) / 2) && voters.every(({ belongs }) => belongs)
     );
+  }
+
+  /** The present members, if those of their disks that are whole are a quorum without this one. Undefined otherwise. */
+  private canSpare(victim: Process): readonly number[] | undefined {
+    const leaders = this.processes.filter(({ serving }) => serving?.leading !== undefined);
+    const cores = leaders.flatMap(({ serving }) => (serving === undefined ? [] : [serving.replication.core]));
+    const newest = cores.sort((a, b) => b.last.epoch - a.last.epoch)[0];
+    if (newest?.role.canPropose !== true) return undefined;
+    const rest = this.processes.filter((process) => process !== victim && process.damaged === "").map(ballotOf);
+    if (!isQuorumOfAll(newest.configurations, rest)) return undefined;
+    return newest.configurations.at(-1)?.members.map(({ sid }) => sid);
+  }
+
+  /** Starts a member for a while with lines that name nobody else. If its log names others, it must not go its own way. */
+  private startAlone(victim: Process, ms: number): void {
+    const { sid } = victim;
+    const versions = victim.serving?.replication.core.configurations.map(({ version }) => version.epoch) ?? [0];
+    // Before a client has changed the members, the program refuses this. From then on the lines count no more.
+    if (versions.includes(0) || victim.serving?.serving !== true) return;
+    const own = this.optionsOf(sid);
+    victim.crash("is killed, and started with lines for itself alone");
+    this.options.set(sid, this.optionsWith(sid, [sid]));
+    victim.start();
+    this.after(ms * 1000, () => {
+      this.options.set(sid, own);
+      this.dirty = true;
+      victim.crash("gets its lines again");
+      victim.start();
+    });
   }
 
   private rollBack(victim: Process, backMs: number, downMs: number): void {
@@ -636,12 +686,16 @@ class World implements Host {
     );
   }
 
-  /** L6: no change of the members is under way, and the leader has a vote. */
+  /** L6: no change of the members is under way, the leader has a vote, and each vote belongs to a disk that is there. */
   private isSettled(): boolean {
     const leader = this.leader();
     const [members, ...more] = leader?.serving?.replication.core.configurations ?? [];
+    const disks = this.processes.map(ballotOf);
+    const isThere = (sid: number) => disks.some((disk) => disk.sid === sid && members && isNamed(members, disk));
+    const isWhole = members?.members.every(({ sid, role }) => role === "observer" || isThere(sid)) === true;
     return (
       more.length === 0 &&
+      (isWhole || this.plan.replaces !== true) &&
       members?.members.some(({ sid, role }) => sid === leader?.sid && role === "participant") === true
     );
   }
@@ -794,6 +848,14 @@ class World implements Host {
 /** How many ticks a state may be behind. */
 const SYNC_LIMIT = 5;
 const END = Buffer.alloc(2048, 0xff);
+
+function ballotOf({ sid, diskNonce, renewed }: Process): Ballot {
+  return { sid, nonce: diskNonce, first: !renewed };
+}
+
+function union(sids: readonly number[], sid: number): readonly number[] {
+  return [...new Set([...sids, sid])].sort((a, b) => a - b);
+}
 
 function isHarmless({ kind }: MemberFault): boolean {
   return (

@@ -318,6 +318,9 @@ export namespace peer {
         /** Hello plane. */
         plane: peer.Plane;
 
+        /** Hello proof. */
+        proof: Uint8Array;
+
         /**
          * Creates a new Hello instance using the specified properties.
          * @param [properties] Properties to set
@@ -373,6 +376,9 @@ export namespace peer {
 
             /** Hello plane */
             plane?: (peer.Plane|null);
+
+            /** Hello proof */
+            proof?: (Uint8Array|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -531,6 +537,9 @@ export namespace peer {
         /** Unknown fields preserved while decoding when enabled */
         $unknowns?: Uint8Array[];
 
+        /** Ping places. */
+        places: peer.Place.$Properties[];
+
         /**
          * Creates a new Ping instance using the specified properties.
          * @param [properties] Properties to set
@@ -563,12 +572,86 @@ export namespace peer {
         /** Properties of a Ping. */
         interface $Properties {
 
+            /** Ping places */
+            places?: (peer.Place.$Properties[]|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Ping. */
         type $Shape = peer.Ping.$Properties;
+    }
+
+    /**
+     * Properties of a Place.
+     * @deprecated Use peer.Place.$Properties instead.
+     */
+    interface IPlace extends peer.Place.$Properties {
+    }
+
+    /** Represents a Place. */
+    class Place {
+
+        /**
+         * Constructs a new Place.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: peer.Place.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Place sid. */
+        sid: number;
+
+        /** Place address. */
+        address: string;
+
+        /**
+         * Creates a new Place instance using the specified properties.
+         * @param [properties] Properties to set
+         * @returns Place instance
+         */
+        static create(properties: peer.Place.$Shape): peer.Place & peer.Place.$Shape;
+        static create(properties?: peer.Place.$Properties): peer.Place;
+
+        /**
+         * Encodes the specified Place message. Does not implicitly {@link peer.Place.verify|verify} messages.
+         * @param message Place message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: peer.Place.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Place message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {peer.Place & peer.Place.$Shape} Place
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): peer.Place & peer.Place.$Shape;
+    }
+
+    namespace Place {
+
+        /** Properties of a Place. */
+        interface $Properties {
+
+            /** Place sid */
+            sid?: (number|null);
+
+            /** Place address */
+            address?: (string|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Place. */
+        type $Shape = peer.Place.$Properties;
     }
 
     /**
@@ -1681,6 +1764,9 @@ export namespace peer {
         /** Join guest. */
         guest: Long;
 
+        /** Join disk. */
+        disk: Long;
+
         /**
          * Creates a new Join instance using the specified properties.
          * @param [properties] Properties to set
@@ -1724,6 +1810,9 @@ export namespace peer {
 
             /** Join guest */
             guest?: (Long|null);
+
+            /** Join disk */
+            disk?: (Long|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -2230,6 +2319,9 @@ export namespace peer {
         /** Refuse leader. */
         leader: number;
 
+        /** Refuse disk. */
+        disk: Long;
+
         /**
          * Creates a new Refuse instance using the specified properties.
          * @param [properties] Properties to set
@@ -2273,6 +2365,9 @@ export namespace peer {
 
             /** Refuse leader */
             leader?: (number|null);
+
+            /** Refuse disk */
+            disk?: (Long|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -710,6 +710,7 @@ export const peer = $root.peer = (() => {
          * @property {number|null} [toSid] Hello toSid
          * @property {Long|null} [bootId] Hello bootId
          * @property {peer.Plane|null} [plane] Hello plane
+         * @property {Uint8Array|null} [proof] Hello proof
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
 
@@ -806,6 +807,14 @@ export const peer = $root.peer = (() => {
         Hello.prototype.plane = 0;
 
         /**
+         * Hello proof.
+         * @member {Uint8Array} proof
+         * @memberof peer.Hello
+         * @instance
+         */
+        Hello.prototype.proof = $util.newBuffer([]);
+
+        /**
          * Creates a new Hello instance using the specified properties.
          * @function create
          * @memberof peer.Hello
@@ -853,6 +862,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.bootId);
             if (message.plane != null && $Object.hasOwnProperty.call(message, "plane") && message.plane !== 0)
                 writer.uint32(/* id 8, wireType 0 =*/64).int32(message.plane);
+            if (message.proof != null && $Object.hasOwnProperty.call(message, "proof") && message.proof.length)
+                writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.proof);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -967,6 +978,15 @@ export const peer = $root.peer = (() => {
                             message.plane = value;
                         else
                             delete message.plane;
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.bytes()).length)
+                            message.proof = value;
+                        else
+                            delete message.proof;
                         continue;
                     }
                 }
@@ -1298,6 +1318,7 @@ export const peer = $root.peer = (() => {
         /**
          * Properties of a Ping.
          * @typedef {Object} peer.Ping.$Properties
+         * @property {Array.<peer.Place.$Properties>|null} [places] Ping places
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
 
@@ -1323,11 +1344,20 @@ export const peer = $root.peer = (() => {
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
         const Ping = function (properties) {
+            this.places = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
         };
+
+        /**
+         * Ping places.
+         * @member {Array.<peer.Place.$Properties>} places
+         * @memberof peer.Ping
+         * @instance
+         */
+        Ping.prototype.places = $util.emptyArray;
 
         /**
          * Creates a new Ping instance using the specified properties.
@@ -1361,6 +1391,9 @@ export const peer = $root.peer = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
+            if (message.places != null && message.places.length)
+                for (let i = 0; i < message.places.length; ++i)
+                    $root.peer.Place.encode(message.places[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -1403,7 +1436,18 @@ export const peer = $root.peer = (() => {
                     _end = $undefined;
                     break;
                 }
-                reader.skipType(tag & 7, _depth, tag);
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.places && message.places.length))
+                            message.places = [];
+                        message.places.push($root.peer.Place.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
                     $util.makeProp(message, "$unknowns", false);
                     (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
@@ -1420,6 +1464,178 @@ export const peer = $root.peer = (() => {
         };
 
         return Ping;
+    })();
+
+    peer.Place = (function() {
+
+        /**
+         * Properties of a Place.
+         * @typedef {Object} peer.Place.$Properties
+         * @property {number|null} [sid] Place sid
+         * @property {string|null} [address] Place address
+         * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+         */
+
+        /**
+         * Properties of a Place.
+         * @memberof peer
+         * @interface IPlace
+         * @augments peer.Place.$Properties
+         * @deprecated Use peer.Place.$Properties instead.
+         */
+
+        /**
+         * Shape of a Place.
+         * @typedef {peer.Place.$Properties} peer.Place.$Shape
+         */
+
+        /**
+         * Constructs a new Place.
+         * @memberof peer
+         * @classdesc Represents a Place.
+         * @constructor
+         * @param {peer.Place.$Properties=} [properties] Properties to set
+         * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+         */
+        const Place = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        /**
+         * Place sid.
+         * @member {number} sid
+         * @memberof peer.Place
+         * @instance
+         */
+        Place.prototype.sid = 0;
+
+        /**
+         * Place address.
+         * @member {string} address
+         * @memberof peer.Place
+         * @instance
+         */
+        Place.prototype.address = "";
+
+        /**
+         * Creates a new Place instance using the specified properties.
+         * @function create
+         * @memberof peer.Place
+         * @static
+         * @param {peer.Place.$Properties=} [properties] Properties to set
+         * @returns {peer.Place} Place instance
+         * @type {{
+         *   (properties: peer.Place.$Shape): peer.Place & peer.Place.$Shape;
+         *   (properties?: peer.Place.$Properties): peer.Place;
+         * }}
+         */
+        Place.create = function(properties) {
+            return new Place(properties);
+        };
+
+        /**
+         * Encodes the specified Place message. Does not implicitly {@link peer.Place.verify|verify} messages.
+         * @function encode
+         * @memberof peer.Place
+         * @static
+         * @param {peer.Place.$Properties} message Place message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        Place.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.sid != null && $Object.hasOwnProperty.call(message, "sid") && message.sid !== 0)
+                writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.sid);
+            if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                writer.uint32(/* id 2, wireType 2 =*/18).string(message.address);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        /**
+         * Decodes a Place message from the specified reader or buffer.
+         * @function decode
+         * @memberof peer.Place
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {peer.Place & peer.Place.$Shape} Place
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        Place.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.peer.Place();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.sid = value;
+                        else
+                            delete message.sid;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.address = value;
+                        else
+                            delete message.address;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Place;
     })();
 
     peer.Position = (function() {
@@ -4181,6 +4397,7 @@ export const peer = $root.peer = (() => {
          * @property {number|null} [acceptedLeader] Join acceptedLeader
          * @property {peer.Position.$Properties|null} [last] Join last
          * @property {Long|null} [guest] Join guest
+         * @property {Long|null} [disk] Join disk
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
 
@@ -4245,6 +4462,14 @@ export const peer = $root.peer = (() => {
         Join.prototype.guest = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
         /**
+         * Join disk.
+         * @member {Long} disk
+         * @memberof peer.Join
+         * @instance
+         */
+        Join.prototype.disk = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+        /**
          * Creates a new Join instance using the specified properties.
          * @function create
          * @memberof peer.Join
@@ -4284,6 +4509,8 @@ export const peer = $root.peer = (() => {
                 $root.peer.Position.encode(message.last, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
             if (message.guest != null && $Object.hasOwnProperty.call(message, "guest") && (typeof message.guest === "object" ? message.guest.low || message.guest.high : message.guest !== 0))
                 writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.guest);
+            if (message.disk != null && $Object.hasOwnProperty.call(message, "disk") && (typeof message.disk === "object" ? message.disk.low || message.disk.high : message.disk !== 0))
+                writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.disk);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4359,6 +4586,15 @@ export const peer = $root.peer = (() => {
                             message.guest = value;
                         else
                             delete message.guest;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.disk = value;
+                        else
+                            delete message.disk;
                         continue;
                     }
                 }
@@ -5531,6 +5767,7 @@ export const peer = $root.peer = (() => {
          * @property {number|null} [epoch] Refuse epoch
          * @property {Long|null} [index] Refuse index
          * @property {number|null} [leader] Refuse leader
+         * @property {Long|null} [disk] Refuse disk
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
 
@@ -5595,6 +5832,14 @@ export const peer = $root.peer = (() => {
         Refuse.prototype.leader = 0;
 
         /**
+         * Refuse disk.
+         * @member {Long} disk
+         * @memberof peer.Refuse
+         * @instance
+         */
+        Refuse.prototype.disk = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+        /**
          * Creates a new Refuse instance using the specified properties.
          * @function create
          * @memberof peer.Refuse
@@ -5634,6 +5879,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.index);
             if (message.leader != null && $Object.hasOwnProperty.call(message, "leader") && message.leader !== 0)
                 writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.leader);
+            if (message.disk != null && $Object.hasOwnProperty.call(message, "disk") && (typeof message.disk === "object" ? message.disk.low || message.disk.high : message.disk !== 0))
+                writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.disk);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -5712,6 +5959,15 @@ export const peer = $root.peer = (() => {
                             message.leader = value;
                         else
                             delete message.leader;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.disk = value;
+                        else
+                            delete message.disk;
                         continue;
                     }
                 }

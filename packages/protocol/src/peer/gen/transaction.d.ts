@@ -56,6 +56,9 @@ export namespace rookery {
         /** Transaction multi. */
         multi?: (rookery.Multi.$Properties|null);
 
+        /** Transaction format. */
+        format?: (rookery.Format.$Properties|null);
+
         /** Transaction change. */
         change?: ("failure"|"create"|"delete"|"setData"|"setAcl"|"createSession"|"closeSession"|"multi");
 
@@ -145,6 +148,9 @@ export namespace rookery {
             /** Transaction multi */
             multi?: (rookery.Multi.$Properties|null);
 
+            /** Transaction format */
+            format?: (rookery.Format.$Properties|null);
+
             /** Transaction change */
             change?: ("failure"|"create"|"delete"|"setData"|"setAcl"|"createSession"|"closeSession"|"multi");
 
@@ -165,10 +171,103 @@ export namespace rookery {
           createSession?: rookery.CreateSession.$Shape|null;
           closeSession?: rookery.CloseSession.$Shape|null;
           multi?: rookery.Multi.$Shape|null;
+          format?: rookery.Format.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
           ({ change?: undefined; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "failure"; failure: number; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "create"; failure?: null; create: rookery.Create.$Shape; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "delete"; failure?: null; create?: null; "delete": rookery.Delete.$Shape; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "setData"; failure?: null; create?: null; "delete"?: null; setData: rookery.SetData.$Shape; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "setAcl"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl: rookery.SetAcl.$Shape; createSession?: null; closeSession?: null; multi?: null }|{ change?: "createSession"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession: rookery.CreateSession.$Shape; closeSession?: null; multi?: null }|{ change?: "closeSession"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession: rookery.CloseSession.$Shape; multi?: null }|{ change?: "multi"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi: rookery.Multi.$Shape })
         );
+    }
+
+    /**
+     * Properties of a Format.
+     * @deprecated Use rookery.Format.$Properties instead.
+     */
+    interface IFormat extends rookery.Format.$Properties {
+    }
+
+    /** Represents a Format. */
+    class Format {
+
+        /**
+         * Constructs a new Format.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: rookery.Format.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Format number. */
+        number: number;
+
+        /** Format fromMs. */
+        fromMs: Long;
+
+        /**
+         * Creates a new Format instance using the specified properties.
+         * @param [properties] Properties to set
+         * @returns Format instance
+         */
+        static create(properties: rookery.Format.$Shape): rookery.Format & rookery.Format.$Shape;
+        static create(properties?: rookery.Format.$Properties): rookery.Format;
+
+        /**
+         * Encodes the specified Format message. Does not implicitly {@link rookery.Format.verify|verify} messages.
+         * @param message Format message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: rookery.Format.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Format message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {rookery.Format & rookery.Format.$Shape} Format
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): rookery.Format & rookery.Format.$Shape;
+
+        /**
+         * Creates a Format message from a plain object. Also converts values to their respective internal types.
+         * @param object Plain object
+         * @returns Format
+         */
+        static fromObject(object: { [k: string]: any }): rookery.Format;
+
+        /**
+         * Creates a plain object from a Format message. Also converts values to other types if specified.
+         * @param message Format
+         * @param [options] Conversion options
+         * @returns Plain object
+         */
+        static toObject(message: rookery.Format, options?: $protobuf.IConversionOptions): { [k: string]: any };
+
+        /**
+         * Converts this Format to JSON.
+         * @returns JSON object
+         */
+        toJSON(): { [k: string]: any };
+    }
+
+    namespace Format {
+
+        /** Properties of a Format. */
+        interface $Properties {
+
+            /** Format number */
+            number?: (number|null);
+
+            /** Format fromMs */
+            fromMs?: (Long|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Format. */
+        type $Shape = rookery.Format.$Properties;
     }
 
     /** NodeKind enum. */

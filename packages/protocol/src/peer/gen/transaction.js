@@ -33,6 +33,7 @@ export const rookery = $root.rookery = (() => {
          * @property {rookery.CreateSession.$Properties|null} [createSession] Transaction createSession
          * @property {rookery.CloseSession.$Properties|null} [closeSession] Transaction closeSession
          * @property {rookery.Multi.$Properties|null} [multi] Transaction multi
+         * @property {rookery.Format.$Properties|null} [format] Transaction format
          * @property {"failure"|"create"|"delete"|"setData"|"setAcl"|"createSession"|"closeSession"|"multi"} [change] Transaction change
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
@@ -59,6 +60,7 @@ export const rookery = $root.rookery = (() => {
          *   createSession?: rookery.CreateSession.$Shape|null;
          *   closeSession?: rookery.CloseSession.$Shape|null;
          *   multi?: rookery.Multi.$Shape|null;
+         *   format?: rookery.Format.$Shape|null;
          *   $unknowns?: Array.<Uint8Array>;
          * } & (
          *   ({ change?: undefined; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "failure"; failure: number; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "create"; failure?: null; create: rookery.Create.$Shape; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "delete"; failure?: null; create?: null; "delete": rookery.Delete.$Shape; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "setData"; failure?: null; create?: null; "delete"?: null; setData: rookery.SetData.$Shape; setAcl?: null; createSession?: null; closeSession?: null; multi?: null }|{ change?: "setAcl"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl: rookery.SetAcl.$Shape; createSession?: null; closeSession?: null; multi?: null }|{ change?: "createSession"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession: rookery.CreateSession.$Shape; closeSession?: null; multi?: null }|{ change?: "closeSession"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession: rookery.CloseSession.$Shape; multi?: null }|{ change?: "multi"; failure?: null; create?: null; "delete"?: null; setData?: null; setAcl?: null; createSession?: null; closeSession?: null; multi: rookery.Multi.$Shape })
@@ -168,6 +170,14 @@ export const rookery = $root.rookery = (() => {
          */
         Transaction.prototype.multi = null;
 
+        /**
+         * Transaction format.
+         * @member {rookery.Format.$Properties|null|undefined} format
+         * @memberof rookery.Transaction
+         * @instance
+         */
+        Transaction.prototype.format = null;
+
         // OneOf field names bound to virtual getters and setters
         let $oneOfFields;
 
@@ -236,6 +246,8 @@ export const rookery = $root.rookery = (() => {
                 $root.rookery.CloseSession.encode(message.closeSession, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
             if (message.multi != null && $Object.hasOwnProperty.call(message, "multi"))
                 $root.rookery.Multi.encode(message.multi, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+            if (message.format != null && $Object.hasOwnProperty.call(message, "format"))
+                $root.rookery.Format.encode(message.format, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -363,6 +375,12 @@ export const rookery = $root.rookery = (() => {
                         message.change = "multi";
                         continue;
                     }
+                case 12: {
+                        if (wireType !== 2)
+                            break;
+                        message.format = $root.rookery.Format.decode(reader, reader.size(), $undefined, _depth + 1, message.format);
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -458,6 +476,11 @@ export const rookery = $root.rookery = (() => {
                     throw $TypeError(".rookery.Transaction.multi: object expected");
                 message.multi = $root.rookery.Multi.fromObject(object.multi, _depth + 1);
             }
+            if (object.format != null) {
+                if (!$util.isObject(object.format))
+                    throw $TypeError(".rookery.Transaction.format: object expected");
+                message.format = $root.rookery.Format.fromObject(object.format, _depth + 1);
+            }
             return message;
         };
 
@@ -490,6 +513,7 @@ export const rookery = $root.rookery = (() => {
                     object.timeMs = options.longs === $String ? long.toString() : options.longs === $Number ? long.toNumber() : typeof $BigInt !== "undefined" && options.longs === $BigInt ? long.toBigInt() : long;
                 } else
                     object.timeMs = options.longs === $String ? "0" : typeof $BigInt !== "undefined" && options.longs === $BigInt ? $BigInt("0") : 0;
+                object.format = null;
             }
             if (message.session != null && $Object.hasOwnProperty.call(message, "session"))
                 if (typeof $BigInt !== "undefined" && options.longs === $BigInt)
@@ -547,6 +571,8 @@ export const rookery = $root.rookery = (() => {
                 if (options.oneofs)
                     object.change = "multi";
             }
+            if (message.format != null && $Object.hasOwnProperty.call(message, "format"))
+                object.format = $root.rookery.Format.toObject(message.format, options, _depth + 1);
             return object;
         };
 
@@ -562,6 +588,260 @@ export const rookery = $root.rookery = (() => {
         };
 
         return Transaction;
+    })();
+
+    rookery.Format = (function() {
+
+        /**
+         * Properties of a Format.
+         * @typedef {Object} rookery.Format.$Properties
+         * @property {number|null} [number] Format number
+         * @property {Long|null} [fromMs] Format fromMs
+         * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+         */
+
+        /**
+         * Properties of a Format.
+         * @memberof rookery
+         * @interface IFormat
+         * @augments rookery.Format.$Properties
+         * @deprecated Use rookery.Format.$Properties instead.
+         */
+
+        /**
+         * Shape of a Format.
+         * @typedef {rookery.Format.$Properties} rookery.Format.$Shape
+         */
+
+        /**
+         * Constructs a new Format.
+         * @memberof rookery
+         * @classdesc Represents a Format.
+         * @constructor
+         * @param {rookery.Format.$Properties=} [properties] Properties to set
+         * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+         */
+        const Format = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        /**
+         * Format number.
+         * @member {number} number
+         * @memberof rookery.Format
+         * @instance
+         */
+        Format.prototype.number = 0;
+
+        /**
+         * Format fromMs.
+         * @member {Long} fromMs
+         * @memberof rookery.Format
+         * @instance
+         */
+        Format.prototype.fromMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+        /**
+         * Creates a new Format instance using the specified properties.
+         * @function create
+         * @memberof rookery.Format
+         * @static
+         * @param {rookery.Format.$Properties=} [properties] Properties to set
+         * @returns {rookery.Format} Format instance
+         * @type {{
+         *   (properties: rookery.Format.$Shape): rookery.Format & rookery.Format.$Shape;
+         *   (properties?: rookery.Format.$Properties): rookery.Format;
+         * }}
+         */
+        Format.create = function(properties) {
+            return new Format(properties);
+        };
+
+        /**
+         * Encodes the specified Format message. Does not implicitly {@link rookery.Format.verify|verify} messages.
+         * @function encode
+         * @memberof rookery.Format
+         * @static
+         * @param {rookery.Format.$Properties} message Format message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        Format.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.number != null && $Object.hasOwnProperty.call(message, "number") && message.number !== 0)
+                writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.number);
+            if (message.fromMs != null && $Object.hasOwnProperty.call(message, "fromMs") && (typeof message.fromMs === "object" ? message.fromMs.low || message.fromMs.high : message.fromMs !== 0))
+                writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.fromMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        /**
+         * Decodes a Format message from the specified reader or buffer.
+         * @function decode
+         * @memberof rookery.Format
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {rookery.Format & rookery.Format.$Shape} Format
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        Format.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.rookery.Format();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.number = value;
+                        else
+                            delete message.number;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.fromMs = value;
+                        else
+                            delete message.fromMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        /**
+         * Creates a Format message from a plain object. Also converts values to their respective internal types.
+         * @function fromObject
+         * @memberof rookery.Format
+         * @static
+         * @param {Object.<string,*>} object Plain object
+         * @returns {rookery.Format} Format
+         */
+        Format.fromObject = function (object, _depth) {
+            if (object instanceof $root.rookery.Format)
+                return object;
+            if (!$util.isObject(object))
+                throw $TypeError(".rookery.Format: object expected");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            let message = new $root.rookery.Format();
+            if (object.number != null)
+                if ($Number(object.number) !== 0)
+                    message.number = object.number >>> 0;
+            if (object.fromMs != null)
+                if (typeof object.fromMs === "object" ? object.fromMs.low || object.fromMs.high : $Number(object.fromMs) !== 0)
+                    if ($util.Long)
+                        message.fromMs = $util.Long.fromValue(object.fromMs, true);
+                    else if (typeof object.fromMs === "string")
+                        message.fromMs = $parseInt(object.fromMs, 10);
+                    else if (typeof object.fromMs === "number")
+                        message.fromMs = object.fromMs;
+                    else if (typeof object.fromMs === "object")
+                        message.fromMs = new $util.LongBits(object.fromMs.low >>> 0, object.fromMs.high >>> 0).toNumber(true);
+            return message;
+        };
+
+        /**
+         * Creates a plain object from a Format message. Also converts values to other types if specified.
+         * @function toObject
+         * @memberof rookery.Format
+         * @static
+         * @param {rookery.Format} message Format
+         * @param {$protobuf.IConversionOptions} [options] Conversion options
+         * @returns {Object.<string,*>} Plain object
+         */
+        Format.toObject = function (message, options, _depth) {
+            if (!options)
+                options = {};
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            let object = {};
+            if (options.defaults) {
+                object.number = 0;
+                if ($util.Long) {
+                    let long = new $util.Long(0, 0, true);
+                    object.fromMs = options.longs === $String ? long.toString() : options.longs === $Number ? long.toNumber() : typeof $BigInt !== "undefined" && options.longs === $BigInt ? long.toBigInt() : long;
+                } else
+                    object.fromMs = options.longs === $String ? "0" : typeof $BigInt !== "undefined" && options.longs === $BigInt ? $BigInt("0") : 0;
+            }
+            if (message.number != null && $Object.hasOwnProperty.call(message, "number"))
+                object.number = message.number;
+            if (message.fromMs != null && $Object.hasOwnProperty.call(message, "fromMs"))
+                if (typeof $BigInt !== "undefined" && options.longs === $BigInt)
+                    object.fromMs = typeof message.fromMs === "number" ? $BigInt(message.fromMs) : $util.Long.fromBits(message.fromMs.low >>> 0, message.fromMs.high >>> 0, true).toBigInt();
+                else if (typeof message.fromMs === "number")
+                    object.fromMs = options.longs === $String ? $String(message.fromMs) : message.fromMs;
+                else
+                    object.fromMs = options.longs === $String ? $util.Long.prototype.toString.call(message.fromMs) : options.longs === $Number ? new $util.LongBits(message.fromMs.low >>> 0, message.fromMs.high >>> 0).toNumber(true) : message.fromMs;
+            return object;
+        };
+
+        /**
+         * Converts this Format to JSON.
+         * @function toJSON
+         * @memberof rookery.Format
+         * @instance
+         * @returns {Object.<string,*>} JSON object
+         */
+        Format.prototype.toJSON = function() {
+            return Format.toObject(this, $protobuf.util.toJSONOptions);
+        };
+
+        return Format;
     })();
 
     /**

@@ -1,0 +1,202 @@
+import { describe, expect, it } from "vitest";
+import { Cluster, type ClusterOptions, ensembleOf } from "../test/cluster.ts";
+import type { MemberSpec } from "./types.ts";
+
+function ensemble(voters: number, options: Partial<ClusterOptions> = {}): Cluster {
+  const cluster = new Cluster({ members: ensembleOf(voters), replacesDisks: true, ...options });
+  cluster.start();
+  cluster.elect();
+  cluster.advance(500);
+  return cluster;
+}
+
+function lose(cluster: Cluster, ...sids: number[]): void {
+  for (const sid of sids) {
+    if (cluster.server(sid).core !== undefined) cluster.crash(sid);
+    cluster.wipe(sid);
+  }
+}
+
+function followersOf(cluster: Cluster): number[] {
+  return cluster.sids.filter((sid) => sid !== cluster.leader);
+}
+
+/** Whether the disk that this server has now has the server's vote, as far as the leader knows. */
+function votes(cluster: Cluster, sid: number): boolean {
+  return cluster.core(cluster.leader).learners.get(sid)?.voter === true;
+}
+
+describe("a server whose disk was lost (§13.4)", () => {
+  it("comes back without help, and its new disk gets the vote of the lost one", () => {
+    const cluster = ensemble(3);
+    const [lost, other] = followersOf(cluster) as [number, number];
+    lose(cluster, lost);
+    cluster.propose(cluster.leader, "a");
+    cluster.advance(100);
+    cluster.start(lost);
+    cluster.advanceUntil(() => votes(cluster, lost) && cluster.core(lost).promises.belongs);
+    expect(cluster.core(lost).role).toMatchObject({ role: "following", canServe: true });
+    cluster.crash(other);
+    cluster.propose(cluster.leader, "b");
+    cluster.advance(100);
+    expect(cluster.values(lost)).toEqual(["a", "b"]);
+  });
+
+  it("does so when it was the leader", () => {
+    const cluster = ensemble(3);
+    const { leader } = cluster;
+    lose(cluster, leader);
+    cluster.start(leader);
+    cluster.advanceUntil(() => cluster.leader > 0 && cluster.leader !== leader && votes(cluster, leader));
+  });
+
+  it("has no vote before an entry has given it one: its old disk counts in the old members, and nothing else does", () => {
+    const cluster = ensemble(3);
+    const { leader } = cluster;
+    const [lost, other] = followersOf(cluster) as [number, number];
+    lose(cluster, lost);
+    cluster.start(lost);
+    cluster.advanceUntil(() => cluster.core(lost).role.canServe);
+    cluster.crash(other);
+    cluster.propose(leader, "a");
+    cluster.advance(5000);
+    expect(cluster.leader).toBe(0);
+    expect(cluster.acknowledged).toEqual([]);
+  });
+
+  it("two of five come back at once", () => {
+    const cluster = ensemble(5);
+    const [one, two] = followersOf(cluster) as [number, number];
+    lose(cluster, one, two);
+    cluster.start(one, two);
+    cluster.advanceUntil(() => votes(cluster, one) && votes(cluster, two));
+  });
+
+  it("two of three elect nobody, and everybody knows whose disks are missing", () => {
+    const cluster = ensemble(3);
+    const [kept, ...lost] = [cluster.leader, ...followersOf(cluster)] as [number, number, number];
+    cluster.propose(kept, "a");
+    cluster.advance(100);
+    cluster.crash(kept);
+    lose(cluster, ...lost);
+    cluster.start();
+    cluster.advance(60_000);
+    expect(cluster.leader).toBe(0);
+    const expected = lost.map((sid) => ({ sid, why: "noLeader" }));
+    for (const sid of cluster.sids) expect(cluster.core(sid).lostDisks).toEqual(expected);
+  });
+
+  it("is emptied again while it gets its vote, and gets it once more", () => {
+    const cluster = ensemble(3);
+    const [lost] = followersOf(cluster) as [number];
+    for (let times = 0; times < 3; times++) {
+      lose(cluster, lost);
+      cluster.start(lost);
+      cluster.advanceUntil(() => cluster.core(cluster.leader).configurationRows.length > 1 || votes(cluster, lost));
+    }
+    cluster.advanceUntil(() => votes(cluster, lost) && cluster.core(lost).promises.belongs);
+    expect(cluster.core(cluster.leader).lostDisks).toEqual([]);
+  });
+
+  it("gets its old disk back: that one has no say until it has been brought in line", () => {
+    const cluster = ensemble(3);
+    const [lost, other] = followersOf(cluster) as [number, number];
+    const { leader } = cluster;
+    cluster.saveDisk(lost);
+    lose(cluster, lost);
+    cluster.start(lost);
+    cluster.advanceUntil(() => cluster.core(lost).promises.belongs);
+    cluster.crash(other);
+    cluster.propose(leader, "a");
+    cluster.advance(100);
+    expect(cluster.acknowledged).toHaveLength(1);
+    cluster.crash(leader);
+    cluster.crash(lost);
+    cluster.restoreDisk(lost);
+    cluster.start(lost, other);
+    cluster.advance(30_000);
+    expect(cluster.leader).toBe(0);
+    cluster.start(leader);
+    cluster.advanceUntil(() => cluster.leader > 0 && votes(cluster, lost));
+    cluster.advance(500);
+    for (const sid of cluster.sids) expect(cluster.values(sid)).toEqual(["a"]);
+  });
+
+  it("is refused where that is switched off, and the leader says so", () => {
+    const cluster = ensemble(3, { replacesDisks: false });
+    const [lost] = followersOf(cluster) as [number];
+    lose(cluster, lost);
+    cluster.start(lost);
+    cluster.advance(5000);
+    expect(cluster.running).not.toContain(lost);
+  });
+
+  it("waits while the ensemble may still go back to a version that counts server ids", () => {
+    const cluster = ensemble(3);
+    const [lost] = followersOf(cluster) as [number];
+    for (const sid of cluster.sids) cluster.core(sid).setFormat(3);
+    lose(cluster, lost);
+    cluster.start(lost);
+    cluster.advance(5000);
+    expect(votes(cluster, lost)).toBe(false);
+    expect(cluster.core(cluster.leader).lostDisks).toEqual([{ sid: lost, why: "format" }]);
+    cluster.core(cluster.leader).setFormat(4);
+    cluster.advanceUntil(() => votes(cluster, lost));
+  });
+});
+
+describe("a server that a change of members has added", () => {
+  const voters = (...sids: number[]): MemberSpec[] => ensembleOf(4).filter(({ sid }) => sids.includes(sid));
+
+  it.each([true, false])("gets another disk, vouched for, where disks are replaced: %s", (replacesDisks) => {
+    const given = Object.fromEntries([1, 2, 3].map((sid) => [sid, ensembleOf(3)]));
+    const cluster = ensemble(4, { given, guests: true, replacesDisks });
+    cluster.advanceUntil(() => cluster.reconfigure(cluster.leader, voters(1, 2, 3, 4)).accepted);
+    cluster.advanceUntil(() => votes(cluster, 4) && cluster.core(4).promises.belongs);
+    cluster.propose(cluster.leader, "a");
+    cluster.advance(100);
+    lose(cluster, 4);
+    cluster.propose(cluster.leader, "b");
+    cluster.vouch(4);
+    cluster.start(4);
+    cluster.advanceUntil(() => votes(cluster, 4) && cluster.core(4).role.canServe);
+    cluster.advance(500);
+    expect(cluster.core(4).role.role).toBe("following");
+    expect(cluster.values(4)).toEqual(["a", "b"]);
+  });
+});
+
+describe("an ensemble that grew from one server", () => {
+  it("elects nobody from a disk that is new and one that is behind", () => {
+    const cluster = new Cluster({ members: ensembleOf(3), given: { 1: ensembleOf(1) } });
+    cluster.start(1);
+    cluster.elect();
+    cluster.propose(1, "a");
+    cluster.advance(100);
+    cluster.crash(1);
+    const grown = new Map(cluster.servers);
+    const whole = new Cluster({ members: ensembleOf(3) });
+    whole.server(1).disk = (grown.get(1) as ReturnType<Cluster["server"]>).disk;
+    whole.vouch(2);
+    whole.vouch(3);
+    whole.start();
+    whole.elect();
+    whole.advance(500);
+    expect(whole.values(3)).toEqual(["a"]);
+    for (const sid of [2, 3]) whole.server(sid).vouched = false;
+    whole.crash(1);
+    whole.propose(whole.elect(), "b");
+    whole.advance(100);
+    expect(whole.acknowledged.map(({ text }) => text)).toEqual(["b"]);
+    for (const sid of [2, 3]) whole.crash(sid);
+    whole.wipe(3);
+    whole.vouch(3);
+    whole.start(1, 3);
+    whole.advance(60_000);
+    expect(whole.leader).toBe(0);
+    whole.start(2);
+    whole.elect();
+    whole.advance(3000);
+    expect(whole.values(1)).toEqual(["a", "b"]);
+  });
+});

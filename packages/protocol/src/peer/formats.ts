@@ -1,0 +1,21 @@
+/**
+ * What a release reads of what another one has written. One number, the format, covers data folders, entries of the log and messages between
+ * servers. A release that changes any of them in a way that earlier ones would misread adds a row. It writes the new form only when
+ * the ensemble may use that format: all members know it, and nobody wants to go back to the release before.
+ */
+export const FORMATS = [
+  /** Commit 5f04ab2. */
+  { format: 1, peerProtocol: 1 },
+  /** Commit ed334a1: records of the state have checksums, and the log has entries that change the members. */
+  { format: 3, peerProtocol: 2 },
+  /** The vote of a disk that is lost goes to the one that takes its place. */
+  { format: 4, peerProtocol: 3 },
+] as const;
+
+/** The newest format that this code knows. */
+export const FORMAT = 4;
+
+/** The newest format that a server knows, by the version of the peer protocol that it has agreed on. */
+export function formatOfPeer(peerProtocol: number): number {
+  return FORMATS.findLast((row) => row.peerProtocol <= peerProtocol)?.format ?? 1;
+}

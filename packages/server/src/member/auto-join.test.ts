@@ -1,0 +1,42 @@
+import { describe, expect, it } from "vitest";
+import { Cluster, requests } from "../../test/cluster.ts";
+
+const AWAY_MS = 20_000;
+const SETTINGS = { options: { autoJoin: true, autoLeaveMs: AWAY_MS } };
+
+const sidsOf = (cluster: Cluster) => cluster.member(cluster.leader).membership.ensemble?.members.map(({ sid }) => sid);
+
+describe("a server that the ensemble does not name", () => {
+  it("joins by itself as a voter, leaves when it is away for long, and comes back", async () => {
+    const cluster = await Cluster.start(SETTINGS);
+    const client = await cluster.open(cluster.leader);
+    for (const sid of [4, 5]) {
+      await cluster.add(sid, [1, 2, 3]);
+      await cluster.until(() => sidsOf(cluster)?.includes(sid) === true);
+    }
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4, 5]);
+    // They vote: two of five may go.
+    const members = cluster.member(5).options.ensemble?.members ?? [];
+    const [one = 0] = cluster.followers.filter((sid) => sid < 4);
+    cluster.crash(one);
+    cluster.crash(5);
+    const [answer] = await cluster.ask(client, requests.create(1, "/n"));
+    expect(answer).toBe("1: /n");
+    await cluster.advance(AWAY_MS / 2);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4, 5]);
+    await cluster.until(() => sidsOf(cluster)?.length === 4);
+    await cluster.advance(2 * AWAY_MS);
+    // Those that the settings name stay.
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4]);
+    await cluster.restart(5, { members });
+    await cluster.until(() => sidsOf(cluster)?.length === 5);
+  });
+
+  it("has no vote unless a setting allows that", async () => {
+    const cluster = await Cluster.start({ options: { reconfigEnabled: true } });
+    await cluster.add(4, [1, 2, 3]);
+    await cluster.until(() => cluster.serves(4));
+    await cluster.advance(10_000);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3]);
+  });
+});

@@ -1,0 +1,41 @@
+/**
+ * Why there is no leader, and what helps. The log, the probes, the console and `rookery status` say the same, and so do all servers.
+ */
+import { type Core, Membership } from "@rookery/consensus";
+
+export type Situation = Pick<Core, "belongs" | "missing" | "configurations"> & {
+  /** Voters with another disk than the one that has their vote. */
+  readonly lostDisks?: readonly { readonly sid: number }[];
+};
+
+export function whyNoLeader({ belongs, missing, configurations, lostDisks = [] }: Situation): string {
+  const absent = missing.length === 0 ? "" : ` There is no connection to server ${missing.join(", ")}.`;
+  const lost = lostDisks.map(({ sid }) => sid);
+  if (lost.length > 0) {
+    const disks = ` The data of server ${lost.join(", ")} is gone: another disk is there in its place.`;
+    const membership = new Membership(configurations);
+    const isWhole = (sid: number) => !lost.includes(sid);
+    const help = membership.isQuorum((sid) => isWhole(sid) && !missing.includes(sid))
+      ? COMES
+      : membership.isQuorum(isWhole)
+        ? WAITS
+        : remedy(membership.voters.filter(isWhole));
+    return `${NOBODY_LEADS}${disks}${absent}${help}`;
+  }
+  return belongs
+    ? `${NOBODY_LEADS}${absent}`
+    : `A new ensemble begins when all its voters have been there once.${absent}`;
+}
+
+const NOBODY_LEADS = "There is no leader, so clients are not served.";
+const COMES = " It comes back from the others, which have a majority.";
+const WAITS = " Clients are served again when a majority of the old disks is there.";
+
+/** @param left - The voters whose data is there. */
+function remedy(left: readonly number[]): string {
+  return (
+    " A majority is lost, and writes may be lost with it, so nobody goes on by itself. Put the old disks back. Or stop all servers and begin " +
+    `anew with the data of server ${left.join(" or ")}: "rookery backup last.backup --data-dir ITS-FOLDER", then "rookery restore last.backup ` +
+    '--data-dir NEW-FOLDER".'
+  );
+}

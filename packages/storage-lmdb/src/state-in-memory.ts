@@ -1,0 +1,94 @@
+/** A stored state whose changes stay in memory. It stands in for {@link LmdbState} where a folder may only be read. */
+import { GENESIS, type LogPosition, type MediumReader, type MediumSnapshot, type StateChange } from "@rookery/storage";
+import { Overlay } from "@rookery/storage/internal";
+import { readEnvironment } from "./environment.ts";
+import type { Place } from "./recovery.ts";
+import { LmdbState, type StateOptions } from "./state.ts";
+
+/** What the engine needs of a state. */
+export type State = Pick<
+  LmdbState,
+  | "addSums"
+  | "applied"
+  | "checking"
+  | "close"
+  | "closeSnapshots"
+  | "commit"
+  | "finishCommit"
+  | "get"
+  | "place"
+  | "refusal"
+  | "retire"
+  | "reusableBytes"
+  | "scan"
+  | "snapshot"
+>;
+
+const NOTHING: MediumReader = { get: () => undefined, scan: () => {} };
+
+export class StateInMemory implements State {
+  readonly reusableBytes = 0;
+  readonly #stored: LmdbState | undefined;
+  readonly #rows: Overlay;
+  #applied: LogPosition;
+
+  /** @param isNew - The state begins empty, whatever the folder holds. */
+  constructor(options: StateOptions, isNew: boolean) {
+    const environment = isNew ? undefined : readEnvironment(options.path, options.tables);
+    this.#stored = environment && new LmdbState(options, environment);
+    this.#rows = Overlay.over(this.#stored ?? NOTHING, options.tables.length);
+    this.#applied = this.#stored?.applied ?? GENESIS;
+  }
+
+  finishCommit(): void {
+    const begun = this.#stored?.begunCommit();
+    if (begun === undefined) return;
+    this.#rows.change(begun.changes);
+    this.#applied = begun.applied;
+  }
+
+  get applied(): LogPosition {
+    return this.#applied;
+  }
+
+  get place(): Place | undefined {
+    return this.#stored?.place;
+  }
+
+  get(table: number, key: Uint8Array): Uint8Array | undefined {
+    return this.#rows.get(table, key);
+  }
+
+  scan(...asked: Parameters<MediumReader["scan"]>): void {
+    this.#rows.scan(...asked);
+  }
+
+  snapshot(): MediumSnapshot {
+    return Object.assign(this.#rows.snapshot(), { applied: this.#applied, close: () => {} });
+  }
+
+  *checking(): Generator<void, void> {
+    if (this.#stored !== undefined) yield* this.#stored.checking();
+  }
+
+  async refusal(): Promise<undefined> {}
+
+  async commit(changes: readonly StateChange[], applied: LogPosition): Promise<void> {
+    this.#rows.change(changes);
+    this.#applied = applied;
+  }
+
+  async addSums(): Promise<boolean> {
+    return false;
+  }
+
+  closeSnapshots(): void {}
+
+  async retire(): Promise<void> {
+    await this.close();
+  }
+
+  async close(): Promise<void> {
+    await this.#stored?.close();
+  }
+}
