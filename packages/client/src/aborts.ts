@@ -10,6 +10,18 @@ interface Waiting {
 const waitingFor = new WeakMap<AbortSignal, Waiting>();
 
 /**
+ * Whether this can be waited for as an AbortSignal. A signal may come from another realm, or from a class of a test environment's own, so
+ * its class says nothing.
+ */
+export function isSignal(value: unknown): value is AbortSignal {
+  if (typeof value !== "object" || value === null) return false;
+  const { aborted, addEventListener, removeEventListener } = value as Partial<AbortSignal>;
+  return (
+    typeof aborted === "boolean" && typeof addEventListener === "function" && typeof removeEventListener === "function"
+  );
+}
+
+/**
  * Calls `act` once when the signal is aborted, unless {@link offAbort} comes first. If the signal is aborted already, `act` is never
  * called. A signal carries one listener, however many functions wait for it.
  */

@@ -23,6 +23,8 @@ const SETTLED_MAX = 256;
 export class Calls {
   sent = 0;
   answered = 0;
+  /** Called once, when every call that was sent has been answered. */
+  onIdle: (() => void) | undefined;
   private readonly options: SessionOptions;
   private readonly environment: Environment;
   /** Why no server could be reached lately. This error is the cause when a call times out. */
@@ -161,6 +163,7 @@ export class Calls {
   /** New calls go out on this connection. Calls that wait already are sent by the next {@link pump}. */
   carryOn(connection: Connection): void {
     this.connection = connection;
+    this.onIdle = undefined;
   }
 
   private hasRoom(connection: Connection): boolean {
@@ -229,6 +232,13 @@ export class Calls {
       else this.settle(call, serverError(err, request.operation, request.path, request.isWrite));
     }
     if (this.waitingCount > 0) this.pump();
+    if (this.onIdle !== undefined && this.inFlight.length === 0) this.idle();
+  }
+
+  private idle(): void {
+    const { onIdle } = this;
+    this.onIdle = undefined;
+    onIdle?.();
   }
 
   private read(call: Call, input: JuteReader): unknown {

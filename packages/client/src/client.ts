@@ -32,8 +32,9 @@ import {
   type Zxid,
 } from "@rookery/protocol/client";
 import { offAbort, onAbort } from "./aborts.ts";
+import { isBytes } from "./bytes.ts";
 import type { Request } from "./call.ts";
-import type { ConnectTarget } from "./connect-string.ts";
+import { type ConnectTarget, type Host, isService } from "./connect-string.ts";
 import { type Environment, realEnvironment } from "./environment.ts";
 import { badArgument, CoordinationError, isCoordinationError, throwAtCaller } from "./errors.ts";
 import {
@@ -49,6 +50,7 @@ import {
   versionOf,
   WATCH_NAMES,
 } from "./options.ts";
+import { type Creator, createOnce } from "./protected-create.ts";
 import { readAcl, readChildren, readCreated, readData, readInt, readNames, readNothing, readStat } from "./replies.ts";
 import { Session } from "./session.ts";
 import type { SessionEvents } from "./states.ts";
@@ -64,6 +66,7 @@ import type {
   GetResult,
   Identity,
   NodeEvent,
+  ProtectOptions,
   SessionCredentials,
   SessionState,
   Stat,
@@ -94,7 +97,10 @@ export interface EnsureOptions extends CallOptions {
 }
 
 export interface CloseOptions {
-  /** How long to wait for the server's answer, in milliseconds. Default 5000. */
+  /**
+   * How long to wait for the server's answer, in milliseconds. Default 5000, less the time for which the server has been silent already, and
+   * 500 at least.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -113,7 +119,8 @@ const MARKED_BY: Readonly<Record<number, readonly WatchKind[]>> = {
   [WatcherType.Persistent]: ["persistent"],
   [WatcherType.PersistentRecursive]: ["recursive"],
 };
-const CLOSE_MS = 5000;
+/** How long the end of a watch waits for the server's answer, in milliseconds. */
+const FORGET_MS = 3000;
 /** When so many functions wait for one change of one znode, the program probably leaks watches, and the client warns. */
 const WATCHERS_MANY = 1000;
 let isWarned = false;
@@ -137,7 +144,11 @@ export async function connectIn(
   const given = serversOption(servers);
   let target: ConnectTarget | undefined = typeof given === "function" ? undefined : given;
   const current = () => target as ConnectTarget;
-  const checked = sessionOptions(options, typeof given === "function" ? given : current);
+  const checked = sessionOptions(options, () => {
+    if (typeof given === "function") return given().then((found) => withServers(environment, found));
+    const now = current();
+    return now.hosts.some(isService) ? withServers(environment, now) : now;
+  });
   const acl = aclOption(options.acl);
   const { signal } = options;
   if (signal?.aborted === true) throw abortError(signal);
@@ -179,8 +190,15 @@ export async function connectIn(
       target = next;
     },
     isFixed: typeof given !== "function",
+    serversOf: (hosts) => withServers(environment, { hosts, chroot: "" }),
   });
   return client satisfies Readonly<Record<MethodOf[SentOperation], unknown>>;
+}
+
+/** Puts the servers of each service in its place. */
+async function withServers(environment: Environment, { hosts, chroot }: ConnectTarget): Promise<ConnectTarget> {
+  const found = await Promise.all(hosts.map((host) => (isService(host) ? environment.serversOf(host.host) : [host])));
+  return { hosts: found.flat(), chroot };
 }
 
 /** The operations that a client may send. */
@@ -235,6 +253,8 @@ interface ServerList {
   current(): ConnectTarget;
   replace(target: ConnectTarget): void;
   readonly isFixed: boolean;
+  /** Puts the servers of each service in its place. */
+  serversOf(hosts: readonly Host[]): Promise<ConnectTarget>;
 }
 
 /**
@@ -318,17 +338,27 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Replaces the list of servers by other servers of the same ensemble. If the session is on a server that is not in the list, the client
-   * moves to one that is.
+   * Replaces the list of servers by other servers of the same ensemble. Clients spread anew over the new list, as ZooKeeper's own do: each decides
+   * by chance whether it moves to another server, so that all servers have the same number of clients, and no more than needed move. A server
+   * that is not in the list is left in any case. Calls go on: those that were sent are answered first.
    *
    * @throws CoordinationError `BAD_ARGUMENTS` if the client was made with a function that gives the servers.
    */
   updateServers(servers: string | readonly string[]): void {
     if (!this.serverList.isFixed) throw badArgument("This client asks a function for its servers.");
     const target = serversOption(servers) as ConnectTarget;
-    const { chroot } = this.serverList.current();
+    const { chroot, hosts } = this.serverList.current();
     this.serverList.replace({ hosts: target.hosts, chroot });
-    this.session.serversChanged(target.hosts);
+    if (![...hosts, ...target.hosts].some(isService)) {
+      this.session.serversChanged(hosts, target.hosts);
+      return;
+    }
+    const { serverList, session } = this;
+    Promise.all([serverList.serversOf(hosts), serverList.serversOf(target.hosts)]).then(
+      ([before, after]) => session.serversChanged(before.hosts, after.hosts),
+      // The DNS does not answer. The client stays where it is, and asks again when it needs another server.
+      () => {},
+    );
   }
 
   /**
@@ -336,8 +366,8 @@ export class Client implements AsyncDisposable {
    * the server has answered, or after `timeoutMs`. Without a connection it resolves at once, and the session lives on until its timeout has
    * passed. Rejects only for a malformed `timeoutMs`.
    */
-  async close({ timeoutMs = CLOSE_MS }: CloseOptions = {}): Promise<void> {
-    checkTimeout(timeoutMs, undefined);
+  async close({ timeoutMs }: CloseOptions = {}): Promise<void> {
+    if (timeoutMs !== undefined) checkTimeout(timeoutMs, undefined);
     await this.session.close(timeoutMs);
   }
 
@@ -367,6 +397,7 @@ export class Client implements AsyncDisposable {
    * @throws CoordinationError `NODE_EXISTS`, `NO_NODE` if the parent is missing, `NO_CHILDREN_FOR_EPHEMERALS` …
    */
   async create(path: string, data?: Uint8Array | string | null, options?: CreateOptions): Promise<CreateResult> {
+    if (options?.protect !== undefined && options.protect !== false) return this.createProtected(path, data, options);
     const { type, request } = this.createOperation(path, data, options);
     const call: Request<CreateResult> = {
       op: type,
@@ -390,6 +421,27 @@ export class Client implements AsyncDisposable {
     const above = parentPath(path);
     await this.ensure(above, { mode: parents === "container" ? "container" : "persistent", acl: options?.acl }, limits);
     return this.session.call(call, limits);
+  }
+
+  private createProtected(
+    path: string,
+    data: Uint8Array | string | null | undefined,
+    { protect, signal, timeoutMs, ...how }: CreateOptions,
+  ): Promise<CreateResult> {
+    if (protect !== true && typeof (protect as ProtectOptions | null)?.onGivenUp !== "function")
+      throw badArgument(`protect is ${String(protect)}: it must be true, false or { onGivenUp }.`, path);
+    const onGivenUp = typeof protect === "object" ? protect.onGivenUp : removeSoon;
+    // A mistake fails before anything is sent.
+    this.createOperation(path, data, how);
+    const limits = this.session.sharedLimits({ signal, timeoutMs });
+    const creator: Creator = {
+      create: (named) => this.create(named, data, { ...how, ...limits }),
+      delete: (named) => this.delete(named),
+      exists: (named, options) => this.exists(named, options),
+      getChildren: (parent, options) => this.getChildren(parent, options),
+      sync: (parent, options) => this.sync(parent, options),
+    };
+    return createOnce(creator, path, limits, onGivenUp);
   }
 
   private readCreatedBelow(input: JuteReader): CreateResult {
@@ -673,6 +725,10 @@ export class Client implements AsyncDisposable {
   private async forget(absolute: string, type: WatcherType): Promise<void> {
     const { session } = this;
     if (session.state !== "connected" && session.state !== "read-only") return;
+    // A watch request that was sent before this one may have been answered since. Its mark is gone, too, and must be set again.
+    const renew = (err: number) => {
+      if (err === ErrorCode.OK) session.renewMarks(absolute, MARKED_BY[type] ?? []);
+    };
     try {
       await session.call(
         {
@@ -683,16 +739,14 @@ export class Client implements AsyncDisposable {
           codec: removeWatchesRequest,
           record: { path: absolute, type },
           read: readNothing,
-          // A watch request that was sent before this one may have been answered since. Its mark is gone, too, and must be set again.
-          onReply: (err) => {
-            if (err === ErrorCode.OK) session.renewMarks(absolute, MARKED_BY[type] ?? []);
-          },
+          onReply: renew,
+          onLateReply: renew,
         },
-        undefined,
+        { timeoutMs: FORGET_MS },
       );
     } catch (error) {
       // Either the mark is gone already, with its connection or because it has just fired, or the server keeps a mark that no watcher
-      // relies on. Neither does harm.
+      // relies on. Neither does harm, so nobody needs to wait for a server that does not answer.
       if (!isCoordinationError(error)) throw error;
     }
   }
@@ -889,6 +943,11 @@ export class Client implements AsyncDisposable {
   }
 }
 
+/** If the removal fails for good, an ephemeral znode goes with the session. */
+function removeSoon(remove: () => Promise<void>): void {
+  remove().catch(() => {});
+}
+
 /** No function may be dropped, since each must be called. So the client warns instead, once per process. */
 function warnOfWatchers(path: string): void {
   if (isWarned) return;
@@ -923,7 +982,7 @@ function bytesOf(data: Uint8Array | string | null | undefined): Uint8Array | nul
   if (data === undefined) return NO_DATA;
   if (data === null) return null;
   if (typeof data === "string") return Buffer.from(data);
-  if (!(data instanceof Uint8Array)) throw badArgument(`Data must be a string or bytes, not ${typeof data}.`);
+  if (!isBytes(data)) throw badArgument(`Data must be a string or bytes, not ${typeof data}.`);
   return data;
 }
 

@@ -26,6 +26,9 @@ describe("parseConnectString", () => {
     ["zk1:1234, ", [["zk1", 1234]], ""],
     ["zk1,/app", [["zk1", 2181]], "/app"],
     ["zk1/a,b", [["zk1", 2181]], "/a,b"],
+    ["dns-srv://zk.example.org/app", [["zk.example.org", 0]], "/app"],
+    ["_client._tcp.zk.default.svc/app", [["_client._tcp.zk.default.svc", 0]], "/app"],
+    ["_client._tcp.zk:2182", [["_client._tcp.zk", 2182]], ""],
   ])("reads %s", (text, hosts, chroot) => {
     const target = parseConnectString(text);
     expect(target.hosts.map(({ host, port }) => [host, port])).toEqual(hosts);
@@ -47,6 +50,8 @@ describe("parseConnectString", () => {
     ["zk1//app", "chroot"],
     [",", "is not a server"],
     ["zk://zk1:2181", "zk://"],
+    ["dns-srv://zk.example.org:2181", "leave it out"],
+    ["dns-srv://", "give servers"],
     ["zk1/app,zk2/app", "The path comes once"],
     ["zk1:2181/app,zk2:2181", "The path comes once"],
     ["zk1/app, zk2.example.org", "The path comes once"],

@@ -5,6 +5,7 @@ import { badArgument } from "./errors.ts";
 export interface Host {
   /** A name or an address; IPv6 without brackets. */
   readonly host: string;
+  /** 0 if the name is that of a service, whose servers and ports the DNS tells (SRV records). */
   readonly port: number;
 }
 
@@ -15,6 +16,10 @@ export interface ConnectTarget {
 }
 
 const DEFAULT_PORT = 2181;
+/** Begins a connect string whose names are those of services, as in ZooKeeper. */
+const SERVICES = /^\s*dns-srv:\/\//i;
+/** The names of services begin so by themselves: `_client._tcp.zk.example.org`. */
+const SERVICE = /^_[^.]+\._tcp\./i;
 const HELP = 'such as "10.0.0.1:2181,[::1]:2181,zk.example.org" or "zk1:2181,zk2:2181/chroot"';
 /**
  * Finds a server behind a path. A znode's name may contain a comma, but text behind a comma that has a port, a dot or a path is meant as a
@@ -29,6 +34,15 @@ export function parseConnectString(text: string): ConnectTarget {
     throw badArgument(
       `The connect string is ${text === "" ? "empty" : typeof text === "string" ? JSON.stringify(text) : String(text)}: give servers, ${HELP}.`,
     );
+  if (SERVICES.test(text)) {
+    const names = text.replace(SERVICES, "");
+    if (/^[^/]*:/.test(names))
+      throw badArgument(
+        `The connect string ${JSON.stringify(text)} has a port, which the DNS tells of a service: leave it out.`,
+      );
+    const { hosts, chroot } = parseConnectString(names);
+    return { hosts: hosts.map(({ host }) => ({ host, port: 0 })), chroot };
+  }
   const scheme = /^\s*([a-z][a-z0-9+.-]*:\/\/)/i.exec(text)?.[1];
   if (scheme !== undefined)
     throw badArgument(
@@ -51,6 +65,11 @@ export function parseConnectString(text: string): ConnectTarget {
   return { hosts, chroot: path === "/" ? "" : path };
 }
 
+/** Whether the DNS must be asked for the servers. */
+export function isService({ port }: Host): boolean {
+  return port === 0;
+}
+
 export function formatHost({ host, port }: Host): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
@@ -65,6 +84,7 @@ function parseHost(part: string, whole: string): Host {
     throw badArgument(
       `${JSON.stringify(part)} in the connect string ${JSON.stringify(whole)} is not a server: write ${HELP}.`,
     );
+  if (port === undefined && SERVICE.test(host)) return { host, port: 0 };
   const number = port === undefined ? DEFAULT_PORT : Number(port);
   if (number < 1 || number > 65_535)
     throw badArgument(`The port of ${JSON.stringify(part)} in the connect string must be 1 to 65535.`);

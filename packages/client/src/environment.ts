@@ -1,5 +1,5 @@
 /** Where the client gets time, randomness, addresses and sockets. A test passes its own. */
-import { lookup } from "node:dns/promises";
+import { lookup, resolveSrv } from "node:dns/promises";
 import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 import { wakingClock } from "./clock.ts";
@@ -19,6 +19,8 @@ export interface Environment {
   random(): number;
   /** The addresses of a name, one or more. */
   resolve(host: string): Promise<readonly string[]>;
+  /** The servers of a service, by its SRV records. */
+  serversOf(service: string): Promise<readonly Host[]>;
   /** Begins to connect to one address of a host, encrypted if `tls` is given. */
   dial(address: string, host: Host, tls: ConnectionOptions | undefined): Socket;
 }
@@ -40,6 +42,9 @@ export const realEnvironment: Environment = {
     if (isIP(host) !== 0) return [host];
     const found = await lookup(host, { all: true });
     return found.map(({ address }) => address);
+  },
+  async serversOf(service) {
+    return (await resolveSrv(service)).map(({ name, port }) => ({ host: name, port }));
   },
   dial(address, { host, port }, tls) {
     if (tls === undefined) return connectTcp({ host: address, port, noDelay: true, keepAlive: true });

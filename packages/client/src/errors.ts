@@ -63,7 +63,9 @@ export type CoordinationErrorCode =
  */
 export type Outcome = "not-applied" | "unknown";
 
-export interface CoordinationErrorOptions extends ErrorOptions {
+export interface CoordinationErrorOptions {
+  /** What led to this error. */
+  readonly cause?: unknown;
   readonly outcome?: Outcome;
   readonly path?: string | undefined;
   readonly operation?: string | undefined;

@@ -7,6 +7,7 @@ import {
   ProtocolError,
   setSASLResponse,
 } from "@rookery/protocol/client";
+import { isBytes } from "./bytes.ts";
 import type { Connection } from "./connection.ts";
 import { CoordinationError, serverError } from "./errors.ts";
 import type { Login } from "./login.ts";
@@ -69,8 +70,8 @@ export class Handshake {
     const fail = (error: unknown) => this.refuse((error as Error).message, ErrorCode.AUTHFAILED);
     try {
       const answer = login.answer(token);
-      if (answer instanceof Promise) answer.then((ready) => this.sendToken(ready), fail);
-      else this.sendToken(answer);
+      if (isBytes(answer)) this.sendToken(answer);
+      else answer.then((ready) => this.sendToken(ready), fail);
     } catch (error) {
       fail(error);
     }

@@ -18,6 +18,7 @@ export {
   zxid,
 } from "@rookery/protocol/client";
 export { offAbort, onAbort } from "./aborts.ts";
+export { ownBytes } from "./bytes.ts";
 export {
   Client,
   type CloseOptions,
@@ -57,6 +58,7 @@ export type {
   GetResult,
   Identity,
   NodeEvent,
+  ProtectOptions,
   SessionCredentials,
   SessionState,
   Stat,

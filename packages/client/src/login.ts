@@ -90,11 +90,16 @@ class KerberosLogin implements Login {
   verify(): void {}
 }
 
-/** Loads the package only when it is needed. Few programs need it, and it has to be compiled on their machines. */
+/**
+ * Loads the package only when it is needed. Few programs need it, and it has to be compiled on their machines. Bundlers must leave this import
+ * to Node, which looks for the package beside the bundle.
+ */
 async function loadKerberos(): Promise<KerberosPackage> {
   const name: string = "kerberos";
   try {
-    const loaded = (await import(name)) as { readonly default?: KerberosPackage } & KerberosPackage;
+    const loaded = (await import(/* webpackIgnore: true */ /* @vite-ignore */ name)) as {
+      readonly default?: KerberosPackage;
+    } & KerberosPackage;
     return loaded.default ?? loaded;
   } catch (error) {
     const reason = (error as Error).message.split("\n")[0];

@@ -1,6 +1,8 @@
 /** The options of `connect`. They are checked here, so that a mistake fails at once, with an error that says what is allowed. */
 import type { ConnectionOptions } from "node:tls";
 import { type Acl, OPEN_ACL } from "@rookery/protocol/client";
+import { isSignal } from "./aborts.ts";
+import { isBytes, ownBytes } from "./bytes.ts";
 import { type ConnectTarget, parseConnectString } from "./connect-string.ts";
 import { badArgument } from "./errors.ts";
 import type { SaslCredentials } from "./login.ts";
@@ -79,7 +81,7 @@ export function sessionOptions(options: ConnectOptions, servers: SessionOptions[
     if (!NAMES.has(name))
       throw badArgument(`${name} is not an option of connect. There are: ${[...NAMES].sort().join(", ")}.`);
   const { session, tls, sasl, auth = [], signal } = options;
-  if (signal !== undefined && !(signal instanceof AbortSignal)) throw badArgument("signal must be an AbortSignal.");
+  if (signal !== undefined && !isSignal(signal)) throw badArgument("signal must be an AbortSignal.");
   if (session !== undefined && !isSession(session))
     throw badArgument("session must be { id: bigint, password: 16 bytes }, as another client's credentials are.");
   if (sasl !== undefined && !isLogin(sasl))
@@ -118,13 +120,12 @@ function isLogin(sasl: unknown): boolean {
 }
 
 function isSession({ id, password }: SessionCredentials): boolean {
-  return typeof id === "bigint" && id !== 0n && password instanceof Uint8Array && password.length === 16;
+  return typeof id === "bigint" && id !== 0n && isBytes(password) && password.length === 16;
 }
 
 /** Checks the limits of a call. @throws CoordinationError `BAD_ARGUMENTS` */
 export function checkLimits({ signal, timeoutMs }: CallOptions, path: string | undefined): void {
-  if (signal !== undefined && !(signal instanceof AbortSignal))
-    throw badArgument("signal must be an AbortSignal.", path);
+  if (signal !== undefined && !isSignal(signal)) throw badArgument("signal must be an AbortSignal.", path);
   if (timeoutMs !== undefined) checkTimeout(timeoutMs, path);
 }
 
@@ -147,9 +148,9 @@ export function versionOf(options: Pick<VersionOptions, "version"> | undefined):
 export function authInfo(scheme: string, credentials: string | Uint8Array): AuthInfo {
   if (typeof scheme !== "string" || scheme === "")
     throw badArgument('The scheme of an identity must be a name, such as "digest".');
-  if (typeof credentials !== "string" && !(credentials instanceof Uint8Array))
+  if (typeof credentials !== "string" && !isBytes(credentials))
     throw badArgument(`The credentials for scheme ${scheme} must be a string or bytes, such as "user:password".`);
-  const auth = Buffer.from(credentials);
+  const auth = ownBytes(credentials);
   if (auth.length > AUTH_BYTES_MAX)
     throw badArgument(`The credentials for scheme ${scheme} take ${auth.length} bytes, more than ${AUTH_BYTES_MAX}.`);
   return { scheme, auth };
@@ -209,6 +210,7 @@ export const CREATE_NAMES: ReadonlySet<string> = new Set([
   "ttlMs",
   "acl",
   "parents",
+  "protect",
   ...CALL_NAMES,
 ]);
 export const WATCH_NAMES: ReadonlySet<string> = new Set(["recursive", "bufferMax", "onEvent", ...CALL_NAMES]);

@@ -9,6 +9,7 @@ import {
   type Stat as WireStat,
   type Zxid,
 } from "@rookery/protocol/client";
+import { leanCopy } from "./bytes.ts";
 import type { AclResult, ChildrenResult, CreateResult, GetResult, Stat } from "./types.ts";
 
 export function readStat(input: JuteReader): Stat {
@@ -49,7 +50,7 @@ export function readCreated(input: JuteReader): CreateResult {
 
 export function readData(input: JuteReader): GetResult {
   const view = input.buffer();
-  return { data: own(view, input), isNull: view === null ? true : undefined, stat: readStat(input) };
+  return { data: own(view), isNull: view === null ? true : undefined, stat: readStat(input) };
 }
 
 export function readChildren(input: JuteReader): ChildrenResult {
@@ -76,11 +77,11 @@ export function readInt(input: JuteReader): number {
   return input.int();
 }
 
-/** Copies the data, unless it fills at least half of the buffer that a view would keep in memory. */
-function own(view: Uint8Array | null, { source }: JuteReader): Buffer {
+/** Copies the data, unless it fills at least half of the memory that a view would keep. */
+function own(view: Uint8Array | null): Buffer {
   if (view === null) return Buffer.alloc(0);
-  if (view.length * 2 >= source.length) return Buffer.from(view.buffer, view.byteOffset, view.length);
-  return Buffer.from(view);
+  if (view.length * 2 >= view.buffer.byteLength) return Buffer.from(view.buffer, view.byteOffset, view.length);
+  return leanCopy(view);
 }
 
 /** The result of one operation of a transaction that was applied, or of one read in a batch. */
@@ -94,7 +95,7 @@ export function resultOf(result: MultiResult): unknown {
       return statOf(result.response.stat);
     case OpCode.getData: {
       const { data, stat } = result.response;
-      return { data: Buffer.from(data ?? []), isNull: data === null ? true : undefined, stat: statOf(stat) };
+      return { data: own(data), isNull: data === null ? true : undefined, stat: statOf(stat) };
     }
     case OpCode.getChildren:
       return result.response.children;

@@ -261,7 +261,7 @@ export function nameOf(host: Host, address: string): string {
   return `${formatHost(host)} (${address})`;
 }
 
-export function endUnlessIn(hosts: readonly Host[], connection: Connection): void {
+function endUnlessIn(hosts: readonly Host[], connection: Connection): void {
   if (!hosts.some((host) => connection.name.startsWith(`${formatHost(host)} `)))
     connection.end(new Error(`${connection.name} is not among the servers any more`));
 }

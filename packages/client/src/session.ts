@@ -24,7 +24,7 @@ import {
 } from "@rookery/protocol/client";
 import { Call, type Request } from "./call.ts";
 import { Calls } from "./calls.ts";
-import type { Host } from "./connect-string.ts";
+import { formatHost, type Host } from "./connect-string.ts";
 import type { Connection } from "./connection.ts";
 import { connectionChanged } from "./diagnostics.ts";
 import type { Environment, Timer } from "./environment.ts";
@@ -32,8 +32,9 @@ import { CoordinationError, closedError, protocolError } from "./errors.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { Identities } from "./identities.ts";
 import { readNothing } from "./replies.ts";
-import { endUnlessIn, Search, type SearchHost } from "./search.ts";
+import { Search, type SearchHost } from "./search.ts";
 import type { AuthInfo, SessionOptions } from "./session-options.ts";
+import { moveOf } from "./spread.ts";
 import { type SessionEvents, States } from "./states.ts";
 import type { CallOptions, ClientStats, SessionCredentials, SessionState } from "./types.ts";
 import type { Watch } from "./watch.ts";
@@ -48,6 +49,15 @@ const WATCHES_HEAD_BYTES = 36;
 /** A connection that breaks within this many milliseconds counts as a failure, too: the pause before the next one is doubled. */
 const HASTY_MS = 1000;
 const NO_PASSWORD = new Uint8Array(16);
+/** A server that is to be left has this part of the session's timeout for the replies that are on their way. */
+const LEAVE_PART = 1 / 3;
+/**
+ * How long a server may be silent before the end of a session does not wait for it any more, in milliseconds. What was silent before counts:
+ * a program that is told to stop has often waited for the same server already.
+ */
+const CLOSE_MS = 5000;
+/** How long the end of a session waits in any case, in milliseconds. */
+const CLOSE_MS_MIN = 500;
 
 /** The server that the session is with. */
 interface Service {
@@ -416,11 +426,37 @@ export class Session implements SearchHost {
 
   // ── End ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Takes a new list of servers, and leaves a server that is not in it. */
-  serversChanged(hosts: readonly Host[]): void {
-    this.search.wake();
-    this.search.keepOnly(hosts);
-    if (this.connection !== undefined) endUnlessIn(hosts, this.connection);
+  /** Takes a new list of servers, and goes to another server if that spreads all clients evenly. */
+  serversChanged(before: readonly Host[], after: readonly Host[]): void {
+    const { search, phase } = this;
+    search.wake();
+    search.keepOnly(after);
+    if (phase.at !== "serving") return;
+    const { connection } = phase.service;
+    const own = connection.name.slice(0, connection.name.indexOf(" "));
+    const move = moveOf(before.map(formatHost), after.map(formatHost), own, () => this.environment.random());
+    if (move === undefined) return;
+    search.prefer(`${move.to} `);
+    this.leave(connection, new Error(`${connection.name} is left for ${move.to}, since the servers have changed`));
+  }
+
+  /** Leaves a server that answers. What was sent is answered first, if that does not take long; new calls wait for the next server. */
+  private leave(connection: Connection, reason: Error): void {
+    const { calls, environment } = this;
+    const end = () => {
+      if (this.phase.at === "serving" && this.connection === connection) connection.end(reason);
+    };
+    calls.pause();
+    if (calls.inFlightCount === 0) {
+      end();
+      return;
+    }
+    const timer = environment.after(this.timeoutMs * LEAVE_PART, end);
+    calls.onIdle = () => {
+      timer.stop();
+      // The reply that was the last is still being read.
+      environment.afterInput(end);
+    };
   }
 
   /** Ends the session for good by an error. */
@@ -453,13 +489,20 @@ export class Session implements SearchHost {
     this.watches.drop("closed");
   }
 
-  /** Ends the session. Calls that were sent are answered first; calls that still wait fail. */
-  close(timeoutMs: number): Promise<void> {
+  /**
+   * Ends the session. Calls that were sent are answered first; calls that still wait fail.
+   *
+   * @param timeoutMs - How long to wait for the answer. Undefined: as long as a server may be silent, see `CLOSE_MS`.
+   */
+  close(timeoutMs: number | undefined): Promise<void> {
     const { phase, calls, search, service } = this;
     if (phase.at === "closing") return phase.done;
     if (phase.at === "over") return Promise.resolve();
     const error = closedError("close");
-    const last = service === undefined ? Promise.resolve() : this.sayGoodbye(service.connection, timeoutMs);
+    const last =
+      service === undefined
+        ? Promise.resolve()
+        : this.sayGoodbye(service.connection, timeoutMs ?? this.patienceMs(service.connection));
     const done = last.then(() => this.over("closed", error, undefined));
     if (phase.at === "seeking") phase.expiry?.stop();
     service?.writers?.stop();
@@ -469,6 +512,11 @@ export class Session implements SearchHost {
     search.wake();
     search.interrupt(error);
     return done;
+  }
+
+  private patienceMs({ contact }: Connection): number {
+    const silentMs = contact.isAsked ? this.environment.nowMs() - contact.askedMs : 0;
+    return Math.max(CLOSE_MS_MIN, CLOSE_MS - silentMs);
   }
 
   /** Resolves when the server has answered, when the connection has broken, or after `timeoutMs`. Nothing more can be done then. */

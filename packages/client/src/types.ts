@@ -61,6 +61,18 @@ export interface CreateOptions extends CallOptions {
   readonly acl?: readonly Acl[] | undefined;
   /** Creates missing znodes above this one, as persistent znodes or as containers. Default false. */
   readonly parents?: boolean | "container" | undefined;
+  /**
+   * Makes the call safe against lost replies, as Curator's `withProtection` does: the name gets a random prefix, `_c_<uuid>-`. If the connection
+   * breaks before the reply has come, the client looks for that znode in the next connection, and creates it only if it is not there. So the
+   * call does not fail with `CONNECTION_LOSS`. If it fails otherwise, a znode that may have been created is removed in the background. Default
+   * false.
+   */
+  readonly protect?: boolean | ProtectOptions | undefined;
+}
+
+export interface ProtectOptions {
+  /** Gets the function that removes a znode which may have been created although the call has failed. It is safe to call again. */
+  readonly onGivenUp: (remove: () => Promise<void>) => void;
 }
 
 export interface CreateResult {

@@ -86,7 +86,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     return this;
   }
 
-  /** Ends the watch here at once. Resolves when the server has forgotten it, if there is a connection. */
+  /** Ends the watch here at once. Resolves when the server has forgotten it, if there is one that answers. */
   async close(): Promise<void> {
     if (this.ended) return;
     this.finish();

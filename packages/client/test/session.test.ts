@@ -4,6 +4,8 @@ import { inspect } from "node:util";
 import { EventType, OpCode } from "@rookery/protocol/client";
 import { startTestEnsemble, startTestServer, type TestServer } from "@rookery/server/testing";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { connectIn } from "../src/client.ts";
+import { type Environment, realEnvironment } from "../src/environment.ts";
 import { type Client, type ConnectionMessage, connect, isTransient, retry, type WatchEvent } from "../src/index.ts";
 import { FakeServer, type Peer } from "./fake-server.ts";
 import { errorOf, listening, statesOf, untilState } from "./support.ts";
@@ -260,14 +262,15 @@ describe("watches", () => {
   });
 
   it("are all set again, in as many requests as it takes", async () => {
-    const view = zk.namespace(`/${"long".repeat(100)}`);
+    await using patient = await connect(server.connectString);
+    const view = patient.namespace(`/${"long".repeat(100)}`);
     await view.ensurePath("/");
     let told = 0;
     const count = 1000;
     // 400 KB of paths: more than 128 KiB go into several requests.
     await Promise.all(Array.from({ length: count }, (_, at) => view.exists(`/${at}`, { watch: () => void told++ })));
     await server.dropConnections();
-    await untilState(zk, "suspended");
+    await untilState(patient, "suspended");
     await Promise.all(Array.from({ length: count }, (_, at) => view.create(`/${at}`)));
     expect(told).toBe(count);
   });
@@ -397,6 +400,69 @@ describe("an ensemble", () => {
     expect(rest.some((address) => client.server?.startsWith(address))).toBe(true);
     expect(client.stats.sessions).toBe(1);
   });
+});
+
+describe("a create that is protected", () => {
+  const how = { mode: "ephemeral", sequential: true, protect: true } as const;
+
+  it("is applied once although its reply is lost, and has Curator's name", async () => {
+    const lost = server.loseNextReply({ opcode: OpCode.create2, session: zk.sessionId });
+    const { path, stat } = await zk.create("/member-", "me", how);
+    await lost;
+    expect(path).toMatch(/^\/_c_[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}-member-\d{10}$/);
+    expect(stat.ephemeralOwner).toBe(zk.sessionId);
+    expect((await zk.getChildren("/")).children.filter((name) => name.includes("member-"))).toEqual([path.slice(1)]);
+  });
+
+  it("leaves nothing behind when it is given up", async () => {
+    const lost = server.loseNextReply({ opcode: OpCode.create2, session: zk.sessionId });
+    server.refuseConnections(true);
+    const created = zk.create("/member-", "me", { ...how, signal: AbortSignal.timeout(300) });
+    await expect(created).rejects.toMatchObject({ code: "ABORTED" });
+    await lost;
+    server.refuseConnections(false);
+    await expect.poll(async () => (await zk.getChildren("/")).children).toEqual(["zookeeper"]);
+  });
+
+  it("refuses what is no protection before anything is sent", async () => {
+    const wrong = { protect: "yes" } as unknown as { protect: true };
+    await expect(zk.create("/a", "", wrong)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+  });
+});
+
+it("clients of one server spread over all when there are more, and no call fails", async () => {
+  await using ensemble = await startTestEnsemble();
+  const [first] = ensemble.servers.map(({ connectString }) => connectString) as [string];
+  const clients = await Promise.all(Array.from({ length: 12 }, () => connect(first)));
+  const calls = clients.flatMap((zk) => Array.from({ length: 20 }, () => zk.create("/n-", "", { sequential: true })));
+  for (const zk of clients) zk.updateServers(ensemble.connectString);
+  await Promise.all(calls);
+  await Promise.all(clients.map((zk) => zk.sync()));
+  const used = new Set(clients.map(({ server = "" }) => server));
+  await Promise.all(clients.map((zk) => zk.close()));
+  expect(used.size).toBeGreaterThan(1);
+});
+
+it("a name of the DNS stands for the servers that it has at the time", async () => {
+  await using ensemble = await startTestEnsemble();
+  const asked: string[] = [];
+  let servers = ensemble.servers.slice(0, 1);
+  const environment: Environment = {
+    ...realEnvironment,
+    async serversOf(service) {
+      asked.push(service);
+      return servers.map(({ port }) => ({ host: "127.0.0.1", port }));
+    },
+  };
+  await using zk = await connectIn(environment, "_client._tcp.zk.example.org/app");
+  await zk.ensurePath("/");
+  expect(zk.server).toContain(`:${servers[0]?.port} `);
+  servers = ensemble.servers.slice(1);
+  zk.updateServers("dns-srv://zk.example.org");
+  await untilState(zk, "suspended");
+  await zk.create("/a");
+  expect(servers.some(({ port }) => zk.server?.includes(`:${port} `))).toBe(true);
+  expect(new Set(asked)).toEqual(new Set(["_client._tcp.zk.example.org", "zk.example.org"]));
 });
 
 describe("a function that gives the servers", () => {

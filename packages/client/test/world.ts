@@ -60,6 +60,7 @@ export class World {
       afterInput: (act) => void this.afterInputs.push(act),
       random: () => this.random(),
       resolve: async (host) => [host],
+      serversOf: async () => [],
       dial: () => this.dial(),
     };
   }

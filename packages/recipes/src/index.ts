@@ -161,6 +161,7 @@ export {
   type ConsumeOptions,
   type DelayOptions,
   DelayQueue,
+  type FailedItem,
   type FailureDecision,
   type Handler,
   IdQueue,

@@ -34,7 +34,7 @@ const families = [...readme.matchAll(/^\*\*([^*]+)\.\*\*[\s\S]*?```ts\n([\s\S]*?
 );
 
 it("the README has an example of every family", () => {
-  expect(families).toHaveLength(12);
+  expect(families).toHaveLength(13);
   const used = families.map(({ code }) => code).join();
   const missing = ["Mutex", "LeaderLatch", "Barrier", "Queue", "Counter", "Group", "TreeCache", "ServiceDiscovery"];
   expect(missing.filter((name) => !used.includes(name))).toEqual([]);
@@ -47,7 +47,7 @@ it.each(families)("the README's example runs and prints what it says: $name", as
   const folder = new URL("../temp/", import.meta.url);
   await mkdir(folder, { recursive: true });
   const file = new URL(`readme-${name.toLowerCase().replaceAll(/\W+/g, "-")}.ts`, folder);
-  const head = `import { ${names.join(", ")} } from "../src/index.ts";\nimport type { Client } from "@rookery/client";`;
+  const head = `import { setTimeout } from "node:timers/promises";\nimport { ${names.join(", ")} } from "../src/index.ts";\nimport type { Client } from "@rookery/client";\nimport type { Lease } from "../src/index.ts";`;
   await writeFile(
     file,
     `${head}\n\nexport async function run(zk: Client, console: Pick<Console, "log">) {\n${code}}\n`,

@@ -7,7 +7,7 @@
  * **Invariant**: a change is told after it has been applied, and changes are told in the order in which they were applied.
  */
 
-import { EventEmitter, setMaxListeners } from "node:events";
+import { EventEmitter } from "node:events";
 import {
   type Client,
   CoordinationError,
@@ -20,9 +20,10 @@ import {
 } from "@rookery/client";
 import { persist } from "../support/calls.ts";
 import { positiveInteger } from "../support/checks.ts";
+import { cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
-import { tell } from "../support/tell.ts";
+import { tell, tellProblem } from "../support/tell.ts";
 import { type WaitOptions, within } from "../support/waiting.ts";
 
 export interface CachedNode {
@@ -136,6 +137,8 @@ export abstract class Cache implements AsyncDisposable {
   private walk = 0;
   private walkReason: ResyncReason = "reconnected";
   private wasInitialized = false;
+  /** Whether somebody has called `ready`, and so hears why there is nothing. */
+  private isAwaited = false;
   private dataBytes = 0;
   /** Znodes whose data is left out, in the order in which they are looked at. */
   private readonly leftOut = new Set<string>();
@@ -166,7 +169,6 @@ export abstract class Cache implements AsyncDisposable {
     this.nodesMax = nodesMax;
     this.readsMax = readsMax;
     this.events.setMaxListeners(0);
-    setMaxListeners(0, this.closing.signal);
     client.events.on("state", this.onState);
     this.watch = this.open();
   }
@@ -182,6 +184,7 @@ export abstract class Cache implements AsyncDisposable {
    *   `UNIMPLEMENTED` by servers before ZooKeeper 3.6, which have no persistent watches.
    */
   ready(options: WaitOptions = {}): Promise<void> {
+    this.isAwaited = true;
     return within(`reading ${this.path}`, options, this.initialized.promise);
   }
 
@@ -333,7 +336,8 @@ export abstract class Cache implements AsyncDisposable {
   /** Takes the watch back. Without a connection this happens in the background, as soon as the watch has been set. */
   private async unwatch(): Promise<void> {
     const done = this.watch.then((watch) => watch?.close());
-    if (this.client.state === "connected" || this.client.state === "read-only") await done;
+    if (this.client.state === "connected" || this.client.state === "read-only")
+      await cleanedUp(this.client, `closing ${this.path}`, undefined, done);
     else done.catch(() => {});
   }
 
@@ -498,7 +502,7 @@ export abstract class Cache implements AsyncDisposable {
       return;
     } else {
       this.keep(path);
-      tell(this.events, "problem", error as CoordinationError);
+      tellProblem(this.events as EventEmitter<{ problem: [unknown] }>, error, error);
     }
     if (read.isDeep) this.onWalked();
   }
@@ -539,7 +543,7 @@ export abstract class Cache implements AsyncDisposable {
     this.pending.clear();
     this.closing.abort(error);
     this.initialized.reject(error ?? new CoordinationError("CLOSED", `the cache of ${this.path} is closed`));
-    this.feed.close(state === "failed" ? error : undefined);
+    this.feed.close(state === "failed" ? error : undefined, this.isAwaited && !this.wasInitialized);
     // If the server cannot be told now, the watch ends with the connection.
     if (state === "failed") this.unwatch().catch(() => {});
   }

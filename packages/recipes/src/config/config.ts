@@ -13,12 +13,13 @@ import {
 } from "@rookery/client";
 import type { CacheState } from "../caches/cache.ts";
 import { persist } from "../support/calls.ts";
+import { cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, Outlook } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { addUnchanged, creationsBelow, isChanged, isUnguarded } from "../support/same-node.ts";
-import { tell } from "../support/tell.ts";
-import { abortable, limit, type WaitOptions, within } from "../support/waiting.ts";
+import { tell, tellProblem } from "../support/tell.ts";
+import { abortable, follow, limit, type WaitOptions, within } from "../support/waiting.ts";
 import type { Setting } from "./settings.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: a setting takes its own values only, so that no other type fits all of them.
@@ -120,8 +121,12 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   private readonly watch: Promise<Watch | undefined>;
   private good: ConfigValues<Schema> | undefined;
   private current: CacheState = "loading";
+  /** Whether somebody has called `ready`, and so hears why there are no values. */
+  private isAwaited = false;
   private again = false;
   private running = false;
+  /** Why the configuration is not followed any more. */
+  private endReason: Error | undefined;
   /** Calls that wait for a read that begins from now on. */
   private waiters: Deferred<void>[] = [];
 
@@ -151,6 +156,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
    *   configuration is followed all the same, and there are values as soon as that value has been stored. `TIMEOUT`, `ABORTED`, `CLOSED` …
    */
   ready(options: WaitOptions = {}): Promise<void> {
+    this.isAwaited = true;
     return within(`reading ${this.path}`, options, this.firstly.promise);
   }
 
@@ -281,7 +287,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   /** Calls `act` until it returns true. Each new try works with what is stored then. */
   private async write(options: WaitOptions, act: (signal: AbortSignal) => Promise<boolean>): Promise<void> {
     const what = `writing ${this.path}`;
-    await limit(what, options, async (signal) => {
+    await this.untilEnd(what, options, async (signal) => {
       await abortable(this.looked(), signal);
       for (let tries = 1; !(await act(signal)); tries++) {
         if (tries === TRIES)
@@ -296,6 +302,34 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
         // The value was stored, and somebody else may have replaced it by now.
         const { code, message, path, operation, cause } = error;
         throw new CoordinationError(code, message, { outcome: "unknown", path, operation, cause });
+      }
+    });
+  }
+
+  /** Like {@link limit}. The end of this configuration ends `act`, too, with `CLOSED`. */
+  private async untilEnd(
+    what: string,
+    options: WaitOptions,
+    act: (signal: AbortSignal) => Promise<void>,
+  ): Promise<void> {
+    await limit(what, options, async (limits) => {
+      const ended = new AbortController();
+      const unfollow = follow(ended, [limits, this.closing.signal]);
+      try {
+        await act(ended.signal);
+      } catch (error) {
+        const { endReason } = this;
+        if (endReason === undefined || limits.aborted || !isCoordinationError(error, "ABORTED")) throw error;
+        const { outcome, path, operation } = error;
+        const code = isCoordinationError(endReason) ? endReason.code : "CLOSED";
+        throw new CoordinationError(code, `${what}: ${endReason.message}`, {
+          outcome,
+          path,
+          operation,
+          cause: endReason,
+        });
+      } finally {
+        unfollow();
       }
     });
   }
@@ -361,7 +395,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
 
   /** Resolves after a read that begins from now on. */
   private refresh(): Promise<void> {
-    if (this.hasEnded) return Promise.reject(new CoordinationError("CLOSED", `${this.path} is not followed any more`));
+    if (this.endReason !== undefined) return Promise.reject(this.endReason);
     const waiter = new Deferred<void>();
     this.waiters.push(waiter);
     this.look();
@@ -383,6 +417,8 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
         for (const waiter of waiters) waiter.resolve();
       } catch (error) {
         this.waiters.unshift(...waiters);
+        // If the configuration has ended during this read, nobody else looks after these waiters any more.
+        if (this.endReason !== undefined) this.endWaits(this.endReason);
         // The next connection brings a gap, which causes another read.
         if (!isCoordinationError(error, "CONNECTION_LOSS", "SESSION_EXPIRED")) this.fail(error);
       }
@@ -471,7 +507,9 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
       allowed: this.settingOf(name).allowed,
     });
     this.wrong.set(name, problem);
-    tell(this.events as EventEmitter<{ problem: [ConfigProblem] }>, "problem", problem);
+    const { path, allowed } = problem;
+    const error = new CoordinationError("BAD_ARGUMENTS", `${path}: ${what}; it must be ${allowed}`, { path });
+    tellProblem(this.events as EventEmitter<{ problem: [ConfigProblem] }>, problem, error);
   }
 
   // ── End ────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -489,16 +527,21 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     if (this.hasEnded) return;
     this.current = state;
     this.client.events.off("state", this.onState);
-    this.closing.abort(error);
     const reason = error ?? new CoordinationError("CLOSED", `${this.path} is not followed any more`);
+    this.endReason = reason;
+    this.closing.abort(reason);
     this.firstly.reject(reason);
-    for (const waiter of this.waiters.splice(0)) waiter.reject(reason);
-    this.feed.close(state === "failed" ? error : undefined);
+    this.endWaits(reason);
+    this.feed.close(state === "failed" ? error : undefined, this.isAwaited && this.good === undefined);
     // If the server cannot be told now, the watch ends with the connection.
     if (state === "failed") this.unwatch().catch(() => {});
   }
 
-  /** Stops following at once. Resolves when the server has forgotten the watch, if there is a connection. The values stay. */
+  private endWaits(reason: Error): void {
+    for (const waiter of this.waiters.splice(0)) waiter.reject(reason);
+  }
+
+  /** Stops following at once. Calls that wait fail with `CLOSED`. Resolves when the server has forgotten the watch, if there is a connection. The values stay. */
   async close(): Promise<void> {
     this.end("closed");
     await this.unwatch();
@@ -511,7 +554,8 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   /** Takes the watch back. Without a connection this happens in the background, as soon as the watch has been set. */
   private async unwatch(): Promise<void> {
     const done = this.watch.then((watch) => watch?.close());
-    if (this.client.state === "connected" || this.client.state === "read-only") await done;
+    if (this.client.state === "connected" || this.client.state === "read-only")
+      await cleanedUp(this.client, `closing ${this.path}`, undefined, done);
     else done.catch(() => {});
   }
 }

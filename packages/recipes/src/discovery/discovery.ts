@@ -6,10 +6,11 @@ import type { CachedNode, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
 import { positiveInteger } from "../support/checks.ts";
+import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
-import { tell } from "../support/tell.ts";
-import { type WaitOptions, within } from "../support/waiting.ts";
+import { tell, tellProblem } from "../support/tell.ts";
+import type { WaitOptions } from "../support/waiting.ts";
 import { type InstanceCodec, jsonInstances, type ServiceInstance } from "./instance.ts";
 import { roundRobin, type Strategy } from "./strategies.ts";
 
@@ -98,14 +99,14 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
       mode: serviceType === "DYNAMIC" ? "ephemeral" : "persistent",
       foreign: "replace",
     });
-    node.events.on("problem", (error) => tell(this.events, "problem", { path, error }));
+    node.events.on("problem", (error) => tellProblem(this.events, { path, error }, error));
     this.registered.set(path, { instance, node });
     try {
       await node.ready(options);
     } catch (error) {
       this.registered.delete(path);
       // The znode goes as soon as there is a connection.
-      this.leftovers.clear(() => node.close());
+      this.leftovers.clear(() => node.close(FOR_CERTAIN));
       throw error;
     }
   }
@@ -180,13 +181,14 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
 
   /**
    * Unregisters all instances that were registered here, of every type, and closes caches and providers. Resolves when the instances are
-   * gone. If the call is given up, their removal goes on in the background.
+   * gone. If the servers do not answer for 3 seconds, dynamic instances are left to the end of the session, and for others this fails with
+   * `TIMEOUT`. If the call is given up, the removal goes on in the background.
    */
   async close(options: WaitOptions = {}): Promise<void> {
     this.isClosed = true;
     const nodes = [...this.registered.values()].map(({ node }) => node.close(options));
     this.registered.clear();
-    const left = within(`closing ${this.path}`, options, this.leftovers.gone());
+    const left = cleanedUp(this.client, `closing ${this.path}`, options, this.leftovers.gone());
     await Promise.all([...nodes, left, ...[...this.open].map((each) => each[Symbol.asyncDispose]())]);
   }
 
@@ -242,7 +244,7 @@ export class ServiceCache<Payload = unknown> implements AsyncDisposable {
     this.onClose = onClose;
     this.events.setMaxListeners(0);
     this.cache = new ChildrenCache(client, path);
-    this.cache.events.on("problem", (error) => tell(this.events, "problem", { path: error.path ?? path, error }));
+    this.cache.events.on("problem", (error) => this.tellProblem(error.path ?? path, error));
     this.cache.events.on("change", (change) => {
       if (change.type === "resynchronized") this.tell({ type: "resynchronized" });
       else if (change.type !== "initialized") this.put(change.path, change.node);
@@ -297,9 +299,13 @@ export class ServiceCache<Payload = unknown> implements AsyncDisposable {
     try {
       return this.codec.decode(data);
     } catch (error) {
-      tell(this.events, "problem", { path, error: error as Error });
+      this.tellProblem(path, error as Error);
       return undefined;
     }
+  }
+
+  private tellProblem(path: string, error: Error): void {
+    tellProblem(this.events as EventEmitter<{ problem: [InstanceProblem] }>, { path, error }, error);
   }
 
   private tell(change: ServiceChange<Payload>): void {

@@ -3,13 +3,14 @@
 import { EventEmitter } from "node:events";
 import { type Client, CoordinationError } from "@rookery/client";
 import { badArgument, checkPath } from "../support/checks.ts";
+import { cleanedUp } from "../support/cleaned-up.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { limitTurn, Place, type Queue, waitForPredecessor } from "../support/place.ts";
-import { throwLater } from "../support/tell.ts";
-import { aborted, follow, limit, type WaitOptions, within } from "../support/waiting.ts";
+import { throwLater, warn } from "../support/tell.ts";
+import { aborted, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 
 /**
@@ -154,11 +155,14 @@ export class LeaderLatch implements AsyncDisposable {
     return (await this.participants(options))[0];
   }
 
-  /** Ends leadership at once and leaves the election. Resolves when the latch's znode is gone for certain. */
+  /**
+   * Ends leadership at once and leaves the election. Resolves when the latch's znode is gone, or after 3 seconds without an answer of the
+   * servers: the znode then goes with the session. With `timeoutMs` it fails with `TIMEOUT` instead.
+   */
   async close(options: WaitOptions & { readonly mode?: CloseMode | undefined } = {}): Promise<void> {
     const { mode = this.closeMode } = options;
     closeModeOption(mode);
-    await within(`closing ${this.path}`, options, this.end(mode));
+    await cleanedUp(this.client, `closing ${this.path}`, options, this.end(mode));
   }
 
   private async end(mode: CloseMode): Promise<void> {
@@ -235,7 +239,11 @@ export class LeaderLatch implements AsyncDisposable {
     const isFailure = !this.closing.signal.aborted;
     if (isFailure) this.failure = { error };
     this.changed();
-    if (isFailure) this.tell(() => this.events.emit("failed", error));
+    if (!isFailure) return;
+    // The caller of `start` is told in any case.
+    if (this.events.listenerCount("failed") === 0 && this.running !== undefined)
+      warn(`the latch ${this.path} takes no part any more`, error);
+    this.tell(() => this.events.emit("failed", error));
   }
 
   /** An error in a listener must not disturb the election. */

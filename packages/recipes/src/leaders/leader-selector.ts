@@ -2,12 +2,13 @@
 
 import { type Client, CoordinationError, offAbort, onAbort } from "@rookery/client";
 import { badArgument, checkPath } from "../support/checks.ts";
+import { cleanedUp, FOR_CERTAIN, whileConnected } from "../support/cleaned-up.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { contend, type Queue, waitForPredecessor } from "../support/place.ts";
-import { follow, limit, type WaitOptions, within } from "../support/waiting.ts";
+import { follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 
 export interface LeaderSelectorOptions extends ContenderOptions {
@@ -115,14 +116,15 @@ export class LeaderSelector implements AsyncDisposable {
   }
 
   /**
-   * Interrupts `lead` and leaves the election. Resolves when `lead` has returned and the znode is gone. `lead` itself must not wait for
-   * this.
+   * Interrupts `lead` and leaves the election. Resolves when `lead` has returned and the znode is gone, for which it waits at most 3 seconds
+   * if the servers do not answer. `lead` itself must not wait for this.
    */
   async close(options: WaitOptions = {}): Promise<void> {
     this.closing.abort(this.closedError());
     // The caller of `run` is told of its failure.
-    const ended = (this.running ?? Promise.resolve()).catch(() => {}).then(() => this.leftovers.gone());
-    await within(`closing ${this.path}`, options, ended);
+    const ended = (this.running ?? Promise.resolve()).catch(() => {});
+    const gone = ended.then(() => this.leftovers.gone());
+    await cleanedUp(this.client, `closing ${this.path}`, options, gone, ended);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -161,9 +163,8 @@ export class LeaderSelector implements AsyncDisposable {
     } finally {
       offAbort(signal, end);
       this.hold = undefined;
-      // Without a connection the release may take long. The end of the session releases, too.
-      if (this.client.state === "connected") await hold.release();
-      else this.leftovers.clear(() => hold.release());
+      this.leftovers.clear(() => hold.release(FOR_CERTAIN));
+      await whileConnected(this.client, hold.release());
     }
     return true;
   }

@@ -2,8 +2,9 @@
 
 import { CoordinationError, isCoordinationError, type Zxid } from "@rookery/client";
 import { badArgument } from "../support/checks.ts";
+import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import type { Lease } from "../support/lease.ts";
-import { follow, limit, type WaitOptions, within } from "../support/waiting.ts";
+import { follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { during, type Lock } from "./queue-lock.ts";
 
 /** The leases of all locks of a {@link MultiLock}. */
@@ -75,7 +76,7 @@ export class MultiLock implements Lock {
 
   /** Acquires all locks, calls `act` and releases all locks. */
   withLock<T>(act: (lease: MultiLease) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    return during(() => this.acquire(options), act);
+    return during(undefined, () => this.acquire(options), act);
   }
 
   private async take(
@@ -136,17 +137,21 @@ class AllLeases implements MultiLease {
   /** Releases all leases. @throws AggregateError with all failures, after every release has been tried. */
   release(options?: WaitOptions): Promise<void> {
     this.released ??= this.releaseAll();
-    return within(`releasing ${this.path}`, options, this.released);
+    return cleanedUp(undefined, `releasing ${this.path}`, options, this.released);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.release();
   }
 
+  toJSON(): unknown {
+    return { path: this.path, token: String(this.token), leases: this.leases };
+  }
+
   private async releaseAll(): Promise<void> {
     this.unfollow();
     this.ended.abort(new CoordinationError("ABORTED", `${this.path} was released`, { path: this.path }));
-    const results = await Promise.allSettled(this.leases.map((lease) => lease.release()));
+    const results = await Promise.allSettled(this.leases.map((lease) => lease.release(FOR_CERTAIN)));
     const reasons = results.filter((each) => each.status === "rejected").map(({ reason }) => reason);
     if (reasons.length > 0) throw new AggregateError(reasons, "Some leases could not be released.");
   }

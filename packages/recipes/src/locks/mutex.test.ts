@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { canRestart, OPCODE, startWorld, untilAborted, type World } from "../../test/world.ts";
 import type { LockLease } from "../support/hold.ts";
 import { plainName } from "../support/protected-create.ts";
+import { MultiLock } from "./multi-lock.ts";
 import { Mutex } from "./mutex.ts";
 import { requestRevocation } from "./queue-lock.ts";
 
@@ -48,6 +49,20 @@ describe("a mutex", () => {
     expect(order).toEqual([0, 1, 2, 3]);
     expect([...tokens].sort((a, b) => Number(a - b))).toEqual(tokens);
     await world.expectNothingLeft(PATH);
+  });
+
+  it("gives leases that are JSON, with their tokens as text", async () => {
+    const zk = await world.client();
+    await using lease = await new Mutex(zk, PATH).acquire();
+    const json = { path: lease.path, token: String(lease.token) };
+    expect(JSON.parse(JSON.stringify({ lease }))).toEqual({ lease: json });
+    await using inner = await new Mutex(zk, "/inner", { reentrant: true }).acquire();
+    expect(JSON.parse(JSON.stringify(inner))).toEqual({ path: inner.path, token: String(inner.token) });
+    await using both = await new MultiLock([new Mutex(zk, "/both")]).acquire();
+    expect(JSON.parse(JSON.stringify(both))).toMatchObject({
+      token: String(both.token),
+      leases: [{ path: both.path }],
+    });
   });
 
   it("has Curator's layout", async () => {

@@ -2,9 +2,10 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Client, CoordinationError, type Zxid } from "@rookery/client";
+import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import type { LockLease } from "../support/hold.ts";
 import { contenders, type Place, waitForPredecessor } from "../support/place.ts";
-import { follow, limit, type WaitOptions, within } from "../support/waiting.ts";
+import { follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { during, holdOf, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";
 
 export interface MutexOptions extends LockOptions {
@@ -61,13 +62,13 @@ export class Mutex extends QueueLock {
     const { chain } = this;
     if (chain === undefined) return super.withLock(act, options);
     const held = this.held();
-    if (held !== undefined) return during(() => held.again(), act);
+    if (held !== undefined) return during(this.client, () => held.again(), act);
     let shared: Shared;
     const acquire = async () => {
-      shared = new Shared(await super.acquire(options));
+      shared = new Shared(this.client, await super.acquire(options));
       return shared.share();
     };
-    return during(acquire, (lease) => chain.run(shared, () => act(lease)));
+    return during(this.client, acquire, (lease) => chain.run(shared, () => act(lease)));
   }
 
   /** Asks the present holder to let go, see {@link requestRevocation}. Resolves with false if nobody holds the lock. */
@@ -95,11 +96,13 @@ export class Mutex extends QueueLock {
 
 /** A lease that several leases share. */
 class Shared {
+  private readonly client: Client;
   private readonly lease: LockLease;
   private count = 0;
   isOver = false;
 
-  constructor(lease: LockLease) {
+  constructor(client: Client, lease: LockLease) {
+    this.client = client;
     this.lease = lease;
   }
 
@@ -111,24 +114,26 @@ class Shared {
 
   share(): LockLease {
     this.count++;
-    return new Share(this.lease, () => this.onRelease());
+    return new Share(this.client, this.lease, () => this.onRelease());
   }
 
   private async onRelease(): Promise<void> {
     if (--this.count > 0) return;
     this.isOver = true;
-    await this.lease.release();
+    await this.lease.release(FOR_CERTAIN);
   }
 }
 
 class Share implements LockLease {
+  private readonly client: Client;
   private readonly lease: LockLease;
   private readonly ended = new AbortController();
   private readonly unfollow: () => void;
   private readonly onRelease: () => Promise<void>;
   private released: Promise<void> | undefined;
 
-  constructor(lease: LockLease, onRelease: () => Promise<void>) {
+  constructor(client: Client, lease: LockLease, onRelease: () => Promise<void>) {
+    this.client = client;
     this.lease = lease;
     this.onRelease = onRelease;
     this.unfollow = follow(this.ended, [lease.signal]);
@@ -156,10 +161,14 @@ class Share implements LockLease {
       this.unfollow();
       this.ended.abort(new CoordinationError("ABORTED", `${this.path} was released`, { path: this.path }));
     }
-    return within(`releasing ${this.path}`, options, this.released);
+    return cleanedUp(this.client, `releasing ${this.path}`, options, this.released);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.release();
+  }
+
+  toJSON(): unknown {
+    return this.lease;
   }
 }

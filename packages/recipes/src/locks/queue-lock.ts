@@ -3,6 +3,7 @@
 import { type Client, isCoordinationError } from "@rookery/client";
 import { persist } from "../support/calls.ts";
 import { checkPath } from "../support/checks.ts";
+import { whileConnected } from "../support/cleaned-up.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
 import { Hold, type LockLease } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
@@ -73,10 +74,10 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
 
   /**
    * Acquires the lock, calls `act` and releases the lock. Resolves or rejects as `act` does, whether or not the lease was lost meanwhile.
-   * So pass `lease.signal` on to the work. A lost lease is released in the background.
+   * So pass `lease.signal` on to the work. If the servers do not answer the release, it goes on in the background.
    */
   withLock<T>(act: (lease: L) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    return during(() => this.acquire(options), act);
+    return during(this.client, () => this.acquire(options), act);
   }
 
   /** All holders and waiters, in order. */
@@ -90,8 +91,13 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
   protected abstract leaseOf(place: Place): L | undefined;
 }
 
-/** Calls `act` under a lease, then releases the lease. A lease that was lost before `act` could begin is exchanged for another. */
+/**
+ * Calls `act` under a lease, then releases the lease. A lease that was lost before `act` could begin is exchanged for another.
+ *
+ * @param client - The client of the lock; undefined if there are several.
+ */
 export async function during<L extends Lease, T>(
+  client: Client | undefined,
   acquire: () => L | Promise<L>,
   act: (lease: L) => T | Promise<T>,
 ): Promise<T> {
@@ -100,11 +106,10 @@ export async function during<L extends Lease, T>(
   try {
     return await act(lease);
   } finally {
-    // Without a connection the release may take long. The end of the session releases, too.
     const lost = lease.signal.aborted;
     const released = lease.release();
     if (lost) released.catch(() => {});
-    else await released;
+    else await whileConnected(client, released);
   }
 }
 

@@ -108,7 +108,7 @@ export class Semaphore implements Lock {
 
   /** Acquires a lease, acts and releases it. */
   withLock<T>(act: (lease: LockLease) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    return during(() => this.acquire(options), act);
+    return during(this.client, () => this.acquire(options), act);
   }
 
   /** The holders of the leases, the oldest first. The last one may still be waiting for its turn. */

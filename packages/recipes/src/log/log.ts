@@ -41,7 +41,7 @@ import { Bell, pause } from "../support/bell.ts";
 import { ifThere, isInterruption, persist, unwatch } from "../support/calls.ts";
 import { badArgument, checkPath } from "../support/checks.ts";
 import { deleteQuietly } from "../support/protected-create.ts";
-import { throwLater } from "../support/tell.ts";
+import { throwLater, warn } from "../support/tell.ts";
 import { follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { LogFencedError, LogTruncatedError } from "./errors.ts";
 import {
@@ -97,7 +97,7 @@ export interface LogRetention {
   readonly entries?: number | undefined;
   /** Entries stay for at least this long, in milliseconds on the servers' clock. A positive number. */
   readonly ageMs?: number | undefined;
-  /** Called with the error when a deletion in the background fails. The next segment tries again. Default: errors are ignored. */
+  /** Called with the error when a deletion in the background fails. The next segment tries again. Default: the process warns. */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
@@ -784,7 +784,8 @@ export class Log<T = unknown> {
   /** An error in `onError` does not stop the retention. */
   private tellError(error: unknown): void {
     try {
-      this.retention?.onError?.(error);
+      const { onError = (unheard: unknown) => warn(`the retention of ${this.path}`, unheard) } = this.retention ?? {};
+      onError(error);
     } catch (thrown) {
       throwLater(thrown);
     }

@@ -3,6 +3,7 @@
 import { type Client, CoordinationError, isCoordinationError } from "@rookery/client";
 import type { CacheOptions, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
+import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { limit, type WaitOptions } from "../support/waiting.ts";
@@ -172,17 +173,20 @@ export class Party implements AsyncDisposable {
     } catch (error) {
       if (this.node === node) this.node = undefined;
       // The znode goes as soon as there is a connection.
-      this.leftovers.clear(() => node.close());
+      this.leftovers.clear(() => node.close(FOR_CERTAIN));
       throw error;
     }
   }
 
-  /** Resolves when this participant has gone. Does nothing if it has not joined. */
+  /**
+   * Resolves when this participant has gone, or after 3 seconds without an answer of the servers: it then goes with the session. Does nothing
+   * if it has not joined.
+   */
   async leave(): Promise<void> {
     const { node } = this;
     this.node = undefined;
-    await node?.close();
-    await this.leftovers.gone();
+    const gone = Promise.all([node?.close(FOR_CERTAIN), this.leftovers.gone()]);
+    await cleanedUp(this.client, `leaving ${this.path}`, undefined, gone);
   }
 
   /** The identifiers of all participants at this moment, sorted. */

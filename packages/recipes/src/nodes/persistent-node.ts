@@ -8,6 +8,7 @@ import {
   type CreateMode,
   formatSessionId,
   isCoordinationError,
+  ownBytes,
   type SessionId,
   type SessionState,
   type Stat,
@@ -16,11 +17,12 @@ import {
 } from "@rookery/client";
 import { pause } from "../support/bell.ts";
 import { cleanUp, ifThere, isInterruption } from "../support/calls.ts";
+import { CLEAN_UP_MS, cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, Outlook } from "../support/deferred.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { isEphemeral } from "../support/owner.ts";
 import { deleteQuietly, protectedCreate } from "../support/protected-create.ts";
-import { tell } from "../support/tell.ts";
+import { tell, tellProblem } from "../support/tell.ts";
 import { type WaitOptions, within } from "../support/waiting.ts";
 
 /**
@@ -135,7 +137,7 @@ export class PersistentNode implements AsyncDisposable {
     this.foreign = foreign;
     this.acl = options.acl;
     this.parents = parents;
-    this.bytes = bytesOf(options.data ?? "");
+    this.bytes = ownBytes(options.data ?? "");
     this.at = sequential ? undefined : path;
     this.events.setMaxListeners(0);
     client.events.on("state", this.onState);
@@ -170,7 +172,7 @@ export class PersistentNode implements AsyncDisposable {
    */
   setData(data: Uint8Array | string, options: WaitOptions = {}): Promise<void> {
     if (this.ended !== undefined) return Promise.reject(this.ended);
-    this.bytes = bytesOf(data);
+    this.bytes = ownBytes(data);
     this.wanted++;
     const done = new Deferred<void>();
     this.writers.push({ wanted: this.wanted, done });
@@ -178,7 +180,12 @@ export class PersistentNode implements AsyncDisposable {
     return within(`setting ${this.path}`, options, done.promise);
   }
 
-  /** Stops keeping the znode, and deletes it unless `keep` is true. Resolves when it is gone, or when the client has ended. */
+  /**
+   * Stops keeping the znode, and deletes it unless `keep` is true. Resolves when it is gone, or when the client has ended.
+   *
+   * If the servers do not answer for 3 seconds, an ephemeral is left to the end of the session, and one with a time to live to that. A
+   * `persistent` znode would stay, so then this fails with `TIMEOUT`. `timeoutMs` sets another limit, and fails in each mode.
+   */
   close(options: WaitOptions & { readonly keep?: boolean | undefined } = {}): Promise<void> {
     const { keep = false } = options;
     this.ending ??= this.end(new CoordinationError("CLOSED", `${this.path} is not kept any more`), !keep).catch(
@@ -188,7 +195,10 @@ export class PersistentNode implements AsyncDisposable {
         throw error;
       },
     );
-    return within(`closing ${this.path}`, options, this.ending);
+    const what = `closing ${this.path}`;
+    const { signal, timeoutMs } = options;
+    if (this.mode !== "persistent" || keep) return cleanedUp(this.client, what, options, this.ending);
+    return within(what, { signal, timeoutMs: timeoutMs ?? CLEAN_UP_MS }, this.ending);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -232,7 +242,7 @@ export class PersistentNode implements AsyncDisposable {
         this.again = true;
         if (!isInterruption(error)) {
           this.firstly.reject(error as Error);
-          tell(this.events, "problem", error as Error);
+          this.tellProblem(error as Error);
         }
         const most = isInterruption(error) ? INTERRUPTION_PAUSE_MS_MAX : PAUSE_MS_MAX;
         const ms = Math.min(PAUSE_MS * 2 ** Math.min(failures++, 10), most);
@@ -336,7 +346,11 @@ export class PersistentNode implements AsyncDisposable {
     this.told = czxid;
     const whose = ephemeralOwner === 0n ? "" : ` by session ${formatSessionId(ephemeralOwner)}`;
     const text = `${at} was replaced${whose}: it is created again when that has gone`;
-    tell(this.events, "problem", new CoordinationError("NODE_EXISTS", text, { path: at }));
+    this.tellProblem(new CoordinationError("NODE_EXISTS", text, { path: at }));
+  }
+
+  private tellProblem(error: Error): void {
+    tellProblem(this.events as EventEmitter<{ problem: [Error] }>, error, error);
   }
 
   /** Whether the znode is this node's own: an ephemeral must belong to this session, and in the other modes it must be no ephemeral. */
@@ -427,12 +441,6 @@ export class PersistentNode implements AsyncDisposable {
       await ifThere(client.delete(at, { version: stat.version }));
     });
   }
-}
-
-function bytesOf(data: Uint8Array | string): Uint8Array {
-  if (typeof data === "string") return Buffer.from(data);
-  if (!(data instanceof Uint8Array)) throw bad(`Data must be a string or bytes, not ${typeof data}.`);
-  return Uint8Array.from(data);
 }
 
 function bad(message: string, path?: string): CoordinationError {

@@ -8,6 +8,7 @@ import { PersistentNode } from "../nodes/persistent-node.ts";
 import { pause } from "../support/bell.ts";
 import { isInterruption } from "../support/calls.ts";
 import { positiveInteger } from "../support/checks.ts";
+import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
@@ -143,15 +144,15 @@ export class SetPartitioner implements AsyncDisposable {
   }
 
   /**
-   * Says that the work on the share has ended. Its items are given up, and another share is allocated. Resolves when the items are free.
-   * Does nothing if the member owns nothing.
+   * Says that the work on the share has ended. Its items are given up, and another share is allocated. Resolves when the items are free, or
+   * after 3 seconds without an answer of the servers. Does nothing if the member owns nothing.
    */
   async release(options: WaitOptions = {}): Promise<void> {
     if (this.current !== "acquired" && this.current !== "release") return;
     const { freed } = this;
     this.round.abort();
     this.ended.resolve();
-    await within(`releasing the share of ${this.path}`, options, freed.promise);
+    await cleanedUp(this.client, `releasing the share of ${this.path}`, options, freed.promise);
   }
 
   /** The states from now on. The iterator ends with `closed`, or throws the error that the member failed with. */
@@ -193,10 +194,13 @@ export class SetPartitioner implements AsyncDisposable {
     }
   }
 
-  /** Gives up the share, after the work of `run` if there is any, and leaves. Resolves when others can take over. */
+  /**
+   * Gives up the share, after the work of `run` if there is any, and leaves. Resolves when others can take over, or when the servers have not
+   * answered for 3 seconds after the work: others take over when the session has ended.
+   */
   async close(options: WaitOptions = {}): Promise<void> {
     if (!this.hasEnded) this.end("closed");
-    await within(`closing ${this.path}`, options, this.running);
+    await cleanedUp(this.client, `closing ${this.path}`, options, this.running, this.ended.promise);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -236,7 +240,7 @@ export class SetPartitioner implements AsyncDisposable {
     }
     // Other members may wait for locks that this one has left behind, so remove those first.
     await this.leftovers.gone();
-    await Promise.all([this.party.close(), this.member.close()]);
+    await Promise.all([this.party.close(), this.member.close(FOR_CERTAIN)]);
   }
 
   /** Waits until the members have stayed the same for long enough, this one is among them, and no two have the same identifier. */
@@ -255,7 +259,8 @@ export class SetPartitioner implements AsyncDisposable {
 
   /** One round: takes the locks of this member's share, and ends when the share has been given up. */
   private async turn(members: readonly string[]): Promise<void> {
-    const stop = AbortSignal.any([this.round.signal, this.closing.signal]);
+    // The end of this member aborts the round, too.
+    const stop = this.round.signal;
     const items = this.itemsOf(members);
     const locks = await this.lockAll(items, stop);
     try {
@@ -290,13 +295,15 @@ export class SetPartitioner implements AsyncDisposable {
     const locks: Lock[] = [];
     const left = [...items];
     const failed = new AbortController();
-    const signal = AbortSignal.any([stop, failed.signal]);
+    const unfollow = follow(failed, [stop]);
+    const { signal } = failed;
     const worker = async () => {
       for (let item = left.shift(); item !== undefined; item = left.shift()) locks.push(await this.lock(item, signal));
     };
     const workers = Array.from({ length: Math.min(LOCKS, items.length) }, worker);
     for (const each of workers) each.catch(() => failed.abort());
     const results = await Promise.allSettled(workers);
+    unfollow();
     const failures = results.filter((result) => result.status === "rejected").map(({ reason }) => reason as unknown);
     if (failures.length === 0) return locks;
     await Promise.all(locks.map((lock) => this.unlock(lock)));
@@ -378,7 +385,7 @@ export class SetPartitioner implements AsyncDisposable {
     this.failure = error;
     this.client.events.off("state", this.onState);
     this.become(state);
-    this.feed.close(error);
+    this.feed.close(error, this.working || this.waiters.length > 0);
     this.closing.abort();
     this.round.abort();
     if (!this.working) this.ended.resolve();

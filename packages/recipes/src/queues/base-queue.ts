@@ -5,14 +5,15 @@
 
 import { type Acl, type Client, CoordinationError, isCoordinationError, TransactionError } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
-import { persist, unwatch } from "../support/calls.ts";
+import { ifThere, persist, unwatch } from "../support/calls.ts";
 import { bytesCodec, type Codec } from "../support/codec.ts";
 import { inLine } from "../support/line.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
 import { limit, type WaitOptions } from "../support/waiting.ts";
 import { type ConsumeOptions, Consumer, type Handler } from "./consumer.ts";
+import { type FailedItem, originalName, REASON, readReason } from "./failed.ts";
 import type { Found, QueueHost } from "./host.ts";
-import { frameAll, inOrder, type Layout } from "./layout.ts";
+import { frameAll, inOrder, type Layout, prefixOf } from "./layout.ts";
 
 export interface QueueOptions<T> {
   /** How items are stored in their znodes. Default: as the bytes themselves. */
@@ -27,6 +28,8 @@ export interface QueueOptions<T> {
    * was lost from being done twice. All users of a queue must have the same path. Default: the queue's path and `-locks`.
    */
   readonly locksPath?: string | undefined;
+  /** The parent of the items that have failed for good, see {@link BaseQueue.failures}. Default: the queue's path and `-failed`. */
+  readonly failedPath?: string | undefined;
   /** The ACL of all znodes. Default: the client's. */
   readonly acl?: readonly Acl[] | undefined;
 }
@@ -38,6 +41,7 @@ export abstract class BaseQueue<T> {
   readonly client: Client;
   readonly path: string;
   readonly locksPath: string;
+  readonly failedPath: string;
   private readonly layout: Layout;
   private readonly codec: Codec<T>;
   private readonly maxItems: number;
@@ -55,6 +59,7 @@ export abstract class BaseQueue<T> {
     this.client = client;
     this.path = path;
     this.locksPath = options.locksPath ?? `${path}-locks`;
+    this.failedPath = options.failedPath ?? `${path}-failed`;
     this.layout = layout;
     this.codec = codec;
     this.maxItems = maxItems;
@@ -131,17 +136,21 @@ export abstract class BaseQueue<T> {
    * once: if this process dies or its session expires, the lock goes with the session, and another consumer gets the item. So a handler may
    * see an item twice, and a handler that was paused may still work when another has begun: see `context.signal` and `context.token`.
    *
-   * Resolves when `signal` has been aborted and all handlers have ended. The items that they finished are deleted. Before that it goes on
-   * through broken connections and expired sessions.
+   * An item whose handler throws is tried again after a pause that grows, and `attemptsMax` or `onFailure` say when it has failed for good.
+   *
+   * Resolves when `signal` has been aborted and all handlers have ended. The items that they finished are deleted. If the servers do not
+   * answer for 3 seconds, that goes on in the background, and what is left of it at the end of the session is handled again. Before the end,
+   * `consume` goes on through broken connections and expired sessions.
    *
    * @throws CoordinationError that is not the fault of the connection or the session: `NO_AUTH`, `CLOSED` …
    */
   async consume(handler: Handler<T>, options: ConsumeOptions = {}): Promise<void> {
-    const { client, path, locksPath, acl, layout } = this;
+    const { client, path, locksPath, failedPath, acl, layout } = this;
     const host: QueueHost<T> = {
       client,
       path,
       locksPath,
+      failedPath,
       acl,
       layout,
       find: (bell, signal) => this.find(bell, signal),
@@ -149,6 +158,58 @@ export abstract class BaseQueue<T> {
       decode: (payload) => this.codec.decode(payload),
     };
     await new Consumer(host, handler, options).run();
+  }
+
+  /** The items that have failed for good, in the order in which they were put: see `attemptsMax` and `fail` of {@link ConsumeOptions}. */
+  failures(options?: WaitOptions): Promise<readonly FailedItem<T>[]> {
+    return limit(`reading ${this.failedPath}`, options, async (signal) => {
+      const { client, failedPath } = this;
+      const found = await persist(signal, () => ifThere(client.getChildren(failedPath, { signal })));
+      const names = (found?.children ?? []).filter((name) => originalName(name) !== undefined).sort();
+      const read = (path: string) => persist(signal, () => ifThere(client.get(path, { signal })));
+      const all = names.map(async (name) => {
+        const path = `${failedPath}/${name}`;
+        const [failed, reason] = await Promise.all([read(path), read(`${path}/${REASON}`)]);
+        if (failed === undefined) return undefined;
+        return { path, item: this.decoded(failed.data), ...readReason(reason?.data), failedMs: failed.stat.ctimeMs };
+      });
+      return (await Promise.all(all)).filter((failed) => failed !== undefined);
+    });
+  }
+
+  /** Puts an item of {@link failures} back at the end of the queue, once. Returns false if it has gone. */
+  restore({ path }: Pick<FailedItem<T>, "path">, options?: WaitOptions): Promise<boolean> {
+    const name = originalName(path.slice(this.failedPath.length + 1));
+    if (name === undefined || !path.startsWith(`${this.failedPath}/`))
+      return Promise.reject(badArgument(`${path} is no failed item of ${this.path}.`, path));
+    return limit(`restoring ${path}`, options, async (signal) => {
+      const failed = await persist(signal, () => ifThere(this.client.get(path, { signal })));
+      if (failed === undefined) return false;
+      const item = `${this.path}/${prefixOf(name)}`;
+      try {
+        await this.commit(
+          (transaction) =>
+            transaction
+              .delete(`${path}/${REASON}`)
+              .delete(path)
+              .create(item, failed.data, { sequential: true, acl: this.acl }),
+          signal,
+        );
+        return true;
+      } catch (error) {
+        if (error instanceof TransactionError && isCoordinationError(error, "NO_NODE")) return false;
+        throw error;
+      }
+    });
+  }
+
+  private decoded(data: Buffer): T | undefined {
+    try {
+      const [payload] = this.layout.unframe(data);
+      return payload && this.codec.decode(payload);
+    } catch {
+      return undefined;
+    }
   }
 
   /** @internal Puts items, all or none. */

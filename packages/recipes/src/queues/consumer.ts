@@ -15,11 +15,14 @@ import {
 } from "@rookery/client";
 import { Bell, pause } from "../support/bell.ts";
 import { isInterruption, persist, withGrace } from "../support/calls.ts";
-import { badArgument } from "../support/checks.ts";
+import { badArgument, positiveInteger } from "../support/checks.ts";
+import { cleanedUp } from "../support/cleaned-up.ts";
 import type { LossPolicy } from "../support/lease.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { deleteQuietly } from "../support/protected-create.ts";
-import { abortable } from "../support/waiting.ts";
+import { warn } from "../support/tell.ts";
+import { abortable, follow } from "../support/waiting.ts";
+import { failedName, REASON, reasonOf } from "./failed.ts";
 import type { QueueHost } from "./host.ts";
 import { prefixOf } from "./layout.ts";
 
@@ -34,35 +37,60 @@ export interface ItemContext {
   readonly signal: AbortSignal;
   /** A fencing token: the zxid that created the lock. A consumer that gets the same item later has a higher one. */
   readonly token: Zxid;
+  /**
+   * 1 for the first attempt at this item. An attempt counts if it failed and the item was left in its place (`retry`). A process that died
+   * in the middle of one does not count.
+   */
+  readonly attempt: number;
 }
 
 export type Handler<T> = (item: T, context: ItemContext) => Promise<unknown> | unknown;
 
 /**
- * `requeue` puts a new item at the end. `release` leaves the item where it is, for the next consumer. `delete` removes the item, so that
- * nobody gets it again.
+ * - `retry` leaves the item in its place, and nobody gets it for a time that doubles with each failure.
+ * - `fail` moves the item to the queue's `failedPath`, where {@link BaseQueue.failures} finds it.
+ * - `requeue` puts a new item at the end, whose attempts are counted anew.
+ * - `release` leaves the item where it is, for the next consumer at once.
+ * - `delete` removes the item, so that nobody gets it again.
  */
-export type FailureDecision = "requeue" | "release" | "delete";
+export type FailureDecision = "retry" | "fail" | "requeue" | "release" | "delete";
 
 export interface ConsumeOptions {
   /** Aborting it ends `consume`: no further item is begun. */
   readonly signal?: AbortSignal | undefined;
-  /** How many items are worked on at a time, a positive integer. With the default of 1 the items are worked off in order. */
-  readonly concurrency?: number | undefined;
   /**
-   * Decides about an item whose handler has thrown, or that cannot be decoded. An error of this function ends `consume`. Default:
-   * `requeue`.
+   * How many items are worked on at a time, a positive integer. With the default of 1 the items are worked off in order. A function can
+   * change the number while `consume` runs. It is asked before each item, and each second while all places are taken. With 0 no item is
+   * begun.
+   */
+  readonly concurrency?: number | (() => number) | undefined;
+  /**
+   * After so many failed attempts the decision is `fail` where it would have been `retry`. A positive integer. Default: no bound.
+   */
+  readonly attemptsMax?: number | undefined;
+  /**
+   * Decides about an item whose handler has thrown, or that cannot be decoded. An error of this function ends `consume`. Default: `retry`.
+   * Without this function each error is shown as a warning of the process.
    */
   readonly onFailure?:
     | ((error: unknown, context: ItemContext) => FailureDecision | Promise<FailureDecision>)
     | undefined;
   /**
-   * After a failure, one of the `concurrency` places stays taken for this long, in milliseconds, so that a bad item does not spin. Default
-   * 1000.
+   * After a failure, one of the `concurrency` places stays taken for this long, in milliseconds, so that a bad item does not spin. This is
+   * also how long the item rests after its first `retry`. Default 1000.
    */
   readonly failurePauseMs?: number | undefined;
+  /** The longest rest of an item between two attempts, in milliseconds. If its consumer ends meanwhile, the rest does, too. Default 300_000. */
+  readonly failurePauseMsMax?: number | undefined;
   /** When a lock counts as lost. Default `connection`. */
   readonly lossPolicy?: LossPolicy | undefined;
+}
+
+/** An item as it was read. */
+interface Item {
+  readonly data: Buffer;
+  /** How often the znode was written: once for each attempt that failed. */
+  readonly version: number;
 }
 
 interface Lock {
@@ -79,32 +107,42 @@ export class Consumer<T> {
   private readonly client: Client;
   private readonly handler: Handler<T>;
   private readonly options: ConsumeOptions;
-  private readonly concurrency: number;
+  private readonly places: () => number;
+  private readonly attemptsMax: number;
   private readonly failurePauseMs: number;
+  private readonly failurePauseMsMax: number;
   private readonly lossPolicy: LossPolicy;
   /** Aborted when no further item may be begun. */
   private readonly stop = new AbortController();
   private failure: { readonly error: unknown } | undefined;
-  private readonly running = new Set<Promise<void>>();
+  /** The items in work, until nothing of them is left to do on the servers. */
+  private readonly running = new Set<Promise<unknown>>();
+  /** The same items, until their handlers have ended. */
+  private readonly handling = new Set<Promise<unknown>>();
+  /** The items that rest between two attempts. This consumer keeps their locks. */
+  private readonly resting = new Set<Promise<unknown>>();
   private readonly held = new Set<Lock>();
   /** True if an item was locked and not begun. The next item to lock must then be looked for anew. */
   private hasPutBack = false;
 
   constructor(host: QueueHost<T>, handler: Handler<T>, options: ConsumeOptions) {
-    const { concurrency = 1, failurePauseMs = 1000, lossPolicy = "connection" } = options;
+    const { concurrency = 1, attemptsMax = Number.POSITIVE_INFINITY, lossPolicy = "connection" } = options;
+    const { failurePauseMs = 1000, failurePauseMsMax = 300_000 } = options;
     if (typeof handler !== "function") throw badArgument("handler must be a function that takes an item.");
-    if (!Number.isInteger(concurrency) || concurrency < 1)
-      throw badArgument(`concurrency is ${String(concurrency)}: it must be a positive integer.`);
-    if (!(failurePauseMs >= 0))
-      throw badArgument(`failurePauseMs is ${String(failurePauseMs)}: it must be a number of ms from 0.`);
+    if (typeof concurrency !== "function") positiveInteger("concurrency", concurrency);
+    if (attemptsMax !== Number.POSITIVE_INFINITY) positiveInteger("attemptsMax", attemptsMax);
+    for (const [name, ms] of Object.entries({ failurePauseMs, failurePauseMsMax }))
+      if (!(ms >= 0)) throw badArgument(`${name} is ${String(ms)}: it must be a number of ms from 0.`);
     if (lossPolicy !== "connection" && lossPolicy !== "session")
       throw badArgument(`lossPolicy is ${String(lossPolicy)}: it must be "connection" or "session".`);
     this.host = host;
     this.client = host.client;
     this.handler = handler;
     this.options = options;
-    this.concurrency = concurrency;
+    this.places = typeof concurrency === "function" ? () => checkedPlaces(concurrency()) : () => concurrency;
+    this.attemptsMax = attemptsMax;
     this.failurePauseMs = failurePauseMs;
+    this.failurePauseMsMax = failurePauseMsMax;
     this.lossPolicy = lossPolicy;
   }
 
@@ -122,7 +160,9 @@ export class Consumer<T> {
       if (!this.stop.signal.aborted) this.fail(error);
     } finally {
       this.host.unwatch(bell);
-      await Promise.all(this.running);
+      const handled = Promise.all(this.handling);
+      const settled = Promise.all(this.running).then(() => Promise.all(this.resting));
+      await cleanedUp(this.client, `consuming ${this.host.path}`, undefined, settled, handled);
       this.client.events.off("state", onState);
       if (signal !== undefined) offAbort(signal, stop);
     }
@@ -134,8 +174,8 @@ export class Consumer<T> {
     const { signal } = this.stop;
     let names: string[] = [];
     while (!signal.aborted) {
-      if (running.size >= this.concurrency) {
-        await abortable(Promise.race(running), signal);
+      if (running.size >= this.places()) {
+        await this.placeFree(signal);
         continue;
       }
       // Items that come in order stay in order. In other queues, an item that has just come may be the first.
@@ -152,16 +192,44 @@ export class Consumer<T> {
       const lock = await this.lock(names.shift() as string);
       if (lock === undefined) continue;
       if (signal.aborted) {
-        await this.release(lock);
+        this.settle(this.release(lock));
         return;
       }
-      const work = this.work(lock).then(
-        () => {},
-        (error) => this.fail(error),
-      );
-      running.add(work);
-      void work.then(() => running.delete(work));
+      const handled = this.handle(lock);
+      this.track(this.handling, handled);
+      this.settle(handled.then((settle) => settle()));
     }
+  }
+
+  /** Resolves when an item is done with, or when a `concurrency` that can change is to be looked at again. */
+  private async placeFree(signal: AbortSignal): Promise<void> {
+    const { running } = this;
+    if (typeof this.options.concurrency !== "function") {
+      await abortable(Promise.race(running), signal);
+      return;
+    }
+    const woken = new AbortController();
+    const unfollow = follow(woken, [signal]);
+    try {
+      await Promise.race([...running, pause(PLACES_LOOK_MS, woken.signal)]);
+    } finally {
+      unfollow();
+      woken.abort();
+    }
+  }
+
+  /** Takes one of the `concurrency` places until `work` has ended. */
+  private settle(work: Promise<void>): void {
+    this.track(
+      this.running,
+      work.catch((error) => this.fail(error)),
+    );
+  }
+
+  private track(all: Set<Promise<unknown>>, work: Promise<unknown>): void {
+    const ended = work.catch(() => {});
+    all.add(ended);
+    void ended.then(() => all.delete(ended));
   }
 
   private fail(error: unknown): void {
@@ -179,54 +247,121 @@ export class Consumer<T> {
 
   // ── One item ───────────────────────────────────────────────────────────────────────────────────────────────
 
-  private async work(lock: Lock): Promise<void> {
+  /** Gives an item to the handler. Resolves with what is to be done about the item then. */
+  private async handle(lock: Lock): Promise<() => Promise<void>> {
     const { signal } = lock.loss;
-    const context: ItemContext = { path: this.itemPath(lock.name), signal, token: lock.token };
     this.held.add(lock);
     this.onState(this.client.state);
-    let data: Buffer | undefined;
+    let item: Item | undefined;
+    let context = contextOf(this.itemPath(lock.name), signal, lock.token, 1);
     try {
-      data = await this.read(lock.name);
+      item = await this.read(lock.name);
       // The lock was lost meanwhile, so do not begin. The item is free as before, and first in line.
       if (signal.aborted) this.hasPutBack = true;
-      if (data === undefined || signal.aborted) {
-        await this.release(lock);
-        return;
-      }
-      for (const payload of this.host.layout.unframe(data)) await this.handler(this.host.decode(payload), context);
+      if (item === undefined || signal.aborted) return () => this.release(lock);
+      context = contextOf(context.path, signal, lock.token, item.version + 1);
+      for (const payload of this.host.layout.unframe(item.data)) await this.handler(this.host.decode(payload), context);
     } catch (error) {
-      await this.onFailure(lock, data, error, context);
-      return;
+      return this.onFailure(lock, item, error, context);
     } finally {
       this.held.delete(lock);
     }
-    await this.finish(lock, (transaction) => transaction);
+    return () => this.finish(lock, (transaction) => transaction);
   }
 
-  private async onFailure(lock: Lock, data: Buffer | undefined, error: unknown, context: ItemContext): Promise<void> {
-    const { path, acl } = this.host;
+  private async onFailure(
+    lock: Lock,
+    item: Item | undefined,
+    error: unknown,
+    context: ItemContext,
+  ): Promise<() => Promise<void>> {
     let decision: FailureDecision;
     try {
       // The item could not be read, which is not the handler's fault.
-      if (data === undefined) throw error;
-      decision = (await this.options.onFailure?.(error, context)) ?? "requeue";
+      if (item === undefined) throw error;
+      decision = (await this.options.onFailure?.(error, context)) ?? "retry";
+      if (decision === "retry" && context.attempt >= this.attemptsMax) decision = "fail";
+      if (this.options.onFailure === undefined) warn(`${context.path}: attempt ${context.attempt} failed`, error);
     } catch (failure) {
-      await this.release(lock);
-      throw failure;
+      return async () => {
+        await this.release(lock);
+        // Nobody needs an item any more that could not be read before the end.
+        if (item !== undefined || !this.stop.signal.aborted) throw failure;
+      };
     }
-    if (decision === "release") await this.release(lock);
-    else if (decision === "delete") await this.finish(lock, (transaction) => transaction);
-    else
-      await this.finish(lock, (transaction) =>
-        transaction.create(`${path}/${prefixOf(lock.name)}`, data, { sequential: true, acl }),
-      );
-    await pause(this.failurePauseMs, this.stop.signal).catch(() => {});
+    return async () => {
+      await this.decided(decision, lock, item, error);
+      await pause(this.failurePauseMs, this.stop.signal).catch(() => {});
+    };
   }
 
-  private read(name: string): Promise<Buffer | undefined> {
-    return persist(undefined, async () => {
+  private async decided(decision: FailureDecision, lock: Lock, item: Item, error: unknown): Promise<void> {
+    const { path, acl } = this.host;
+    switch (decision) {
+      case "retry":
+        return this.retry(lock, item);
+      case "fail":
+        return this.setAside(lock, item, error);
+      case "release":
+        return this.release(lock);
+      case "delete":
+        return this.finish(lock, (transaction) => transaction);
+      case "requeue":
+        return this.finish(lock, (transaction) =>
+          transaction.create(`${path}/${prefixOf(lock.name)}`, item.data, { sequential: true, acl }),
+        );
+      default:
+        await this.release(lock);
+        throw badArgument(
+          `onFailure returned ${String(decision)}: it must be retry, fail, requeue, release or delete, or nothing.`,
+        );
+    }
+  }
+
+  /** Counts the attempt, and keeps the lock while the item rests. The item takes none of the places meanwhile. */
+  private async retry(lock: Lock, { data, version }: Item): Promise<void> {
+    await persist(undefined, async () => {
       try {
-        return (await this.client.get(this.itemPath(name))).data;
+        await this.client.set(this.itemPath(lock.name), data, { version });
+      } catch (error) {
+        // An earlier try was applied, or somebody took the item in spite of the lock.
+        if (!isCoordinationError(error, "BAD_VERSION", "NO_NODE")) throw error;
+      }
+    });
+    const ms = Math.min(this.failurePauseMs * 2 ** Math.min(version, 30), this.failurePauseMsMax);
+    const rest = async () => {
+      await pause(ms, this.stop.signal).catch(() => {});
+      await this.release(lock);
+    };
+    this.track(
+      this.resting,
+      rest().catch((error) => this.fail(error)),
+    );
+  }
+
+  /** Moves an item that has failed for good to where people find it, with the reason below it. */
+  private async setAside(lock: Lock, item: Item, error: unknown): Promise<void> {
+    const { failedPath, acl } = this.host;
+    const path = `${failedPath}/${failedName(lock.name, lock.token)}`;
+    const reason = reasonOf(error, item.version + 1);
+    await persist(undefined, () => this.client.ensurePath(failedPath, { acl }));
+    try {
+      await this.finish(lock, (transaction) =>
+        transaction.create(path, item.data, { acl }).create(`${path}/${REASON}`, reason, { acl }),
+      );
+    } catch (failure) {
+      // With its reason the item does not fit into one request.
+      if (!isCoordinationError(failure, "REQUEST_TOO_LARGE")) throw failure;
+      await this.retry(lock, item);
+    }
+  }
+
+  private read(name: string): Promise<Item | undefined> {
+    const { signal } = this.stop;
+    return persist(signal, async () => {
+      try {
+        const { data, stat } = await this.client.get(this.itemPath(name), { signal });
+        return { data, version: stat.version };
       } catch (error) {
         if (isCoordinationError(error, "NO_NODE")) return undefined;
         throw error;
@@ -255,13 +390,13 @@ export class Consumer<T> {
         } catch (error) {
           if (error instanceof TransactionError) {
             if (error.index === 1 && error.code === "NODE_EXISTS")
-              return mayBeOurs ? await this.ownLock(name, path, id) : undefined;
+              return mayBeOurs ? await this.ownLock(name, path, id, signal) : undefined;
             if (error.index === 0 && error.code === "NO_NODE") {
               if (mayBeOurs) this.releaseIfOurs(name, path, id);
               return undefined;
             }
             if (error.index !== 1 || error.code !== "NO_NODE") throw error;
-            await this.ensureLocks();
+            await this.ensureLocks(signal);
           } else {
             if (isCoordinationError(error) && error.outcome === "unknown") mayBeOurs = true;
             if (!isInterruption(error)) throw error;
@@ -279,10 +414,10 @@ export class Consumer<T> {
   }
 
   /** The lock that an earlier try has created, if it did. A lock of an expired session goes by itself. */
-  private ownLock(name: string, path: string, id: string): Promise<Lock | undefined> {
-    return persist(undefined, async () => {
+  private ownLock(name: string, path: string, id: string, signal?: AbortSignal): Promise<Lock | undefined> {
+    return persist(signal, async () => {
       try {
-        const { data, stat } = await this.client.get(path);
+        const { data, stat } = await this.client.get(path, { signal });
         if (data.toString() !== id || stat.ephemeralOwner !== this.client.sessionId) return undefined;
         return this.lockOf(name, path, stat.czxid);
       } catch (error) {
@@ -349,9 +484,9 @@ export class Consumer<T> {
     }
   }
 
-  private ensureLocks(): Promise<void> {
+  private ensureLocks(signal?: AbortSignal): Promise<void> {
     const { locksPath, acl } = this.host;
-    return persist(undefined, () => this.client.ensurePath(locksPath, { container: true, acl }));
+    return persist(signal, () => this.client.ensurePath(locksPath, { container: true, acl, signal }));
   }
 
   private itemPath(name: string): string {
@@ -365,6 +500,19 @@ const SESSION_ENDS: ReadonlyMap<SessionState, CoordinationErrorCode> = new Map<S
   ["auth-failed", "AUTH_FAILED"],
   ["closed", "CLOSED"],
 ]);
+
+/** How often a `concurrency` that can change is looked at while all places are taken, in milliseconds. */
+const PLACES_LOOK_MS = 1000;
+
+function checkedPlaces(places: number): number {
+  if (Number.isInteger(places) && places >= 0) return places;
+  throw badArgument(`concurrency returned ${String(places)}: it must be an integer from 0.`);
+}
+
+function contextOf(path: string, signal: AbortSignal, token: Zxid, attempt: number): ItemContext {
+  const context = { path, signal, token, attempt };
+  return Object.defineProperty(context, "toJSON", { value: () => ({ path, token: String(token), attempt }) });
+}
 
 const PAUSE_MS = 20;
 const PAUSE_MS_MAX = 1000;

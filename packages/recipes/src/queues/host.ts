@@ -14,6 +14,8 @@ export interface QueueHost<T> {
   readonly client: Client;
   readonly path: string;
   readonly locksPath: string;
+  /** The parent of the items that have failed for good. */
+  readonly failedPath: string;
   readonly acl: readonly Acl[] | undefined;
   readonly layout: Layout;
   find(bell: Bell | undefined, signal: AbortSignal | undefined): Promise<Found>;

@@ -2,6 +2,7 @@
 export { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
 export type { ConsumeOptions, FailureDecision, Handler, ItemContext } from "./consumer.ts";
 export { type DelayOptions, DelayQueue } from "./delay-queue.ts";
+export type { FailedItem } from "./failed.ts";
 export { IdQueue } from "./id-queue.ts";
 export { type PriorityOptions, PriorityQueue } from "./priority-queue.ts";
 export { Queue } from "./queue.ts";

@@ -1,5 +1,5 @@
 /** How items are named and framed: the layouts of ZooKeeper's own queue, of Curator and of kazoo. */
-import { CoordinationError } from "@rookery/client";
+import { CoordinationError, ownBytes } from "@rookery/client";
 
 export interface Layout {
   /** What the name of every item begins with. */
@@ -103,7 +103,7 @@ function unframeAll(data: Buffer): Buffer[] {
     if (code !== ITEM || at + 5 > data.length) throw notAFrame(`byte ${at} begins no item`);
     const length = data.readInt32BE(at + 1);
     if (length < 0 || at + 5 + length > data.length) throw notAFrame(`the item at byte ${at} has ${length} bytes`);
-    payloads.push(data.subarray(at + 5, at + 5 + length));
+    payloads.push(ownBytes(data.subarray(at + 5, at + 5 + length)));
     at += 5 + length;
   }
 }

@@ -1,6 +1,7 @@
 /** Tells changes to many readers. Each reader has an iterator of its own with a bounded buffer, and a mark where changes were dropped. */
 import { CoordinationError, offAbort, onAbort } from "@rookery/client";
 import { positiveInteger } from "./checks.ts";
+import { warn } from "./tell.ts";
 
 export interface ChangesOptions {
   /**
@@ -139,10 +140,15 @@ export class Feed<T> {
     }
   }
 
-  /** Ends all iterators, with `error` if there is one. */
-  close(error?: Error): void {
+  /**
+   * Ends all iterators, with `error` if there is one.
+   *
+   * @param isTold - Whether somebody else hears of the error. Otherwise the process warns of it if nobody iterates.
+   */
+  close(error?: Error, isTold = false): void {
     if (this.end !== undefined) return;
     this.end = { error };
+    if (error !== undefined && !isTold && this.readers.size === 0) warn("nothing is followed any more", error);
     for (const reader of [...this.readers]) reader.finish(error);
   }
 }

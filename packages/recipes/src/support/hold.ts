@@ -1,8 +1,9 @@
 /** A lease that is a place in a queue whose turn has come. */
 import { type Client, CoordinationError, offAbort, onAbort, type SessionState, type Zxid } from "@rookery/client";
+import { cleanedUp } from "./cleaned-up.ts";
 import type { Lease, LossPolicy } from "./lease.ts";
 import type { Place } from "./place.ts";
-import { type WaitOptions, within } from "./waiting.ts";
+import type { WaitOptions } from "./waiting.ts";
 
 /** A {@link Lease} whose holder others can ask to let go. */
 export interface LockLease extends Lease {
@@ -48,11 +49,16 @@ export class Hold implements LockLease {
   }
 
   release(options?: WaitOptions): Promise<void> {
-    return within(`releasing ${this.path}`, options, this.place.leave());
+    return cleanedUp(this.place.queue.client, `releasing ${this.path}`, options, this.place.leave());
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.release();
+  }
+
+  /** What `JSON.stringify` makes of a lease. JSON has no bigints, so the token is text there. */
+  toJSON(): { readonly path: string; readonly token: string } {
+    return { path: this.path, token: String(this.token) };
   }
 
   /** Ends the lease here, since it cannot be relied on any more. The znode stays until the release. */

@@ -12,7 +12,10 @@ import type { WaitOptions } from "./waiting.ts";
 export interface Lease extends AsyncDisposable {
   /** The holder's znode. */
   readonly path: string;
-  /** The fencing token: the zxid that created the holder's znode. It ascends from holder to holder. */
+  /**
+   * The fencing token: the zxid that created the holder's znode. It ascends from holder to holder. JSON has no bigints: write the lease itself,
+   * `JSON.stringify(lease)`, or `String(token)`.
+   */
   readonly token: Zxid;
   /**
    * Aborted as soon as the lease can no longer be relied on, see {@link LossPolicy}, or when it has been released. Its reason is a
@@ -21,9 +24,10 @@ export interface Lease extends AsyncDisposable {
    */
   readonly signal: AbortSignal;
   /**
-   * Lets go. The signal is aborted at once. Resolves when the znode is gone for certain, which takes a connection or the end of the
-   * session. Call this for a lost lease, too, since its znode may still be there and hold up others. The options limit only how long you
-   * wait: the znode goes all the same, as soon as there is a connection.
+   * Lets go. The signal is aborted at once. Resolves when the znode is gone, or after 3 seconds without an answer of the servers. The options
+   * change only how long you wait: the znode goes all the same, as soon as there is a connection or with the session. With `timeoutMs`, the
+   * call fails with `TIMEOUT` if the znode is not gone by then. Call this for a lost lease, too, since its znode may still be there and hold
+   * up others.
    */
   release(options?: WaitOptions): Promise<void>;
 }

@@ -294,10 +294,11 @@ export async function limitTurn<T>(
 
 async function inTheWay(client: Client, path: string): Promise<string> {
   if (client.state !== "connected") return `: the client is ${client.state}`;
-  const signal = AbortSignal.timeout(NAMING_MS);
   try {
-    const [name] = inOrder(await childrenOf(client, path, signal));
-    const first = name === undefined ? undefined : await contender(client, childPath(path, name), signal);
+    const first = await limit("naming the holder", { timeoutMs: NAMING_MS }, async (signal) => {
+      const [name] = inOrder(await childrenOf(client, path, signal));
+      return name === undefined ? undefined : contender(client, childPath(path, name), signal);
+    });
     if (first === undefined) return "";
     const who = first.id === "" ? "" : `${JSON.stringify(first.id)}, `;
     return `: it is held by ${who}session ${formatSessionId(first.session)}, ${first.path}`;

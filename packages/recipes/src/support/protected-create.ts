@@ -1,11 +1,7 @@
-/**
- * Creates znodes in such a way that a lost reply leaves none behind. The name carries a random id. After a broken connection, the client
- * looks for a znode with that id before it creates another. The layout is Curator's: `_c_<uuid>-<name>`.
- */
+/** Creates znodes in such a way that a lost reply leaves none behind, by the client's `protect`, and deletes znodes for certain. */
 
-import { randomUUID } from "node:crypto";
-import { type Acl, type Client, type CreateMode, type CreateResult, isCoordinationError } from "@rookery/client";
-import { cleanUp, ifThere, persist } from "./calls.ts";
+import type { Acl, Client, CreateMode, CreateResult } from "@rookery/client";
+import { cleanUp, ifThere } from "./calls.ts";
 import { Leftovers } from "./leftovers.ts";
 
 export interface ProtectedOptions {
@@ -33,67 +29,18 @@ export function plainName(name: string): string {
  *
  * @throws CoordinationError the error of the create.
  */
-export async function protectedCreate(
+export function protectedCreate(
   client: Client,
   parent: string,
   name: string,
   data: Uint8Array | string | undefined,
   options: ProtectedOptions = {},
 ): Promise<CreateResult> {
-  const { signal, parents = true, leftovers = new Leftovers(), ...rest } = options;
-  const id = randomUUID();
-  const path = `${parent === "/" ? "" : parent}/_c_${id}-${name}`;
-  let uncertain = false;
-  try {
-    return await persist(
-      signal,
-      async () => {
-        if (uncertain) {
-          const found = await findProtected(client, parent, id, signal);
-          if (found !== undefined) return found;
-          uncertain = false;
-        }
-        try {
-          return await client.create(path, data, { ...rest, parents: parents ? "container" : false, signal });
-        } catch (error) {
-          if (isCoordinationError(error) && error.outcome === "unknown") uncertain = true;
-          throw error;
-        }
-      },
-      (error) => isCoordinationError(error, "CONNECTION_LOSS"),
-    );
-  } catch (error) {
-    if (uncertain) leftovers.clear(() => deleteProtected(client, parent, id));
-    throw error;
-  }
-}
-
-async function findProtected(
-  client: Client,
-  parent: string,
-  id: string,
-  signal?: AbortSignal,
-): Promise<CreateResult | undefined> {
-  // The server that answers now may be behind the one that was asked first.
-  await client.sync(parent, { signal });
-  try {
-    const { children } = await client.getChildren(parent, { signal });
-    const name = children.find((child) => child.startsWith(`_c_${id}-`));
-    if (name === undefined) return undefined;
-    const path = `${parent === "/" ? "" : parent}/${name}`;
-    const stat = await client.exists(path, { signal });
-    return stat === undefined ? undefined : { path, stat };
-  } catch (error) {
-    if (isCoordinationError(error, "NO_NODE")) return undefined;
-    throw error;
-  }
-}
-
-/** Tries until nothing is left for certain. If that fails for good, the znode goes with the session. */
-function deleteProtected(client: Client, parent: string, id: string): Promise<void> {
-  return cleanUp(async () => {
-    const found = await findProtected(client, parent, id);
-    if (found !== undefined) await deleteQuietly(client, found.path);
+  const { parents = true, leftovers = new Leftovers(), ...rest } = options;
+  return client.create(`${parent === "/" ? "" : parent}/${name}`, data, {
+    ...rest,
+    parents: parents ? "container" : false,
+    protect: { onGivenUp: (remove) => leftovers.clear(remove) },
   });
 }
 

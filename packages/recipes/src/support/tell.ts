@@ -1,4 +1,5 @@
 import type { EventEmitter } from "node:events";
+import { isCoordinationError } from "@rookery/client";
 
 /** Calls every listener. An error in one of them stops neither the others nor the caller. */
 export function tell<Events extends Record<keyof Events, unknown[]>, Name extends keyof Events & string>(
@@ -12,6 +13,39 @@ export function tell<Events extends Record<keyof Events, unknown[]>, Name extend
     } catch (error) {
       throwLater(error);
     }
+}
+
+/**
+ * Tells a problem to the listeners of an event. If there are none, the process warns of it.
+ *
+ * @param error - The problem as an error.
+ */
+export function tellProblem<Event>(emitter: EventEmitter<{ problem: [Event] }>, event: Event, error: unknown): void {
+  if (emitter.listenerCount("problem") > 0) tell(emitter, "problem", event);
+  else warn("nobody listens to this problem", error);
+}
+
+/** The same warning is given again after this many milliseconds at the earliest. */
+const WARN_AGAIN_MS = 60_000;
+/** How many warnings are remembered. */
+const WARNINGS_MAX = 1000;
+const warnings = new Map<string, number>();
+
+/**
+ * Shows an error that nobody listens for as a warning of the process. Node writes warnings to the standard error output, and programs can
+ * take them with `process.on("warning")`.
+ */
+export function warn(about: string, error: unknown): void {
+  // The end of the client is no news to the program that has closed it.
+  if (isCoordinationError(error, "CLOSED")) return;
+  const { message = String(error), stack } = (error ?? {}) as Partial<Error>;
+  const text = `${about}: ${message}`;
+  const now = performance.now();
+  if (now - (warnings.get(text) ?? Number.NEGATIVE_INFINITY) < WARN_AGAIN_MS) return;
+  if (warnings.size >= WARNINGS_MAX) warnings.clear();
+  warnings.set(text, now);
+  const detail = stack === undefined ? {} : { detail: stack };
+  process.emitWarning(text, { type: "CoordinationWarning", code: "ROOKERY_UNHEARD", ...detail });
 }
 
 /** Reports an error of a listener or callback as an uncaught exception, so that its caller can go on. */

@@ -6,7 +6,10 @@ import { badArgument } from "./checks.ts";
 export interface WaitOptions {
   /** Aborting it ends the wait with `ABORTED`; `cause` is the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** How long to wait, in milliseconds from 0. After that the call fails with `TIMEOUT`. Default: no limit. */
+  /**
+   * How long to wait, in milliseconds from 0. After that the call fails with `TIMEOUT`. Default: no limit. Calls that release, leave or close
+   * have one of their own.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -91,8 +94,8 @@ export function aborted(signal: AbortSignal): Promise<void> {
 }
 
 /**
- * Aborts `controller` when one of `signals` is aborted, with the same reason. The returned function ends that. Callers' signals need it: on
- * Node 20, `AbortSignal.any` loses a signal of `AbortSignal.timeout` as soon as memory is collected.
+ * Aborts `controller` when one of `signals` is aborted, with the same reason. The returned function ends that. `AbortSignal.any` would not
+ * do: on Node 20 it loses a signal of `AbortSignal.timeout` as soon as memory is collected, and it knows only signals of its own realm.
  */
 export function follow(controller: AbortController, signals: readonly (AbortSignal | undefined)[]): () => void {
   const followed = signals

@@ -29,6 +29,7 @@ import {
   type Client,
   CoordinationError,
   isCoordinationError,
+  ownBytes,
   TransactionError,
   type Zxid,
 } from "@rookery/client";
@@ -373,7 +374,7 @@ function decodeRecord(id: string, path: string, bytes: Buffer, createdMs: number
   const { participants, decisionTimeoutMs, data } = value ?? {};
   if (!Array.isArray(participants) || !participants.every((name) => typeof name === "string")) throw malformed(path);
   if (typeof decisionTimeoutMs !== "number" || typeof data !== "string") throw malformed(path);
-  return { id, participants, data: Buffer.from(data, "base64"), decisionTimeoutMs, createdMs, zxid };
+  return { id, participants, data: ownBytes(Buffer.from(data, "base64")), decisionTimeoutMs, createdMs, zxid };
 }
 
 function malformed(path: string, cause?: unknown): CoordinationError {

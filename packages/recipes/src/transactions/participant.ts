@@ -4,8 +4,8 @@ import { type Acl, type Client, CoordinationError, isCoordinationError } from "@
 import { Bell, pause } from "../support/bell.ts";
 import { ifThere, persist, unwatch } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
-import { throwLater } from "../support/tell.ts";
-import { limit, type WaitOptions } from "../support/waiting.ts";
+import { throwLater, warn } from "../support/tell.ts";
+import { follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionRecord } from "./ledger.ts";
 
 /** A transaction as its participants see it. */
@@ -39,8 +39,8 @@ export interface ParticipantOptions {
    */
   readonly retryPauseMsMax?: number | undefined;
   /**
-   * Called with each error of a callback, and with any other error of a transaction. The id is "" for an error of the list. Default: errors
-   * are ignored.
+   * Called with each error of a callback, and with any other error of a transaction. The id is "" for an error of the list. Default: the
+   * process warns of each.
    */
   readonly onError?: ((error: unknown, id: string) => void) | undefined;
   /** The ACL of the znodes that this creates. Default: the client's. */
@@ -89,10 +89,10 @@ export class TransactionParticipant implements AsyncDisposable {
     this.ledger = new Ledger(client, path, options.acl);
     this.callbacks = callbacks;
     this.retryPauseMsMax = options.retryPauseMsMax ?? RETRY_PAUSE_MS_MAX;
-    const { onError } = options;
+    const { onError = (error, id) => warn(`the participant ${name}, transaction ${id || "unknown"}`, error) } = options;
     this.onError = (error, id) => {
       try {
-        onError?.(error, id);
+        onError(error, id);
       } catch (thrown) {
         // An error in `onError` does not stop the participant.
         throwLater(thrown);
@@ -209,11 +209,8 @@ export class TransactionParticipant implements AsyncDisposable {
     const untilMs = startMs + record.decisionTimeoutMs;
     const decided = new AbortController();
     const failed = new AbortController();
-    const deciding = ledger.awaitDecision(
-      record,
-      { countVotes: false, untilMs, bell: new Bell() },
-      AbortSignal.any([stop, failed.signal]),
-    );
+    const unfollow = [follow(failed, [stop]), follow(decided, [stop])];
+    const deciding = ledger.awaitDecision(record, { countVotes: false, untilMs, bell: new Bell() }, failed.signal);
     // `deciding` is awaited below, but it may fail while `prepare` runs.
     deciding.then(
       () => decided.abort(),
@@ -222,7 +219,7 @@ export class TransactionParticipant implements AsyncDisposable {
     try {
       let vote = await ledger.vote(id, name, stop);
       if (vote === undefined && (await ledger.decision(id, stop)) === undefined) {
-        vote = await this.prepare({ ...record, signal: AbortSignal.any([stop, decided.signal]) });
+        vote = await this.prepare({ ...record, signal: decided.signal });
         // No vote is cast if the participant stops meanwhile. Nobody knows then what ended `prepare`, and the next process begins again.
         vote = await ledger.cast(id, name, vote, stop);
         // One vote to abort is enough, so decide at once.
@@ -231,6 +228,12 @@ export class TransactionParticipant implements AsyncDisposable {
     } catch (error) {
       failed.abort();
       throw error;
+    } finally {
+      void deciding
+        .catch(() => {})
+        .then(() => {
+          for (const end of unfollow) end();
+        });
     }
     return deciding;
   }

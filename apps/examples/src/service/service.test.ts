@@ -1,0 +1,114 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { connect } from "@rookery/client";
+import { startTestServer, type TestServer } from "@rookery/server/testing";
+import { describe, expect, it } from "vitest";
+import { usePrograms } from "../support/processes.ts";
+
+/** After so many milliseconds whoever runs containers kills a process that was told to end. */
+const LIMIT_MS = 10_000;
+const PATIENCE_MS = 60_000;
+
+/** What befalls a process before it is told to end. */
+const STATES: Readonly<Record<string, (server: TestServer) => Promise<unknown> | void>> = {
+  "while all is well": () => {},
+  "without a server": (server) => {
+    server.refuseConnections(true);
+    return server.dropConnections();
+  },
+  "while the network is silent": (server) => server.pause(),
+};
+
+describe("the example service", () => {
+  const programs = usePrograms("service");
+
+  /** The time that the process takes to end, ms, and how it ended. */
+  async function endOf(program: ReturnType<typeof programs.start>) {
+    const from = performance.now();
+    const ended = await program.end("SIGTERM");
+    return { ...ended, ms: performance.now() - from };
+  }
+
+  it.each(Object.keys(STATES))(
+    "ends in the middle of a job, which it finishes first: %s",
+    async (state) => {
+      await using server = await startTestServer();
+      const program = programs.start(server.connectString, "anna");
+      await program.said("anna leads");
+      const [, job] = await program.said(/anna works on job (\d+)/);
+      await STATES[state]?.(server);
+      const { ms, code, problems, output } = await endOf(program);
+      expect({ code, problems }).toEqual({ code: 0, problems: "" });
+      expect(output).toContain(`anna has done job ${job}.`);
+      expect(output).toMatch(/anna leads no more\.[\s\S]*anna has stopped\.\n$/);
+      expect(ms).toBeLessThan(LIMIT_MS);
+    },
+    PATIENCE_MS,
+  );
+
+  it.each(Object.keys(STATES))(
+    "ends while another process leads and there is nothing to do: %s",
+    async (state) => {
+      await using server = await startTestServer();
+      await using zk = await connect(server.connectString);
+      await zk.create("/examples/service/config/everyMs", "60000", { parents: true });
+      const leader = programs.start(server.connectString, "anna");
+      await leader.said("anna has done job 1");
+      const program = programs.start(server.connectString, "ben");
+      await expect.poll(async () => (await zk.getChildren("/examples/service/leader")).children.length).toBe(2);
+      await STATES[state]?.(server);
+      const { ms, code, problems } = await endOf(program);
+      expect({ code, problems }).toEqual({ code: 0, problems: "" });
+      expect(ms).toBeLessThan(LIMIT_MS);
+    },
+    PATIENCE_MS,
+  );
+
+  it(
+    "ends while it still looks for its first server",
+    async () => {
+      const silent = createServer();
+      const asked = once(silent, "connection");
+      await once(silent.listen(0, "127.0.0.1"), "listening");
+      const program = programs.start(`127.0.0.1:${(silent.address() as AddressInfo).port}`, "anna");
+      await asked;
+      const { ms, code } = await endOf(program);
+      silent.close();
+      expect(code).toBe(0);
+      expect(ms).toBeLessThan(LIMIT_MS);
+    },
+    PATIENCE_MS,
+  );
+
+  it(
+    "does every job though processes and the server are killed, and obeys new settings",
+    async () => {
+      await using server = await startTestServer();
+      const words = ["--session-timeout-ms", "2000"];
+      const anna = programs.start(server.connectString, "anna", ...words);
+      await anna.said("anna leads");
+      const ben = programs.start(server.connectString, "ben", ...words);
+      await ben.said("has done job");
+      await anna.end("SIGKILL");
+      await ben.said("ben leads");
+      await server.kill();
+      await server.start();
+      await using zk = await connect(server.connectString);
+      await zk.create("/examples/service/config/workers", "5", { parents: true });
+      await ben.said("ben has 5 workers now");
+      await ben.said("has done job");
+      await zk.create("/examples/service/config/everyMs", "60000");
+      await expect
+        .poll(async () => (await zk.getChildren("/examples/service/jobs")).children, { timeout: 20_000 })
+        .toEqual([]);
+      const { output } = await endOf(ben);
+      const done = new Set(
+        [...`${anna.output}${output}`.matchAll(/has done job (\d+)/g)].map(([, number]) => Number(number)),
+      );
+      const last = Number((await zk.get("/examples/service/numbers")).data);
+      // A job that was done just before its process was killed may be done again, and none is left out.
+      expect([...done].sort((a, b) => a - b)).toEqual(Array.from({ length: last }, (_, at) => at + 1));
+    },
+    PATIENCE_MS,
+  );
+});

@@ -1,0 +1,72 @@
+/** A service of several processes: all work jobs off, one of them leads and makes the jobs, and their settings change while they run. */
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  Config,
+  Counter,
+  type ItemContext,
+  jsonCodec,
+  LeaderSelector,
+  type Lease,
+  Queue,
+  setting,
+} from "@rookery/recipes";
+import { openClient, type Surroundings } from "../support/program.ts";
+import { runTogether } from "./together.ts";
+
+const ROOT = "/examples/service";
+const schema = {
+  workers: setting.number({ default: 2, min: 0, max: 100, integer: true }),
+  jobMs: setting.number({ default: 500, min: 0, max: 60_000 }),
+  everyMs: setting.number({ default: 250, min: 1, max: 60_000 }),
+};
+
+interface Job {
+  readonly number: number;
+}
+
+export async function runService({ name, ...surroundings }: Surroundings & { readonly name: string }): Promise<void> {
+  const { signal, out } = surroundings;
+  await using zk = await openClient(surroundings);
+  await using config = new Config(zk, `${ROOT}/config`, { schema });
+  await config.ready({ signal });
+  const jobs = new Queue(zk, `${ROOT}/jobs`, { codec: jsonCodec<Job>() });
+  const numbers = new Counter(zk, `${ROOT}/numbers`);
+
+  async function work({ number }: Job, { attempt }: ItemContext) {
+    out(`${name} works on job ${number}.`);
+    await sleep(config.values.jobMs);
+    if (number % 10 === 0 && attempt === 1) throw new Error(`job ${number} fails at first`);
+    out(`${name} has done job ${number}.`);
+  }
+
+  /** Called each time that this process leads. When the leadership is lost, what it waits for is aborted. */
+  async function lead({ signal: leading }: Lease) {
+    out(`${name} leads.`);
+    try {
+      for (;;) {
+        await jobs.offer({ number: await numbers.increment({ signal: leading }) }, { signal: leading });
+        await sleep(config.values.everyMs, undefined, { signal: leading });
+      }
+    } finally {
+      out(`${name} leads no more.`);
+    }
+  }
+
+  async function follow(stop: AbortSignal) {
+    for await (const change of config.changes({ signal: stop }))
+      if (change.type === "changed") out(`${name} has ${change.values.workers} workers now.`);
+  }
+
+  const onFailure = (error: unknown, { attempt }: ItemContext) => {
+    out(`${name}, attempt ${attempt}: ${(error as Error).message}.`);
+    return "retry" as const;
+  };
+  const consuming = { concurrency: () => config.values.workers, attemptsMax: 5, onFailure };
+  const leader = new LeaderSelector(zk, `${ROOT}/leader`, lead, { id: name, autoRequeue: true });
+  await runTogether(signal, [
+    (stop) => jobs.consume(work, { ...consuming, signal: stop }),
+    (stop) => leader.run({ signal: stop }),
+    follow,
+  ]);
+  out(`${name} has stopped.`);
+}

@@ -1,0 +1,174 @@
+/** What becomes of items whose handler throws. */
+import { type Client, isCoordinationError } from "@rookery/client";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { worldOfTest } from "../../test/world.ts";
+import { textCodec } from "../support/codec.ts";
+import { Deferred } from "../support/deferred.ts";
+import { type ConsumeOptions, DelayQueue, type ItemContext, PriorityQueue, Queue } from "./index.ts";
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+describe("an item whose handler throws", () => {
+  it("stays in its place, is counted, and rests for longer each time, whoever works on it", async () => {
+    const { client } = await worldOfTest();
+    const queue = new Queue(await client(), "/queue", { codec: textCodec });
+    await queue.offerAll(["bad", "good"]);
+    const stop = new AbortController();
+    const seen: string[] = [];
+    const times: number[] = [];
+    const work = (item: string, { attempt }: ItemContext) => {
+      seen.push(`${item} ${attempt}`);
+      if (item === "good") return;
+      times.push(performance.now());
+      if (attempt < 4) throw new Error("no");
+      stop.abort();
+    };
+    const options: ConsumeOptions = { signal: stop.signal, failurePauseMs: 60, onFailure: () => "retry" };
+    const other = new Queue(await client(), "/queue", { codec: textCodec });
+    await Promise.all([queue.consume(work, options), other.consume(work, options)]);
+    expect(seen.filter((each) => each !== "good 1")).toEqual(["bad 1", "bad 2", "bad 3", "bad 4"]);
+    expect(seen).toContain("good 1");
+    const [first = 0, second = 0, third = 0, fourth = 0] = times;
+    expect(second - first).toBeGreaterThanOrEqual(59);
+    expect(third - second).toBeGreaterThanOrEqual(119);
+    expect(fourth - third).toBeGreaterThanOrEqual(239);
+    expect(await queue.size()).toBe(0);
+  });
+
+  it("is free for others as soon as its consumer ends, and keeps its count", async () => {
+    const { client, children } = await worldOfTest();
+    const zk = await client();
+    const queue = new Queue(zk, "/queue", { codec: textCodec });
+    await queue.offer("bad");
+    const stop = new AbortController();
+    const fail = () => {
+      throw new Error("no");
+    };
+    const consuming = queue.consume(fail, { signal: stop.signal, failurePauseMs: 60_000, onFailure: () => "retry" });
+    await expect.poll(async () => (await zk.exists("/queue/qn-0000000000"))?.version).toBe(1);
+    stop.abort();
+    await consuming;
+    expect((await children("/queue-locks")).filter((name) => !name.endsWith("-mark"))).toEqual([]);
+    const next = new AbortController();
+    const attempts: number[] = [];
+    const work = (_: string, { attempt }: ItemContext) => {
+      attempts.push(attempt);
+      next.abort();
+    };
+    await queue.consume(work, next);
+    expect(attempts).toEqual([2]);
+  });
+
+  it.each(["queue", "priorities", "delays"])(
+    "fails for good after `attemptsMax`, and can be put back: %s",
+    async (kind) => {
+      vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+      const { client } = await worldOfTest();
+      const zk = await client();
+      const queue = await filled(zk, kind);
+      const stop = new AbortController();
+      let times = 0;
+      const fail = () => {
+        times++;
+        throw new Error("the table has no such column");
+      };
+      const failing = queue.consume(fail, { signal: stop.signal, failurePauseMs: 1, attemptsMax: 3 });
+      await vi.waitFor(async () => expect(await queue.failures()).toHaveLength(1), 10_000);
+      stop.abort();
+      await failing;
+      expect(times).toBe(3);
+      expect(await queue.size()).toBe(0);
+      const [failed] = await queue.failures();
+      expect(failed).toMatchObject({
+        item: "job",
+        attempts: 3,
+        error: expect.stringContaining("no such column"),
+        path: expect.stringMatching(/^\/queue-failed\//),
+      });
+      expect(Math.abs((failed?.failedMs ?? 0) - Date.now())).toBeLessThan(60_000);
+      expect(failed && (await queue.restore(failed))).toBe(true);
+      expect(failed && (await queue.restore(failed))).toBe(false);
+      expect(await queue.failures()).toEqual([]);
+      expect(await queue.take()).toBe("job");
+    },
+  );
+
+  it("is what `restore` puts back, and nothing else", async () => {
+    const { client } = await worldOfTest();
+    const queue = new Queue(await client(), "/queue");
+    for (const path of ["/queue/qn-0000000001", "/queue-failed/other", "/elsewhere/qn-0000000001-a"])
+      await expect(queue.restore({ path })).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+  });
+
+  it("is seen by a warning of the process, unless `onFailure` is there to hear of it", async () => {
+    const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const { client } = await worldOfTest();
+    const queue = new Queue(await client(), "/queue");
+    const failOnce = async (error: string, options: ConsumeOptions) => {
+      await queue.offer("job");
+      const stop = new AbortController();
+      const fail = () => {
+        stop.abort();
+        throw new Error(error);
+      };
+      await queue.consume(fail, { ...options, signal: stop.signal });
+    };
+    await failOnce("nobody knows", {});
+    await failOnce("somebody knows", { onFailure: () => "delete" });
+    const texts = warnings.mock.calls.map(([text]) => String(text));
+    expect(texts).toEqual([expect.stringMatching(/^\/queue\/qn-\d+: attempt 1 failed: nobody knows$/)]);
+  });
+});
+
+it("the number of items in work can change while a queue is worked off", async () => {
+  const { client } = await worldOfTest();
+  const queue = new Queue(await client(), "/queue");
+  await queue.offerAll(["a", "b", "c", "d"]);
+  const stop = new AbortController();
+  const done = new Deferred<void>();
+  let [places, working, most] = [0, 0, 0];
+  const work = async () => {
+    most = Math.max(most, ++working);
+    await done.promise;
+    working--;
+    if ((await queue.size()) === 1) stop.abort();
+  };
+  const consuming = queue.consume(work, { signal: stop.signal, concurrency: () => places });
+  await queue.size();
+  expect(working).toBe(0);
+  places = 1;
+  await vi.waitFor(() => expect(working).toBe(1), 5000);
+  places = 3;
+  await vi.waitFor(() => expect(working).toBe(3), 5000);
+  places = 1;
+  done.resolve();
+  await consuming;
+  expect(most).toBe(3);
+});
+
+it("a number of places that is none ends the work with a clear error", async () => {
+  const { client } = await worldOfTest();
+  const queue = new Queue(await client(), "/queue");
+  await queue.offer("a");
+  const error = await queue.consume(() => {}, { concurrency: () => 1.5 }).catch((failure) => failure);
+  expect(isCoordinationError(error, "BAD_ARGUMENTS") && error.message).toContain("1.5");
+});
+
+async function filled(zk: Client, kind: string) {
+  const codec = textCodec;
+  if (kind === "queue") {
+    const queue = new Queue(zk, "/queue", { codec });
+    await queue.offer("job");
+    return queue;
+  }
+  if (kind === "priorities") {
+    const queue = new PriorityQueue(zk, "/queue", { codec });
+    await queue.offer("job", { priority: 7 });
+    return queue;
+  }
+  const queue = new DelayQueue(zk, "/queue", { codec });
+  await queue.offer("job", { delayMs: 0 });
+  return queue;
+}

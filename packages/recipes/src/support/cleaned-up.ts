@@ -1,0 +1,84 @@
+/**
+ * The wait for clean-up: for the removal of what a lease, a membership or a registration has on the servers.
+ *
+ * The removal itself goes on until it is done, see `cleanUp`. What it has not removed by then goes with the session. So nobody needs to wait
+ * for long, and a process that is told to stop must not: many are killed after ten seconds. These waits and the `close` of the client after
+ * them fit into that.
+ */
+import type { Client } from "@rookery/client";
+import { pause } from "./bell.ts";
+import { TIMER_MS_MAX, type WaitOptions, within } from "./waiting.ts";
+
+/** How long the clean-ups of one client wait for servers that do not answer, all of them together, in milliseconds. */
+export const CLEAN_UP_MS = 3000;
+
+/** For a wait inside of another one, which has the limit: as long as it takes. */
+export const FOR_CERTAIN: WaitOptions = { timeoutMs: TIMER_MS_MAX };
+
+/** When a session's clean-up began that servers have not answered since. Clients of different namespaces have the same session. */
+const unansweredSince = new WeakMap<Client["events"], number>();
+
+/**
+ * Waits for `removal`. With a `timeoutMs`, this fails with `TIMEOUT` like any other wait. Without one it resolves after `CLEAN_UP_MS`, and
+ * the removal goes on in the background. Once the servers have left one clean-up of a client unanswered for so long, those that follow do
+ * not wait again.
+ *
+ * @param client - Undefined if there are several.
+ * @param work - The program's own work, which must end before there is anything to remove. It has no limit but that of `options`.
+ */
+export async function cleanedUp(
+  client: Client | undefined,
+  what: string,
+  options: WaitOptions | undefined,
+  removal: Promise<unknown>,
+  work?: Promise<unknown>,
+): Promise<void> {
+  // The wait may end before the removal fails.
+  removal.catch(() => {});
+  if (options?.timeoutMs === undefined) {
+    if (work !== undefined) await within(what, options, work);
+    await within(what, options, untilGivenUp(client, removal));
+  } else await within(what, options, removal);
+}
+
+async function untilGivenUp(client: Client | undefined, removal: Promise<unknown>): Promise<void> {
+  const now = performance.now();
+  const since = (client && unansweredSince.get(client.events)) ?? now;
+  if (client !== undefined) {
+    const { events } = client;
+    const answered = () => unansweredSince.delete(events);
+    unansweredSince.set(events, since);
+    removal.then(answered, answered);
+  }
+  const done = new AbortController();
+  try {
+    // Even without any time left, a removal that is done already counts.
+    await Promise.race([removal, pause(Math.max(1, since + CLEAN_UP_MS - now), done.signal)]);
+  } finally {
+    done.abort();
+  }
+}
+
+/**
+ * Waits for `removal` while there is a connection. Without one the removal may take long, and nobody can rely any more on what is removed.
+ */
+export async function whileConnected(client: Client | undefined, removal: Promise<unknown>): Promise<void> {
+  if (client === undefined) {
+    await removal;
+    return;
+  }
+  removal.catch(() => {});
+  let look = () => {};
+  const disconnected = new Promise<void>((resolve) => {
+    look = () => {
+      if (client.state !== "connected") resolve();
+    };
+    client.events.on("state", look);
+    look();
+  });
+  try {
+    await Promise.race([removal, disconnected]);
+  } finally {
+    client.events.off("state", look);
+  }
+}
