@@ -7,6 +7,8 @@ catalog:
   "@arethetypeswrong/cli": 0.18.5
   "@microsoft/api-extractor": 7.60.1
   "@types/node": 20.19.43
+  age-encryption: 0.3.1
+  aws4fetch: 1.0.20
   fast-check: 4.10.2
   github-slugger: 2.0.0
   highlight.js: 11.12.0

@@ -1,3 +1,33 @@
+import { copyFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { defineConfig } from "tsup";
 
-export default defineConfig({ entry: ["src/index.ts"], format: "esm", target: "es2022", sourcemap: true, clean: true });
+/** Development dependencies that go into dist, as far as they are used, in files that are loaded when they are needed. */
+const INCLUDED = [
+  "aws4fetch",
+  "age-encryption",
+  "@noble/ciphers",
+  "@noble/curves",
+  "@noble/hashes",
+  "@noble/post-quantum",
+  "@scure/base",
+];
+
+export default defineConfig({
+  entry: ["src/index.ts", "src/suites.ts"],
+  format: "esm",
+  target: "es2022",
+  sourcemap: true,
+  clean: true,
+  external: ["vitest"],
+  async onSuccess() {
+    for (const name of INCLUDED) {
+      // Those of age-encryption lie beside it.
+      const [own] = ["aws4fetch", "age-encryption"].filter((one) => name === one);
+      const main = fileURLToPath(import.meta.resolve(own ?? "age-encryption"));
+      const folder = own === undefined ? join(dirname(main), "../..", name) : join(dirname(main), "..");
+      await copyFile(join(folder, "LICENSE"), `dist/LICENSE-${name.replace("/", "-").replace("@", "")}.txt`);
+    }
+  },
+});

@@ -35,10 +35,9 @@ const options = {
   external: [...Object.keys(manifest.dependencies), "kerberos", "vitest"],
 };
 const entries = Object.fromEntries(
-  Object.keys(manifest.exports).map((path) => [
-    path.slice(2),
-    /** @type {string} */ (sources.get(`@rookery${path.slice(1)}`)),
-  ]),
+  Object.keys(manifest.exports)
+    .filter((path) => path !== "./package.json")
+    .map((path) => [path.slice(2), /** @type {string} */ (sources.get(`@rookery${path.slice(1)}`))]),
 );
 await build({ ...options, entryPoints: entries, outdir: join(out, "lib") });
 await build({

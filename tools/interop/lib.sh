@@ -126,6 +126,17 @@ fetch_kazoo() {
   exec {lock}>&-
 }
 
+# A server that speaks S3, for $weed.
+fetch_seaweedfs() {
+  weed=$(command -v weed || true)
+  [ -z "$weed" ] || return 0
+  weed=$cache/seaweedfs/bin/weed
+  [ ! -x "$weed" ] || return 0
+  command -v micromamba >/dev/null || not_run "weed (conda-forge: seaweedfs), or micromamba to fetch it"
+  echo "fetching seaweedfs from conda-forge"
+  download micromamba create --quiet --yes --prefix "$cache/seaweedfs" --channel conda-forge seaweedfs=4.18 >/dev/null || exit 1
+}
+
 # What bin/serve needs for this TARGET.
 need_target() {
   if [ "$TARGET" = zookeeper ]; then

@@ -101,7 +101,9 @@ export async function openOperatorPorts(
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       const why = code === "EADDRINUSE" ? "another program has it; choose another" : message;
-      logger.warn({ key, port, code }, `port ${port} (${key}) cannot be had, and the server goes on without: ${why}`);
+      // Whoever has not asked for the port need not hear of it.
+      const level = values[key] === undefined ? "info" : "warn";
+      logger[level]({ key, port, code }, `port ${port} (${key}) cannot be had, and the server goes on without: ${why}`);
     }
   }
 }

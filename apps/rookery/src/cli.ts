@@ -3,8 +3,17 @@
 export async function main(): Promise<void> {
   // The reader may have stopped, as in `rookery serve | head -1`, or the disk of a log may be full. Neither must disturb anybody else.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
-  // Logs are written synchronously and the server has released its files, so nothing is cut off.
-  process.exit(await run(process.argv.slice(2)));
+  const code = await run(process.argv.slice(2));
+  // Logs are written synchronously, and the server has released its files. What a command prints may still wait for a slow reader.
+  await Promise.all([process.stdout, process.stderr].map(flushed));
+  process.exit(code);
+}
+
+/** Resolves when the reader has everything, or has gone. */
+function flushed(stream: NodeJS.WriteStream): Promise<void> {
+  return new Promise((resolve) => {
+    stream.write("", () => resolve());
+  });
 }
 
 /** The shell does not load the settings of a server: they take longer to load than most of its commands take to run. */

@@ -1,5 +1,7 @@
 /** Opens a data folder with the storage engine that it belongs to, and with no other. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { constants, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { cp, mkdtemp, rm, stat } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { basename, isAbsolute, join, normalize, resolve, sep } from "node:path";
 import { type EngineOptions, type EnginePackage, type StorageEngine, StorageError } from "@rookery/storage";
 import { isFile, loadPackage } from "./packages.ts";
@@ -28,13 +30,34 @@ export async function openEngine(
         `Set storageEngine=${owner}, or choose an empty folder and move the data with rookery backup and restore.`,
     );
   }
-  const module = await load(name).catch((error: Error) => {
-    throw new StorageError("UNUSABLE", error.message);
-  });
-  if (typeof module.openEngine !== "function")
-    throw new StorageError("UNUSABLE", `the storage engine ${name} exports no function openEngine`);
+  const module = await load(name);
   if (name !== DEFAULT_ENGINE) writeFileSync(join(folder, NAME_FILE), `${name}\n`);
-  return (module as unknown as EnginePackage).openEngine(options);
+  return module.openEngine(options);
+}
+
+/**
+ * Opens the data of a server that is stopped, and writes nothing to its folder. Rejects with a `StorageError`.
+ *
+ * @param owner - The engine that the folder belongs to.
+ */
+export async function readEngine(owner: string, options: EngineOptions): Promise<StorageEngine> {
+  const { folder } = options;
+  const module = await load(engineFor(owner, owner) as string);
+  if (module.readEngine !== undefined) return module.readEngine(options);
+  const copy = await mkdtemp(join(tmpdir(), "rookery-"));
+  const remove = (): Promise<void> => rm(copy, { recursive: true, force: true });
+  try {
+    // A server that was killed leaves sockets behind, which cannot be copied.
+    const isData = async (path: string): Promise<boolean> =>
+      (await stat(path).catch(() => undefined))?.isSocket() === false;
+    await cp(folder, copy, { recursive: true, dereference: true, filter: isData, mode: constants.COPYFILE_FICLONE });
+    const engine = await module.openEngine({ ...options, folder: copy });
+    const close = engine.close.bind(engine);
+    return Object.assign(engine, { close: () => close().finally(remove) });
+  } catch (error) {
+    await remove();
+    throw error;
+  }
 }
 
 /**
@@ -60,8 +83,14 @@ function endOf(path: string): string {
 }
 
 /** The default engine is imported by its literal name, so that bundlers take it along. */
-async function load(name: string): Promise<Readonly<Record<string, unknown>>> {
-  return name === DEFAULT_ENGINE ? import("@rookery/storage-lmdb") : loadPackage("storage engine", name);
+async function load(name: string): Promise<EnginePackage> {
+  if (name === DEFAULT_ENGINE) return import("@rookery/storage-lmdb");
+  const module = await loadPackage("storage engine", name).catch((error: Error) => {
+    throw new StorageError("UNUSABLE", error.message);
+  });
+  if (typeof module.openEngine !== "function")
+    throw new StorageError("UNUSABLE", `the storage engine ${name} exports no function openEngine`);
+  return module as unknown as EnginePackage;
 }
 
 /** The engine that a folder belongs to. Undefined if the folder has no data yet. */

@@ -151,7 +151,7 @@ async function runOnce(
 ): Promise<number | Replacement> {
   const { DEFAULT_OPTIONS, STATE_TABLES, startServer } = await import("@rookery/server");
   const { Backed, openControl } = await import("./backup/control.ts");
-  const { takeSnapshot } = await import("./backup/snapshots.ts");
+  const { takeSnapshot, watchCopies } = await import("./backup/snapshots.ts");
   const { restoreSnapshot } = await import("./backup/replacement.ts");
   let server: RunningServer;
   let control: Control | undefined;
@@ -191,11 +191,13 @@ async function runOnce(
       return OK;
     }
     server = started;
-    const backed = new Backed(engine, () => started.commit());
+    const backed = new Backed(engine, (patienceMs) => started.commitConfirmed(patienceMs));
     control = await openControl(folder, backed).catch((error: Error) => {
       logger.warn({ error: error.message }, "backups of this server can only be taken while it is stopped");
       return undefined;
     });
+    const endWatching = watchCopies(folder, engine, logger);
+    server.stopped.then(endWatching, endWatching);
     admin.attach(
       server.admin,
       () => takeSnapshot(folder, backed),

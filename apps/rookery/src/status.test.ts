@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { startTestServer } from "@rookery/server/testing";
+import { startTestEnsemble, startTestServer } from "@rookery/server/testing";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { status } from "./status.ts";
 
@@ -42,4 +42,21 @@ it("status finds the server by its configuration, as zkServer.sh does, and ends 
     code: 1,
     out: expect.stringContaining("Error contacting service. It is probably not running."),
   });
+});
+
+it("status says of a server that runs why it serves nobody, as its log does", async () => {
+  const ensemble = await startTestEnsemble();
+  onTestFinished(() => ensemble.stop());
+  const [one, two, three] = ensemble.servers;
+  await Promise.all([two?.kill(), three?.kill()]);
+  const told =
+    /^Client port found: .*\nError contacting service\. It is running, and does not serve clients\.\n(?<why>.*)\n$/;
+  let why: string | undefined;
+  // The server notices a moment later that the others are gone.
+  while (why === undefined || !why.includes("2, 3")) {
+    const { code, out } = await statusOf(one?.connectString);
+    why = told.exec(out)?.groups?.why;
+    expect(why === undefined ? 0 : 1).toBe(code);
+  }
+  expect(why).toBe("There is no leader, so clients are not served. There is no connection to server 2, 3.");
 });

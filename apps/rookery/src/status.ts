@@ -40,15 +40,32 @@ export async function status(server: string | undefined, config: string | undefi
     const options = isSecure ? { tls: typeof tls === "object" ? tls : {} } : {};
     const answer = await ask(address, "srvr", { timeoutMs: ANSWER_MS, ...options });
     const figures = ofSrvr(answer);
-    // A server without a quorum answers that it does not serve.
-    if (figures === undefined) throw new Error(answer.trim());
+    if (figures === undefined) {
+      const why = await whyNot(ask(address, "well", { timeoutMs: ANSWER_MS, ...options }));
+      process.stdout.write(
+        `Error contacting service. It is running, and does not serve clients.\n${why ?? answer.trim()}\n`,
+      );
+      return 1;
+    }
     process.stdout.write(`Mode: ${figures.mode}\n`);
+    const [format] = /^Format: .*$/m.exec(answer) ?? [];
+    if (format !== undefined) process.stdout.write(`${format}\n`);
     return 0;
   } catch (error) {
     process.stdout.write("Error contacting service. It is probably not running.\n");
     process.stderr.write(`${addressText(address)}: ${(error as Error).message}\n`);
     if (isSecure) process.stderr.write("CLIENT_JVMFLAGS says whom to trust with TLS, as for zkServer.sh status.\n");
     return 1;
+  }
+}
+
+/** Undefined if the server does not know the word, as ZooKeeper and earlier releases do not. */
+async function whyNot(answer: Promise<string>): Promise<string | undefined> {
+  try {
+    const why = (await answer).trim();
+    return why === "" || why === "yes" || why.startsWith("well is not executed") ? undefined : why;
+  } catch {
+    return undefined;
   }
 }
 
@@ -102,5 +119,6 @@ Examples:
   rookery status 10.0.0.1:2181
 
 Exit codes:
-  0 it answers: "Mode: standalone", leader, follower or observer    1 it does not
+  0 it serves clients: "Mode: standalone", leader, follower or observer
+  1 it does not: the next line says why, and what to do
 `;

@@ -9,13 +9,29 @@ export type BackupErrorCode =
   /** The requested moment is not in the given parts. */
   | "OUT_OF_RANGE"
   /** The log does not reach back to where the increment should begin. */
-  | "TRIMMED";
+  | "TRIMMED"
+  /** An object of this name is there already. It was not touched. */
+  | "EXISTS"
+  /** There is no object of this name. Somebody may have removed it a moment ago. */
+  | "MISSING"
+  /** The place for backups does not allow it. */
+  | "REFUSED"
+  /** The place for backups does not answer. */
+  | "UNREACHABLE"
+  /** The place for backups takes no object of this size. */
+  | "TOO_LARGE"
+  /** The backup is encrypted, and its secret key was not given. */
+  | "NO_KEY"
+  /** A key is no key. */
+  | "BAD_KEY";
 
 export class BackupError extends Error {
   override readonly name = "BackupError";
   readonly code: BackupErrorCode;
+  /** The name of the {@link Part} that could not be used, if it was one of several. */
+  part?: string;
 
-  constructor(code: BackupErrorCode, message: string, options?: ErrorOptions) {
+  constructor(code: BackupErrorCode, message: string, options?: { readonly cause?: unknown }) {
     super(message, options);
     this.code = code;
   }

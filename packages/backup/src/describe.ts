@@ -117,6 +117,8 @@ function changeOf(change: Change | { readonly type: "check" }): DescribedChange 
       return { type: change.type, path: change.path, version: change.aversion };
     case "createSession":
       return { type: change.type, timeoutMs: change.timeoutMs };
+    case "format":
+      return { type: change.type, version: change.format };
     case "failure":
       return { type: change.type, code: change.code };
     default:

@@ -30,6 +30,15 @@ export interface Head {
   readonly position: LogPosition;
   /** Size of the state's file in bytes, to show progress. */
   readonly stateBytes: number;
+  /** The position at which the backup will end. Earlier versions did not write this or the times below. */
+  readonly end?: LogPosition | undefined;
+  /** `full`: time of the last transaction in the state. The state is the same at each moment from then until `untilMs`. */
+  readonly sinceMs?: number | undefined;
+  /**
+   * The backup holds everything that was acknowledged up to this moment. Without it, that is `takenMs`. It is earlier if no leader
+   * confirmed what the member had: then it is the time of the last transaction.
+   */
+  readonly untilMs?: number | undefined;
 }
 
 /** What a backup holds. This is the last block. */

@@ -9,14 +9,25 @@ export {
   describeZnode,
   describeZooKeeper,
 } from "./describe.ts";
+export { backUp, type Run, type RunOptions, type Source } from "./folder/back-up.ts";
+export { type Added, type AddOptions, BackupFolder, type Unusable } from "./folder/backup-folder.ts";
+export { Catalog, type History, type Range } from "./folder/catalog.ts";
+export type { Backup } from "./folder/facts.ts";
+export { restoreFolder } from "./folder/restore-folder.ts";
+export { type FolderReport, verifyFolder } from "./folder/verify-folder.ts";
 export { type Block, type End, endIn, type Head, readBlocks } from "./format.ts";
+export { type Clock, firstEpoch } from "./new-life.ts";
 export { zxidOf, zxidText } from "./positions.ts";
 export { replay } from "./replay.ts";
-export { type Part, type Restored, restore, type Until, type Verified, verify } from "./restore.ts";
+export { Check, checked, type Part, type Restored, restore, type Until, type Verified, verify } from "./restore.ts";
+export { ENCRYPTED, type EncryptionKeys, encryptedStore } from "./store/encrypted.ts";
+export { localFolder } from "./store/local-folder.ts";
+export type { ObjectStore, StoredObject } from "./store/object-store.ts";
+export { type S3Credentials, type S3Options, s3Bucket } from "./store/s3.ts";
 export { takeFull, takeIncrement } from "./take.ts";
 export { readZooKeeper, type ZooKeeperData, type ZooKeeperFolders } from "./zookeeper/folder.ts";
 export { importTree, replaceTree } from "./zookeeper/import.ts";
 export { readLog } from "./zookeeper/log.ts";
 export { readSnapshot } from "./zookeeper/snapshot.ts";
 export type { ZkTransaction, ZkTree } from "./zookeeper/tree.ts";
-export { writeSnapshot } from "./zookeeper/write.ts";
+export { type SnapshotParts, writeSnapshot, writeTree } from "./zookeeper/write.ts";

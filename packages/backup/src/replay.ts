@@ -1,6 +1,13 @@
 /** Brings a state up to an entry of its own log. A server does the same at its start, but this needs no server. */
 import { ENTRY, rowOf } from "@rookery/consensus";
-import { readEpochs, tellingOf, writeEpochs } from "@rookery/server/internal";
+import {
+  keepsMembers,
+  readEpochs,
+  tellingOf,
+  writeEpochMembers,
+  writeEpochs,
+  writeMembers,
+} from "@rookery/server/internal";
 import { EPOCH_START, type StorageEngine } from "@rookery/storage";
 import { applyTransaction, decodeTransaction, Tree } from "@rookery/tree";
 
@@ -8,10 +15,11 @@ const CACHE_BYTES = 64 << 20;
 const READ = { entriesMax: 4096, bytesMax: 4 << 20 };
 
 /**
- * Applies the log up to entry `index`, which must be committed, and makes the state durable. The members that a reconfiguration has set are
- * not kept, since the restored data may be for other servers. The settings of those servers say who belongs.
+ * Applies the log up to entry `index`, which must be committed, and commits the state.
+ * @param withMembers - Whether the state shall hold the members that a reconfiguration has set, as that of a server does. Restored data may
+ *   be for other servers, whose settings then say who belongs.
  */
-export async function replay(engine: StorageEngine, index: number): Promise<void> {
+export async function replay(engine: StorageEngine, index: number, withMembers = false): Promise<void> {
   if (engine.state.applied.index >= index) return;
   const tree = new Tree(engine.state, { cacheBytesMax: CACHE_BYTES });
   let epochs = readEpochs(tree.consensus);
@@ -22,10 +30,11 @@ export async function replay(engine: StorageEngine, index: number): Promise<void
         tree.advance(entry);
         epochs = [...epochs, rowOf(entry)];
         tree.setConsensus(writeEpochs(epochs));
-      } else if (entry.kind === ENTRY.reconfigDone) {
-        tree.advance(entry);
-      } else if (entry.kind === ENTRY.reconfig) {
-        applyTransaction(tree, entry, tellingOf(entry));
+        if (entry.payload.length > 1) tree.setEpochMembers(writeEpochMembers(entry));
+      } else if (entry.kind === ENTRY.reconfig || entry.kind === ENTRY.reconfigDone) {
+        if (entry.kind === ENTRY.reconfig && !keepsMembers(entry)) applyTransaction(tree, entry, tellingOf(entry));
+        else tree.advance(entry);
+        if (withMembers) tree.setMembers(writeMembers(entry));
       } else {
         applyTransaction(tree, entry, decodeTransaction(entry.payload));
       }

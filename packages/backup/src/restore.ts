@@ -11,6 +11,7 @@ import {
 import { decodeTransaction, MEMBERS_KEY, TABLE } from "@rookery/tree";
 import { BackupError } from "./backup-error.ts";
 import { type Block, type End, type Head, readBlocks } from "./format.ts";
+import { beginLife, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./new-life.ts";
 import { follows, positionOf, zxidOf, zxidText } from "./positions.ts";
 import { replay } from "./replay.ts";
 
@@ -30,16 +31,13 @@ export interface Restored {
   readonly position: LogPosition;
   readonly rows: number;
   readonly entries: number;
+  /** Whether the parts have everything up to the wanted moment. If not, the data is that of an earlier one. */
+  readonly isReached: boolean;
 }
 
 /**
- * How many epochs are left out after a restore. Clients may have seen zxids of epochs that came after the backup, and a server
- * refuses a client that has seen more than the server has. So the next leader's epoch must be above all of them.
- */
-const EPOCHS_SKIPPED = 1000;
-
-/**
- * Restores a full backup, and then the increments that follow it, in this order. The engine must never have been used before.
+ * Restores a full backup, and then the increments that follow it, in this order. The engine must never have been used before. Its next epoch
+ * is above all that clients can have seen, see {@link beginLife}.
  * @throws {@link BackupError}; the contents of the engine are then of no use.
  */
 export async function restore(
@@ -47,27 +45,39 @@ export async function restore(
   parts: readonly Part[],
   until: Until = {},
   onProgress: (bytes: number) => void = () => {},
+  clock: Clock = SYSTEM_CLOCK,
 ): Promise<Restored> {
   const [first, ...increments] = parts;
   if (first === undefined) throw new BackupError("GAP", "There is no backup to restore.");
   const tail = new Tail(engine, until, onProgress);
-  const rows = await restoreFull(engine, first, tail, onProgress);
+  const rows = await naming(first, () => restoreFull(engine, first, tail, onProgress));
   for (const part of increments) {
     if (tail.isReached) break;
-    for await (const block of readBlocks(part.open(), part.name)) {
-      if (block.type === "head") checkContinues(engine.log.last, block.head, part.name);
-      else if (block.type === "entries") await tail.append(block.entries, part.name);
-    }
+    await naming(part, () => restoreIncrement(part, tail));
   }
   const { last } = engine.log;
   await replay(engine, last.index);
-  await skipEpochs(engine, last.epoch);
-  return { position: positionOf(last), rows, entries: tail.count };
+  await useNewestFormat(engine);
+  await beginLife(engine, last.epoch, clock);
+  return { position: positionOf(last), rows, entries: tail.count, isReached: tail.hasAll };
 }
 
-/** See {@link EPOCHS_SKIPPED}. */
-export async function skipEpochs(engine: StorageEngine, epoch: number): Promise<void> {
-  await engine.writeMeta({ ...engine.meta, acceptedEpoch: epoch + EPOCHS_SKIPPED, acceptedLeader: 0 });
+async function restoreIncrement({ name, open }: Part, tail: Tail): Promise<void> {
+  for await (const block of readBlocks(open(), name)) {
+    if (block.type === "head") tail.begin(block.head, name);
+    else if (block.type === "entries") await tail.append(block.entries, name);
+    if (tail.isReached) return;
+  }
+}
+
+/** Writes into an error which part it is about. */
+async function naming<T>({ name }: Part, act: () => Promise<T>): Promise<T> {
+  try {
+    return await act();
+  } catch (error) {
+    if (error instanceof BackupError) error.part = name;
+    throw error;
+  }
 }
 
 /** Appends the entries behind the state, up to the requested moment. */
@@ -76,6 +86,13 @@ class Tail {
   isReached = false;
   readonly #engine: StorageEngine;
   readonly until: Until;
+  /**
+   * The full backup of a stopped server has its whole log. The end of that may never have been committed, and then the servers went on without
+   * it. So an increment is right about entries above this index, and a full backup is not.
+   */
+  #certain = 0;
+  #untilMs = 0;
+  #isIncrement = false;
   readonly #onProgress: (bytes: number) => void;
 
   constructor(engine: StorageEngine, until: Until, onProgress: (bytes: number) => void) {
@@ -84,11 +101,49 @@ class Tail {
     this.#onProgress = onProgress;
   }
 
+  /** Whether all entries up to the wanted moment were there. */
+  get hasAll(): boolean {
+    const { zxid, timeMs } = this.until;
+    if (this.isReached || (zxid === undefined && timeMs === undefined)) return true;
+    return (
+      (zxid !== undefined && zxidOf(this.#engine.log.last) >= zxid) || (timeMs !== undefined && this.#untilMs >= timeMs)
+    );
+  }
+
+  see({ takenMs, untilMs = takenMs }: Head): void {
+    this.#untilMs = Math.max(this.#untilMs, untilMs);
+  }
+
+  /** Begins an increment. It may begin before the end of what is there: then both hold the same entries. */
+  begin(head: Head, name: string): void {
+    const { kind, position } = head;
+    const { last } = this.#engine.log;
+    this.see(head);
+    if (kind === "full") {
+      throw new BackupError("GAP", `${name} is a full backup: give one, and then the increments that follow it.`);
+    }
+    if (position.index < last.index || (position.index === last.index && position.chain === last.chain)) {
+      if (this.#isIncrement) this.#certain = last.index;
+      this.#isIncrement = true;
+      return;
+    }
+    throw new BackupError(
+      "GAP",
+      `${name} begins behind ${zxidText(position)} (entry ${position.index}), and what is before it ends at ${zxidText(last)} ` +
+        `(entry ${last.index}). Give every increment since the full backup, in order.`,
+    );
+  }
+
   async append(entries: readonly LogEntry[], name: string): Promise<void> {
     const { log } = this.#engine;
     const wanted: LogEntry[] = [];
     let last: LogPosition = log.last;
     for (const entry of entries) {
+      if (entry.index <= last.index) {
+        if (entry.index <= this.#certain || entry.index < log.firstIndex || (await this.#holds(entry))) continue;
+        await log.truncate(entry.index - 1);
+        last = log.last;
+      }
       this.isReached ||= this.#isBehind(entry);
       if (this.isReached) break;
       if (!follows(last, entry)) throw new BackupError("GAP", `${name} does not continue what is before it.`);
@@ -98,6 +153,11 @@ class Tail {
     }
     if (wanted.length > 0) await log.append(wanted, last.index);
     this.count += wanted.length;
+  }
+
+  async #holds({ index, chain }: LogPosition): Promise<boolean> {
+    const [own] = await this.#engine.log.read(index, { entriesMax: 1, bytesMax: 1 });
+    return own?.chain === chain;
   }
 
   #isBehind(entry: LogEntry): boolean {
@@ -125,6 +185,7 @@ async function restoreFull(
     for await (const block of readBlocks(open(), name)) {
       if (block.type === "head") {
         checkBegins(block.head, tail.until, name);
+        tail.see(block.head);
         installation = await engine.install(block.head.position);
       } else if (block.type === "rows") {
         // The restored data may be for other servers, whose settings say who belongs.
@@ -142,7 +203,11 @@ async function restoreFull(
   }
 }
 
-function checkBegins({ kind, position, takenMs }: Head, { zxid, timeMs }: Until, name: string): void {
+function checkBegins(
+  { kind, position, takenMs, sinceMs = takenMs }: Head,
+  { zxid, timeMs }: Until,
+  name: string,
+): void {
   if (kind !== "full") {
     throw new BackupError("GAP", `${name} is an increment: give the full backup that it follows before it.`);
   }
@@ -152,10 +217,10 @@ function checkBegins({ kind, position, takenMs }: Head, { zxid, timeMs }: Until,
       `${name} holds the state at ${zxidText(position)}, which is after the zxid asked for: begin with an earlier backup.`,
     );
   }
-  if (timeMs !== undefined && takenMs > timeMs) {
+  if (timeMs !== undefined && sinceMs > timeMs) {
     throw new BackupError(
       "OUT_OF_RANGE",
-      `${name} was taken at ${new Date(takenMs).toISOString()}, which is after the time asked for: begin with an earlier backup.`,
+      `${name} holds the state of ${new Date(sinceMs).toISOString()}, which is after the time asked for: begin with an earlier backup.`,
     );
   }
 }
@@ -186,18 +251,6 @@ export async function putRows(installation: Installation, rows: Iterable<StateCh
   return total;
 }
 
-function checkContinues(last: LogPosition, { kind, position }: Head, name: string): void {
-  if (kind === "full") {
-    throw new BackupError("GAP", `${name} is a full backup: give one, and then the increments that follow it.`);
-  }
-  if (position.index === last.index && position.chain === last.chain) return;
-  throw new BackupError(
-    "GAP",
-    `${name} begins behind ${zxidText(position)} (entry ${position.index}), and what is before it ends at ${zxidText(last)} ` +
-      `(entry ${last.index}). Give every increment since the full backup, in order.`,
-  );
-}
-
 /** What {@link verify} has found in a backup after reading every byte. */
 export interface Verified extends Head, Pick<End, "rows" | "entries"> {
   /** The position at which the backup ends. */
@@ -206,33 +259,78 @@ export interface Verified extends Head, Pick<End, "rows" | "entries"> {
 
 /** Reads every byte and every checksum. @throws {@link BackupError} */
 export async function verify({ name, open }: Part, onProgress: (bytes: number) => void = () => {}): Promise<Verified> {
-  let head: Head | undefined;
-  let last: LogPosition | undefined;
-  let rows = 0;
-  let entries = 0;
-  let end: End | undefined;
+  const check = new Check(name);
   for await (const block of readBlocks(open(), name)) {
     onProgress(bytesOf(block));
+    check.take(block);
+  }
+  return check.finish();
+}
+
+/**
+ * Passes a backup on, each piece after its block was checked. The last pieces come only if everything fits together.
+ * @param check - Has the head after the first piece, and says at the end what was passed on.
+ */
+export async function* checked(bytes: AsyncIterable<Uint8Array>, check: Check): AsyncGenerator<Uint8Array, void> {
+  const read: Uint8Array[] = [];
+  const tapped = (async function* () {
+    for await (const piece of bytes) {
+      read.push(piece);
+      yield piece;
+    }
+  })();
+  for await (const block of readBlocks(tapped, check.name)) {
+    check.take(block);
+    if (block.type === "end") check.finish();
+    yield* read.splice(0);
+  }
+}
+
+/** Whether the blocks of a backup fit together. */
+export class Check {
+  /** The backup's name in error messages. */
+  readonly name: string;
+  #head: Head | undefined;
+  #last: LogPosition | undefined;
+  #rows = 0;
+  #entries = 0;
+  #end: End | undefined;
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  /** The first block. Undefined before it was taken. */
+  get head(): Head | undefined {
+    return this.#head;
+  }
+
+  take(block: Block): void {
     if (block.type === "head") {
-      head = block.head;
-      last = head.position;
+      this.#head = block.head;
+      this.#last = block.head.position;
     } else if (block.type === "rows") {
-      rows += block.rows.length;
+      this.#rows += block.rows.length;
     } else if (block.type === "entries") {
-      entries += block.entries.length;
+      this.#entries += block.entries.length;
       for (const entry of block.entries) {
-        if (!follows(last as LogPosition, entry))
-          throw new BackupError("DAMAGED", `${name} has a gap before entry ${entry.index}.`);
-        last = positionOf(entry);
+        if (!follows(this.#last as LogPosition, entry))
+          throw new BackupError("DAMAGED", `${this.name} has a gap before entry ${entry.index}.`);
+        this.#last = positionOf(entry);
       }
     } else {
-      end = block.end;
+      this.#end = block.end;
     }
   }
-  if (end?.rows !== rows || end.entries !== entries || end.position.index !== last?.index) {
-    throw new BackupError("DAMAGED", `${name} does not hold what its end says. Use another backup.`);
+
+  /** Must be called after the last block. */
+  finish(): Verified {
+    const end = this.#end;
+    if (end?.rows !== this.#rows || end.entries !== this.#entries || end.position.index !== this.#last?.index) {
+      throw new BackupError("DAMAGED", `${this.name} does not hold what its end says. Use another backup.`);
+    }
+    return { ...(this.#head as Head), rows: this.#rows, entries: this.#entries, end: end.position };
   }
-  return { ...(head as Head), rows, entries, end: end.position };
 }
 
 function bytesOf(block: Block): number {

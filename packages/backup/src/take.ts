@@ -1,7 +1,16 @@
 /** Takes backups: a whole state, exact at one position, or the log behind an earlier backup. */
-import { KEY_BYTES_MAX, type LogPosition, type StorageEngine } from "@rookery/storage";
-import { STATE_TABLES } from "@rookery/tree";
+import { JuteReader, stat as statCodec } from "@rookery/protocol/client";
+import {
+  KEY_BYTES_MAX,
+  type LogPosition,
+  type StateSnapshot,
+  type StorageEngine,
+  TRANSACTION,
+  type TransactionLog,
+} from "@rookery/storage";
+import { decodeTransaction, STATE_TABLES } from "@rookery/tree";
 import { BackupError } from "./backup-error.ts";
+import { contentsOfState } from "./contents.ts";
 import { BLOCK_BYTES, BlockWriter, encodeEntry, encodeRow, type Head } from "./format.ts";
 import { follows, positionOf } from "./positions.ts";
 
@@ -14,11 +23,20 @@ const ENTRIES_AT_ONCE = 4096;
  * The engine's state at this moment, in pieces of about 256 KiB. The engine may change meanwhile, since all pieces come from one
  * snapshot. The snapshot stays open until the last piece is taken, or the generator is ended. Between two pieces, other work has its
  * turn.
+ * @param takenMs - The time now. If `isCurrent`, everything that was acknowledged before this time must be in the engine.
  * @param withLog - Adds all entries that the log holds beyond the state. In a stopped member of an ensemble, such entries may have
  *   been acknowledged. The member's own state must not contain them before the other members agree.
+ * @param isCurrent - False if other members may have acknowledged more than this engine holds.
  */
-export async function* takeFull(engine: StorageEngine, takenMs: number, withLog = false): AsyncGenerator<Buffer, void> {
+export async function* takeFull(
+  engine: StorageEngine,
+  takenMs: number,
+  withLog = false,
+  isCurrent = true,
+): AsyncGenerator<Buffer, void> {
   const snapshot = engine.state.snapshot();
+  // The state may go on meanwhile, and leave less of the log.
+  const pin = withLog ? engine.log.pin(snapshot.applied.index) : undefined;
   try {
     const { applied: position } = snapshot;
     if (position.index === 0) {
@@ -28,7 +46,11 @@ export async function* takeFull(engine: StorageEngine, takenMs: number, withLog 
       );
     }
     const writer = new BlockWriter();
-    yield writer.head(headOf("full", engine, position, takenMs));
+    const end = withLog ? positionOf(engine.log.last) : position;
+    const sinceMs = await timeOf(engine.log, position.index, 1);
+    const lastMs = isCurrent ? takenMs : ((await timeOf(engine.log, end.index)) ?? (await newestChange(snapshot)));
+    const untilMs = Math.max(lastMs, sinceMs ?? 0);
+    yield writer.head({ ...headOf("full", engine, position, takenMs), end, sinceMs: sinceMs ?? untilMs, untilMs });
     let count = 0;
     for (let table = 0; table < STATE_TABLES.length; table++) {
       for (let from: Buffer | undefined = ZERO; from !== undefined; ) {
@@ -48,26 +70,32 @@ export async function* takeFull(engine: StorageEngine, takenMs: number, withLog 
         await turn();
       }
     }
-    const tail = yield* entriesAfter(engine, position, withLog ? engine.log.last.index : position.index, writer);
+    const tail = yield* entriesAfter(engine, position, end.index, writer);
     yield writer.end({ rows: count, ...tail });
   } finally {
     snapshot.close();
+    pin?.release();
   }
 }
 
 /**
  * The log behind `after`, up to the position of the state: everything up to there is committed.
+ * The parameters are those of {@link takeFull}.
  * @throws {@link BackupError} `TRIMMED` when the log does not reach back that far, `GAP` when the log has another history.
  */
 export async function* takeIncrement(
   engine: StorageEngine,
   after: LogPosition,
   takenMs: number,
+  isCurrent = true,
 ): AsyncGenerator<Buffer, void> {
   const { log, state } = engine;
-  const to = state.applied.index;
-  if (after.index > to) {
-    throw new BackupError("GAP", `The earlier backup ends at entry ${after.index}, and this data only at ${to}.`);
+  const end = positionOf(state.applied);
+  if (after.index > end.index) {
+    throw new BackupError(
+      "GAP",
+      `The earlier backup ends at entry ${after.index}, and this data only at ${end.index}.`,
+    );
   }
   if (after.index < log.firstIndex - 1) {
     throw new BackupError(
@@ -78,13 +106,23 @@ export async function* takeIncrement(
   }
   const pin = log.pin(after.index);
   try {
+    // Look before the first piece is given away. After that, a refusal would only be an end without a reason.
+    if (!(await continues(engine, after))) throw foreign(after);
     const writer = new BlockWriter();
-    yield writer.head(headOf("increment", engine, after, takenMs));
-    const tail = yield* entriesAfter(engine, after, to, writer);
+    const untilMs = isCurrent ? takenMs : ((await timeOf(log, end.index)) ?? 0);
+    yield writer.head({ ...headOf("increment", engine, after, takenMs), end, untilMs });
+    const tail = yield* entriesAfter(engine, after, end.index, writer);
     yield writer.end({ rows: 0, ...tail });
   } finally {
     pin.release();
   }
+}
+
+/** Whether the log has the entry at `after`, and not another one in its place. */
+async function continues({ log, state }: StorageEngine, after: LogPosition): Promise<boolean> {
+  if (after.index === state.applied.index) return after.chain === state.applied.chain;
+  const [next] = await log.read(after.index + 1, { entriesMax: 1, bytesMax: BLOCK_BYTES });
+  return next !== undefined && follows(after, next);
 }
 
 /** The log behind `after`, up to entry `to`. */
@@ -113,6 +151,31 @@ async function* entriesAfter(
 function headOf(kind: Head["kind"], engine: StorageEngine, position: LogPosition, takenMs: number): Head {
   const { sid, clusterId } = engine.meta;
   return { kind, sid, clusterId, takenMs, position, stateBytes: engine.sizes().stateBytes };
+}
+
+/**
+ * The time of the newest transaction among the last entries up to `index`. Undefined if the log has none there. A new ensemble begins with
+ * the start of an epoch, so what is before that may be another ensemble's.
+ */
+async function timeOf(log: TransactionLog, index: number, lookBack = LOOK_BACK): Promise<number | undefined> {
+  for (let at = index; at > index - lookBack && at >= log.firstIndex && at <= log.last.index; at--) {
+    const [entry] = await log.read(at, { entriesMax: 1, bytesMax: BLOCK_BYTES });
+    if (entry?.kind === TRANSACTION) return decodeTransaction(entry.payload).timeMs;
+  }
+  return undefined;
+}
+
+/** How many starts of epochs and the like may lie between two transactions. */
+const LOOK_BACK = 64;
+
+/** The time of the newest change that the znodes show, for a state that came without its log. */
+async function newestChange(snapshot: StateSnapshot): Promise<number> {
+  let newest = 0;
+  for await (const { stat } of contentsOfState(snapshot).znodes()) {
+    const { ctime, mtime } = statCodec.decode(new JuteReader(stat));
+    newest = Math.max(newest, Number(ctime), Number(mtime));
+  }
+  return newest;
 }
 
 function foreign(after: LogPosition): BackupError {

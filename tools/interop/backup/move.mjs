@@ -1,7 +1,8 @@
 /** Writes all kinds of znodes to one server and notes what clients see; compares it with what another one shows. See run.sh. */
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
-import { connect } from "@rookery/client";
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { CoordinationError, connect } from "@rookery/client";
 
 const [mode, port, file = ""] = process.argv.slice(2);
 const server = `127.0.0.1:${port}`;
@@ -53,6 +54,33 @@ if (mode === "write") {
   const { id, password } = zk.detach();
   writeFileSync(file, JSON.stringify({ seen, id: `${id}`, password: Buffer.from(password).toString("base64") }));
   console.log(`${Object.keys(seen).length} znodes written`);
+} else if (mode === "snapshot") {
+  // In a folder, with the name that ZooKeeper's own snapshots have.
+  const answer = await fetch(`http://${server}/commands/snapshot`, { headers: { authorization: "digest ann:secret" } });
+  assert.equal(answer.status, 200);
+  mkdirSync(file);
+  const zxid = `${answer.headers.get("last_zxid")}`.slice(2);
+  writeFileSync(join(file, `snapshot.${zxid}`), Buffer.from(await answer.arrayBuffer()));
+} else if (mode === "stay") {
+  // Writes a line for each life of the data in which this client is served. Their epochs rise.
+  const zk = await connect(server, options);
+  let epoch = 0n;
+  for (let lives = 0; lives < 3; ) {
+    try {
+      await zk.exists("/");
+      const now = zk.lastZxid >> 32n;
+      if (now > epoch) {
+        appendFileSync(file, `${now}\n`);
+        lives++;
+      }
+      epoch = now;
+    } catch (error) {
+      if (!(error instanceof CoordinationError)) throw error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+  await zk.close();
+  console.log("a client was served by each in turn");
 } else {
   const { seen, id, password } = JSON.parse(readFileSync(file, "utf8"));
   const session = { id: BigInt(id), password: Buffer.from(password, "base64") };

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# What a real ZooKeeper wrote, taken over by `rookery import`: written under load with a snapshot every few hundred transactions, plain and
-# compressed, and ended by kill -9. Every field that clients see must be the same afterwards, and a session must go on. The same on the way back, with `rookery export`.
+# What a real ZooKeeper wrote, taken over by `rookery import`: written under load with a snapshot every few hundred transactions, plain,
+# compressed and without digests, and ended by kill -9. Every field that clients see must be the same afterwards, and a session must go on. The same on the way
+# back, with `rookery export`, and a client that stays is served by each of them in turn. ZOOKEEPER_LIB names a folder with the jars of another release.
 export TARGET=zookeeper
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java default-jdk-headless
@@ -20,43 +21,70 @@ stop() {
   server=
 }
 
-# SNAPSHOTS=plain leaves out the others.
-for kind in ${SNAPSHOTS:-plain gz snappy}; do
-  compression=${kind#plain}
-  heading "data from ZooKeeper $zookeeper_version, snapshots ${compression:-plain}"
-  data=$folder/zookeeper-$compression
-  port=$(free_ports 1)
-  mkdir -p "$data" "$data-log"
-  printf '%s\n' tickTime=500 maxSessionTimeout=60000 "dataDir=$data" "dataLogDir=$data-log" "clientPort=$port" \
-    clientPortAddress=127.0.0.1 admin.enableServer=false maxClientCnxns=0 >"$folder/zoo.cfg"
+# zookeeper <dataDir> <port> [-Dname=value]...
+zookeeper() {
+  printf '%s\n' tickTime=500 maxSessionTimeout=60000 "dataDir=$1" "clientPort=$2" clientPortAddress=127.0.0.1 \
+    admin.enableServer=false maxClientCnxns=0 4lw.commands.whitelist=mntr >"$folder/zoo.cfg"
+  [ ! -e "$1-log" ] || echo "dataLogDir=$1-log" >>"$folder/zoo.cfg"
   java -Xmx256m -XX:TieredStopAtLevel=1 -cp "$INTEROP_JARS/*" -Dzookeeper.extendedTypesEnabled=true \
-    -Dzookeeper.snapCount=300 -Dzookeeper.preAllocSize=64 -Dzookeeper.snapshot.compression.method="$compression" \
+    -Dzookeeper.snapCount=300 -Dzookeeper.preAllocSize=64 "${@:3}" \
     org.apache.zookeeper.server.quorum.QuorumPeerMain "$folder/zoo.cfg" >"$folder/log" 2>&1 &
   server=$!
+}
+
+# rookery <data folder> <port> [flag]...
+rookery() {
+  node "$ROOKERY_MAIN" serve --data-dir "$1" --client-port "$2" "${@:3}" >"$folder/log" 2>&1 &
+  server=$!
+}
+
+# SNAPSHOTS=plain leaves out the others.
+for kind in ${SNAPSHOTS:-plain gz snappy undigested}; do
+  settings=()
+  case $kind in
+    gz | snappy) settings=("-Dzookeeper.snapshot.compression.method=$kind") ;;
+    undigested) settings=(-Dzookeeper.digest.enabled=false) ;;
+  esac
+  data=$folder/zookeeper-$kind
+  heading "data from ZooKeeper, snapshots $kind"
+  port=$(free_ports 2)
+  mkdir -p "$data" "$data-log"
+  zookeeper "$data" "$port" "${settings[@]}"
   node "$here/move.mjs" write "$port" "$folder/seen.json" || { tail -n 15 "$folder/log"; exit 1; }
   stop KILL
-  ls "$data/version-2" | grep -c "^snapshot.*$compression" | sed 's/$/ snapshots/'
-  node "$ROOKERY_MAIN" import "$data" --log-dir "$data-log" --data-dir "$folder/rookery-$compression"
-  port=$(free_ports 1)
-  node "$ROOKERY_MAIN" serve --data-dir "$folder/rookery-$compression" --client-port "$port" >"$folder/log" 2>&1 &
-  server=$!
+  cp "$folder/seen.json" "$folder/seen-$kind.json"
+  echo "$(ls "$data/version-2" | grep -c '^snapshot') snapshots"
+  node "$ROOKERY_MAIN" import "$data" --log-dir "$data-log" --data-dir "$folder/rookery-$kind"
+  rookery "$folder/rookery-$kind" "$port" --admin-server-port "$((port + 1))"
   node "$here/move.mjs" compare "$port" "$folder/seen.json"
-  if [ -z "$compression" ]; then
-    cp "$folder/seen.json" "$folder/seen-plain.json"
-    node "$ROOKERY_MAIN" export "$folder/back" --data-dir "$folder/rookery-"
-  fi
+  case $kind in gz | snappy) stop TERM; continue ;; esac
+
+  heading "the way back, snapshots $kind"
+  node "$here/move.mjs" snapshot "$((port + 1))" "$folder/snapshot-$kind"
+  node "$ROOKERY_MAIN" export "$folder/back-$kind" --data-dir "$folder/rookery-$kind"
+  # Comes before the server stops, and stays while ZooKeeper takes the same port: first with what Rookery has, then with its old data.
+  node "$here/move.mjs" stay "$port" "$folder/lives" &
+  staying=$!
+  until [ -e "$folder/lives" ]; do kill -0 "$staying"; sleep 0.1; done
+  stop TERM
+  zookeeper "$folder/back-$kind" "$port" "${settings[@]}"
+  node "$here/move.mjs" compare "$port" "$folder/seen.json"
+  until [ "$(wc -l <"$folder/lives")" = 2 ]; do kill -0 "$staying"; sleep 0.1; done
+  stop KILL
+  node "$ROOKERY_MAIN" export "$folder/old-$kind" --data-dir "$data" --log-dir "$data-log"
+  zookeeper "$folder/old-$kind" "$port" "${settings[@]}"
+  wait "$staying"
+  rm "$folder/lives"
+  node "$here/move.mjs" compare "$port" "$folder/seen.json"
   stop TERM
 done
 
-heading "the way back"
+heading "the digest of the whole tree, as ZooKeeper counts it"
 port=$(free_ports 1)
-printf '%s\n' tickTime=500 maxSessionTimeout=60000 "dataDir=$folder/back" "clientPort=$port" clientPortAddress=127.0.0.1 \
-  admin.enableServer=false 4lw.commands.whitelist=mntr >"$folder/zoo.cfg"
-java -Xmx256m -XX:TieredStopAtLevel=1 -cp "$INTEROP_JARS/*" -Dzookeeper.extendedTypesEnabled=true \
-  org.apache.zookeeper.server.quorum.QuorumPeerMain "$folder/zoo.cfg" >"$folder/log" 2>&1 &
-server=$!
+mkdir "$folder/digested"
+mv "$folder/snapshot-plain" "$folder/digested/version-2"
+zookeeper "$folder/digested" "$port"
 node "$here/move.mjs" compare "$port" "$folder/seen-plain.json"
-# ZooKeeper compares the digest of the whole tree with the one in the snapshot.
 exec {socket}<>"/dev/tcp/127.0.0.1/$port"
 printf mntr >&"$socket"
 grep -P '^zk_digest_mismatches_count\t0$' <&"$socket"

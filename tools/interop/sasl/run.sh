@@ -57,7 +57,7 @@ serve() {
   pids+=($!)
 }
 
-start_kdc "$work/kdc" alice bob zookeeper/localhost zkquorum/localhost learner/localhost
+start_kdc "$work/kdc" alice bob zookeeper/localhost zkquorum/localhost learner/localhost zkquorum/127.0.0.{1,2,3,4}
 pids+=("$kdc_pid")
 javac -nowarn --release 17 -cp "$INTEROP_JARS/*" -d "$work/classes" "$interop/sasl/Logins.java"
 # Our client as people install it, with the package that its logins by Kerberos need.
@@ -180,5 +180,34 @@ ensemble tickets 2 "QuorumServer { $kerberos required useKeyTab=true storeKey=tr
   keyTab=\"$work/kdc/zkquorum.localhost.keytab\" principal=\"zkquorum/localhost@KAZOOTEST.ORG\"; };
 QuorumLearner { $kerberos required useKeyTab=true storeKey=true
   keyTab=\"$work/kdc/learner.localhost.keytab\" principal=\"learner/localhost@KAZOOTEST.ORG\"; };"
+
+# joining: a fourth server, on a host of its own, is refused until a client has added it, and then votes.
+joining() {
+  local port n sections lines=()
+  port=$(free_ports 12)
+  for n in 1 2 3 4; do lines+=("server.$n=127.0.0.$n:$((port + 3 + n)):$((port + 7 + n));127.0.0.1:$((port + n - 1))"); done
+  member() {
+    sections="{ $kerberos required useKeyTab=true storeKey=true keyTab=\"$work/kdc/zkquorum.127.0.0.$1.keytab\"
+      principal=\"zkquorum/127.0.0.$1@KAZOOTEST.ORG\"; };"
+    mkdir -p "$work/joining$1/data"
+    echo "$1" >"$work/joining$1/data/myid"
+    serve "joining$1" $((port + $1 - 1)) "QuorumServer $sections QuorumLearner $sections" tickTime=1000 initLimit=10 \
+      syncLimit=5 reconfigEnabled=true skipACL=yes quorum.auth.kerberos.servicePrincipal=zkquorum/_HOST \
+      quorum.auth.{enableSasl,learnerRequireSasl,serverRequireSasl}=true "${@:2}"
+  }
+  for n in 1 2 3; do member "$n" "${lines[@]:0:3}"; done
+  until_serving $(seq "$port" $((port + 2))) || fail "servers log in to each other on hosts of their own"
+  member 4 "${lines[@]}"
+  for n in {1..600}; do
+    if grep -q 'zkquorum/127.0.0.4@KAZOOTEST.ORG is nobody of this ensemble' "$work/joining4/log"; then break; fi
+    sleep 0.1
+  done
+  [ "$n" -lt 600 ] || fail "a server that nobody has added is refused"
+  try "a new server is added, and refused until then" \
+    node "$ROOKERY_MAIN" shell -q -server "127.0.0.1:$port" reconfig -add "${lines[3]}"
+  until_serving $((port + 3)) || fail "the added server is let in"
+  echo "  the new server logs in with a ticket of its own"
+}
+if [ "$TARGET" = rookery ]; then joining; fi
 if grep -rhE 'secret' "$work"/*/log; then fail "a secret is in a log"; fi
 echo "passed"

@@ -40,12 +40,17 @@ function steady(text) {
 
 /** What differs on purpose; apps/docs/pages/shell.md says why. @param {string} text */
 function agreed(text) {
-  return text
-    .replace(/^org\.apache\.commons\.cli\.\w+: /gm, "")
-    .replace(/^ZooKeeper -server host:port -client-configuration .*\n(\t.*\n)+/gm, "")
-    .replace(/^(ZooKeeper CLI version: 3\.9\.5).*$/gm, "$1")
-    .replace(/^KeeperErrorCode = InvalidACL.*\n/gm, "")
-    .replace(/^(Acl is not valid : ).*$/gm, "$1…");
+  return (
+    text
+      .replace(/^org\.apache\.commons\.cli\.\w+: /gm, "")
+      .replace(/^ZooKeeper -server host:port -client-configuration .*\n(\t.*\n)+/gm, "")
+      .replace(/^(ZooKeeper CLI version: 3\.9\.5).*$/gm, "$1")
+      .replace(/^KeeperErrorCode = InvalidACL.*\n/gm, "")
+      .replace(/^(Acl is not valid : ).*$/gm, "$1…")
+      // Ours makes parents on request, and names the first one that is missing.
+      .replace(/^(create .*) \[-p\]/gm, "$1")
+      .replace(/^(Node does not exist: \/missing)\/a$/gm, "$1")
+  );
 }
 
 /**

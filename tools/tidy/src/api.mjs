@@ -8,7 +8,7 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Extractor, ExtractorConfig } from "@microsoft/api-extractor";
 
-/** @typedef {{ readonly name: string, readonly exports: Readonly<Record<string, { readonly types: string }>> }} Manifest */
+/** @typedef {{ readonly name: string, readonly exports: Readonly<Record<string, { readonly types?: string } | string>> }} Manifest */
 
 /** What a user of the package compiles with: no condition of ours, so that siblings are read as they are published. */
 const compilerOptions = {
@@ -28,10 +28,11 @@ const base = fileURLToPath(new URL("../../../api-extractor.base.json", import.me
 const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
 
 mkdirSync(join(folder, "api"), { recursive: true });
-const reports = Object.entries(manifest.exports).map(([entry, { types }]) => ({
-  file: reportName(basename(folder), entry),
-  types: join(folder, types),
-}));
+const reports = Object.entries(manifest.exports).flatMap(([entry, conditions]) =>
+  entry === "./package.json" || typeof conditions === "string" || conditions.types === undefined
+    ? []
+    : [{ file: reportName(basename(folder), entry), types: join(folder, conditions.types) }],
+);
 const stale = readdirSync(join(folder, "api")).filter((name) => !reports.some(({ file }) => file === name));
 let failed = false;
 for (const name of stale) {

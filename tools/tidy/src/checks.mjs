@@ -19,7 +19,7 @@
  * @property {string | { readonly type?: string, readonly url?: string, readonly directory?: string }} [repository]
  * @property {string} [packageManager]
  * @property {Readonly<Record<string, unknown>>} [bin]
- * @property {Readonly<Record<string, Readonly<Record<string, string>>>>} [exports]
+ * @property {Readonly<Record<string, string | Readonly<Record<string, string>>>>} [exports]
  * @property {Readonly<Record<string, string>>} [scripts]
  * @property {Readonly<Record<string, string>>} [dependencies]
  * @property {Readonly<Record<string, string>>} [devDependencies]
@@ -146,7 +146,13 @@ export function manifests(members, root) {
       must(manifest.scripts?.[script] !== undefined, `script ${script} is missing`);
     }
     must(manifest.exports === undefined || manifest.scripts?.api !== undefined, "script api is missing");
+    const own = manifest.exports?.["./package.json"];
+    must(
+      manifest.exports === undefined || (typeof own === "object" && own.default === "./package.json"),
+      'exports must have "./package.json": tools of users read it',
+    );
     for (const [entry, conditions] of Object.entries(manifest.exports ?? {})) {
+      if (entry === "./package.json") continue;
       must(
         Object.keys(conditions).join(" ") === "@rookery/source types default",
         `exports["${entry}"] must give @rookery/source, types, default, in that order`,
@@ -154,7 +160,7 @@ export function manifests(members, root) {
     }
     const entry = manifest.exports?.["."];
     must(
-      entry === undefined || (manifest.main === entry.default && manifest.types === entry.types),
+      typeof entry !== "object" || (manifest.main === entry.default && manifest.types === entry.types),
       "main and types must be those of exports, for the older resolutions of TypeScript",
     );
     // npm leads relative links of a README to this folder.

@@ -32,7 +32,10 @@ function member(folder: string, sources: Record<string, string>, manifest: Parti
       files: ["dist", "src"],
       main: "d",
       types: "t",
-      exports: { ".": { "@rookery/source": "s", types: "t", default: "d" } },
+      exports: {
+        ".": { "@rookery/source": "s", types: "t", default: "d" },
+        "./package.json": { types: "./package.json", default: "./package.json" },
+      },
       scripts: { build: "", types: "", api: "", publishable: "" },
       ...manifest,
     },
@@ -122,6 +125,13 @@ describe("manifests", () => {
   it("name main and types for the older resolutions", () => {
     expect(manifests([member("packages/tree", {}, { main: "other" })], ROOT)).toEqual([
       "packages/tree/package.json: main and types must be those of exports, for the older resolutions of TypeScript",
+    ]);
+  });
+
+  it("let users' tools read them", () => {
+    const exports = { ".": { "@rookery/source": "s", types: "t", default: "d" } };
+    expect(manifests([member("packages/tree", {}, { exports })], ROOT)).toEqual([
+      'packages/tree/package.json: exports must have "./package.json": tools of users read it',
     ]);
   });
 

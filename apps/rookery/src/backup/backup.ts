@@ -1,15 +1,13 @@
-/** `rookery backup`: backs up a running server, or the folder of a stopped one, to a file, a folder of backups or standard output. */
+/** `rookery backup`: writes a backup to a file, to a folder of backups, or to standard output. */
 import { statSync } from "node:fs";
-import { mkdir, rename } from "node:fs/promises";
-import { join, relative } from "node:path";
+import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { BackupError, type Verified, verify, zxidText } from "@rookery/backup";
-import type { LogPosition } from "@rookery/storage";
+import { BackupFolder, backUp, Check, checked, type Run, type Verified, zxidText } from "@rookery/backup";
 import { writeNewFile } from "./new-file.ts";
+import { isBucket, isFolderName, partAt, storeAt } from "./place.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
-import { openSource } from "./source.ts";
-import { endOf, nameOf, partAt, removeOld, storedIn } from "./store.ts";
+import { openSource, type Source } from "./source.ts";
 
 export interface BackupRequest {
   /** The data folder. */
@@ -20,77 +18,102 @@ export interface BackupRequest {
   readonly compress: boolean;
   /** How many full backups stay in the folder. Undefined keeps all. */
   readonly keep: number | undefined;
+  /** Public keys. The backup is encrypted for whoever has the secret key of one of them. */
+  readonly encryptTo?: readonly string[];
   readonly signal: AbortSignal;
 }
 
-/** Returns one line that says what was done. */
-export async function backup(request: BackupRequest): Promise<string> {
-  const { folder, target, incremental, compress, keep, signal } = request;
-  const isFolder = isFolderName(target);
-  if (!isFolder && (incremental || keep !== undefined)) {
+export interface Outcome {
+  /** What was done. Empty if the backup itself went to standard output. */
+  readonly line: string;
+  /** Why the backup is not what somebody who relies on it expects. It is there all the same. */
+  readonly problem: string | undefined;
+}
+
+export async function backup(request: BackupRequest): Promise<Outcome> {
+  const { folder, target, incremental, compress, keep, encryptTo = [], signal } = request;
+  const toFolder = isFolderName(target);
+  if (!toFolder && (incremental || keep !== undefined)) {
     throw new Refusal("--incremental and --keep need a folder of backups as the target: they look at what is there.");
+  }
+  if (!toFolder && encryptTo.length > 0) {
+    throw new Refusal(
+      "--encrypt-to needs a folder of backups or a bucket. For one file: rookery backup - | age -r KEY > FILE",
+    );
   }
   if (target === "-") return toStandardOutput(folder, signal);
   const progress = new Progress("backing up");
-  if (!isFolder) {
-    const path = compress && !target.endsWith(".gz") ? `${target}.gz` : target;
-    const written = await take(folder, undefined, path, progress, signal);
-    return said(written, path, progress);
-  }
-  await mkdir(target, { recursive: true, mode: 0o750 });
-  const earlier = (await storedIn(target)).at(-1);
-  const after = incremental && earlier !== undefined ? await endOf(earlier.path) : undefined;
-  const draft = join(target, `new-${process.pid}.backup${compress ? ".gz" : ""}`);
-  let written: Verified;
-  let why = "";
+  if (!toFolder) return toFile(folder, compress && !target.endsWith(".gz") ? `${target}.gz` : target, progress, signal);
+  const opened: Source[] = [];
   try {
-    written = await take(folder, after, draft, progress, signal);
-  } catch (error) {
-    // An increment is not possible, so take a full backup. A timer that runs this command must never leave a gap.
-    if (after === undefined || !(error instanceof BackupError) || !["TRIMMED", "GAP"].includes(error.code)) throw error;
-    why = ` It is a full one: ${error.message}`;
-    written = await take(folder, undefined, draft, progress, signal);
-  }
-  const path = join(target, nameOf(written.kind, written.end, compress));
-  await rename(draft, path);
-  const gone = keep === undefined ? [] : await removeOld(target, keep);
-  const removed = gone.length === 0 ? "" : ` Removed ${gone.length} older ${gone.length === 1 ? "file" : "files"}.`;
-  return `${said(written, path, progress)}${why}${removed}`;
-}
-
-/** Writes a backup, and reads it again before it gets its name. */
-async function take(
-  folder: string,
-  after: LogPosition | undefined,
-  path: string,
-  progress: Progress,
-  signal: AbortSignal,
-): Promise<Verified> {
-  const source = await openSource(folder, after);
-  let verified: Verified | undefined;
-  try {
-    await writeNewFile(
-      path,
-      counted(source.bytes, progress),
-      async (draft) => {
-        verified = await verify(partAt(draft));
+    const run = await backUp(
+      new BackupFolder(await storeAt(target, { encryptTo })),
+      async (after) => {
+        // A stopped server's folder can be opened once at a time.
+        await opened.pop()?.close();
+        const source = await openSource(folder, after);
+        opened.push(source);
+        return source.bytes;
       },
-      signal,
+      { incremental, compress, keep, signal, onProgress: progress.add },
     );
+    return outcomeOf(run, target, progress, opened.at(-1)?.online === true);
   } finally {
-    await source.close();
+    await opened.pop()?.close();
   }
-  return verified as Verified;
 }
 
-async function toStandardOutput(folder: string, signal: AbortSignal): Promise<string> {
+function outcomeOf(run: Run, target: string, progress: Progress, online: boolean): Outcome {
+  const { backup, verified, whyFull, removed, isCurrent, isLonger } = run;
+  const path = `${target.replace(/[/\\]+$/, "")}/${backup.name}`;
+  const why = whyFull === undefined ? "" : ` It is a full one: ${whyFull}`;
+  const gone =
+    removed.length === 0 ? "" : ` Removed ${removed.length} older ${removed.length === 1 ? "file" : "files"}.`;
+  const line = `${said(verified, path, backup.bytes, progress)}${why}${gone}`;
+  if (!isCurrent)
+    return {
+      line: `${line}${stoppedNote(verified, online)}`,
+      problem: isLonger && !online ? undefined : lostTouch(verified),
+    };
+  if (isLonger) return { line, problem: undefined };
+  return {
+    line,
+    problem:
+      `${target} does not lead to newer data than before: by their times, other backups there are newer than this one. ` +
+      "Look at the clocks of the servers, and at rookery verify.",
+  };
+}
+
+async function toFile(folder: string, path: string, progress: Progress, signal: AbortSignal): Promise<Outcome> {
   const source = await openSource(folder, undefined);
+  const check = new Check("The backup");
   try {
-    await pipeline(source.bytes, process.stdout, { signal, end: false });
+    const bytes = checked(source.bytes, check);
+    // Read it again before it gets its name.
+    await writeNewFile(path, counted(bytes, progress), (draft) => readAgain(draft), signal);
   } finally {
     await source.close();
   }
-  return "";
+  const verified = check.finish();
+  const line = `${said(verified, path, statSync(path).size, progress)}${stoppedNote(verified, source.online)}`;
+  return { line, problem: source.online && !isComplete(verified) ? lostTouch(verified) : undefined };
+}
+
+async function readAgain(draft: string): Promise<void> {
+  const check = new Check(draft);
+  for await (const _ of checked(partAt(draft).open(), check));
+}
+
+async function toStandardOutput(folder: string, signal: AbortSignal): Promise<Outcome> {
+  const source = await openSource(folder, undefined);
+  const check = new Check("The backup");
+  try {
+    await pipeline(checked(source.bytes, check), process.stdout, { signal, end: false });
+  } finally {
+    await source.close();
+  }
+  const verified = check.finish();
+  return { line: "", problem: source.online && !isComplete(verified) ? lostTouch(verified) : undefined };
 }
 
 async function* counted(bytes: AsyncIterable<Uint8Array>, progress: Progress): AsyncGenerator<Uint8Array> {
@@ -100,13 +123,28 @@ async function* counted(bytes: AsyncIterable<Uint8Array>, progress: Progress): A
   }
 }
 
-function said({ kind, end, rows, entries }: Verified, path: string, progress: Progress): string {
+function said({ kind, end, rows, entries }: Verified, path: string, bytes: number, progress: Progress): string {
   const what = kind === "full" ? `${rows} records` : `${entries} ${entries === 1 ? "change" : "changes"}`;
-  const size = sizeText(statSync(path).size);
-  return `Backed up ${what} up to zxid ${zxidText(end)} to ${relative("", path) || path} (${size}, ${progress.end()}).`;
+  return `Backed up ${what} up to zxid ${zxidText(end)} to ${isBucket(path) ? path : relative("", path) || path} (${sizeText(bytes)}, ${progress.end()}).`;
 }
 
-/** Whether the target is an existing folder, or a name that ends like one. */
-function isFolderName(target: string): boolean {
-  return /[/\\]$/.test(target) || (statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? false);
+/** Whether the backup has everything that was acknowledged before it was asked for. */
+function isComplete({ takenMs, untilMs = takenMs }: Verified): boolean {
+  return untilMs >= takenMs;
+}
+
+/** A stopped server of an ensemble gives what it has. Whoever asks for that knows it is stopped. */
+function stoppedNote(verified: Verified, online: boolean): string {
+  return online || isComplete(verified) ? "" : ` Its last change is of ${timeText(verified)}.`;
+}
+
+function lostTouch(verified: Verified): string {
+  return (
+    `No leader confirmed this backup. It has what this server has, whose last change is of ${timeText(verified)}. ` +
+    "Other servers may have acknowledged more: back up one of them, if they are not lost."
+  );
+}
+
+function timeText({ takenMs, untilMs = takenMs }: Verified): string {
+  return new Date(untilMs).toISOString();
 }

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { complain, configurationOf, REASONS } from "../serve.ts";
 import { DEFAULT_DATA_DIR } from "../settings/where.ts";
+import { Refusal } from "./refusal.ts";
 
 const OK = 0;
 const FAILED = 1;
@@ -22,21 +23,27 @@ export function addBackupCommands(program: Command, done: (code: number) => void
 
 function addCopying(program: Command, done: (code: number) => void): void {
   placed(program.command("backup"))
-    .description("write a backup of a server, which may be running, to a file or a folder of backups")
-    .argument("<target>", "a file, a folder, or - for standard output")
+    .description("write a backup of a server, which may be running, to a file, a folder of backups or a bucket")
+    .argument("<target>", "a file, a folder, s3://BUCKET/PREFIX, or - for standard output")
     .addOption(new Option("-i, --incremental", "only what came since the newest backup in the folder"))
     .addOption(new Option("-z, --compress", "compress it with gzip; so does a file name that ends in .gz"))
+    .addOption(
+      new Option(
+        "--encrypt-to <key>",
+        "encrypt it with a public key of age (age1…); several, for several people",
+      ).argParser((key: string, others: string[] = []) => [...others, key]),
+    )
     .addOption(
       new Option("-k, --keep <number>", "remove all but so many full backups, and their increments").argParser(count),
     )
     .addHelpText("after", BACKUP_NOTES)
-    .action(async (target: string, options: Place & { incremental?: true; compress?: true; keep?: number }) => {
+    .action(async (target: string, options: BackupOptions) => {
       const { backup } = await import("./backup.ts");
       await run(options, done, async (folder, signal) => {
-        const { incremental = false, compress = false, keep } = options;
-        // There is no line if the backup itself went to standard output.
-        const line = await backup({ folder, target, incremental, compress, keep, signal });
+        const { incremental = false, compress = false, keep, encryptTo = [] } = options;
+        const { line, problem } = await backup({ folder, target, incremental, compress, keep, encryptTo, signal });
         if (line !== "") say(line);
+        if (problem !== undefined) throw new Refusal(problem);
       });
     });
   placed(program.command("restore"))
@@ -46,23 +53,33 @@ function addCopying(program: Command, done: (code: number) => void): void {
     .addOption(
       new Option("--to-time <time>", "leave out what came after this time, as 2026-01-31T12:00:00Z").argParser(time),
     )
+    .addOption(new Option("--ensemble <id>", "whose data is meant, if several ensembles fill the folder of backups"))
     .addOption(
       new Option(
         "--myid <id>",
         "the server of an ensemble that the folder is for, written into its myid; else as its myid says",
       ).argParser(count),
     )
+    .addOption(identityOption())
     .addOption(new Option("--storage-engine <package>", "the storage engine of the new folder, if not the default one"))
     .addHelpText("after", RESTORE_NOTES)
     .action(
       async (
         from: string[],
-        options: Place & { toZxid?: bigint; toTime?: number; myid?: number; storageEngine?: string },
+        options: Place & {
+          toZxid?: bigint;
+          toTime?: number;
+          ensemble?: string;
+          myid?: number;
+          storageEngine?: string;
+          identity?: string;
+        },
       ) => {
         const { restore } = await import("./restore.ts");
         await run(options, done, async (folder, signal) => {
           const until = { zxid: options.toZxid, timeMs: options.toTime };
-          say(await restore({ folder, from, until, sid: options.myid, signal, storageEngine: options.storageEngine }));
+          const { ensemble: clusterId, myid: sid, storageEngine, identity } = options;
+          say(await restore({ folder, from, until, clusterId, sid, signal, storageEngine, keys: { identity } }));
         });
       },
     );
@@ -87,22 +104,25 @@ function addCopying(program: Command, done: (code: number) => void): void {
   placed(program.command("export"))
     .description("make a data folder for ZooKeeper's servers from a server, which may be running")
     .argument("<target>", "a new folder, which becomes ZooKeeper's dataDir")
-    .action(async (target: string, options: Place) => {
+    .addOption(new Option("--log-dir <folder>", "if the data folder is ZooKeeper's own: its dataLogDir"))
+    .addHelpText("after", EXPORT_NOTES)
+    .action(async (target: string, options: Place & { logDir?: string }) => {
       const { exportData } = await import("./export.ts");
-      await run(options, done, async (folder) => say(await exportData(folder, target)));
+      await run(options, done, async (folder) => say(await exportData({ folder, logFolder: options.logDir, target })));
     });
   program
     .command("verify")
     .description("read every checksum of a backup, a folder of backups, or the data folder of a stopped server")
     .argument("<path...>", "what to read")
+    .addOption(identityOption())
     .addHelpText("after", VERIFY_NOTES)
-    .action(async (paths: string[]) => {
+    .action(async (paths: string[], keys: { identity?: string }) => {
       const { verify } = await import("./restore.ts");
       await run(
         { dataDir: "." },
         done,
         async () => {
-          for (const path of paths) for (const line of await verify(path)) say(line);
+          for (const path of paths) await verify(path, say, keys);
         },
         "at once",
       );
@@ -118,11 +138,13 @@ function addPrinting(program: Command, done: (code: number) => void): void {
     .addOption(new Option("--json", "a line of JSON for each, with data, ACL and Stat"))
     .addOption(new Option("-l, --largest [number]", "only the subtrees with the most data").preset(20).argParser(count))
     .addOption(new Option("--depth <levels>", "levels that --largest tells apart").default(3).argParser(count))
+    .addOption(identityOption())
     .addHelpText("after", STATE_NOTES)
-    .action(async (source: string, options: { path: string; json?: true; largest?: number; depth: number }) => {
+    .action(async (source: string, options: StateOptions) => {
       const { state } = await import("./state.ts");
-      const { path, json = false, largest, depth } = options;
-      await run({ dataDir: "." }, done, () => state({ source, path, json, largest, depth, say }), "at once");
+      const { path, json = false, largest, depth, identity } = options;
+      const request = { source, path, json, largest, depth, keys: { identity }, say };
+      await run({ dataDir: "." }, done, () => state(request), "at once");
     });
   program
     .command("log")
@@ -140,15 +162,32 @@ function addPrinting(program: Command, done: (code: number) => void): void {
         zxid,
       ),
     )
+    .addOption(identityOption())
     .addHelpText("after", LOG_NOTES)
     .action(async (source: string, options: LogOptions) => {
       const { cut, log } = await import("./log.ts");
       await run({ dataDir: "." }, done, async () => {
         const { path, session, fromZxid, toZxid, from: fromMs, to: toMs, json = false, cutAfter } = options;
         if (cutAfter !== undefined) return say(await cut(resolve(source), cutAfter));
-        for await (const line of log(source, { path, session, fromZxid, toZxid, fromMs, toMs }, json)) say(line);
+        const filter = { path, session, fromZxid, toZxid, fromMs, toMs };
+        for await (const line of log(source, filter, json, { identity: options.identity })) say(line);
       });
     });
+}
+
+interface BackupOptions extends Place {
+  readonly incremental?: true;
+  readonly compress?: true;
+  readonly keep?: number;
+  readonly encryptTo?: string[];
+}
+
+interface StateOptions {
+  readonly path: string;
+  readonly json?: true;
+  readonly largest?: number;
+  readonly depth: number;
+  readonly identity?: string;
 }
 
 interface LogOptions {
@@ -160,6 +199,11 @@ interface LogOptions {
   readonly to?: number;
   readonly json?: true;
   readonly cutAfter?: bigint;
+  readonly identity?: string;
+}
+
+function identityOption(): Option {
+  return new Option("--identity <file>", "the file with the secret key, if the backups are encrypted");
 }
 
 /** Adds the flags that say where a server's data is. */
@@ -245,6 +289,10 @@ Examples:
   rookery backup /backups/ --incremental         what came since the newest one there
   rookery backup /backups/ --keep 7 --compress
   rookery backup - | ssh elsewhere 'cat > rookery.backup'
+  rookery backup s3://my-backups/rookery/ --encrypt-to age1…
+
+A bucket's region, address and credentials are where Amazon's tools have them: in AWS_REGION,
+AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or in ~/.aws/.
 `;
 
 const RESTORE_NOTES = `
@@ -266,6 +314,15 @@ all of them were stopped. ZooKeeper's files are only read.
 Example:
   rookery import /var/lib/zookeeper --data-dir /var/lib/rookery
   rookery import snapshot.100000abc --data-dir /var/lib/rookery     what the admin command snapshot gives
+`;
+
+const EXPORT_NOTES = `
+Clients go on with their sessions. To go back to the data that ZooKeeper had before you moved, export its old
+folder: ZooKeeper turns away clients that have been at Rookery if it starts from that folder itself.
+
+Examples:
+  rookery export /var/lib/zookeeper-new --data-dir /var/lib/rookery
+  rookery export /var/lib/zookeeper-new --data-dir /var/lib/zookeeper
 `;
 
 const STATE_NOTES = `

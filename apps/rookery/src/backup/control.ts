@@ -4,11 +4,12 @@
  */
 import { constants, promises as fs } from "node:fs";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { BackupError, type BackupErrorCode, takeFull, takeIncrement, writeSnapshot, zxidOf } from "@rookery/backup";
-import type { LogPosition, StorageEngine } from "@rookery/storage";
+import { type LogPosition, type StorageEngine, StorageError } from "@rookery/storage";
 import { Refusal } from "./refusal.ts";
 
 /** A state in ZooKeeper's format, with the facts that must be stored beside it. */
@@ -21,36 +22,77 @@ export interface ForZooKeeper {
 }
 
 const SOCKET = "control";
-/** A reader that takes nothing for this many milliseconds is cut off. */
-const STALLED_MS = 60_000;
+/** A reader that takes nothing for this many milliseconds is cut off. In that time it must get one part of a large object to a bucket. */
+const STALLED_MS = 600_000;
+/** A server that says nothing for so long hangs. Before, it may be giving backups to others. */
+const ANSWER_MS = 3_600_000;
+/** The trailer that says why a backup ends too early. */
+const FAILURE = "failure";
 
 export interface Control {
   close(): Promise<void>;
 }
 
+/** What a backup must know of the engine that it is taken from. */
+export interface Given {
+  readonly engine: StorageEngine;
+  /** When it was asked for. */
+  readonly askedMs: number;
+  /** Whether the engine holds everything that was acknowledged before `askedMs`. A server without a leader cannot know. */
+  readonly isCurrent: boolean;
+  /** Why the state lacks what the log holds: the disk is full. Undefined if it lacks nothing. */
+  readonly full: StorageError | undefined;
+}
+
+/** How many callers may wait for their turn, for each kind of backup. */
+const WAITING_MAX = 16;
+/** How long a backup waits for a leader that says what must be in it. An election is over by then. */
+const LEADER_MS = 10_000;
+
 /**
- * Gives away the state of a running server, to one reader at a time. Each copy holds a snapshot open, and the server needs snapshots
- * itself, too.
+ * Gives away what a running server has, to one reader at a time. A copy of the state holds a snapshot open, and the server needs snapshots
+ * itself, too. Increments read only the log, so they have a line of their own: they do not wait for a large full backup.
  */
 export class Backed {
   readonly engine: StorageEngine;
-  readonly #commit: () => Promise<void>;
-  #isTaken = false;
+  readonly #commit: (patienceMs: number) => Promise<boolean>;
+  readonly #lines = { state: new Line(), log: new Line() };
 
-  /** @param commit - Resolves when the engine's state holds all that was acknowledged. */
-  constructor(engine: StorageEngine, commit: () => Promise<void>) {
+  /** @param commit - Resolves when the engine's state holds all that was acknowledged, or to false if no leader says what that is. */
+  constructor(engine: StorageEngine, commit: (patienceMs: number) => Promise<boolean>) {
     this.engine = engine;
     this.#commit = commit;
   }
 
-  async give<T>(act: (engine: StorageEngine) => Promise<T>): Promise<T> {
-    if (this.#isTaken) throw new Refusal("Another backup of this server is being taken. Try again when it is done.");
-    this.#isTaken = true;
+  give<T>(act: (given: Given) => Promise<T>, what: "state" | "log" = "state"): Promise<T> {
+    return this.#lines[what].enter(async () => {
+      const askedMs = Date.now();
+      let full: StorageError | undefined;
+      const isCurrent = await this.#commit(LEADER_MS).catch((error: Error) => {
+        if (!(error instanceof StorageError) || error.code !== "FULL") throw error;
+        full = error;
+        return true;
+      });
+      return act({ engine: this.engine, askedMs, isCurrent, full });
+    });
+  }
+}
+
+/** Lets callers in one after the other. */
+class Line {
+  #waiting = 0;
+  #last: Promise<unknown> = Promise.resolve();
+
+  async enter<T>(act: () => Promise<T>): Promise<T> {
+    if (this.#waiting > WAITING_MAX)
+      throw new Refusal(`${this.#waiting} backups of this server are waiting already. Try again when they are done.`);
+    this.#waiting++;
+    const turn = this.#last.then(act);
+    this.#last = turn.catch(() => {});
     try {
-      await this.#commit();
-      return await act(this.engine);
+      return await turn;
     } finally {
-      this.#isTaken = false;
+      this.#waiting--;
     }
   }
 }
@@ -59,8 +101,12 @@ export class Backed {
 export async function openControl(folder: string, backed: Backed): Promise<Control> {
   const underWay = new Set<Promise<void>>();
   const server = createServer((asked, answer) => {
-    const serving = answerBackup(backed, asked, answer).finally(() => underWay.delete(serving));
-    underWay.add(serving);
+    void answerBackup(backed, asked, answer, (pouring) => {
+      // The engine must stay open for these. Whoever still waits for a turn or for a leader finds the connection closed.
+      const done = pouring.catch(() => {}).finally(() => underWay.delete(done));
+      underWay.add(done);
+      return pouring;
+    });
   });
   await atSocket(folder, async (path) => {
     if (process.platform !== "win32") await fs.rm(join(folder, SOCKET), { force: true });
@@ -80,12 +126,23 @@ export async function openControl(folder: string, backed: Backed): Promise<Contr
   };
 }
 
-async function answerBackup(backed: Backed, asked: IncomingMessage, answer: ServerResponse): Promise<void> {
-  answer.setTimeout(STALLED_MS, () => answer.destroy());
+/** @param tracked - Is told of the work that reads the engine. */
+async function answerBackup(
+  backed: Backed,
+  asked: IncomingMessage,
+  answer: ServerResponse,
+  tracked: (pouring: Promise<void>) => Promise<void>,
+): Promise<void> {
   const { pathname, searchParams } = new URL(asked.url ?? "/", "http://socket");
+  const after = positionIn(searchParams);
   try {
-    await backed.give((engine) =>
-      pathname === "/snapshot" ? pourSnapshot(engine, answer) : pourBackup(engine, positionIn(searchParams), answer),
+    await backed.give(
+      (given) => {
+        if (answer.destroyed) return Promise.resolve();
+        answer.setTimeout(STALLED_MS, () => answer.destroy());
+        return tracked(pathname === "/snapshot" ? pourSnapshot(given, answer) : pourBackup(given, after, answer));
+      },
+      after === undefined ? "state" : "log",
     );
   } catch (error) {
     if (answer.headersSent || answer.destroyed) answer.destroy();
@@ -95,25 +152,43 @@ async function answerBackup(backed: Backed, asked: IncomingMessage, answer: Serv
 }
 
 async function pourBackup(
-  engine: StorageEngine,
+  { engine, askedMs, isCurrent, full }: Given,
   after: LogPosition | undefined,
   answer: ServerResponse,
 ): Promise<void> {
-  const pieces = after === undefined ? takeFull(engine, Date.now()) : takeIncrement(engine, after, Date.now());
+  // A full backup has the log behind the state, too. With this code the command asks for one.
+  if (full !== undefined && after !== undefined) throw new BackupError("TRIMMED", `Now ${full.message}.`);
+  const pieces =
+    after === undefined
+      ? takeFull(engine, askedMs, full !== undefined, isCurrent)
+      : takeIncrement(engine, after, askedMs, isCurrent);
   // Wait for the first piece before the headers are sent, since a refusal comes before it.
   const first = await pieces.next();
   answer.writeHead(200, BYTES);
   if (first.done !== true) answer.write(first.value);
-  await pipeline(Readable.from(pieces, { objectMode: false }), answer);
+  await pipeline(Readable.from(explaining(pieces, answer), { objectMode: false }), answer);
+}
+
+/** Passes the bytes on. An error ends them, and says why behind them. */
+async function* explaining(pieces: AsyncIterable<Uint8Array>, answer: ServerResponse): AsyncGenerator<Uint8Array> {
+  try {
+    yield* pieces;
+  } catch (error) {
+    answer.addTrailers({ [FAILURE]: encodeURIComponent((error as Error).message) });
+  }
 }
 
 /** Sends the state in ZooKeeper's format. */
-async function pourSnapshot(engine: StorageEngine, answer: ServerResponse): Promise<void> {
+async function pourSnapshot({ engine, full }: Given, answer: ServerResponse): Promise<void> {
+  if (full !== undefined) throw full;
   const snapshot = engine.state.snapshot();
   try {
     const facts = { last_zxid: `0x${zxidOf(snapshot.applied).toString(16)}`, epoch: engine.meta.acceptedEpoch };
     answer.writeHead(200, { ...BYTES, ...facts });
-    await pipeline(Readable.from(writeSnapshot(snapshot), { objectMode: false }), answer);
+    await pipeline(
+      Readable.from(explaining(writeSnapshot(snapshot, { digest: false }), answer), { objectMode: false }),
+      answer,
+    );
   } finally {
     snapshot.close();
   }
@@ -125,9 +200,34 @@ function refuse(answer: ServerResponse, status: number, code: string, message: s
   answer.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify({ code, message }));
 }
 
-/** Asks the running server for a backup. Undefined if no server has the folder open. */
-export async function askForBackup(folder: string, after: LogPosition | undefined): Promise<Readable | undefined> {
-  return ask(folder, after === undefined ? "/backup" : `/backup?${queryOf(after)}`);
+/**
+ * Asks the running server for a backup. Undefined if no server has the folder open.
+ * @param patienceMs - How long the server may take to begin.
+ */
+export async function askForBackup(
+  folder: string,
+  after: LogPosition | undefined,
+  patienceMs = ANSWER_MS,
+): Promise<Readable | undefined> {
+  const answer = await ask(folder, after === undefined ? "/backup" : `/backup?${queryOf(after)}`, patienceMs);
+  return answer === undefined ? undefined : wholeOf(answer);
+}
+
+/** The bytes of an answer. If they end too early, the error says why. */
+function wholeOf(answer: IncomingMessage): Readable {
+  const bytes = async function* () {
+    try {
+      yield* answer;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ECONNRESET") throw error;
+      throw new Refusal(
+        "The server ended before it had given everything: it was stopped, or nothing was taken from it for ten minutes. Try again.",
+      );
+    }
+    const { [FAILURE]: why } = answer.trailers;
+    if (why !== undefined) throw new Refusal(`The server could not give everything: ${decodeURIComponent(why)}`);
+  };
+  return Readable.from(bytes(), { objectMode: false }).once("close", () => answer.destroy());
 }
 
 /** Asks the running server for its state in ZooKeeper's format. Undefined if no server has the folder open. */
@@ -135,17 +235,35 @@ export async function askForSnapshot(folder: string): Promise<ForZooKeeper | und
   const answer = await ask(folder, "/snapshot");
   if (answer === undefined) return undefined;
   const { last_zxid: zxid, epoch } = answer.headers;
-  return { bytes: answer, zxid: BigInt(`${zxid}`), epoch: Number(epoch), close: async () => void answer.destroy() };
+  const bytes = wholeOf(answer);
+  return { bytes, zxid: BigInt(`${zxid}`), epoch: Number(epoch), close: async () => void bytes.destroy() };
 }
 
-async function ask(folder: string, path: string): Promise<IncomingMessage | undefined> {
+/** Whether a server has the folder open. */
+export async function isServed(folder: string): Promise<boolean> {
+  const connected = (path: string): Promise<boolean> =>
+    new Promise((resolve) => {
+      const socket = connect(path, () => resolve(true)).on("error", () => resolve(false));
+      socket.on("connect", () => socket.destroy());
+    });
+  return atSocket(folder, connected);
+}
+
+async function ask(folder: string, path: string, patienceMs = ANSWER_MS): Promise<IncomingMessage | undefined> {
   let answer: IncomingMessage;
   try {
     answer = await atSocket(
       folder,
       (socketPath) =>
         new Promise<IncomingMessage>((resolve, reject) => {
-          request({ socketPath, path }, resolve).on("error", reject).end();
+          const asked = request({ socketPath, path }, (begun) => {
+            asked.setTimeout(0);
+            resolve(begun);
+          });
+          asked.on("error", reject).end();
+          asked.setTimeout(patienceMs, () =>
+            asked.destroy(new Refusal(`The server of ${folder} has the folder open, and does not answer: it hangs.`)),
+          );
         }),
     );
   } catch (error) {

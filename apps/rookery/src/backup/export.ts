@@ -1,52 +1,81 @@
 /** `rookery export`: makes a data folder that ZooKeeper's servers can start from. */
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { readSnapshot, writeSnapshot, zxidOf } from "@rookery/backup";
+import { firstEpoch, readSnapshot, readZooKeeper, writeSnapshot, writeTree, zxidOf } from "@rookery/backup";
+import { ownerOf } from "../engine.ts";
 import { askForSnapshot, type ForZooKeeper } from "./control.ts";
 import { syncFolder, writeNewFile } from "./new-file.ts";
 import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
-import { openStopped } from "./source.ts";
+import { readStopped } from "./source.ts";
 
-export async function exportData(folder: string, target: string): Promise<string> {
+export interface ExportRequest {
+  /** The data folder of a server, or ZooKeeper's own, as it was before somebody moved to Rookery. */
+  readonly folder: string;
+  /** ZooKeeper's dataLogDir, if `folder` is ZooKeeper's. */
+  readonly logFolder: string | undefined;
+  /** The folder to make. */
+  readonly target: string;
+}
+
+/** Returns what was done, and before it a line for each snapshot of ZooKeeper's that was passed over. */
+export async function exportData({ folder, logFolder, target }: ExportRequest): Promise<string> {
   const version = join(target, "version-2");
   await mkdir(version, { recursive: true, mode: 0o750 });
   if ((await readdir(version)).length > 0) throw new Refusal(`${version} is not empty: choose another folder.`);
   const progress = new Progress("exporting");
-  const { bytes, zxid, epoch, close } = (await askForSnapshot(folder)) ?? (await fromStopped(folder));
-  const path = join(version, `snapshot.${zxid.toString(16)}`);
+  const isZooKeepers = ownerOf(folder) === undefined && existsSync(join(folder, "version-2"));
+  const { bytes, zxid, epoch, warnings, close }: Exported = isZooKeepers
+    ? await fromZooKeeper(folder, logFolder)
+    : ((await askForSnapshot(folder)) ?? (await fromStopped(folder)));
+  // A server that runs alone goes on at the snapshot's zxid, which stands in its name. An ensemble opens the next epoch.
+  const first = firstEpoch(Math.max(epoch, Number(zxid >> 32n)), Date.now());
   try {
     // ZooKeeper would take half a snapshot for a whole one, so the file must appear complete.
     await writeNewFile(
-      path,
+      join(version, `snapshot.${(BigInt(first) << 32n).toString(16)}`),
       bytes,
       async (draft) => void (await readSnapshot(createReadStream(draft), draft, progress.add)),
     );
   } finally {
     await close();
   }
-  for (const name of ["acceptedEpoch", "currentEpoch"]) {
-    await writeFile(join(version, name), `${Math.max(epoch, Number(zxid >> 32n))}`, { flush: true } as object);
-  }
+  for (const name of ["acceptedEpoch", "currentEpoch"])
+    await writeFile(join(version, name), `${first}`, { flush: true } as object);
   await syncFolder(version);
-  return (
+  const said =
     `Exported everything up to zxid 0x${zxid.toString(16)} to ${target} (${progress.end()}). ` +
-    "Give every server of a ZooKeeper ensemble a copy of it, and its own myid."
-  );
+    "Give every server of a ZooKeeper ensemble a copy of it, and its own myid.";
+  return [...(warnings ?? []), said].join("\n");
+}
+
+interface Exported extends ForZooKeeper {
+  readonly warnings?: readonly string[];
 }
 
 async function fromStopped(folder: string): Promise<ForZooKeeper> {
-  const engine = await openStopped(folder);
+  const engine = await readStopped(folder);
   const snapshot = engine.state.snapshot();
   return {
-    bytes: Readable.from(writeSnapshot(snapshot), { objectMode: false }),
+    bytes: Readable.from(writeSnapshot(snapshot, { digest: false }), { objectMode: false }),
     zxid: zxidOf(snapshot.applied),
     epoch: engine.meta.acceptedEpoch,
     async close() {
       snapshot.close();
       await engine.close();
     },
+  };
+}
+
+async function fromZooKeeper(dataDir: string, dataLogDir: string | undefined): Promise<Exported> {
+  const { tree, epoch, warnings } = await readZooKeeper({ dataDir, dataLogDir });
+  return {
+    bytes: Readable.from(writeTree(tree, { digest: false }), { objectMode: false }),
+    zxid: tree.zxid,
+    epoch,
+    warnings,
+    close: async () => {},
   };
 }

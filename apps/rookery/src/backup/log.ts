@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { type DescribedTransaction, zxidOf, zxidText } from "@rookery/backup";
 import { cutStoredLog, lockFolder, readStoredLog } from "@rookery/storage-lmdb";
 import { syncFolder } from "./new-file.ts";
+import type { Keys } from "./place.ts";
 import { Refusal } from "./refusal.ts";
-import { openStopped } from "./source.ts";
+import { readStopped } from "./source.ts";
 import { transactionsAt } from "./stored.ts";
 
 export interface LogFilter {
@@ -18,8 +19,8 @@ export interface LogFilter {
   readonly toMs: number | undefined;
 }
 
-export async function* log(path: string, filter: LogFilter, json: boolean): AsyncGenerator<string, void> {
-  for await (const transaction of transactionsAt(path)) {
+export async function* log(path: string, filter: LogFilter, json: boolean, keys?: Keys): AsyncGenerator<string, void> {
+  for await (const transaction of transactionsAt(path, keys)) {
     if (isWanted(transaction, filter)) yield json ? JSON.stringify(transaction) : lineOf(transaction);
   }
 }
@@ -89,7 +90,7 @@ export async function cut(folder: string, zxid: bigint): Promise<string> {
     await lock.release();
   }
   try {
-    await (await openStopped(folder)).close();
+    await (await readStopped(folder)).close();
   } catch (error) {
     await putBack(folder, kept);
     throw new Refusal(

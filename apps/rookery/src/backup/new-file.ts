@@ -1,9 +1,12 @@
 /** Writes a file that appears whole or not at all: it is written under another name, flushed, and renamed when it is complete. */
-import { createWriteStream } from "node:fs";
-import { open, rename, rm } from "node:fs/promises";
-import { dirname } from "node:path";
+import { randomBytes } from "node:crypto";
+import { open, readdir, rename, rm, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
+
+/** A draft that nobody has written to for so long belongs to a writer that is dead. */
+const DRAFT_LIVES_MS = 3_600_000;
 
 /**
  * Writes `bytes` to `path`. If the name ends in .gz, the file is compressed.
@@ -15,9 +18,12 @@ export async function writeNewFile(
   check: (draft: string) => Promise<void>,
   signal?: AbortSignal,
 ): Promise<void> {
-  const draft = `${path}.part`;
+  // Others may write a file of this name at the same time, also on another machine. The last one that is whole stays.
+  const draft = `${path}.${randomBytes(8).toString("hex")}.part`;
+  const handle = await open(draft, "wx", 0o640);
   try {
-    const file = createWriteStream(draft, { flush: true, mode: 0o640 });
+    await removeDeadDrafts(path, (await handle.stat()).mtimeMs);
+    const file = handle.createWriteStream({ flush: true });
     const options = signal === undefined ? {} : { signal };
     if (path.endsWith(".gz")) await pipeline(bytes, createGzip({ level: 3 }), file, options);
     else await pipeline(bytes, file, options);
@@ -25,10 +31,25 @@ export async function writeNewFile(
     signal?.throwIfAborted();
     await rename(draft, path);
   } catch (error) {
+    await handle.close().catch(() => {});
     await rm(draft, { force: true });
     throw error;
   }
   await syncFolder(dirname(path));
+}
+
+/** @param nowMs - The time on the clock of the file system. */
+async function removeDeadDrafts(path: string, nowMs: number): Promise<void> {
+  const folder = dirname(path);
+  for (const name of await readdir(folder)) {
+    if (
+      !name.startsWith(`${basename(path)}.`) ||
+      !/^(?:[0-9a-f]{16}\.)?part$/.test(name.slice(basename(path).length + 1))
+    )
+      continue;
+    const { mtimeMs = nowMs } = (await stat(join(folder, name)).catch(() => undefined)) ?? {};
+    if (nowMs - mtimeMs > DRAFT_LIVES_MS) await rm(join(folder, name), { force: true });
+  }
 }
 
 export async function syncFolder(path: string): Promise<void> {

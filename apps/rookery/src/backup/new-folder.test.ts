@@ -12,7 +12,7 @@ import { serve } from "../serve.ts";
 import { cut } from "./log.ts";
 import { writeNewFile } from "./new-file.ts";
 import { fillFolder } from "./new-folder.ts";
-import { openStopped } from "./source.ts";
+import { readStopped } from "./source.ts";
 
 const segmentBytes = 1 << 20;
 let work: string;
@@ -61,7 +61,7 @@ describe("a restore", () => {
     await writeFile(file, "export const openEngine = (options) => globalThis.engineOfTest(options);\n");
     await fillFolder(folder, 1, (engine) => restore(engine, [backup]), file);
     expect(await readFile(join(folder, "engine"), "utf8")).toBe(`${file}\n`);
-    const engine = await openStopped(folder);
+    const engine = await readStopped(folder);
     expect(engine.state.applied.index).toBe(7);
     await engine.close();
     await expect(openEngine(undefined, { folder, tables: STATE_TABLES })).rejects.toThrow(`Set storageEngine=${file}`);
@@ -137,12 +137,32 @@ describe("a file of a backup", () => {
   });
 });
 
+it("of two who write one file at the same time each writes a whole one", async () => {
+  const path = join(work, "shared.backup");
+  let isOtherDone = () => {};
+  const other = new Promise<void>((resolve) => {
+    isOtherDone = resolve;
+  });
+  const slow = async function* () {
+    yield Buffer.from("slow ");
+    await other;
+    yield Buffer.from("and whole");
+  };
+  const first = writeNewFile(path, slow(), async () => {});
+  await writeNewFile(path, Readable.from([Buffer.from("quick")]), async () => {});
+  expect(await readFile(path, "utf8")).toBe("quick");
+  isOtherDone();
+  await first;
+  expect(await readFile(path, "utf8")).toBe("slow and whole");
+  expect((await readdir(work)).filter((name) => name.startsWith("shared"))).toEqual(["shared.backup"]);
+});
+
 describe("a cut of the log", () => {
   it("that goes back behind the state changes nothing", async () => {
     await restoreHere();
     await expect(cut(folder, 1n)).rejects.toThrow("nothing can be cut");
     await writeFile(join(folder, "kept"), "");
     expect(await appliedIn(folder)).toBe(7);
-    await (await openStopped(folder)).close();
+    await (await readStopped(folder)).close();
   });
 });

@@ -1,14 +1,24 @@
 /** `rookery restore` and `rookery verify`. */
 import { existsSync, statSync } from "node:fs";
-import { join } from "node:path";
-import { restore as restoreInto, type Until, verify as verifyPart, zxidText } from "@rookery/backup";
+import {
+  BackupFolder,
+  type Part,
+  type Range,
+  restoreFolder,
+  restore as restoreInto,
+  type Until,
+  verifyFolder,
+  verify as verifyPart,
+  zxidText,
+} from "@rookery/backup";
 import { STATE_TABLES } from "@rookery/server";
 import { KEY_BYTES_MAX } from "@rookery/storage";
+import { ownerOf } from "../engine.ts";
 import { fillFolder } from "./new-folder.ts";
+import { isBucket, isFolderName, type Keys, partAt, storeAt } from "./place.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
-import { openStopped } from "./source.ts";
-import { partAt, partsOf, storedIn } from "./store.ts";
+import { readStopped } from "./source.ts";
 
 export interface RestoreRequest {
   /** The data folder to make. */
@@ -16,50 +26,96 @@ export interface RestoreRequest {
   /** Files in order, or one folder of backups. */
   readonly from: readonly string[];
   readonly until: Until;
+  /** The ensemble whose data is meant. Needed only if several fill one folder of backups at the same time. */
+  readonly clusterId: string | undefined;
   /** The member that the folder is for. Undefined stands for the one that its myid names. */
   readonly sid: number | undefined;
   readonly signal: AbortSignal;
   readonly storageEngine: string | undefined;
+  readonly keys?: Keys;
 }
 
 /** Returns one line that says what was done. */
-export async function restore({ folder, from, until, sid, signal, storageEngine }: RestoreRequest): Promise<string> {
-  const parts = await partsOf(from, isFolder, until);
+export async function restore(request: RestoreRequest): Promise<string> {
+  const { folder, from, until, clusterId, sid, signal, storageEngine, keys } = request;
   const progress = new Progress("restoring", signal);
-  const { position, rows, entries } = await fillFolder(
-    folder,
-    sid,
-    (engine) => restoreInto(engine, parts, until, progress.add),
-    storageEngine,
-  );
+  const fill = (parts: readonly Part[]) =>
+    fillFolder(
+      folder,
+      sid,
+      async (engine) => {
+        const restored = await restoreInto(engine, parts, until, progress.add);
+        if (!restored.isReached) throw new Refusal(notReached(parts));
+        return restored;
+      },
+      storageEngine,
+    );
+  const [first = ""] = from;
+  const isOneFolder = from.length === 1 && isFolderName(first);
+  if (!isOneFolder && clusterId !== undefined) throw new Refusal("--ensemble chooses from a folder of backups.");
+  const { position, rows, entries } = isOneFolder
+    ? await restoreFolder(new BackupFolder(await storeAt(first, keys)), fill, until, clusterId)
+    : await fill(from.map((path) => partAt(path, keys)));
   const changes = entries === 0 ? "" : ` and ${entries} ${entries === 1 ? "change" : "changes"}`;
   return `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${folder} (${progress.end()}).`;
 }
 
-/** Checks every checksum at `path`: of a backup, of a folder of backups, or of the data folder of a stopped server. */
-export async function verify(path: string): Promise<string[]> {
-  if (!existsSync(path)) throw new Refusal(`${path} does not exist.`);
-  if (!isFolder(path)) return [await verifyFile(path)];
-  if (existsSync(join(path, "meta"))) return [await verifyData(path)];
-  const lines: string[] = [];
-  for (const { path: file } of await storedIn(path)) lines.push(await verifyFile(file));
-  if (lines.length === 0) throw new Refusal(`${path} holds neither backups nor the data of a server.`);
-  return lines;
+function notReached(parts: readonly Part[]): string {
+  return (
+    `${parts.at(-1)?.name} ends before the moment that you ask for. Give the increments behind it, too, or their folder. ` +
+    "Without --to-time and --to-zxid you get what there is."
+  );
 }
 
-async function verifyFile(path: string): Promise<string> {
+/** Checks every checksum at `path`: of a backup, of a folder of backups, or of the data folder of a stopped server. */
+export async function verify(path: string, say: (line: string) => void, keys: Keys = {}): Promise<void> {
+  if (!isBucket(path) && !existsSync(path)) throw new Refusal(`${path} does not exist.`);
+  if (!isFolderName(path)) return say(await verifyFile(path, keys));
+  if (!isBucket(path) && ownerOf(path) !== undefined) return say(await verifyData(path));
+  await verifyBackups(path, say, keys);
+}
+
+/** Says to which moments a folder of backups leads, and where there are gaps. */
+async function verifyBackups(path: string, say: (line: string) => void, keys: Keys): Promise<void> {
   const progress = new Progress("reading");
-  const { kind, position, end, rows, entries, takenMs } = await verifyPart(partAt(path), progress.add);
-  const what = kind === "full" ? `full, ${rows} records` : `increment behind ${zxidText(position)}, ${entries} changes`;
-  const size = sizeText(statSync(path).size);
+  const { catalog, files, bytes, unusable } = await verifyFolder(
+    new BackupFolder(await storeAt(path, keys)),
+    progress.add,
+  );
   progress.end();
-  return `${path}: whole; ${what}, up to zxid ${zxidText(end)}, taken ${new Date(takenMs).toISOString()}, ${size}`;
+  if (files === 0) throw new Refusal(`${path} holds neither backups nor the data of a server.`);
+  const { histories } = catalog;
+  for (const history of histories) {
+    if (histories.length > 1) say(`Ensemble ${history.clusterId}:`);
+    let before: Range | undefined;
+    for (const range of history.ranges()) {
+      if (before !== undefined) say(`  missing  ${timeText(before.untilMs)} to ${timeText(range.sinceMs)}`);
+      say(
+        `${timeText(range.sinceMs)} to ${timeText(range.untilMs)}, zxid ${zxidText(range.from)} to ${zxidText(range.to)}`,
+      );
+      before = range;
+    }
+  }
+  say(`${path}: ${files} ${files === 1 ? "file" : "files"}, ${sizeText(bytes)}`);
+  for (const { error } of unusable) say(error.message);
+  // The newest data is what a restore gives. It must be there, and it must be clear which it is.
+  catalog.plan();
+  if (unusable.length > 0) throw new Refusal(`${unusable.length} of ${files} files cannot be used.`);
+}
+
+async function verifyFile(path: string, keys: Keys): Promise<string> {
+  const progress = new Progress("reading");
+  const { kind, position, end, rows, entries, takenMs } = await verifyPart(partAt(path, keys), progress.add);
+  const what = kind === "full" ? `full, ${rows} records` : `increment behind ${zxidText(position)}, ${entries} changes`;
+  const size = isBucket(path) ? "" : `, ${sizeText(statSync(path).size)}`;
+  progress.end();
+  return `${path}: whole; ${what}, up to zxid ${zxidText(end)}, taken ${new Date(takenMs).toISOString()}${size}`;
 }
 
 /** Reads every record of the state and every entry of the log. */
 async function verifyData(folder: string): Promise<string> {
   const progress = new Progress("reading");
-  const engine = await openStopped(folder);
+  const engine = await readStopped(folder);
   try {
     let rows = 0;
     for (let table = 0; table < STATE_TABLES.length; table++) {
@@ -85,6 +141,6 @@ async function verifyData(folder: string): Promise<string> {
 /** A key that comes after every other key. */
 const END = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
 
-function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+function timeText(ms: number): string {
+  return new Date(ms).toISOString();
 }

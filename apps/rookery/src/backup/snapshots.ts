@@ -1,17 +1,24 @@
 /**
  * Snapshots in ZooKeeper's format. The admin command `snapshot` writes them to the folder `snapshots` of the data folder, as ZooKeeper
- * does, and sends them to its caller.
+ * does, and sends them to its caller. **Invariant**: these copies never take more room than stays free on their disk, since the server needs
+ * that room for its data.
  */
-import { mkdir, readdir, rm, stat } from "node:fs/promises";
+import { mkdir, readdir, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { writeSnapshot, zxidOf } from "@rookery/backup";
+import type { Logger } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import type { Backed } from "./control.ts";
 import { writeNewFile } from "./new-file.ts";
+import { sizeText } from "./progress.ts";
+import { Refusal } from "./refusal.ts";
 
 const FOLDER = "snapshots";
 /** How many snapshots are kept. ZooKeeper keeps at least as many. */
 const KEPT = 3;
+/** How many bytes are written between two looks at the free room. */
+const LOOK_BYTES = 8 << 20;
+const LOOK_MS = 1000;
 
 export interface Snapshot {
   readonly path: string;
@@ -21,25 +28,136 @@ export interface Snapshot {
 
 /** Writes the state as it is now, and removes all but the newest three snapshots. */
 export function takeSnapshot(dataFolder: string, backed: Backed): Promise<Snapshot> {
-  return backed.give((engine) => writeState(dataFolder, engine));
+  return backed.give(async ({ engine, full }) => {
+    if (full !== undefined) throw full;
+    return writeState(dataFolder, engine);
+  });
 }
 
-/** Writes the state of an engine that nobody else backs up at the moment. */
+/**
+ * Writes the state of an engine that nobody else backs up at the moment.
+ * @throws {@link Refusal} if there is no room. Older snapshots then stay, unless they had to make room for this one.
+ */
 export async function writeState(dataFolder: string, engine: StorageEngine): Promise<Snapshot> {
   const folder = join(dataFolder, FOLDER);
   await mkdir(folder, { recursive: true, mode: 0o750 });
+  await removeDrafts(folder);
+  const others = await makeRoom(folder);
   const snapshot = engine.state.snapshot();
   const zxid = zxidOf(snapshot.applied);
   const path = join(folder, `snapshot.${zxid.toString(16)}`);
   try {
-    await writeNewFile(path, writeSnapshot(snapshot), async () => {});
+    await writeNewFile(path, whileRoom(folder, others, writeSnapshot(snapshot)), async () => {});
   } finally {
     snapshot.close();
   }
-  const zxids = (await readdir(folder))
-    .map((name) => /^snapshot\.([0-9a-f]{1,16})$/.exec(name)?.[1])
-    .filter((one) => one !== undefined);
-  const oldFirst = zxids.sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
-  for (const old of oldFirst.slice(0, -KEPT)) await rm(join(folder, `snapshot.${old}`), { force: true });
+  const copies = await copiesIn(folder);
+  for (const old of copies.slice(0, -KEPT)) await rm(old.path, { force: true });
   return { path, zxid, bytes: (await stat(path)).size };
+}
+
+/**
+ * Looks every second whether the copies still leave enough room, and removes the oldest if they do not. The data grows, and so may whatever
+ * else is on that disk.
+ * @returns Ends this.
+ */
+export function watchCopies(dataFolder: string, engine: Pick<StorageEngine, "space">, logger: Logger): () => void {
+  const folder = join(dataFolder, FOLDER);
+  let looking = false;
+  const look = async () => {
+    const copies = await copiesIn(folder);
+    const [oldest] = copies;
+    if (oldest === undefined) return;
+    const isShort = engine.space !== "ok" && (await stat(folder)).dev === (await stat(dataFolder)).dev;
+    if (!isShort && totalOf(copies) <= (await freeIn(folder))) return;
+    await rm(oldest.path, { force: true });
+    logger.warn(
+      { removed: oldest.path, bytes: oldest.bytes },
+      "removed an old snapshot, since the data needs its room",
+    );
+  };
+  const timer = setInterval(() => {
+    if (looking) return;
+    looking = true;
+    look()
+      .catch((error: Error) => logger.warn({ folder, error: error.message }, "cannot look after old snapshots"))
+      .finally(() => {
+        looking = false;
+      });
+  }, LOOK_MS);
+  timer.unref();
+  return () => clearInterval(timer);
+}
+
+/**
+ * Removes old snapshots, as many as the next one needs. It will be about as large as the last one.
+ * @returns Bytes of the snapshots that are left.
+ */
+async function makeRoom(folder: string): Promise<number> {
+  const copies = await copiesIn(folder);
+  const size = copies.at(-1)?.bytes ?? 0;
+  const free = await freeIn(folder);
+  let taken = totalOf(copies);
+  const all = free + taken;
+  const gone: Snapshot[] = [];
+  // What is free afterwards must be at least as much as what all copies then take.
+  while (2 * (taken + size) > all) {
+    const oldest = copies[gone.length];
+    if (oldest === undefined) throw noRoom(folder, size);
+    gone.push(oldest);
+    taken -= oldest.bytes;
+  }
+  for (const { path } of gone) await rm(path, { force: true });
+  return taken;
+}
+
+/** Yields the pieces of a new snapshot as long as there is room for them. */
+async function* whileRoom(folder: string, others: number, pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
+  let written = 0;
+  let lookAt = 0;
+  for await (const piece of pieces) {
+    if (written >= lookAt) {
+      if (others + written > (await freeIn(folder))) throw noRoom(folder, written);
+      lookAt = written + LOOK_BYTES;
+    }
+    written += piece.length;
+    yield piece;
+  }
+}
+
+/** Snapshots that a server was writing when it died. No other process writes to this folder. */
+async function removeDrafts(folder: string): Promise<void> {
+  for (const name of await readdir(folder)) if (name.endsWith(".part")) await rm(join(folder, name), { force: true });
+}
+
+/** The snapshots in the folder, the oldest first. */
+async function copiesIn(folder: string): Promise<Snapshot[]> {
+  const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "ENOENT") return [];
+    throw error;
+  });
+  const found: Snapshot[] = [];
+  for (const name of names) {
+    const [, zxid] = /^snapshot\.([0-9a-f]{1,16})$/.exec(name) ?? [];
+    const path = join(folder, name);
+    const facts = zxid === undefined ? undefined : await stat(path).catch(() => undefined);
+    if (facts !== undefined) found.push({ path, zxid: BigInt(`0x${zxid}`), bytes: facts.size });
+  }
+  return found.sort((a, b) => (a.zxid < b.zxid ? -1 : 1));
+}
+
+function totalOf(copies: readonly Snapshot[]): number {
+  return copies.reduce((bytes, copy) => bytes + copy.bytes, 0);
+}
+
+async function freeIn(folder: string): Promise<number> {
+  const { bavail, bsize } = await statfs(folder);
+  return bavail * bsize;
+}
+
+function noRoom(folder: string, bytes: number): Refusal {
+  return new Refusal(
+    `There is no room for a snapshot of more than ${sizeText(bytes)} in ${folder}: the server's own copies leave at least half of the free ` +
+      "room to the data. Back up to another disk with rookery backup.",
+  );
 }

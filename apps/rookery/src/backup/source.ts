@@ -2,9 +2,10 @@
 import { Readable } from "node:stream";
 import { replay, takeFull, takeIncrement } from "@rookery/backup";
 import { STATE_TABLES } from "@rookery/server";
+import { othersIn } from "@rookery/server/internal";
 import type { LogPosition, StorageEngine } from "@rookery/storage";
-import { openEngine, ownerOf } from "../engine.ts";
-import { askForBackup } from "./control.ts";
+import { ownerOf, readEngine } from "../engine.ts";
+import { askForBackup, isServed } from "./control.ts";
 import { Refusal } from "./refusal.ts";
 
 export interface Source {
@@ -18,29 +19,34 @@ export interface Source {
 export async function openSource(folder: string, after: LogPosition | undefined): Promise<Source> {
   const bytes = await askForBackup(folder, after);
   if (bytes !== undefined) return { bytes, online: true, close: async () => void bytes.destroy() };
-  const engine = await openStopped(folder);
+  const engine = await readStopped(folder);
   const now = Date.now();
-  const pieces = after === undefined ? takeFull(engine, now, true) : takeIncrement(engine, after, now);
+  const isAlone = await isAloneIn(engine);
+  const pieces =
+    after === undefined ? takeFull(engine, now, true, isAlone) : takeIncrement(engine, after, now, isAlone);
   return { bytes: Readable.from(pieces, { objectMode: false }), online: false, close: () => engine.close() };
 }
 
 /**
- * Opens the data folder of a stopped server as a start does: it applies what the log holds beyond the state. In an ensemble, it applies
- * only what is known here to be committed.
+ * Opens the data folder of a stopped server for reading. Nothing is written there: what the log holds beyond the state is applied in memory.
+ * In an ensemble, that is only what is known here to be committed.
  */
-export async function openStopped(folder: string): Promise<StorageEngine> {
+export async function readStopped(folder: string): Promise<StorageEngine> {
   const owner = ownerOf(folder);
   if (owner === undefined) {
     throw new Refusal(`${folder} is not the data folder of a server. Say which is with --data-dir or --config.`);
   }
-  const engine = await openEngine(owner, { folder, tables: STATE_TABLES }).catch((error) => {
-    if ((error as { readonly code?: string }).code !== "LOCKED") throw error;
-    throw new Refusal(
-      `${folder} is in use, and the server does not answer yet, or is asked for something that only a stopped one gives. (${error.message})`,
+  const inUse = (why = "") =>
+    new Refusal(
+      `${folder} is in use, and the server does not answer yet, or is asked for something that only a stopped one gives.${why}`,
     );
+  // Not every engine that reads a folder can tell.
+  if (await isServed(folder)) throw inUse();
+  const engine = await readEngine(owner, { folder, tables: STATE_TABLES }).catch((error) => {
+    throw (error as { readonly code?: string }).code === "LOCKED" ? inUse(` (${error.message})`) : error;
   });
   try {
-    await replay(engine, committedIn(engine));
+    await replay(engine, await committedIn(engine), true);
     return engine;
   } catch (error) {
     await engine.close();
@@ -48,7 +54,14 @@ export async function openStopped(folder: string): Promise<StorageEngine> {
   }
 }
 
-function committedIn({ meta, log, state, recovery }: StorageEngine): number {
-  const isAlone = meta.founders.every(({ sid }) => sid === meta.sid);
-  return isAlone ? log.last.index : Math.max(state.applied.index, Math.min(recovery.commitHint, log.last.index));
+/** Whether nobody else can have acknowledged anything. */
+async function isAloneIn(engine: StorageEngine): Promise<boolean> {
+  return (await othersIn(engine)).length === 0;
+}
+
+async function committedIn(engine: StorageEngine): Promise<number> {
+  const { log, state, recovery } = engine;
+  return (await isAloneIn(engine))
+    ? log.last.index
+    : Math.max(state.applied.index, Math.min(recovery.commitHint, log.last.index));
 }

@@ -1,6 +1,7 @@
 /** `rookery state`: prints stored znodes, as lines for people or as JSON, or the subtrees with the most data. */
 import { type Contents, describeZnode } from "@rookery/backup";
 import { isWithin } from "./log.ts";
+import type { Keys } from "./place.ts";
 import { sizeText } from "./progress.ts";
 import { withContents } from "./stored.ts";
 
@@ -13,12 +14,16 @@ export interface StateRequest {
   readonly largest: number | undefined;
   /** How many levels below `path` are told apart by {@link largest}. */
   readonly depth: number;
+  readonly keys?: Keys;
   say(line: string): void;
 }
 
 export async function state(request: StateRequest): Promise<void> {
-  await withContents(request.source, (contents) =>
-    request.largest === undefined ? print(contents, request) : weigh(contents, request, request.largest),
+  await withContents(
+    request.source,
+    (contents) =>
+      request.largest === undefined ? print(contents, request) : weigh(contents, request, request.largest),
+    request.keys,
   );
 }
 

@@ -14,14 +14,18 @@ import {
   readSnapshot,
   readZooKeeper,
 } from "@rookery/backup";
+import type { LogEntry } from "@rookery/storage";
 import { readStoredLog } from "@rookery/storage-lmdb";
+import { ownerOf } from "../engine.ts";
+import { DEFAULT_ENGINE } from "../settings/where.ts";
+import { isBucket, type Keys, partAt } from "./place.ts";
 import { Refusal } from "./refusal.ts";
-import { openStopped } from "./source.ts";
-import { partAt } from "./store.ts";
+import { readStopped } from "./source.ts";
 
 type Kind = "data" | "backup" | "zookeeper" | "zookeeper snapshot" | "zookeeper log";
 
 function kindOf(path: string): Kind {
+  if (isBucket(path)) return "backup";
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) throw new Refusal(`${path} does not exist.`);
   if (!found.isDirectory()) {
@@ -30,7 +34,7 @@ function kindOf(path: string): Kind {
     if (begins === "ZKSN" || /^snapshot\.[0-9a-f]+\.(gz|snappy)$/.test(basename(path))) return "zookeeper snapshot";
     return begins === "ZKLG" ? "zookeeper log" : "backup";
   }
-  if (existsSync(join(path, "meta"))) return "data";
+  if (ownerOf(path) !== undefined) return "data";
   if (existsSync(join(path, "version-2")) || basename(path) === "version-2") return "zookeeper";
   throw new Refusal(`${path} is neither the data folder of a server, nor one of ZooKeeper's.`);
 }
@@ -47,10 +51,14 @@ function beginningOf(path: string): string {
 }
 
 /** Gives the state at `path` to `use`, and closes it. */
-export async function withContents<T>(path: string, use: (contents: Contents) => Promise<T>): Promise<T> {
+export async function withContents<T>(
+  path: string,
+  use: (contents: Contents) => Promise<T>,
+  keys: Keys = {},
+): Promise<T> {
   switch (kindOf(path)) {
     case "data": {
-      const engine = await openStopped(path);
+      const engine = await readStopped(path);
       const snapshot = engine.state.snapshot();
       try {
         return await use(contentsOfState(snapshot));
@@ -60,7 +68,7 @@ export async function withContents<T>(path: string, use: (contents: Contents) =>
       }
     }
     case "backup":
-      return use(await contentsOfBackup(partAt(path)));
+      return use(await contentsOfBackup(partAt(path, keys)));
     case "zookeeper":
       return use(contentsOfZooKeeper((await readZooKeeper({ dataDir: path })).tree));
     case "zookeeper snapshot":
@@ -71,13 +79,13 @@ export async function withContents<T>(path: string, use: (contents: Contents) =>
 }
 
 /** The transactions at `path`, oldest first. */
-export async function* transactionsAt(path: string): AsyncGenerator<DescribedTransaction, void> {
+export async function* transactionsAt(path: string, keys: Keys = {}): AsyncGenerator<DescribedTransaction, void> {
   switch (kindOf(path)) {
     case "data":
-      for await (const entry of readStoredLog(path)) yield describeEntry(entry);
+      for await (const entry of entriesIn(path)) yield describeEntry(entry);
       return;
     case "backup":
-      for await (const block of readBlocks(partAt(path).open(), path)) {
+      for await (const block of readBlocks(partAt(path, keys).open(), path)) {
         if (block.type === "rows")
           throw new Refusal(`${path} is a full backup, which holds a state: rookery state ${path}`);
         if (block.type === "entries") yield* block.entries.map(describeEntry);
@@ -90,5 +98,21 @@ export async function* transactionsAt(path: string): AsyncGenerator<DescribedTra
       throw new Refusal(`Name one of the files log.* in ${path}.`);
     case "zookeeper snapshot":
       throw new Refusal(`${path} is a snapshot: rookery state ${path}`);
+  }
+}
+
+/** The log in a data folder. That of the default engine is also read where an engine would refuse it. */
+async function* entriesIn(folder: string): AsyncGenerator<LogEntry, void> {
+  if (ownerOf(folder) === DEFAULT_ENGINE) return yield* readStoredLog(folder);
+  const engine = await readStopped(folder);
+  try {
+    const { log } = engine;
+    for (let next = log.firstIndex; next <= log.last.index; ) {
+      const entries = await log.read(next, { entriesMax: 1024, bytesMax: 4 << 20 });
+      yield* entries;
+      next += entries.length;
+    }
+  } finally {
+    await engine.close();
   }
 }

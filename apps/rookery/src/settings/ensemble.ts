@@ -1,4 +1,5 @@
 /** The part that this server takes in an ensemble. */
+import { DEFAULT_OPTIONS } from "@rookery/server";
 import * as z from "zod";
 import { anyCase, isYes, kind, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { type EnsembleDefaults, setting } from "./setting.ts";
@@ -66,6 +67,31 @@ export const ENSEMBLE = {
     help:
       "Whether a single server.N line means a standalone server. If false: an ensemble of one, which can grow, and to which " +
       "one can shrink by reconfig.",
+  }),
+  replaceDisks: setting(trueOrFalse(), {
+    group: "Ensemble",
+    to: "replaceDisks",
+    fallback: `${DEFAULT_OPTIONS.replaceDisks}`,
+    help:
+      "Whether a server with an empty disk comes back by itself, when a majority of the others has its data. Otherwise it needs the file " +
+      "initialize. Say the same on all servers.",
+    ours: true,
+  }),
+  autoJoin: setting(trueOrFalse(), {
+    group: "Ensemble",
+    to: "autoJoin",
+    fallback: "false",
+    help:
+      "Whether servers join by themselves that the others' server.N lines do not name, as the next pods of a StatefulSet. Say the same on " +
+      "all servers.",
+    ours: true,
+  }),
+  autoLeave: setting(wholeNumber("ms", 1000), {
+    group: "Ensemble",
+    to: "autoLeaveMs",
+    fallback: `${DEFAULT_OPTIONS.autoLeaveMs}`,
+    help: "After how long an absence such a server is taken out again. It comes back by itself. Servers that the lines name stay.",
+    ours: true,
   }),
   initLimit: setting(wholeNumber("ticks", 1), {
     group: "Ensemble",

@@ -43,6 +43,16 @@ export const OPERATION = {
     fallback: "65536",
     help: "Size of the files of the log, in KiB, from 1024 to 262144. Each is written beforehand, so that a write needs no new room.",
   }),
+  wayBackHours: setting(wholeNumber("h", 0, 8760), {
+    group: "Operation",
+    to: "wayBackMs",
+    as: (hours: number) => hours * 3_600_000,
+    fallback: "168",
+    help:
+      "Hours for which an upgraded ensemble stays readable for the release before, once all its servers are new. 0 if you will not go back: " +
+      "what needs the new format is used at once.",
+    ours: true,
+  }),
   strictConfig: setting(trueOrFalse(), {
     group: "Operation",
     to: "program",

@@ -19,6 +19,11 @@ export interface Invocation {
 const DEFAULT_SERVERS = "localhost:2181";
 const DEFAULT_TIMEOUT_MS = 30_000;
 
+/** In a container of a server, the variable has the server.N lines for `rookery serve`. */
+function serversOf(variable: string | undefined): string {
+  return variable === undefined || /^\s*(server\.)?\d+=/.test(variable) ? DEFAULT_SERVERS : variable;
+}
+
 /**
  * ZooKeeper ignores options that it does not know. Here they are refused, except for `-secure`, which is in ZooKeeper's help and in
  * scripts.
@@ -26,7 +31,7 @@ const DEFAULT_TIMEOUT_MS = 30_000;
  * @throws Failure
  */
 export function parseInvocation(given: readonly string[]): Invocation {
-  let servers = process.env.ROOKERY_SERVERS ?? DEFAULT_SERVERS;
+  let servers = serversOf(process.env.ROOKERY_SERVERS);
   let timeoutMs = DEFAULT_TIMEOUT_MS;
   let configuration: string | undefined;
   const flags = { readOnly: false, waitForConnection: false, quiet: false, json: false, asksForSecure: false };

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createAuthority, issue, keyPkcs12, trustPkcs12 } from "@rookery/server/internal";
 import fc from "fast-check";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { parseArguments } from "./arguments.ts";
 import { connectOptionsOf } from "./client-configuration.ts";
 import { HistoryFile } from "./history-file.ts";
@@ -63,6 +63,12 @@ describe("options", () => {
   it("of the shell itself end where the command begins", () => {
     const invocation = parseInvocation(["-server", "a:1/b", "--json", "-timeout", "5", "ls", "-s", "/"]);
     expect(invocation).toMatchObject({ servers: "a:1/b", timeoutMs: 5, json: true, command: ["ls", "-s", "/"] });
+    vi.stubEnv("ROOKERY_SERVERS", "a:1,b:2/c");
+    expect(parseInvocation([]).servers).toBe("a:1,b:2/c");
+    // In a container of a server, the variable is for `rookery serve`.
+    vi.stubEnv("ROOKERY_SERVERS", "1=a:2888:3888;2181 2=b:2888:3888;2181");
+    expect(parseInvocation([]).servers).toBe("localhost:2181");
+    vi.unstubAllEnvs();
     expect(() => parseInvocation(["-server"])).toThrow("no argument found for option -server");
     expect(() => parseInvocation(["-sever", "a"])).toThrow("-sever");
   });

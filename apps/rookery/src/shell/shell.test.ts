@@ -68,6 +68,19 @@ it("every command has a summary, an example that is its own, and help", async ()
   }
 });
 
+it("makes what is missing above a znode on request, and names it otherwise", async () => {
+  await using heard = openShell(server.connectString);
+  expect(await heard.says("create /app/new/deep/er x")).toBe("Node does not exist: /app/new\n");
+  expect(await heard.says("create /nowhere/near x --json")).toContain('"path":"/nowhere"');
+  expect(await heard.says("create -p /app/new/deep/er x", "get /app/new/deep/er")).toBe(
+    "Created /app/new/deep/er\nx\n",
+  );
+  expect(await heard.says("create -s -p /app/new/members/m- x")).toMatch(/^Created \/app\/new\/members\/m-\d{10}\n$/);
+  expect(await heard.says("deleteall /app/new")).toBe("");
+  await using below = openShell(`${server.connectString}/missing/root`, {}, true);
+  expect(await below.says("create /a x")).toMatch(/Node does not exist: \/\n.*create -p/);
+});
+
 it("shows a terminal nothing that could steer it", async () => {
   await using heard = openShell(server.connectString, {}, true);
   await heard.shell.run(["create", "/steer", "\u001b]0;title\u0007 \u009b2J \u202e ok 漢字"]);

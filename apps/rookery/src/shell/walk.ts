@@ -135,6 +135,10 @@ export function childPath(parent: string, name: string): string {
   return parent === "/" ? `/${name}` : `${parent}/${name}`;
 }
 
+export function parentPath(path: string): string {
+  return path.slice(0, path.lastIndexOf("/")) || "/";
+}
+
 /** Does a {@link walk} that reads only Stats and the names of children. */
 export function walkStats(
   zk: Client,

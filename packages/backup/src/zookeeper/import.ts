@@ -3,8 +3,9 @@ import { GENESIS_ROW } from "@rookery/consensus";
 import { writeEpochs } from "@rookery/server/internal";
 import { chainOf, type LogPosition, type StorageEngine } from "@rookery/storage";
 import { rowsOfState } from "@rookery/tree";
+import { beginLife, type Clock, firstEpoch, SYSTEM_CLOCK, useNewestFormat } from "../new-life.ts";
 import { positionOf } from "../positions.ts";
-import { putRows, skipEpochs } from "../restore.ts";
+import { putRows } from "../restore.ts";
 import type { ZkTree } from "./tree.ts";
 
 /**
@@ -17,6 +18,7 @@ export async function importTree(
   tree: ZkTree,
   epoch: number,
   onProgress: (bytes: number) => void = () => {},
+  clock: Clock = SYSTEM_CLOCK,
 ): Promise<LogPosition> {
   const { zxid } = tree;
   const last = { epoch: Number(zxid >> 32n), counter: Number(zxid & 0xffff_ffffn) };
@@ -27,7 +29,7 @@ export async function importTree(
   const epochs = lastEpoch === 0 ? [GENESIS_ROW] : [{ epoch: lastEpoch, leader: 0, startIndex: 1 }];
   const position = positionAt(index, lastEpoch, counter);
   await install(engine, tree, position, epochs, onProgress);
-  await skipEpochs(engine, Math.max(epoch, lastEpoch));
+  await beginLife(engine, Math.max(epoch, lastEpoch), clock);
   return position;
 }
 
@@ -35,11 +37,11 @@ export async function importTree(
  * Puts the data in the place of all that the engine holds, in one step. It is for a server that runs alone and has stopped: the data of an
  * ensemble is that of its log, and no server's can be replaced. The next zxids are above all that clients have seen.
  */
-export async function replaceTree(engine: StorageEngine, tree: ZkTree): Promise<void> {
+export async function replaceTree(engine: StorageEngine, tree: ZkTree, clock: Clock = SYSTEM_CLOCK): Promise<void> {
   const { log, meta } = engine;
-  const epoch = Math.max(meta.acceptedEpoch, Number(tree.zxid >> 32n)) + 1;
+  const epoch = firstEpoch(Math.max(meta.acceptedEpoch, Number(tree.zxid >> 32n)), clock.nowMs());
   // First, since no state may be of an epoch that the server has not accepted.
-  await skipEpochs(engine, epoch);
+  await engine.writeMeta({ ...meta, acceptedEpoch: epoch, acceptedLeader: 0 });
   const index = log.last.index + 1;
   await install(engine, tree, positionAt(index, epoch, 0), [{ epoch, leader: 0, startIndex: index }], () => {});
 }
@@ -71,6 +73,7 @@ async function install(
     }
     onProgress(await putRows(installation, piece));
     await installation.finish();
+    await useNewestFormat(engine);
   } catch (error) {
     await installation.abort().catch(() => {});
     throw error;

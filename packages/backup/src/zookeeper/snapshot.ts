@@ -1,6 +1,6 @@
 /**
- * Reads ZooKeeper's snapshots, `snapshot.<zxid>`, compressed or not. A snapshot has sessions, ACL lists and znodes. Up to three
- * checksums follow, each over everything before it. Source: ZooKeeper 3.9, FileSnap, SnapStream, DataTree.serialize.
+ * Reads ZooKeeper's snapshots, `snapshot.<zxid>`, compressed or not. A snapshot has sessions, ACL lists and znodes, and up to two more
+ * parts. Behind each part is a checksum over everything before it. Source: ZooKeeper 3.9, FileSnap, SnapStream, DataTree.serialize.
  */
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
@@ -59,18 +59,27 @@ export async function readSnapshot(
       if (!tree.put(next.path, next.node)) throw input.damaged(`${next.path} comes before its parent`);
     }
     await input.seal();
-    // Since 3.6 a digest follows, with the zxid that it belongs to. Since 3.9 the zxid of the last transaction follows, too.
-    const digest = await input.take((r) => [r.long(), r.int(), r.long()] as const);
-    if (digest !== undefined) {
+    for (let part = await input.take(zxidIn); part !== undefined; part = await input.take(zxidIn)) {
       await input.seal();
-      const last = await input.take((r) => r.long());
-      if (last !== undefined) await input.seal();
-      tree.zxid = last ?? digest[0];
+      tree.zxid = part;
     }
     return tree;
   } finally {
     await input.close();
   }
+}
+
+/**
+ * Reads one of the parts that may follow the state. Since 3.6 there is a digest with the zxid that it belongs to, unless `digest.enabled` is
+ * false. Since 3.9 there is also the zxid of the last transaction, unless `serializeLastProcessedZxid.enabled` is false.
+ */
+function zxidIn(r: JuteReader): bigint {
+  const zxid = r.long();
+  const at = r.position;
+  // A digest has its version here, which is 2. A zxid alone is followed by the checksum, whose upper half is zero.
+  if (r.int() === 0) r.reset(r.source, at);
+  else r.long();
+  return zxid;
 }
 
 /** Decompresses the snapshot if need be. The first bytes tell whether it is compressed, whatever the file's name says. */

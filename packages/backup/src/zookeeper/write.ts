@@ -1,31 +1,55 @@
 /**
- * Writes a state as a ZooKeeper server writes a snapshot, so that ZooKeeper's servers can start from it. The snapshot has all three
- * checksums, and older releases read those that they know. Source: ZooKeeper 3.9, FileSnap, DataTree, DigestCalculator.
+ * Writes a state as a ZooKeeper server writes a snapshot, so that ZooKeeper's servers can start from it. Older releases read the parts
+ * that they know. Source: ZooKeeper 3.9, FileSnap, DataTree, DigestCalculator.
  */
 import { crc32 } from "node:zlib";
 import { JuteWriter } from "@rookery/protocol/client";
 import type { StateSnapshot } from "@rookery/storage";
 import { KIND, STAT, type StoredZnode, TABLE } from "@rookery/tree";
-import { contentsOfState } from "../contents.ts";
+import { type Contents, contentsOfState, contentsOfZooKeeper } from "../contents.ts";
 import { zxidOf } from "../positions.ts";
 import { adler32 } from "./adler.ts";
 import { MAGIC, VERSION } from "./snapshot.ts";
-import { CONTAINER_OWNER, OPEN_ACL, STORED, TTL_MARK } from "./tree.ts";
+import { CONTAINER_OWNER, OPEN_ACL, STORED, TTL_MARK, type ZkTree } from "./tree.ts";
 
 const DIGEST_VERSION = 2;
 const PIECE_BYTES = 256 * 1024;
 
+/** How a snapshot is written. */
+export interface SnapshotParts {
+  /**
+   * Whether the digest of the tree and the last zxid follow the state, as ZooKeeper writes them by default. A server with
+   * `digest.enabled=false` takes such a snapshot for a damaged one. Every server starts from a snapshot without them, whose zxid stands in
+   * its name alone. Default true.
+   */
+  readonly digest?: boolean;
+}
+
 /** Yields the state of the snapshot in pieces. Between two pieces, other work has its turn. The caller closes the snapshot. */
-export async function* writeSnapshot(snapshot: StateSnapshot): AsyncGenerator<Buffer, void> {
-  const { sessions, znodes } = contentsOfState(snapshot);
-  const ids = new Map([[keyOf(OPEN_ACL), -1n]]);
+export async function* writeSnapshot(snapshot: StateSnapshot, parts: SnapshotParts = {}): AsyncGenerator<Buffer, void> {
   const lists: Uint8Array[] = [];
   snapshot.scan(TABLE.acl, { from: Buffer.alloc(1), to: Buffer.of(1) }, (_key, value) => {
-    const acl = Uint8Array.from(value.subarray(4));
-    lists.push(acl);
-    ids.set(keyOf(acl), BigInt(lists.length));
+    lists.push(Uint8Array.from(value.subarray(4)));
   });
-  const zxid = zxidOf(snapshot.applied);
+  yield* write(contentsOfState(snapshot), lists, zxidOf(snapshot.applied), parts);
+}
+
+/** As {@link writeSnapshot}, of a tree in memory. */
+export async function* writeTree(tree: ZkTree, parts: SnapshotParts = {}): AsyncGenerator<Buffer, void> {
+  const contents = contentsOfZooKeeper(tree);
+  const lists = new Map<string, Uint8Array>();
+  for await (const { acl } of contents.znodes()) lists.set(keyOf(acl), acl);
+  yield* write(contents, [...lists.values()], tree.zxid, parts);
+}
+
+async function* write(
+  { sessions, znodes }: Contents,
+  lists: readonly Uint8Array[],
+  zxid: bigint,
+  { digest: hasDigest = true }: SnapshotParts,
+): AsyncGenerator<Buffer, void> {
+  const ids = new Map([[keyOf(OPEN_ACL), -1n]]);
+  for (const [at, acl] of lists.entries()) ids.set(keyOf(acl), BigInt(at + 1));
   let adler = 1;
   const out = new JuteWriter();
   const taken = (): Buffer => {
@@ -71,6 +95,7 @@ export async function* writeSnapshot(snapshot: StateSnapshot): AsyncGenerator<Bu
   }
   out.string("/");
   yield* sealed();
+  if (!hasDigest) return;
   out.long(zxid);
   out.int(DIGEST_VERSION);
   out.long(BigInt.asIntN(64, digest));

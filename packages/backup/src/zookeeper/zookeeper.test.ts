@@ -7,12 +7,13 @@ import { bytesOf, everything, openEngine, partOf, startWorld } from "../../test/
 import { BackupError } from "../backup-error.ts";
 import { contentsOfZooKeeper } from "../contents.ts";
 import { describeZnode } from "../describe.ts";
+import { adler32 } from "./adler.ts";
 import { readZooKeeper } from "./folder.ts";
 import { importTree } from "./import.ts";
 import { readLog } from "./log.ts";
 import { readSnapshot } from "./snapshot.ts";
-import type { ZkTree } from "./tree.ts";
-import { writeSnapshot } from "./write.ts";
+import { ZkTree } from "./tree.ts";
+import { writeSnapshot, writeTree } from "./write.ts";
 
 /** Data of ZooKeeper 3.9.5 from three runs, each ended by kill -9. One snapshot is plain, one snappy and one gz. */
 const GOLDEN = fileURLToPath(new URL("../../test/golden/version-2", import.meta.url));
@@ -73,7 +74,10 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
     const engine = openEngine();
     await importTree(engine, tree, epoch);
     const snapshot = engine.state.snapshot();
-    const written = await readSnapshot(partOf(await bytesOf(writeSnapshot(snapshot))).open(), "written");
+    const read = async (pieces: AsyncIterable<Uint8Array>) =>
+      readSnapshot(partOf(await bytesOf(pieces)).open(), "written");
+    const written = await read(writeSnapshot(snapshot));
+    const withoutDigest = await read(writeSnapshot(snapshot, { digest: false }));
     snapshot.close();
     await engine.close();
     expect(written.zxid).toBe(tree.zxid);
@@ -83,7 +87,34 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
       for await (const znode of contentsOfZooKeeper(of).znodes()) all.push(describeZnode(znode));
       return all.sort((a, b) => (a.path < b.path ? -1 : 1));
     };
-    expect(await describe(written)).toEqual(await describe(tree));
+    const expected = await describe(tree);
+    expect(await describe(written)).toEqual(expected);
+    expect(await describe(withoutDigest)).toEqual(expected);
+    expect(await describe(await read(writeTree(tree)))).toEqual(expected);
+  });
+
+  it("is read whichever parts the settings of the server have left out of a snapshot", async () => {
+    const digest = Buffer.alloc(20);
+    digest.writeBigInt64BE(0x7n, 0);
+    digest.writeInt32BE(2, 8);
+    const last = Buffer.alloc(8);
+    last.writeBigInt64BE(0x9n);
+    const state = await bytesOf(writeTree(new ZkTree(), { digest: false }));
+    for (const [parts, zxid] of [
+      [[], 0n], // ZooKeeper 3.5
+      [[digest], 7n], // 3.6 to 3.8
+      [[digest, last], 9n], // 3.9
+      [[last], 9n], // 3.9 with digest.enabled=false
+    ] as const) {
+      let bytes = state;
+      for (const part of parts) {
+        const sum = Buffer.alloc(13);
+        sum.writeUInt32BE(adler32(Buffer.concat([bytes, part])), 4);
+        sum.write("\0\0\0\x01/", 8);
+        bytes = Buffer.concat([bytes, part, sum]);
+      }
+      expect(await readSnapshot(partOf(bytes).open(), "a snapshot")).toMatchObject({ zxid });
+    }
   });
 
   it("is found with the newest snapshot that is whole, and more of the log", async () => {

@@ -7,7 +7,7 @@ import { dataJson } from "../data-text.ts";
 import { Failure } from "../failure.ts";
 import { hexDump } from "../hex-dump.ts";
 import { statJson, statLines } from "../stat-text.ts";
-import { again, childPath, unlessGone, walk } from "../walk.ts";
+import { again, childPath, parentPath, unlessGone, walk } from "../walk.ts";
 import { checkPath } from "./paths.ts";
 
 /** The longest time to live that a znode's record has room for. */
@@ -17,16 +17,18 @@ const SYNC_MS = 30_000;
 
 export const create: Command = {
   name: "create",
-  usage: "[-s] [-e] [-c] [-t ttl] path [data] [acl]",
+  usage: "[-s] [-e] [-c] [-t ttl] [-p] path [data] [acl]",
   summary: "make a znode",
   options: {
     e: { help: "ephemeral: it goes with the session" },
     s: { help: "sequential: ten digits are put behind the name" },
     c: { help: "container: it goes when its last child has gone" },
     t: { value: "ms", help: "goes when it was neither changed nor had children for so long" },
+    p: { help: "makes the missing znodes above it, too, without data" },
   },
   examples: {
     "create /app": "without data",
+    "create -p /app/mail/limit 10": "and what is missing of /app/mail",
     'create /app/config "two words"': "",
     "create -s -e /app/members/m- 10.0.0.1:80": "gone with this session",
     "create /app/secret x digest:ann:hash=:cdrwa": "only for ann; `help setAcl` has more",
@@ -34,16 +36,35 @@ export const create: Command = {
   wordsMin: 1,
   async run({ options, words: [path = "", data, acl], zk, shell, note, signal }) {
     const how = modeOf(options);
-    const result = await zk.create(checkPath(path, options.has("s")), data ?? null, {
+    const parents = options.has("p");
+    const making = zk.create(checkPath(path, options.has("s")), data ?? null, {
       ...how,
       ...(acl === undefined ? {} : { acl: aclFor(acl, path, note) }),
+      parents,
       signal,
+    });
+    const result = await making.catch(async (error: unknown) => {
+      throw isCoordinationError(error, "NO_NODE") ? await missingAbove(zk, path, signal) : error;
     });
     if (options.has("e")) shell.keepsEphemerals();
     note(`Created ${result.path}`);
     return { path: result.path };
   },
 };
+
+/** The failure of a create below a znode that does not exist. It names the first znode that is missing, and not the one to be made. */
+async function missingAbove(zk: Client, path: string, signal: AbortSignal): Promise<Failure> {
+  let missing = parentPath(path);
+  for (let at = missing; at !== "/"; at = parentPath(at)) {
+    if ((await again(signal, () => zk.exists(at, { signal }))) !== undefined) break;
+    missing = at;
+  }
+  const hint =
+    missing === "/"
+      ? "The path behind the servers does not exist yet: `create -p` makes it, too."
+      : "`create -p` makes what is missing above a znode.";
+  return new Failure(`Node does not exist: ${missing}`, { code: "NO_NODE", path: missing, hint });
+}
 
 function modeOf(options: Run["options"]): CreateOptions {
   const sequential = options.has("s");

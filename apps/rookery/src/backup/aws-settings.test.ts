@@ -1,0 +1,65 @@
+import { describe, expect, it } from "vitest";
+import { type AwsSources, bucketAt } from "./aws-settings.ts";
+
+function sources(env: Record<string, string>, files: Record<string, string> = {}, printed = ""): AwsSources {
+  return {
+    env: { HOME: "/home/ann", ...env },
+    read: async (path) => files[path],
+    run: async () => printed,
+  };
+}
+
+const KEYS = { AWS_ACCESS_KEY_ID: "key", AWS_SECRET_ACCESS_KEY: "secret" };
+
+describe("the place of a bucket", () => {
+  it("is in the target and in the variables that Amazon's tools read", async () => {
+    const env = { ...KEYS, AWS_REGION: "eu-central-1", AWS_ENDPOINT_URL: "https://minio.example.com:9000" };
+    const { credentials, ...place } = await bucketAt("s3://backups/rookery", sources(env));
+    expect(place).toEqual({
+      bucket: "backups",
+      prefix: "rookery/",
+      region: "eu-central-1",
+      endpoint: "https://minio.example.com:9000",
+    });
+    expect(await credentials()).toEqual({ accessKeyId: "key", secretAccessKey: "secret" });
+  });
+
+  it("is in the profile of the shared files", async () => {
+    const files = {
+      "/home/ann/.aws/config":
+        "[default]\nregion = us-west-2\n\n[profile nightly]\n# far away\nregion=eu-west-1\nservices = own\n[services own]\ns3 =\n  endpoint_url = http://127.0.0.1:9000\n",
+      "/home/ann/.aws/credentials":
+        "[default]\r\naws_access_key_id = d\r\naws_secret_access_key = e\r\n[nightly]\naws_access_key_id=n\naws_secret_access_key=a=b+/==\naws_session_token = t\n",
+    };
+    const first = await bucketAt("s3://backups", sources({}, files));
+    expect(first).toMatchObject({ prefix: "", region: "us-west-2", endpoint: undefined });
+    expect(await first.credentials()).toMatchObject({ accessKeyId: "d", secretAccessKey: "e" });
+    const other = await bucketAt("s3://backups", sources({ AWS_PROFILE: "nightly" }, files));
+    expect(other).toMatchObject({ region: "eu-west-1", endpoint: "http://127.0.0.1:9000" });
+    expect(await other.credentials()).toEqual({ accessKeyId: "n", secretAccessKey: "a=b+/==", sessionToken: "t" });
+  });
+
+  it("takes credentials from the command that a profile names, and never shows what it printed", async () => {
+    const files = { "/home/ann/.aws/config": "[default]\ncredential_process = get --it\n" };
+    const printed = { Version: 1, AccessKeyId: "k", SecretAccessKey: "s", Expiration: "2026-01-31T12:00:00Z" };
+    const { credentials } = await bucketAt("s3://backups", sources({}, files, JSON.stringify(printed)));
+    expect(await credentials()).toMatchObject({ accessKeyId: "k", expiresMs: Date.UTC(2026, 0, 31, 12) });
+    const broken = await bucketAt("s3://backups", sources({}, files, "SecretAccessKey=hidden"));
+    const error = await Promise.resolve(broken.credentials()).catch((reason: Error) => reason.message);
+    expect(error).toMatch(/^The credential_process .* printed no AccessKeyId/);
+    expect(error).not.toContain("hidden");
+  });
+
+  it("is refused with what is missing or wrong", async () => {
+    await expect(bucketAt("s3://", sources({}))).rejects.toThrow("write s3://BUCKET or s3://BUCKET/PREFIX");
+    await expect(bucketAt("s3://b12", sources({ AWS_PROFILE: "none" }))).rejects.toThrow("neither");
+    await expect((await bucketAt("s3://b12", sources({}))).credentials()).rejects.toThrow("Set AWS_ACCESS_KEY_ID");
+    for (const endpoint of ["minio:9000", "https://ann:hidden@minio"]) {
+      const error = await bucketAt("s3://b12", sources({ AWS_ENDPOINT_URL: endpoint })).catch(
+        (reason: Error) => reason,
+      );
+      expect((error as Error).message).toMatch(/^AWS_ENDPOINT_URL/);
+      expect((error as Error).message).not.toContain("hidden");
+    }
+  });
+});

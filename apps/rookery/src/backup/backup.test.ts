@@ -1,0 +1,94 @@
+/** `rookery backup` of a running server, by the socket in its folder. */
+import { mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type Client, connect } from "@rookery/client";
+import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
+import type { StorageEngine } from "@rookery/storage";
+import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { backup } from "./backup.ts";
+import { Backed, type Control, openControl } from "./control.ts";
+import { restore, verify } from "./restore.ts";
+
+let work: string;
+let folder: string;
+let target: string;
+let engine: StorageEngine;
+let server: RunningServer;
+let zk: Client;
+let control: Control;
+/** Whether a leader answers. */
+let hasLeader: boolean;
+
+beforeEach(async () => {
+  work = await mkdtemp(join(tmpdir(), "rookery-backup-"));
+  folder = join(work, "data");
+  target = join(work, "backups/");
+  await mkdir(folder);
+  engine = await openLmdbEngine({ folder, tables: STATE_TABLES, segmentBytes: 1 << 20 });
+  server = await startServer(engine, { clientPort: 0, tickTimeMs: 500 });
+  zk = await connect(`127.0.0.1:${server.address.port}`);
+  hasLeader = true;
+  control = await openControl(
+    folder,
+    new Backed(engine, async (patienceMs) => (await server.commitConfirmed(patienceMs)) && hasLeader),
+  );
+});
+
+afterEach(async () => {
+  await zk.close();
+  await control.close();
+  await server.stop();
+  await rm(work, { recursive: true, force: true });
+});
+
+function run(more: { incremental?: boolean; target?: string; keep?: number } = {}) {
+  const signal = new AbortController().signal;
+  return backup({ folder, target, incremental: false, compress: false, keep: undefined, signal, ...more });
+}
+
+async function restored(into: string, until: { timeMs?: number } = {}) {
+  const signal = new AbortController().signal;
+  const request = { from: [target], clusterId: undefined, sid: undefined, storageEngine: undefined, signal };
+  return restore({ folder: join(work, into), until, ...request });
+}
+
+describe("a backup of a running server", { timeout: 120_000 }, () => {
+  it("waits for its turn when others take one, and the folder leads to the newest data", async () => {
+    await zk.create("/orders", "first");
+    await run();
+    const runs = Array.from({ length: 6 }, (_, at) => run({ incremental: at % 2 === 0 }));
+    await zk.set("/orders", "second");
+    for (const { problem } of await Promise.all(runs)) expect(problem).toBeUndefined();
+    expect((await run({ incremental: true })).problem).toBeUndefined();
+    expect(await restored("again")).toMatch(/^Restored/);
+    const lines: string[] = [];
+    await verify(target, (line) => lines.push(line));
+    expect(lines).toEqual([
+      expect.stringMatching(/^20\S+ to 20\S+, zxid 0x\S+ to 0x\S+$/),
+      expect.stringContaining("files"),
+    ]);
+  });
+
+  it("without a leader is there, and is called old", async () => {
+    await zk.create("/orders", "first");
+    await run();
+    hasLeader = false;
+    for (const to of [target, join(work, "one.backup")]) {
+      const { line, problem } = await run({ target: to });
+      expect(line).toMatch(/^Backed up/);
+      expect(problem).toMatch(/^No leader confirmed this backup.* last change is of 20/);
+    }
+    expect(await readdir(target)).toHaveLength(2);
+  });
+
+  it("gives no moment that it does not have, and leaves the folder empty then", async () => {
+    await zk.create("/orders", "first");
+    await run();
+    await expect(restored("later", { timeMs: Date.now() + 60_000 })).rejects.toThrow(
+      /No backup has the state of .* can be restored: 20/,
+    );
+    await expect(readdir(join(work, "later"))).rejects.toThrow("ENOENT");
+  });
+});

@@ -1,0 +1,110 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Readable } from "node:stream";
+import { type Part, restore, verify } from "@rookery/backup";
+import { connect } from "@rookery/client";
+import { STATE_TABLES, startServer } from "@rookery/server";
+import { openMemoryEngine, StorageError } from "@rookery/storage";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { askForBackup, askForSnapshot, Backed, openControl } from "./control.ts";
+
+let folder: string;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), "rookery-control-"));
+});
+
+afterEach(async () => {
+  await rm(folder, { recursive: true, force: true });
+});
+
+it("a server whose disk is full gives a backup at once, with all that was acknowledged", {
+  timeout: 60_000,
+}, async () => {
+  const engine = openMemoryEngine({ tables: STATE_TABLES });
+  const server = await startServer(engine, { clientPort: 0 });
+  const control = await openControl(folder, new Backed(engine, () => server.commitConfirmed()));
+  const zk = await connect(`127.0.0.1:${server.address.port}`);
+  await zk.create("/in-the-state");
+  const before = await asked();
+  const { commit } = engine.state;
+  engine.state.commit = () => Promise.reject(new StorageError("FULL", "no room"));
+  await zk.create("/in-the-log");
+
+  const restored = openMemoryEngine({ tables: STATE_TABLES });
+  await restore(restored, [await asked()]);
+  // An increment needs the state. The command takes a full backup instead.
+  await expect(askForBackup(folder, (await verify(before)).end)).rejects.toMatchObject({ code: "TRIMMED" });
+  await expect(askForSnapshot(folder)).rejects.toThrow("the disk of the data is full");
+
+  engine.state.commit = commit;
+  await zk.close();
+  await control.close();
+  await server.stop();
+  await using copy = await startServer(restored, { clientPort: 0 });
+  const reader = await connect(`127.0.0.1:${copy.address.port}`);
+  expect([...(await reader.getChildren("/")).children].sort()).toEqual(["in-the-log", "in-the-state", "zookeeper"]);
+  await reader.close();
+});
+
+describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
+  async function serving(commit = async () => true) {
+    const engine = openMemoryEngine({ tables: STATE_TABLES });
+    const server = await startServer(engine, { clientPort: 0 });
+    const control = await openControl(folder, new Backed(engine, commit));
+    onTestFinished(async () => {
+      await control.close();
+      await server.stop();
+    });
+    const zk = await connect(`127.0.0.1:${server.address.port}`);
+    await zk.create("/first");
+    const end = { ...engine.log.last };
+    for (const name of ["a", "b", "c", "d", "e"]) await zk.create(`/${name}`, Buffer.alloc(900_000));
+    await zk.close();
+    await server.commit();
+    return { engine, control, end };
+  }
+
+  it("says that the server was stopped", async () => {
+    const { control } = await serving();
+    const bytes = (await askForBackup(folder, undefined)) as Readable;
+    const pieces = bytes[Symbol.asyncIterator]();
+    await pieces.next();
+    await control.close();
+    await expect(
+      (async () => {
+        while ((await pieces.next()).done !== true);
+      })(),
+    ).rejects.toThrow("The server ended before it had given everything");
+  });
+
+  it("says what is wrong with the server's data", async () => {
+    const { engine, end } = await serving();
+    const { read } = engine.log;
+    let reads = 0;
+    engine.log.read = (...how) =>
+      ++reads > 2 ? Promise.reject(new StorageError("CORRUPT", "the log is damaged")) : read.apply(engine.log, how);
+    await expect(
+      (async () => {
+        for await (const _ of (await askForBackup(folder, end)) as Readable);
+      })(),
+    ).rejects.toThrow("The server could not give everything: the log is damaged");
+  });
+
+  it("is given up when the server hangs", async () => {
+    await serving(() => new Promise(() => {}));
+    await expect(askForBackup(folder, undefined, 100)).rejects.toThrow("does not answer: it hangs");
+  });
+});
+
+async function asked(): Promise<Part> {
+  const pieces: Buffer[] = [];
+  for await (const piece of (await askForBackup(folder, undefined)) ?? []) pieces.push(piece as Buffer);
+  return {
+    name: "a backup",
+    async *open() {
+      yield* pieces;
+    },
+  };
+}

@@ -1,0 +1,17 @@
+import { expect, it } from "vitest";
+import { storeAt } from "./place.ts";
+
+it("a secret in the wrong place is refused, and never repeated", async () => {
+  const key = "AGE-SECRET-KEY-1QQQSECRET";
+  const refusals = await Promise.all(
+    [
+      storeAt("backups/", { identity: key }),
+      storeAt("s3://login:QQQSECRET@bucket/prefix/"),
+      storeAt("s3://login:QQQ/SECRET@bucket/prefix/"),
+    ].map((opened) => opened.then(String, (error: Error) => error.message)),
+  );
+  expect(refusals).toEqual([
+    expect.stringContaining("--identity wants the name of the file"),
+    ...Array(2).fill("s3://…@bucket/prefix/ is no bucket: write s3://BUCKET or s3://BUCKET/PREFIX."),
+  ]);
+});

@@ -1,0 +1,56 @@
+/** Where backups are: files on this machine, folders of backups, and buckets; encrypted or not. */
+import { readFileSync, statSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { BackupFolder, encryptedStore, localFolder, type ObjectStore, type Part, s3Bucket } from "@rookery/backup";
+import { bucketAt } from "./aws-settings.ts";
+import { Refusal } from "./refusal.ts";
+
+/** The keys that somebody has named. */
+export interface Keys {
+  /** Public keys for new backups. */
+  readonly encryptTo?: readonly string[] | undefined;
+  /** The file with the secret keys. */
+  readonly identity?: string | undefined;
+}
+
+/** The place that a user names. */
+export async function storeAt(target: string, { encryptTo, identity }: Keys = {}): Promise<ObjectStore> {
+  const store = isBucket(target) ? s3Bucket(await bucketAt(target)) : localFolder(target);
+  return encryptedStore(store, {
+    recipients: encryptTo ?? [],
+    identities: identity === undefined ? [] : keysIn(identity),
+  });
+}
+
+export function isBucket(target: string): boolean {
+  return target.startsWith("s3://");
+}
+
+/** Whether the name is that of a folder or a bucket, or ends like one. */
+export function isFolderName(target: string): boolean {
+  if (isBucket(target)) return !/\.backup(\.\w+)*$/.test(target);
+  return /[/\\]$/.test(target) || (statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? false);
+}
+
+/** A file of a backup, compressed or not, encrypted or not. */
+export function partAt(path: string, keys: Keys = {}): Part {
+  return {
+    name: path,
+    async *open() {
+      yield* new BackupFolder(await storeAt(dirname(path), keys)).part({ name: basename(path) }).open();
+    },
+  };
+}
+
+/** What `age-keygen` writes: a key a line, and comments. */
+function keysIn(path: string): string[] {
+  // An error about this "file" would show the key.
+  if (/AGE-SECRET-KEY-/i.test(path))
+    throw new Refusal(
+      "--identity wants the name of the file that has the secret key, and not the key itself, which others could see in the list of processes.",
+    );
+  const lines = readFileSync(path, "utf8").split(/\r?\n/);
+  const keys = lines.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("#"));
+  if (keys.length === 0) throw new Refusal(`${path} has no secret key. age-keygen writes such files.`);
+  return keys;
+}

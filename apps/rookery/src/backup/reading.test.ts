@@ -1,0 +1,126 @@
+/** Commands that read the folder of a stopped server leave every byte of it as it is. `tools/promises` has folders of earlier releases for the same. */
+import { cp, lstat, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect } from "@rookery/client";
+import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
+import { reservePorts } from "@rookery/server/internal";
+import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
+import { exportData } from "./export.ts";
+import { log } from "./log.ts";
+import { verify } from "./restore.ts";
+import { openSource, readStopped } from "./source.ts";
+import { state } from "./state.ts";
+
+let work: string;
+let running: RunningServer | undefined;
+
+beforeEach(async () => {
+  work = await mkdtemp(join(tmpdir(), "rookery-reading-"));
+});
+
+afterEach(async () => {
+  await running?.stop();
+  await rm(work, { recursive: true, force: true });
+});
+
+/** Everything that a write could change. */
+async function contents(of: string): Promise<string[]> {
+  const found: string[] = [];
+  for (const name of (await readdir(of, { recursive: true })).sort()) {
+    const { mtimeMs, ctimeMs, mode, ino, size } = await lstat(join(of, name));
+    const bytes = await readFile(join(of, name)).catch(() => Buffer.alloc(0));
+    found.push(`${name} ${mtimeMs} ${ctimeMs} ${mode} ${ino} ${size} ${bytes.toString("base64")}`);
+  }
+  return found;
+}
+
+async function consume(lines: AsyncIterable<unknown>): Promise<void> {
+  for await (const _line of lines);
+}
+
+const said: string[] = [];
+
+const COMMANDS: { readonly [name: string]: (folder: string) => Promise<unknown> } = {
+  state: (source) =>
+    state({ source, path: "/", json: false, largest: undefined, depth: 1, say: (line) => said.push(line) }),
+  log: (folder) =>
+    consume(
+      log(
+        folder,
+        {
+          path: undefined,
+          session: undefined,
+          fromZxid: undefined,
+          toZxid: undefined,
+          fromMs: undefined,
+          toMs: undefined,
+        },
+        false,
+      ),
+    ),
+  verify: (folder) => verify(folder, (line) => said.push(line)),
+  export: (folder) => exportData({ folder, logFolder: undefined, target: join(work, "exported") }),
+  backup: async (folder) => {
+    const { bytes, close } = await openSource(folder, undefined);
+    await consume(bytes);
+    await close();
+  },
+};
+
+/** A server alone in its ensemble, to which clients have added another one. The rest of its life is in the log alone. */
+async function reconfigured(folder: string): Promise<void> {
+  const { ports, release } = await reservePorts(3);
+  onTestFinished(release);
+  const [peerPort = 0, otherPort = 0, clientPort = 0] = ports;
+  const member = (sid: number, port: number) =>
+    ({ sid, host: "127.0.0.1", peerPort: port, electionPort: port, weight: 1, group: 0 }) as const;
+  const engine = await openLmdbEngine({ folder, tables: STATE_TABLES, sid: 1, segmentBytes: 65_536 });
+  running = await startServer(engine, {
+    clientPort,
+    tickTimeMs: 500,
+    reconfigEnabled: true,
+    skipAcl: true,
+    ensemble: {
+      sid: 1,
+      members: [{ ...member(1, peerPort), role: "participant", clientHost: "127.0.0.1", clientPort }],
+      initLimit: 10,
+      syncLimit: 5,
+      electionTimeoutMs: undefined,
+      listenOnAllIps: false,
+      readOnly: false,
+      localSessions: false,
+      localSessionsUpgrading: false,
+      leaderServes: true,
+      vouched: false,
+      standaloneEnabled: false,
+    },
+  });
+  const zk = await connect(`127.0.0.1:${clientPort}`);
+  await zk.create("/before");
+  await running.commit();
+  await zk.reconfigure({ joining: `server.2=127.0.0.1:${otherPort}:${otherPort}:observer;127.0.0.1:1` });
+  await zk.create("/after");
+  // As if the machine had died now.
+  await cp(folder, join(work, "copy"), { recursive: true, filter: async (path) => !(await lstat(path)).isSocket() });
+  await zk.close();
+  await running.stop();
+  running = undefined;
+}
+
+it("a folder that ended just behind a reconfig stays as it is, and is read with the new members", async () => {
+  await reconfigured(join(work, "data"));
+  for (const folder of [join(work, "copy"), join(work, "data")]) {
+    const before = await contents(folder);
+    for (const [name, command] of Object.entries(COMMANDS)) {
+      await command(folder);
+      expect(await contents(folder), name).toEqual(before);
+      await rm(join(work, "exported"), { recursive: true, force: true });
+    }
+    expect(said.splice(0).join()).toContain("/after ");
+    await using engine = await readStopped(folder);
+    const members = engine.state.get(STATE_TABLES.indexOf("meta"), Buffer.from("members"));
+    expect(Buffer.from(members ?? []).toString("latin1")).toContain("server.2=");
+  }
+});

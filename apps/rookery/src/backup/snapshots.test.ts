@@ -1,0 +1,69 @@
+import { mkdir, mkdtemp, readdir, rm, truncate, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { SILENT, STATE_TABLES, startServer } from "@rookery/server";
+import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Space } from "@rookery/storage";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { watchCopies, writeState } from "./snapshots.ts";
+
+let folder: string;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), "rookery-snapshots-"));
+  await mkdir(join(folder, "snapshots"));
+});
+
+afterEach(async () => {
+  await rm(folder, { recursive: true, force: true });
+});
+
+/** A snapshot of this size. It takes no room on the disk, whose free room is what the test is about. */
+async function copy(name: string, bytes: number): Promise<void> {
+  await writeFile(join(folder, "snapshots", name), "");
+  await truncate(join(folder, "snapshots", name), bytes);
+}
+
+async function withData(): Promise<MemoryEngine> {
+  const disk = new MemoryDisk();
+  await (await startServer(openMemoryEngine({ tables: STATE_TABLES, disk }), { clientPort: 0 })).stop();
+  return openMemoryEngine({ tables: STATE_TABLES, disk });
+}
+
+const HUGE = 2 ** 42;
+
+describe("the server's own snapshots", { timeout: 60_000 }, () => {
+  it("are the newest three, and nothing of those that were never finished", async () => {
+    for (const name of ["snapshot.1", "snapshot.2", "snapshot.3", "snapshot.4.part"]) await copy(name, 10);
+    const { path } = await writeState(folder, await withData());
+    const left = await readdir(join(folder, "snapshots"));
+    expect(left.sort()).toEqual(["snapshot.2", "snapshot.3", path.slice(path.lastIndexOf("/") + 1)].sort());
+  });
+
+  it("make room for the next one, which is refused when there is none", async () => {
+    const engine = await withData();
+    await copy("snapshot.1", HUGE);
+    await expect(writeState(folder, engine)).rejects.toThrow("There is no room for a snapshot");
+    expect(await readdir(join(folder, "snapshots"))).toEqual(["snapshot.1"]);
+    await copy("snapshot.2", 10);
+    await writeState(folder, engine);
+    expect(await readdir(join(folder, "snapshots"))).not.toContain("snapshot.1");
+  });
+
+  it("leave when the data needs their room, the oldest first", async () => {
+    const engine: { space: Space } = { space: "ok" };
+    const removed: unknown[] = [];
+    const warn = (fields: object) => removed.push(fields);
+    const end = watchCopies(folder, engine, { ...SILENT, warn });
+    try {
+      await copy("snapshot.2", 20);
+      await copy("snapshot.1", HUGE);
+      await vi.waitFor(() => expect(removed).toHaveLength(1), 10_000);
+      expect(removed).toEqual([{ removed: join(folder, "snapshots/snapshot.1"), bytes: HUGE }]);
+      engine.space = "low";
+      await vi.waitFor(() => expect(removed).toHaveLength(2), 10_000);
+      expect(await readdir(join(folder, "snapshots"))).toEqual([]);
+    } finally {
+      end();
+    }
+  });
+});

@@ -1,0 +1,78 @@
+/** The manifest of the page on deployment, with a process for each pod. The test does what Kubernetes does with a StatefulSet. */
+import { readFileSync } from "node:fs";
+import { setTimeout as after } from "node:timers/promises";
+import { connect } from "@rookery/client";
+import { expect, it } from "vitest";
+import { ask, freePorts, type Started, useRookery } from "../test/processes.ts";
+
+const PAGE = readFileSync(new URL("../../docs/pages/deploy.md", import.meta.url), "utf8");
+const MANIFEST = /^```yaml\n(apiVersion[\s\S]+?)^```/m.exec(PAGE)?.[1] ?? "";
+const PROBE = /readinessProbe: \{ httpGet: \{ path: "([^"]+)"/.exec(MANIFEST)?.[1];
+const SERVERS = /name: ROOKERY_SERVERS\n\s+value: >-\n((?:\s+\S+;2181\n)+)/.exec(MANIFEST)?.[1] ?? "";
+const VARIABLES = [...MANIFEST.matchAll(/\{ name: (ROOKERY_\w+), value: "?([^" }]+)"? \}/g)].map(([, name, value]) => [
+  name,
+  value,
+]);
+
+const { start } = useRookery();
+
+it("the StatefulSet of the manual begins, comes back, and grows and shrinks with its replicas", {
+  timeout: 300_000,
+}, async () => {
+  expect(PROBE).toBe("/readyz?for=members");
+  expect(VARIABLES.length).toBeGreaterThan(3);
+  expect(SERVERS).toContain("$(ROOKERY_MYID)=");
+  const base = await freePorts();
+  const clientPort = (sid: number) => base + 10 + sid;
+  const pods: Started[] = [];
+
+  const startPod = async (sid: number) => {
+    const servers = SERVERS.replaceAll("$(ROOKERY_MYID)", `${sid}`).replace(
+      /rookery-(\d)\.rookery-peers:2888:3888;2181/g,
+      (_, other) =>
+        `127.0.0.1:${base + Number(other)}:${base + 5 + Number(other)};127.0.0.1:${clientPort(Number(other))}`,
+    );
+    const admin = base + 15 + sid;
+    const pod = await start({
+      ...Object.fromEntries(VARIABLES),
+      // All pods are on one machine here, and leave within seconds.
+      ROOKERY_QUORUM_LISTEN_ON_ALL_IPS: "false",
+      ROOKERY_ADMIN_SERVER_ADDRESS: "127.0.0.1",
+      ROOKERY_ADMIN_SERVER_PORT: `${admin}`,
+      ROOKERY_AUTO_LEAVE: "2000",
+      ROOKERY_DATA_DIR: `data-rookery-${sid}`,
+      ROOKERY_MYID: `${sid}`,
+      ROOKERY_SERVERS: servers,
+    });
+    pods[sid] = pod;
+    await until(async () => (await fetch(`http://127.0.0.1:${admin}${PROBE}`)).ok);
+  };
+  const stopPod = async (sid: number) => {
+    pods[sid]?.child.kill("SIGTERM");
+    expect(await pods[sid]?.ended).toMatchObject({ code: 0 });
+  };
+
+  for (const sid of [1, 2, 3]) await startPod(sid);
+  const client = await connect([1, 2, 3].map((sid) => `127.0.0.1:${clientPort(sid)}`).join(","));
+  await client.create("/kept", "yes");
+  for (const sid of [1, 2, 3]) pods[sid]?.child.kill("SIGKILL");
+  for (const sid of [1, 2, 3]) await startPod(sid);
+
+  const members = async () => {
+    const { data } = await client.sync("/zookeeper/config").then(() => client.get("/zookeeper/config"));
+    return [...data.toString().matchAll(/^server\.(\d)=.*:participant/gm)].map(([, sid]) => Number(sid));
+  };
+  const become = (wanted: readonly number[]) =>
+    until(async () => `${await members().catch(() => "no connection yet")}` === `${wanted}`);
+  for (const sid of [4, 5]) await startPod(sid);
+  await become([1, 2, 3, 4, 5]);
+  for (const sid of [5, 4]) await stopPod(sid);
+  await become([1, 2, 3]);
+  expect((await client.get("/kept")).data.toString()).toBe("yes");
+  expect(await ask(clientPort(1), "well")).toBe("yes\n");
+  await client.close();
+});
+
+async function until(holds: () => Promise<boolean>): Promise<void> {
+  while (!(await holds())) await after(50);
+}

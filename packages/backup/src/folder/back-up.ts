@@ -1,0 +1,120 @@
+/** One run of a backup into a folder: what a timer does on one server, while others do the same on theirs. */
+import type { LogPosition } from "@rookery/storage";
+import { BackupError } from "../backup-error.ts";
+import type { Head } from "../format.ts";
+import type { Added, AddOptions, BackupFolder } from "./backup-folder.ts";
+import { type Catalog, timeText } from "./catalog.ts";
+import { type Backup, isOwnName } from "./facts.ts";
+
+/**
+ * Gives a full backup, or what came behind a position. If the log does not have that position, a {@link BackupError} `TRIMMED` or `GAP`
+ * comes before the first byte.
+ */
+export type Source = (after: LogPosition | undefined) => Promise<AsyncIterable<Uint8Array>>;
+
+export interface RunOptions extends Pick<AddOptions, "compress" | "signal" | "onProgress"> {
+  readonly incremental?: boolean;
+  /** How many full backups stay. Undefined keeps all. */
+  readonly keep?: number | undefined;
+}
+
+export interface Run extends Added {
+  /** Why this is a full backup, although an increment was asked for. */
+  readonly whyFull: string | undefined;
+  readonly removed: readonly Backup[];
+  /** Whether the backup has everything that was acknowledged before the run began. Otherwise it is complete up to `backup.untilMs`. */
+  readonly isCurrent: boolean;
+  /** Whether the folder now leads to newer data than before the run, or shows for a later moment that there is none. */
+  readonly isLonger: boolean;
+}
+
+export async function backUp(folder: BackupFolder, source: Source, options: RunOptions = {}): Promise<Run> {
+  const { incremental = false, keep, ...rest } = options;
+  const before = await folder.catalog();
+  const how: AddOptions = { ...rest, onHead: incremental ? (head) => mustAdd(head, before, folder) : undefined };
+  let whyFull: string | undefined;
+  let added: Added | undefined;
+  if (incremental) {
+    const found = await addIncrement(folder, source, before, how);
+    if (found instanceof BackupError) whyFull = found.message;
+    else added = found;
+  }
+  added ??= await folder.add(await source(undefined), how);
+  let { catalog, backup } = await folder.catalogWith(added.backup);
+  const { clusterId } = backup;
+  if (backup.kind === "increment" && catalog.history(clusterId)?.reaches(backup.to) !== true) {
+    whyFull = "What the newest increments follow was removed meanwhile.";
+    added = await folder.add(await source(undefined), how);
+    ({ catalog, backup } = await folder.catalogWith(added.backup));
+  }
+  // The moments between the last increment and this full backup would be in no file until the next increment.
+  const hole = backup.kind === "full" ? catalog.history(clusterId)?.holeBefore(backup) : undefined;
+  if (hole !== undefined) {
+    const between = await addBehind(folder, source, hole, { ...how, clusterId });
+    if (!(between instanceof BackupError)) ({ catalog } = await folder.catalogWith(backup, between.backup));
+  }
+  const removed =
+    keep === undefined
+      ? []
+      : catalog.surplus(keep, clusterId, ({ name }) => isOwnName(name)).filter(({ name }) => name !== backup.name);
+  // Full backups stand first. If this ends halfway, the increments that are left lead nowhere, and no range has a hole.
+  for (const one of removed) await folder.remove(one);
+  const { verified } = added;
+  return { backup, verified, whyFull, removed, ...progressOf(before, catalog, { backup, verified }) };
+}
+
+/**
+ * A timer goes on while a server has no leader. What such a server has must not fill the folder, if that leads further already.
+ * @throws {@link BackupError} `OUT_OF_RANGE`
+ */
+function mustAdd({ clusterId, end, takenMs, untilMs = takenMs }: Head, before: Catalog, folder: BackupFolder): void {
+  const newest = before.history(clusterId)?.newest();
+  if (untilMs >= takenMs || end === undefined || newest === undefined || newest.to.index <= end.index) return;
+  throw new BackupError(
+    "OUT_OF_RANGE",
+    `No leader confirms what this server has, whose last change is of ${timeText(untilMs)}. ${folder.store.name} has newer data already, so ` +
+      "nothing was written. For a backup all the same, leave out --incremental.",
+  );
+}
+
+/** Resolves to an error that says why there is no increment. Undefined stands for a folder that has nothing to follow. */
+async function addIncrement(
+  folder: BackupFolder,
+  source: Source,
+  catalog: Catalog,
+  how: AddOptions,
+): Promise<Added | BackupError | undefined> {
+  let why: BackupError | undefined;
+  // The newest history is that of this server, unless several ensembles share the folder.
+  for (const history of [...catalog.histories].reverse()) {
+    for (const base of history.bases()) {
+      const added = await addBehind(folder, source, base, { ...how, clusterId: history.clusterId });
+      if (!(added instanceof BackupError)) return added;
+      why ??= added;
+    }
+  }
+  return why;
+}
+
+/** Resolves to the error if the server's log does not have this position. */
+async function addBehind(
+  folder: BackupFolder,
+  source: Source,
+  base: LogPosition,
+  how: AddOptions,
+): Promise<Added | BackupError> {
+  try {
+    return await folder.add(await source(base), how);
+  } catch (error) {
+    if (error instanceof BackupError && (error.code === "TRIMMED" || error.code === "GAP")) return error;
+    throw error;
+  }
+}
+
+function progressOf(before: Catalog, after: Catalog, { backup, verified }: Added): Pick<Run, "isCurrent" | "isLonger"> {
+  const isCurrent = backup.untilMs >= verified.takenMs;
+  const earlier = before.history(backup.clusterId)?.newest();
+  const now = after.history(backup.clusterId)?.newest();
+  const isNewest = now !== undefined && now.to.index >= backup.to.index;
+  return { isCurrent, isLonger: isNewest && (isCurrent || now.to.index > (earlier?.to.index ?? -1)) };
+}

@@ -1,0 +1,279 @@
+/** What happens in a folder when real logs go into it. */
+import { readdirSync, readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { clockAt, Ensemble, newDisk, seenIn } from "../../test/ensemble.ts";
+import { BackupError } from "../backup-error.ts";
+import { restore, type Until } from "../restore.ts";
+import { memoryStore } from "../store/memory-store.ts";
+import { takeFull } from "../take.ts";
+import { backUp } from "./back-up.ts";
+import { BackupFolder } from "./backup-folder.ts";
+import { restoreFolder } from "./restore-folder.ts";
+import { verifyFolder } from "./verify-folder.ts";
+
+const MINUTE = 60_000;
+const BEGIN = Date.UTC(2027, 0, 31);
+const LIFE = "1".padStart(16, "0");
+
+async function stand(clusterId = LIFE, objects = new Map<string, Buffer>()) {
+  const ensemble = await Ensemble.found([newDisk(1, clusterId), newDisk(2, clusterId)], BEGIN);
+  const folder = new BackupFolder(memoryStore(objects));
+  return {
+    ensemble,
+    folder,
+    objects,
+    at: (minute: number) => BEGIN + minute * MINUTE,
+    write: (data: string, minute: number) => ensemble.write("/orders", data, BEGIN + minute * MINUTE),
+    run: (minute: number, options: { incremental?: boolean; keep?: number; compress?: boolean } = {}, server = 0) =>
+      backUp(folder, ensemble.sourceAt(server, BEGIN + minute * MINUTE), options),
+    restored: async (until: Until = {}) =>
+      restoreFolder(
+        folder,
+        async (parts) => {
+          const disk = newDisk(9, "9".repeat(16));
+          expect(await restore(disk, parts, until, () => {}, clockAt(BEGIN))).toMatchObject({ isReached: true });
+          return Object.fromEntries(await seenIn(disk));
+        },
+        until,
+      ),
+  };
+}
+
+describe("a run into a folder", () => {
+  it("in a quiet time shows that nothing came, and takes nothing away", async () => {
+    const { write, run, restored, at } = await stand();
+    await write("first", 0);
+    await run(1);
+    await write("second", 2);
+    for (const minute of [10, 20, 30]) {
+      const { isLonger, verified } = await run(minute, { incremental: true });
+      expect({ isLonger, entries: verified.entries }).toEqual({ isLonger: true, entries: minute === 10 ? 1 : 0 });
+    }
+    expect(await restored()).toEqual({ "/orders": "second" });
+    expect(await restored({ timeMs: at(25) })).toEqual({ "/orders": "second" });
+    expect(await restored({ timeMs: at(1.5) })).toEqual({ "/orders": "first" });
+  });
+
+  it("leaves no hole between the last increment and a full backup", async () => {
+    const { write, run, restored, at, folder } = await stand();
+    await write("first", 0);
+    await run(1);
+    await run(10, { incremental: true });
+    await write("second", 12);
+    await write("third", 18);
+    await run(20);
+    expect(await restored({ timeMs: at(15) })).toEqual({ "/orders": "second" });
+    expect((await folder.catalog()).ranges()).toHaveLength(1);
+  });
+
+  it("of a server without a leader gives what it has, and says that it is old", async () => {
+    const { ensemble, write, run, at } = await stand();
+    await write("first", 0);
+    await run(1);
+    await run(5, {}, 1);
+    await write("second", 6);
+    for (const server of ensemble.servers) server.inTouch = false;
+    const { isCurrent, isLonger, backup } = await run(10, {}, 1);
+    expect({ isCurrent, isLonger, untilMs: backup.untilMs }).toEqual({
+      isCurrent: false,
+      isLonger: false,
+      untilMs: at(0),
+    });
+  });
+
+  it("of a server without a leader never fills the folder, and takes no night away from --keep", async () => {
+    const { ensemble, write, run, folder, objects } = await stand();
+    const night = 24 * 60;
+    for (let count = 0; count < 6; count++) {
+      await write(`${count}`, count * night);
+      await run(count * night + 1, { keep: 4 });
+    }
+    const cutOff = ensemble.servers[1] as (typeof ensemble.servers)[0];
+    await run(5 * night + 2, { incremental: true }, 1);
+    cutOff.inTouch = false;
+    await write("later", 6 * night);
+    await run(6 * night + 1, { keep: 4 });
+    const before = objects.size;
+    await expect(run(6 * night + 10, { incremental: true }, 1)).rejects.toThrow(
+      /^No leader confirms .* memory has newer data already, so nothing was written/,
+    );
+    expect(objects.size).toBe(before);
+    for (const minute of [10, 20, 30, 40]) await run(6 * night + minute, {}, 1);
+    await run(6 * night + 50, { keep: 4 });
+    const [range] = (await folder.catalog()).ranges();
+    expect(range?.sinceMs).toBeLessThanOrEqual(BEGIN + 5 * night * MINUTE);
+    expect([...objects.keys()].filter((name) => name.includes("-full."))).toHaveLength(4);
+  });
+
+  it("does not build on an empty file, so that the next increment mends what is missing", async () => {
+    const { ensemble, write, run, restored, objects, at } = await stand();
+    await write("first", 0);
+    await run(1);
+    await write("second", 2);
+    objects.set((await run(10, { incremental: true })).backup.name, Buffer.alloc(0));
+    await write("third", 12);
+    const nextProcess = new BackupFolder(memoryStore(objects));
+    const { backup } = await backUp(nextProcess, ensemble.sourceAt(0, at(20)), { incremental: true });
+    expect(backup.kind).toBe("increment");
+    expect(await restored()).toEqual({ "/orders": "third" });
+  });
+
+  it("with --keep leaves alone what somebody has given a name of their own", async () => {
+    const { write, run, objects } = await stand();
+    await write("first", 0);
+    const { backup } = await run(1);
+    objects.set("before the upgrade.backup", objects.get(backup.name) as Buffer);
+    for (let count = 1; count < 4; count++) {
+      await write(`${count}`, count * 10);
+      await run(count * 10 + 1, { keep: 2 });
+    }
+    expect(objects.has("before the upgrade.backup")).toBe(true);
+    expect(objects.size).toBe(3);
+  });
+
+  it("takes a full backup where the log does not reach back, and says why", async () => {
+    const { ensemble, write, run, restored } = await stand();
+    await write("first", 0);
+    await run(1);
+    for (let count = 0; count < 5; count++) await write(`${count}`, 2);
+    await run(3, {}, 1);
+    await ensemble.trim(0);
+    const elsewhere = await stand("2".padStart(16, "0"));
+    await elsewhere.write("other", 5);
+    const other = await backUp(new BackupFolder(memoryStore(new Map())), elsewhere.ensemble.sourceAt(0, BEGIN), {
+      incremental: true,
+    });
+    expect({ kind: other.backup.kind, whyFull: other.whyFull }).toEqual({ kind: "full", whyFull: undefined });
+    await write("last", 9);
+    expect(await run(10, { incremental: true }, 1)).toMatchObject({ backup: { kind: "increment" } });
+    expect(await restored()).toEqual({ "/orders": "last" });
+  });
+
+  it("of an ensemble that was made anew begins a history of its own, and --keep removes the old one first", async () => {
+    const before = await stand();
+    for (let night = 0; night < 2; night++) {
+      await before.write(`old ${night}`, night);
+      await before.run(night, { keep: 2 });
+    }
+    const today = await stand("2".padStart(16, "0"), before.objects);
+    await today.write("today", 10);
+    const first = await today.run(11, { incremental: true, keep: 2 });
+    expect(first.whyFull).toMatch(/another ensemble|earlier backup ends/);
+    await today.write("tonight", 12);
+    expect((await today.run(13, { keep: 2 })).removed).toHaveLength(1);
+    expect(today.objects.size).toBe(2);
+    expect(await today.restored()).toEqual({ "/orders": "tonight" });
+  });
+
+  it("goes on when the place adds to the names, as encryption does", async () => {
+    const { ensemble, write, objects, at } = await stand();
+    const plain = memoryStore(objects);
+    const folder = new BackupFolder({
+      ...plain,
+      write: (name, bytes, signal) => plain.write(`${name}.age`, bytes, signal),
+    });
+    await write("first", 0);
+    const first = await backUp(folder, ensemble.sourceAt(0, at(1)));
+    expect(objects.has(first.backup.name)).toBe(true);
+    await write("second", 2);
+    const second = await backUp(folder, ensemble.sourceAt(0, at(3)), { incremental: true, keep: 1 });
+    expect([second.backup.kind, second.removed.length, objects.size]).toEqual(["increment", 0, 2]);
+  });
+
+  it("reads a file under whatever name, continues it, and does not mind other files", async () => {
+    const { write, run, restored, objects } = await stand();
+    await write("first", 0);
+    const { backup } = await run(1, { compress: true });
+    objects.set("from the old disk.backup.gz", objects.get(backup.name) as Buffer);
+    objects.delete(backup.name);
+    objects.set("notes.txt", Buffer.from("not a backup"));
+    await write("second", 2);
+    expect((await run(10, { incremental: true })).backup.kind).toBe("increment");
+    expect(await restored()).toEqual({ "/orders": "second" });
+  });
+});
+
+describe("a restore from a folder", () => {
+  it("does without a damaged file where another server's file has the same entries", async () => {
+    const { write, run, restored, objects, folder } = await stand();
+    await write("first", 0);
+    await run(1);
+    await write("second", 2);
+    const { backup } = await run(10, { incremental: true });
+    // The other server began its run before that file was listed.
+    const kept = objects.get(backup.name) as Buffer;
+    objects.delete(backup.name);
+    await write("third", 11);
+    await run(12, { incremental: true }, 1);
+    objects.set(backup.name, Buffer.from(kept.map((byte, at) => (at === 400 ? byte ^ 1 : byte))));
+    expect(await restored()).toEqual({ "/orders": "third" });
+    const { unusable, catalog } = await verifyFolder(folder);
+    expect(unusable.map(({ name }) => name)).toEqual([backup.name]);
+    expect(catalog.ranges()).toHaveLength(1);
+  });
+
+  it("says which file is damaged when nothing stands in for it, and gives no older data", async () => {
+    const { write, run, restored, objects, at } = await stand();
+    await write("first", 0);
+    await run(1);
+    await write("second", 2);
+    const { backup } = await run(10, { incremental: true });
+    const bytes = objects.get(backup.name) as Buffer;
+    objects.set(backup.name, bytes.subarray(0, bytes.length - 5));
+    await write("third", 11);
+    await run(20, { incremental: true });
+    const error = await restored().catch((error: unknown) => error);
+    expect(error).toBeInstanceOf(BackupError);
+    expect((error as BackupError).message).toMatch(/is cut off in the block .* has newer entries/);
+    expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
+  });
+
+  it.each([true, false])("gives no older data when the newest file is damaged (increment: %s)", async (incremental) => {
+    const { write, run, restored, objects, at } = await stand();
+    await write("first", 0);
+    await run(1);
+    await write("second", 2);
+    const { backup } = await run(10, { incremental });
+    const bytes = objects.get(backup.name) as Buffer;
+    objects.set(backup.name, bytes.subarray(0, bytes.length - 5));
+    await expect(restored()).rejects.toThrow(
+      /is cut off in the block .* newest state that can be restored is that of 2027-01-31T00:01:00.000Z/,
+    );
+    expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
+  });
+
+  it("leaves out the end of a stopped server's log that its ensemble never committed", async () => {
+    const { ensemble, write, run, restored, at, folder } = await stand();
+    await write("first", 0);
+    await run(1, {}, 1);
+    const stopped = await ensemble.writeAlone(1, "/orders", "never acknowledged", at(2));
+    await folder.add(takeFull(stopped, at(3), true, false));
+    expect(await restored()).toEqual({ "/orders": "never acknowledged" });
+    await write("second", 4);
+    await write("third", 5);
+    expect((await run(10, { incremental: true })).backup.kind).toBe("increment");
+    expect(await restored()).toEqual({ "/orders": "third" });
+  });
+});
+
+describe("a folder of the first version", () => {
+  const golden = new URL("../../test/golden/backups/", import.meta.url);
+  const read = () => new Map(readdirSync(golden).map((name) => [name, readFileSync(new URL(name, golden))] as const));
+
+  it("leads to the same moments, and its files go when their time is over", async () => {
+    const objects = read();
+    const folder = new BackupFolder(memoryStore(objects));
+    const [range, ...more] = (await folder.catalog()).ranges();
+    expect(more).toEqual([]);
+    expect([range?.from.counter, range?.to.counter]).toEqual([0x50, 0x53]);
+    const { catalog, unusable } = await verifyFolder(folder);
+    expect(unusable).toEqual([]);
+    expect(catalog.ranges()).toEqual([range]);
+    expect(catalog.plan({ zxid: 0x1_0000_0051n })).toHaveLength(3);
+
+    const { write, run } = await stand("2".padStart(16, "0"), objects);
+    await write("today", 0);
+    await run(1, { incremental: true, keep: 1 });
+    expect(objects.size).toBe(1);
+  });
+});

@@ -1,0 +1,215 @@
+/**
+ * A folder of backups, wherever it is. It adds backups, and reads what is there. The rules are in `catalog.ts`. Objects never change, so the
+ * facts of a file are read once.
+ */
+import type { LogPosition } from "@rookery/storage";
+import { BackupError } from "../backup-error.ts";
+import { endIn, type Head, readBlocks } from "../format.ts";
+import { Check, checked, type Part, type Verified, verify } from "../restore.ts";
+import type { ObjectStore } from "../store/object-store.ts";
+import { untilAborted } from "../store/until-aborted.ts";
+import { Catalog } from "./catalog.ts";
+import { type Backup, factsIn, factsOf, nameOf } from "./facts.ts";
+import { compressed, decompressed } from "./packing.ts";
+
+/** Names of backups end so, whoever gave them. What is behind that says how the file is packed. */
+const IS_BACKUP = /\.backup(\.\w+)*$/;
+const TAIL_BYTES = 4096;
+
+/** A file that could not be read, and why. */
+export interface Unusable {
+  readonly name: string;
+  readonly error: Error;
+}
+
+export interface Contents {
+  readonly backups: readonly Backup[];
+  readonly unusable: readonly Unusable[];
+}
+
+export interface AddOptions {
+  readonly compress?: boolean;
+  readonly signal?: AbortSignal | undefined;
+  /** Refuses the backup if it is of another ensemble. */
+  readonly clusterId?: string | undefined;
+  /** Is given the backup's first block. If it throws, nothing is written. */
+  readonly onHead?: ((head: Head) => void) | undefined;
+  readonly onProgress?: (bytes: number) => void;
+}
+
+export interface Added {
+  readonly backup: Backup;
+  readonly verified: Verified;
+}
+
+export class BackupFolder {
+  readonly store: ObjectStore;
+  /** What was found under each name. */
+  readonly #known = new Map<string, Backup>();
+  #catalog = new Catalog([]);
+
+  constructor(store: ObjectStore) {
+    this.store = store;
+  }
+
+  /** Whatever has the name of a backup. Reads only files whose names do not have the facts. */
+  async contents(): Promise<Contents> {
+    const backups: Backup[] = [];
+    const unusable: Unusable[] = [];
+    const unsure: Backup[] = [];
+    for (const { name, bytes } of await this.store.list()) {
+      const known = this.#known.get(name);
+      if (known !== undefined) {
+        backups.push(known);
+        continue;
+      }
+      // A copy on a full disk leaves empty files.
+      const facts = bytes === 0 ? undefined : factsIn(name, bytes);
+      if (facts !== undefined) {
+        backups.push(facts);
+        this.#known.set(name, facts);
+        continue;
+      }
+      if (!IS_BACKUP.test(name)) continue;
+      try {
+        const { backup, isSure } = await this.#read(name, bytes);
+        backups.push(backup);
+        if (isSure) this.#known.set(name, backup);
+        else unsure.push(backup);
+      } catch (error) {
+        // Another writer may have removed it since it was listed.
+        if ((error as BackupError).code !== "MISSING") unusable.push({ name, error: error as Error });
+      }
+    }
+    for (const backup of unsure) {
+      const sure = leadsElsewhere(backup, backups) ? { ...backup, to: (await verify(this.part(backup))).end } : backup;
+      backups[backups.indexOf(backup)] = sure;
+      this.#known.set(sure.name, sure);
+    }
+    if (this.#known.size > backups.length) this.#forget(backups);
+    return { backups, unusable };
+  }
+
+  async catalog(): Promise<Catalog> {
+    return this.#catalogOf((await this.contents()).backups);
+  }
+
+  /**
+   * What is there now, and for certain these new backups: a file server may not list them yet. `backup` is the first
+   * of them, with the name that it has there.
+   */
+  async catalogWith(
+    ...added: readonly [Backup, ...Backup[]]
+  ): Promise<{ readonly catalog: Catalog; readonly backup: Backup }> {
+    const { backups } = await this.contents();
+    // The place may have added to a name, as encryption does.
+    const listed = added.map((one) => backups.findLast(({ name }) => name.startsWith(one.name)));
+    const missing = added.filter((_, at) => listed[at] === undefined);
+    return { catalog: this.#catalogOf([...backups, ...missing]), backup: listed[0] ?? added[0] };
+  }
+
+  #catalogOf(backups: readonly Backup[]): Catalog {
+    if (!this.#catalog.isOf(backups)) this.#catalog = new Catalog(backups);
+    return this.#catalog;
+  }
+
+  #forget(backups: readonly Backup[]): void {
+    this.#known.clear();
+    for (const backup of backups) this.#known.set(backup.name, backup);
+  }
+
+  /** The plain bytes of a backup. */
+  part({ name }: Pick<Backup, "name">): Part {
+    const said = `${this.store.name.replace(/\/$/, "")}/${name}`;
+    return { name: said, open: () => decompressed(this.store.read(name), said) };
+  }
+
+  /**
+   * Writes a backup under a new name. Every checksum is looked at on the way, so that a damaged backup never gets a name.
+   * @throws {@link BackupError} `GAP` if the backup is of another ensemble than `options.clusterId`.
+   */
+  async add(bytes: AsyncIterable<Uint8Array>, options: AddOptions = {}): Promise<Added> {
+    const { compress = false, signal, clusterId, onHead, onProgress = () => {} } = options;
+    const check = new Check("The backup");
+    const pieces = checked(signal === undefined ? bytes : untilAborted(bytes, signal), check);
+    try {
+      // The first piece has the head, and the head has what the name says.
+      const first = await pieces.next();
+      const head = check.head as Head;
+      if (clusterId !== undefined && head.clusterId !== clusterId)
+        throw new BackupError("GAP", `The earlier backup is of another ensemble (${clusterId}): take a full backup.`);
+      onHead?.(head);
+      const facts = factsOf(head);
+      const name = `${facts === undefined ? plainName(head) : nameOf(facts)}${compress ? ".gz" : ""}`;
+      const plain = (async function* () {
+        for (let next = first; next.done !== true; next = await pieces.next()) {
+          onProgress(next.value.length);
+          yield next.value;
+        }
+      })();
+      let size = 0;
+      const packed = (async function* () {
+        for await (const piece of compress ? compressed(plain) : plain) {
+          size += piece.length;
+          yield piece;
+        }
+      })();
+      await this.store.write(name, packed, signal);
+      const verified = check.finish();
+      const { kind, position, end, takenMs } = verified;
+      const known = facts ?? {
+        ...{ kind, clusterId: head.clusterId, from: position, to: end },
+        ...{ sinceMs: kind === "full" ? takenMs : 0, untilMs: takenMs },
+      };
+      return { backup: { ...known, name, bytes: size }, verified };
+    } finally {
+      await pieces.return();
+    }
+  }
+
+  async remove({ name }: Pick<Backup, "name">): Promise<void> {
+    await this.store.remove(name);
+  }
+
+  /** Reads what an earlier version wrote, or somebody has renamed. */
+  async #read(name: string, bytes: number): Promise<{ readonly backup: Backup; readonly isSure: boolean }> {
+    const part = this.part({ name });
+    const head = await headOf(part);
+    const facts = factsOf(head);
+    if (facts !== undefined) return { backup: { ...facts, name, bytes }, isSure: true };
+    const { kind, clusterId, position: from, takenMs: untilMs } = head;
+    let to: LogPosition | undefined = endIn(await this.#tail(name, bytes))?.position;
+    // Only its last block says where it ends. A full backup can be large, and nearly always ends where its state is.
+    if (to === undefined && kind === "increment") to = (await verify(part)).end;
+    const sinceMs = kind === "full" ? untilMs : 0;
+    return {
+      backup: { name, bytes, kind, clusterId, from, to: to ?? from, sinceMs, untilMs },
+      isSure: to !== undefined,
+    };
+  }
+
+  async #tail(name: string, bytes: number): Promise<Buffer> {
+    const pieces: Uint8Array[] = [];
+    for await (const piece of this.store.read(name, Math.max(0, bytes - TAIL_BYTES))) pieces.push(piece);
+    return Buffer.concat(pieces);
+  }
+}
+
+async function headOf({ name, open }: Part): Promise<Head> {
+  for await (const block of readBlocks(open(), name)) if (block.type === "head") return block.head;
+  throw new BackupError("DAMAGED", `${name} has no beginning.`);
+}
+
+/** Whether an increment begins where no backup is known to end, so that this full backup may end there. */
+function leadsElsewhere({ clusterId, to }: Backup, backups: readonly Backup[]): boolean {
+  const own = backups.filter((one) => one.clusterId === clusterId);
+  return own.some(
+    ({ kind, from }) =>
+      kind === "increment" && from.index > to.index && !own.some((one) => one.to.index === from.index),
+  );
+}
+
+/** For a backup of a server that runs an earlier version, and so does not say beforehand where it ends. */
+function plainName({ kind, takenMs }: Head): string {
+  return `rookery-${takenMs.toString(16).padStart(16, "0")}-${Math.random().toString(16).slice(2, 10)}-${kind}.backup`;
+}

@@ -1,0 +1,149 @@
+import { describe, expect, it } from "vitest";
+import { Catalog } from "./catalog.ts";
+import { type Backup, factsIn, nameOf } from "./facts.ts";
+
+const MINUTE = 60_000;
+const MIDNIGHT = Date.UTC(2026, 0, 31);
+
+/** A position in the log of an ensemble. Its chain names the log. */
+function at(index: number, log = 7) {
+  return { index, epoch: 1, counter: index - 1, chain: log * 1000 + index };
+}
+
+function full(index: number, minute: number, more: Partial<Backup> = {}): Backup {
+  const untilMs = MIDNIGHT + minute * MINUTE;
+  const facts = { clusterId: "a".repeat(16), from: at(index), to: at(index), sinceMs: untilMs, untilMs, ...more };
+  return { name: `full ${index}`, bytes: 1, kind: "full", ...facts };
+}
+
+function increment(from: number, to: number, minute: number, more: Partial<Backup> = {}): Backup {
+  const facts = {
+    clusterId: "a".repeat(16),
+    from: at(from),
+    to: at(to),
+    sinceMs: 0,
+    untilMs: MIDNIGHT + minute * MINUTE,
+  };
+  return { name: `${from}-${to}`, bytes: 1, kind: "increment", ...facts, ...more };
+}
+
+const namesOf = (backups: readonly Backup[]) => backups.map(({ name }) => name);
+const minutesOf = (catalog: Catalog) =>
+  catalog.ranges().map(({ sinceMs, untilMs }) => [(sinceMs - MIDNIGHT) / MINUTE, (untilMs - MIDNIGHT) / MINUTE]);
+const minute = (count: number) => ({ timeMs: MIDNIGHT + count * MINUTE });
+
+describe("a folder of backups", () => {
+  it("leads from a full backup over increments that meet or overlap, whatever the files are called", () => {
+    const catalog = new Catalog([increment(15, 30, 30), full(10, 0), increment(10, 20, 20), increment(30, 30, 40)]);
+    expect(minutesOf(catalog)).toEqual([[0, 40]]);
+    expect(namesOf(catalog.plan())).toEqual(["full 10", "10-20", "15-30"]);
+    expect(namesOf(catalog.plan(minute(25)))).toEqual(["full 10", "10-20", "15-30"]);
+    // Only the empty increment shows that nothing came up to that moment.
+    expect(namesOf(catalog.plan(minute(35)))).toEqual(["full 10", "10-20", "15-30", "30-30"]);
+  });
+
+  it("names what is missing, and gives no older data in its place", () => {
+    const catalog = new Catalog([full(10, 0), increment(10, 20, 10), increment(25, 30, 30)]);
+    expect(minutesOf(catalog)).toEqual([[0, 10]]);
+    expect(() => catalog.plan()).toThrow(
+      /25-30 has newer entries.*2026-01-31T00:10:00.000Z: ask for it with --to-time/,
+    );
+    expect(() => catalog.plan(minute(20))).toThrow(
+      /No backup has the state of 2026-01-31T00:20:00.000Z. What can be restored: 2026-01-31T00:00:00.000Z to 2026-01-31T00:10:00.000Z/,
+    );
+    expect(() => catalog.plan({ zxid: (1n << 32n) + 25n })).toThrow("No backup has the state at zxid 0x100000019");
+    expect(namesOf(catalog.plan({ zxid: (1n << 32n) + 19n }))).toEqual(["full 10", "10-20"]);
+  });
+
+  it("continues the increments where a full backup came between, so that no moment is missing", () => {
+    const before = [full(10, 0), increment(10, 20, 10), full(25, 20)];
+    expect(minutesOf(new Catalog(before))).toEqual([
+      [0, 10],
+      [20, 20],
+    ]);
+    expect(new Catalog(before).histories[0]?.bases()).toEqual([at(20), at(25)]);
+    const after = new Catalog([...before, increment(20, 40, 30)]);
+    expect(minutesOf(after)).toEqual([[0, 30]]);
+    expect(after.histories[0]?.bases()).toEqual([at(40), at(25)]);
+    expect(namesOf(after.plan())).toEqual(["full 25", "20-40"]);
+  });
+
+  it("takes an increment of another log for no continuation, where the positions can tell", () => {
+    const other = { from: at(20, 8), to: at(40, 8) };
+    expect(minutesOf(new Catalog([full(10, 0), increment(10, 20, 10), increment(20, 40, 20, other)]))).toEqual([
+      [0, 10],
+    ]);
+    const read = { chains: new Map([[20, at(20, 8).chain]]) };
+    expect(minutesOf(new Catalog([full(10, 0), increment(10, 20, 10), increment(15, 40, 20, read)]))).toEqual([
+      [0, 10],
+    ]);
+  });
+
+  it("gives the data of the ensemble that was made anew, though it counts from the beginning", () => {
+    const anew = { clusterId: "b".repeat(16) };
+    const catalog = new Catalog([full(900, 0), full(3, 60, anew), increment(3, 5, 70, anew)]);
+    expect(namesOf(catalog.plan())).toEqual(["full 3", "3-5"]);
+    expect(namesOf(catalog.plan(minute(0)))).toEqual(["full 900"]);
+  });
+
+  it("asks which ensemble is meant when two of them fill it at the same time", () => {
+    const other = { clusterId: "b".repeat(16) };
+    const catalog = new Catalog([full(10, 0), full(3, 1, other), increment(3, 5, 11, other), increment(10, 20, 10)]);
+    expect(() => catalog.plan()).toThrow(/Several ensembles .* --ensemble .* aaaaaaaaaaaaaaaa .*, bbbbbbbbbbbbbbbb /);
+    expect(() => catalog.plan(minute(5))).toThrow("Several ensembles");
+    expect(namesOf(catalog.plan({}, "a".repeat(16)))).toEqual(["full 10", "10-20"]);
+  });
+
+  it("does not choose between a clock that was put back and a disk that was", () => {
+    expect(() => new Catalog([full(50, 60), full(100, 0)]).plan()).toThrow(
+      /full 100 has newer entries.*T01:00:00.000Z/,
+    );
+  });
+
+  it("does not believe a clock that ran ahead for one backup", () => {
+    const ahead = full(10, 60 * 24 * 365, { sinceMs: MIDNIGHT });
+    const catalog = new Catalog([ahead, full(20, 60, { sinceMs: minute(50).timeMs })]);
+    expect(minutesOf(catalog)).toEqual([
+      [0, 0],
+      [50, 60],
+    ]);
+    expect(namesOf(catalog.plan(minute(55)))).toEqual(["full 20"]);
+    expect(() => catalog.plan(minute(30))).toThrow("No backup has the state of 2026-01-31T00:30:00.000Z");
+    expect(() => catalog.plan()).toThrow(
+      "full 20 has newer entries, and the time of full 10 is later: a clock was wrong, or a disk was put back. " +
+        "Say with --to-time which you mean: 2026-01-31T01:00:00.000Z, or 2026-01-31T00:00:00.000Z.",
+    );
+  });
+
+  it("keeps the last full backups, and every file that a moment since then needs", () => {
+    const catalog = new Catalog([
+      ...[full(10, 0), increment(10, 20, 10), full(25, 20), increment(20, 40, 30), increment(40, 40, 40)],
+      ...[full(40, 50), increment(40, 40, 60)],
+    ]);
+    expect(namesOf(catalog.surplus(2, "a".repeat(16)))).toEqual(["full 10", "10-20"]);
+    expect(namesOf(catalog.surplus(1, "a".repeat(16)))).toEqual(["full 25", "full 10", "10-20", "20-40", "40-40"]);
+    expect(catalog.surplus(4, "a".repeat(16))).toEqual([]);
+  });
+
+  it("counts an ensemble that has ended as the past of the next one, and leaves one alone that goes on", () => {
+    const anew = { clusterId: "b".repeat(16) };
+    const ended = new Catalog([full(900, 0), full(950, 10), full(3, 60, anew)]);
+    expect(namesOf(ended.surplus(2, "b".repeat(16)))).toEqual(["full 900"]);
+    const both = new Catalog([full(900, 0), full(950, 61), full(3, 60, anew), full(4, 70, anew)]);
+    expect(both.surplus(2, "b".repeat(16))).toEqual([]);
+    expect(namesOf(both.surplus(1, "b".repeat(16)))).toEqual(["full 3"]);
+  });
+
+  it("knows a backup by its name alone, also when it is packed", () => {
+    const { name: _, ...facts } = increment(10, 0xffff_ffff_ff, 3, {
+      to: { index: 0xffff_ffff_ff, epoch: 9, counter: 0, chain: 0 },
+    });
+    expect(factsIn(`${nameOf(facts)}.gz.age`, 1)).toEqual({ ...facts, name: expect.any(String) });
+    const { name: __, ...state } = full(10, 3, { sinceMs: 5 });
+    expect(factsIn(nameOf(state), 1)).toEqual({
+      ...state,
+      name: expect.stringMatching(/^rookery-20260131T000300000Z-.*-full.backup$/),
+    });
+    expect(factsIn("rookery-0000000100000050-full.backup", 1)).toBeUndefined();
+  });
+});

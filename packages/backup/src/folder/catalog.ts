@@ -1,0 +1,352 @@
+/**
+ * The rules of a folder of backups: which moments can be restored and from which files, where the next increment begins, and what may be
+ * removed. The rules know histories, positions and times. Names and the order of files mean nothing to them.
+ *
+ * Several writers fill a folder without knowing of each other. So backups may overlap: two backups of one ensemble hold the same entries in
+ * the same positions. A restore sees by the chain of the entries that this holds.
+ */
+import type { LogPosition } from "@rookery/storage";
+import { BackupError } from "../backup-error.ts";
+import { zxidOf, zxidText } from "../positions.ts";
+import type { Until } from "../restore.ts";
+import type { Backup } from "./facts.ts";
+
+/** Clocks of servers differ by less than this. Within it, positions say which backup is newer. */
+const CLOCKS_DIFFER_MS = 60_000;
+/** How many ranges a message lists. */
+const RANGES_SAID = 5;
+
+/** Every moment from `sinceMs` to `untilMs` can be restored. */
+export interface Range {
+  readonly clusterId: string;
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  readonly from: LogPosition;
+  readonly to: LogPosition;
+}
+
+/** A full backup, and how far the increments lead from there. */
+interface Reach {
+  readonly path: readonly Backup[];
+  /** The last increment, if it is empty. It shows that nothing came up to its moment. */
+  readonly quiet: Backup | undefined;
+  readonly to: LogPosition;
+  readonly untilMs: number;
+  /** Like `untilMs`. But if that came from a clock that ran ahead, it is the last moment that is certain. */
+  readonly certainMs: number;
+}
+
+export class Catalog {
+  /** The ensembles, the one with the newest backup last. */
+  readonly histories: readonly History[];
+  readonly #backups: readonly Backup[];
+
+  constructor(backups: readonly Backup[]) {
+    this.#backups = backups;
+    const byId = new Map<string, Backup[]>();
+    let id: string | undefined;
+    let own: Backup[] = [];
+    for (const backup of backups) {
+      // Nearly always the next file is of the same ensemble.
+      if (backup.clusterId !== id) {
+        id = backup.clusterId;
+        own = byId.get(id) ?? [];
+        byId.set(id, own);
+      }
+      own.push(backup);
+    }
+    this.histories = [...byId].map(([id, own]) => new History(id, own)).sort((a, b) => a.untilMs - b.untilMs);
+  }
+
+  /** Whether this is the catalog of the same backups, in the same order. */
+  isOf(backups: readonly Backup[]): boolean {
+    return this.#backups.length === backups.length && this.#backups.every((one, at) => one === backups[at]);
+  }
+
+  history(clusterId: string): History | undefined {
+    return this.histories.find((one) => one.clusterId === clusterId);
+  }
+
+  /** All moments that can be restored, the oldest first. */
+  ranges(): readonly Range[] {
+    return this.histories.flatMap((history) => history.ranges());
+  }
+
+  /**
+   * The files that a restore of this moment needs, in order. Without a moment, the newest data is meant.
+   * @throws {@link BackupError} if that cannot be restored exactly, and says what can. Older data is never given in its place.
+   */
+  plan(until: Until = {}, clusterId?: string): readonly Backup[] {
+    const histories =
+      clusterId === undefined ? this.histories : this.histories.filter((one) => one.clusterId === clusterId);
+    if (!histories.some(({ fulls }) => fulls.length > 0)) {
+      const whose = clusterId === undefined ? "" : ` of ensemble ${clusterId}`;
+      throw new BackupError("GAP", `There is no full backup${whose}.`);
+    }
+    const isNewest = until.timeMs === undefined && until.zxid === undefined;
+    return isNewest ? this.#newest(histories) : this.#at(until, histories);
+  }
+
+  #newest(histories: readonly History[]): readonly Backup[] {
+    const newest = histories.at(-1) as History;
+    const rivals = histories.filter((one) => one !== newest && !one.endedBefore(newest));
+    if (rivals.length > 0) throw ambiguous([...rivals, newest]);
+    const reach = newest.newest();
+    const lost = newest.backups.find((one) => isNewer(one, reach) || one.to.index > (reach as Reach).to.index);
+    if (reach !== undefined && lost === undefined) return reach.path;
+    if (reach !== undefined && lost?.kind === "full")
+      throw new BackupError(
+        "GAP",
+        `${lost.name} has newer entries, and the time of ${reach.path[0]?.name} is later: a clock was wrong, or a disk was put back. Say with ` +
+          `--to-time which you mean: ${timeText(lost.untilMs)}, or ${timeText(reach.certainMs)}.`,
+      );
+    const last =
+      reach === undefined
+        ? ""
+        : ` The newest state that can be restored is that of ${timeText(reach.untilMs)}: ask for it with --to-time.`;
+    throw new BackupError(
+      "GAP",
+      `${lost?.name} has newer entries, and nothing here leads up to them: what it follows is missing, or is of another history.${last}`,
+    );
+  }
+
+  #at(until: Until, histories: readonly History[]): readonly Backup[] {
+    const found = histories.flatMap((history) => {
+      const path = history.pathTo(until);
+      return path === undefined ? [] : [{ history, path }];
+    });
+    if (found.length > 1) throw ambiguous(found.map(({ history }) => history));
+    const [only] = found;
+    if (only !== undefined) return only.path;
+    const ranges = histories.flatMap((history) => history.ranges());
+    const said = ranges.slice(-RANGES_SAID).map(rangeText).join("; ");
+    const more = ranges.length > RANGES_SAID ? `, and ${ranges.length - RANGES_SAID} earlier ranges` : "";
+    throw new BackupError("OUT_OF_RANGE", `No backup has ${momentText(until)}. What can be restored: ${said}${more}.`);
+  }
+
+  /**
+   * What may be removed after a backup of this ensemble, if its last `keep` full backups stay. Every moment since the oldest of them can
+   * still be restored. Ensembles that ended before this one began count as its past. Others are left alone.
+   * @param mayGo - Whether a file may be removed. Those that may not do not count either.
+   */
+  surplus(keep: number, clusterId: string, mayGo: (backup: Backup) => boolean = () => true): readonly Backup[] {
+    const own = this.history(clusterId);
+    if (own === undefined) return [];
+    const line = this.histories.filter((one) => one === own || one.endedBefore(own));
+    const kept = new Set(
+      line
+        .flatMap(({ fulls }) => fulls)
+        .filter(mayGo)
+        .sort(newestFirst)
+        // A server without a leader gives the same again and again.
+        .filter((one, at, all) => at === 0 || !isRepeated(one, all[at - 1] as Backup))
+        .slice(0, keep),
+    );
+    if (kept.size < keep) return [];
+    return line.flatMap(({ fulls, increments }) => {
+      const needed = fulls.filter((full) => kept.has(full));
+      const isNeeded = ({ to, untilMs }: Backup) =>
+        needed.some((full) => to.index > full.from.index || (to.index === full.from.index && untilMs > full.untilMs));
+      return [...fulls.filter((full) => !kept.has(full)), ...increments.filter((one) => !isNeeded(one))].filter(mayGo);
+    });
+  }
+}
+
+/** The backups of one ensemble. */
+export class History {
+  readonly clusterId: string;
+  readonly backups: readonly Backup[];
+  /** The newest first. */
+  readonly fulls: readonly Backup[];
+  /** In the order in which they begin. */
+  readonly increments: readonly Backup[];
+  /** The first and the last backup are complete up to these moments. */
+  readonly firstMs: number;
+  readonly untilMs: number;
+  readonly #reaches = new Map<Backup, Reach>();
+
+  constructor(clusterId: string, backups: readonly Backup[]) {
+    this.clusterId = clusterId;
+    this.backups = backups;
+    this.fulls = backups.filter(({ kind }) => kind === "full").sort(newestFirst);
+    this.increments = backups.filter(({ kind }) => kind === "increment").sort((a, b) => a.from.index - b.from.index);
+    let firstMs = Number.POSITIVE_INFINITY;
+    let untilMs = 0;
+    for (const backup of backups) {
+      firstMs = Math.min(firstMs, backup.untilMs);
+      untilMs = Math.max(untilMs, backup.untilMs);
+    }
+    this.firstMs = firstMs;
+    this.untilMs = untilMs;
+  }
+
+  endedBefore({ firstMs }: History): boolean {
+    return this.untilMs < firstMs;
+  }
+
+  /** How far one can go. Undefined without a full backup. */
+  newest(): Reach | undefined {
+    let newest: Reach | undefined;
+    for (const full of this.fulls) {
+      // What leads from an older full backup to a newer one also leads on from that.
+      if (full.untilMs < (this.fulls[0] as Backup).untilMs - CLOCKS_DIFFER_MS) break;
+      const reach = this.#reachOf(full);
+      if (newest === undefined || isNewer(reach, newest)) newest = reach;
+    }
+    return newest;
+  }
+
+  /** Whether everything up to this position can be restored. */
+  reaches({ index }: LogPosition): boolean {
+    return this.fulls.some((full) => full.from.index <= index && this.#reachOf(full).to.index >= index);
+  }
+
+  /**
+   * Positions behind which the next increment may begin, the best first. A server whose log does not have one is asked for the next.
+   * Where a full backup came after the last increment, the moments between the two are in no file yet. The next increment brings them.
+   */
+  bases(): readonly LogPosition[] {
+    const newest = this.newest();
+    if (newest === undefined) return [];
+    const hole = this.holeBefore(newest.path[0] as Backup);
+    const { from } = newest.path[0] as Backup;
+    const bases = [...(hole === undefined ? [] : [hole]), newest.to, from];
+    return bases.filter(
+      (one, at) => bases.findIndex(({ index, chain }) => index === one.index && chain === one.chain) === at,
+    );
+  }
+
+  /** Where the increments before a full backup end, if they do not lead up to it. Undefined if there is no hole, or no increment. */
+  holeBefore(full: Backup): LogPosition | undefined {
+    const before = this.fulls.find((one) => one.from.index < full.from.index);
+    if (before === undefined) return undefined;
+    const { path, to, untilMs } = this.#reachOf(before);
+    const hasIncrements = path.length > 1 || untilMs > before.untilMs;
+    return hasIncrements && to.index < full.from.index ? to : undefined;
+  }
+
+  ranges(): readonly Range[] {
+    const { clusterId } = this;
+    const ranges: Range[] = [];
+    for (const full of [...this.fulls].sort((a, b) => a.sinceMs - b.sinceMs)) {
+      const { to, certainMs: untilMs } = this.#reachOf(full);
+      const last = ranges.at(-1);
+      if (last === undefined || full.sinceMs > last.untilMs)
+        ranges.push({ clusterId, sinceMs: full.sinceMs, untilMs, from: full.from, to });
+      else if (untilMs > last.untilMs) ranges[ranges.length - 1] = { ...last, untilMs, to };
+    }
+    return ranges;
+  }
+
+  /** Undefined if this ensemble's backups do not have the moment. */
+  pathTo({ zxid, timeMs }: Until): readonly Backup[] | undefined {
+    for (const full of this.fulls) {
+      if (zxid !== undefined && zxidOf(full.from) > zxid) continue;
+      if (timeMs !== undefined && full.sinceMs > timeMs) continue;
+      const { path, quiet, to, certainMs } = this.#reachOf(full);
+      if (zxid !== undefined && zxidOf(to) >= zxid) return path;
+      if (timeMs === undefined || certainMs < timeMs) continue;
+      return quiet === undefined || path.some((one) => one.untilMs >= timeMs) ? path : [...path, quiet];
+    }
+    return undefined;
+  }
+
+  #reachOf(full: Backup): Reach {
+    const known = this.#reaches.get(full) ?? this.#follow(full);
+    this.#reaches.set(full, known);
+    return known;
+  }
+
+  #follow(full: Backup): Reach {
+    const { increments } = this;
+    const path = [full];
+    let quiet: Backup | undefined;
+    let { to, untilMs } = full;
+    let open: Backup[] = [];
+    for (let next = 0; ; ) {
+      for (; next < increments.length && (increments[next] as Backup).from.index <= to.index; next++)
+        if ((increments[next] as Backup).to.index >= to.index) open.push(increments[next] as Backup);
+      let best: Backup | undefined;
+      const { index, chain } = to;
+      open = open.filter((one) => {
+        if ((one.from.index === index ? one.from.chain : (one.chains?.get(index) ?? chain)) !== chain) return false;
+        if (one.to.index === index ? one.to.chain !== chain || one.untilMs <= untilMs : one.to.index < index)
+          return false;
+        if (best === undefined || leadsBetter(one, best, index)) best = one;
+        return true;
+      });
+      if (best === undefined) return { path, quiet, to, untilMs, certainMs: this.#certainMs(path, to, untilMs) };
+      if (best.to.index > index) path.push(best);
+      else quiet = best;
+      to = best.to;
+      untilMs = Math.max(untilMs, best.untilMs);
+    }
+  }
+
+  /** Entries that are missing here, and are older than the moment up to which nothing should be missing, give a wrong clock away. */
+  #certainMs(path: readonly Backup[], to: LogPosition, untilMs: number): number {
+    const { sinceMs } = path[0] as Backup;
+    let missingMs = Number.POSITIVE_INFINITY;
+    for (const full of this.fulls)
+      if (full.from.index > to.index && full.sinceMs > sinceMs) missingMs = Math.min(missingMs, full.sinceMs);
+    if (missingMs >= untilMs - CLOCKS_DIFFER_MS) return untilMs;
+    return path.reduce((ms, one) => (one.untilMs <= missingMs ? Math.max(ms, one.untilMs) : ms), sinceMs);
+  }
+}
+
+/**
+ * Which of two increments to take behind entry `index`. One that begins right there belongs to the same log for certain. With an overlap,
+ * only the entries can tell.
+ */
+function leadsBetter(one: Backup, other: Backup, index: number): boolean {
+  const isExact = one.from.index === index;
+  if (isExact !== (other.from.index === index)) return isExact;
+  return one.to.index === other.to.index ? one.untilMs > other.untilMs : one.to.index > other.to.index;
+}
+
+type Newness = Pick<Backup, "to" | "untilMs">;
+
+/**
+ * Whether `one` has newer data. Usually that is the one that ends at a later entry. But a server whose disk was put back to an earlier day
+ * begins to count from there again.
+ */
+function isNewer(one: Newness, other: Newness | undefined): boolean {
+  if (other === undefined) return true;
+  const laterMs = one.untilMs - other.untilMs;
+  return Math.abs(laterMs) > CLOCKS_DIFFER_MS
+    ? laterMs > 0 && one.to.index !== other.to.index
+    : one.to.index > other.to.index;
+}
+
+function newestFirst(one: Newness, other: Newness): number {
+  return other.untilMs - one.untilMs || other.to.index - one.to.index;
+}
+
+/** Whether two full backups hold the same state, and show it for the same moments. */
+function isRepeated(one: Backup, other: Backup): boolean {
+  return one.clusterId === other.clusterId && one.untilMs === other.untilMs && one.to.chain === other.to.chain;
+}
+
+function ambiguous(histories: readonly History[]): BackupError {
+  const said = histories.map(({ clusterId, untilMs }) => `${clusterId} (up to ${timeText(untilMs)})`).join(", ");
+  return new BackupError(
+    "OUT_OF_RANGE",
+    `Several ensembles have backups of that moment here. Say with --ensemble which one you mean: ${said}.`,
+  );
+}
+
+export function timeText(ms: number): string {
+  return new Date(ms).toISOString();
+}
+
+function rangeText({ sinceMs, untilMs, from, to }: Range): string {
+  return `${timeText(sinceMs)} to ${timeText(untilMs)} (zxid ${zxidText(from)} to ${zxidText(to)})`;
+}
+
+function momentText({ zxid, timeMs }: Until): string {
+  const words = [
+    ...(timeMs === undefined ? [] : [`the state of ${timeText(timeMs)}`]),
+    ...(zxid === undefined ? [] : [`the state at zxid 0x${zxid.toString(16)}`]),
+  ];
+  return words.join(", or ");
+}

@@ -1,0 +1,113 @@
+/**
+ * What the rules of a folder must know of a backup. It stands in the backup's first block, and in the name of its file. So a listing is
+ * enough to know a folder, also if it is a bucket, or if the files are encrypted for somebody else.
+ */
+import { randomBytes } from "node:crypto";
+import type { LogPosition } from "@rookery/storage";
+import type { Head } from "../format.ts";
+
+export interface Backup {
+  readonly name: string;
+  /** Size of the file. */
+  readonly bytes: number;
+  readonly kind: Head["kind"];
+  /** The ensemble whose history this is. An ensemble that was made anew, or restored, has another id. */
+  readonly clusterId: string;
+  /** `full`: position of the state. `increment`: the position before the first entry. */
+  readonly from: LogPosition;
+  readonly to: LogPosition;
+  /** See {@link Head.sinceMs}. 0 for an increment. */
+  readonly sinceMs: number;
+  /** See {@link Head.untilMs}. */
+  readonly untilMs: number;
+  /** Chains of some entries by their index, if somebody has read the whole backup. They show whether an overlap is of the same log. */
+  readonly chains?: ReadonlyMap<number, number>;
+}
+
+const POSITION = "([0-9a-f]{1,14})\\.([0-9a-f]{1,16})\\.([0-9a-f]{1,8})";
+const TIME = "(\\d{8}T\\d{9}Z)";
+/** Behind the kind, the name may say how the file is packed. */
+const NAME = new RegExp(
+  `^rookery-${TIME}-(?:${TIME}-)?([0-9a-f]{16})-${POSITION}(?:_${POSITION})?-[0-9a-f]{8}-(full|increment)\\.backup(?:\\.\\w+)*$`,
+);
+
+/**
+ * A new name for a backup. The first time in it is the moment up to which it is complete, so that the files are listed in that order. Chance
+ * makes the name differ from all others.
+ */
+export function nameOf(facts: Omit<Backup, "name" | "bytes">): string {
+  const { kind, clusterId, from, to, sinceMs, untilMs } = facts;
+  const since = kind === "full" ? `${timeText(sinceMs)}-` : "";
+  const span = from.index === to.index ? positionText(from) : `${positionText(from)}_${positionText(to)}`;
+  return `rookery-${timeText(untilMs)}-${since}${clusterId}-${span}-${randomBytes(4).toString("hex")}-${kind}.backup`;
+}
+
+/** Whether this or an earlier version gave the name. Whoever gives a backup another name wants to keep it. */
+export function isOwnName(name: string): boolean {
+  return /^rookery-[\w.-]+-(?:full|increment)\.backup(?:\.\w+)*$/.test(name);
+}
+
+/** The facts that a name has. Undefined if it is not one of {@link nameOf}. */
+export function factsIn(name: string, bytes: number): Backup | undefined {
+  const found = NAME.exec(name);
+  if (found === null) return undefined;
+  const [, until = "", since, clusterId = ""] = found;
+  const from = positionIn(found, 4);
+  return {
+    name,
+    bytes,
+    kind: found[10] as Head["kind"],
+    clusterId,
+    from,
+    to: found[7] === undefined ? from : positionIn(found, 7),
+    sinceMs: since === undefined ? 0 : timeIn(since),
+    untilMs: timeIn(until),
+  };
+}
+
+/** The facts in a backup's first block. Undefined if an earlier version wrote it, and only the last block says where it ends. */
+export function factsOf(head: Head): Omit<Backup, "name" | "bytes"> | undefined {
+  const { kind, clusterId, position, end, takenMs, sinceMs, untilMs } = head;
+  if (end === undefined) return undefined;
+  return {
+    kind,
+    clusterId,
+    from: position,
+    to: end,
+    sinceMs: kind === "full" ? (sinceMs ?? takenMs) : 0,
+    untilMs: untilMs ?? takenMs,
+  };
+}
+
+function positionText({ index, epoch, counter, chain }: LogPosition): string {
+  const zxid = (BigInt(epoch) << 32n) | BigInt(counter);
+  return `${index.toString(16)}.${zxid.toString(16)}.${chain.toString(16)}`;
+}
+
+function positionIn(found: RegExpExecArray, at: number): LogPosition {
+  const zxid = found[at + 1] as string;
+  return {
+    index: Number.parseInt(found[at] as string, 16),
+    epoch: zxid.length > 8 ? Number.parseInt(zxid.slice(0, -8), 16) : 0,
+    counter: Number.parseInt(zxid.slice(-8), 16),
+    chain: Number.parseInt(found[at + 2] as string, 16),
+  };
+}
+
+/** As 20260131T030000000Z. Colons are not allowed in all file systems. */
+function timeText(ms: number): string {
+  return new Date(ms).toISOString().replace(/[-:.]/g, "");
+}
+
+function timeIn(text: string): number {
+  const number = (from: number, to: number) => Number(text.slice(from, to));
+  return Date.UTC(
+    number(0, 4),
+    number(4, 6) - 1,
+    number(6, 8),
+    number(9, 11),
+    number(11, 13),
+    number(13, 15),
+    number(15, 18),
+  );
+}

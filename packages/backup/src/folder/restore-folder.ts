@@ -1,0 +1,56 @@
+/** Restores from a folder. Where files overlap, one that is damaged or gone does no harm. */
+import { BackupError } from "../backup-error.ts";
+import type { Part, Restored, Until } from "../restore.ts";
+import type { BackupFolder } from "./backup-folder.ts";
+import { Catalog, timeText } from "./catalog.ts";
+import type { Backup } from "./facts.ts";
+
+/** How many files may turn out to be of no use. */
+const ATTEMPTS = 20;
+
+/**
+ * @param attempt - Restores these parts into a new engine. It is called again, with other parts, if one of them could not be used.
+ * @param clusterId - The ensemble whose data is meant, if the folder has several.
+ * @throws {@link BackupError} if the moment cannot be restored exactly. Older data is never given in its place.
+ */
+export async function restoreFolder<T = Restored>(
+  folder: BackupFolder,
+  attempt: (parts: readonly Part[]) => Promise<T>,
+  until: Until = {},
+  clusterId?: string,
+): Promise<T> {
+  const unusable = new Map<string, BackupError>();
+  const isNewest = until.timeMs === undefined && until.zxid === undefined;
+  let wanted: Backup | undefined;
+  for (;;) {
+    const { backups } = await folder.contents();
+    const usable = backups.filter((one) => !unusable.has(folder.part(one).name));
+    let parts: readonly Part[];
+    try {
+      const plan = new Catalog(usable).plan(until, clusterId);
+      const last = plan.at(-1) as Backup;
+      wanted ??= last;
+      // Without the file that cannot be used, what was the newest data may be gone.
+      if (isNewest && (last.clusterId !== wanted.clusterId || last.to.index < wanted.to.index)) throw onlyOlder(last);
+      parts = plan.map((one) => folder.part(one));
+    } catch (error) {
+      const [first] = unusable.values();
+      if (first === undefined || !(error instanceof BackupError)) throw error;
+      throw new BackupError(first.code, `${first.message} ${error.message}`, { cause: error });
+    }
+    try {
+      return await attempt(parts);
+    } catch (error) {
+      if (!(error instanceof BackupError) || error.part === undefined || unusable.size === ATTEMPTS) throw error;
+      unusable.set(error.part, error);
+    }
+  }
+}
+
+function onlyOlder({ clusterId, untilMs }: Backup): BackupError {
+  return new BackupError(
+    "GAP",
+    `Nothing else here has its data. The newest state that can be restored is that of ${timeText(untilMs)}, of ensemble ${clusterId}: ` +
+      "ask for it with --to-time.",
+  );
+}

@@ -1,0 +1,62 @@
+/** Reads a whole folder, and says to which moments it leads. */
+import type { BackupError } from "../backup-error.ts";
+import { readBlocks } from "../format.ts";
+import { Check } from "../restore.ts";
+import type { BackupFolder, Unusable } from "./backup-folder.ts";
+import { Catalog } from "./catalog.ts";
+import { type Backup, factsOf } from "./facts.ts";
+
+export interface FolderReport {
+  /** Only the backups that are whole. */
+  readonly catalog: Catalog;
+  readonly files: number;
+  readonly bytes: number;
+  /** Files that are damaged, or no backups at all. */
+  readonly unusable: readonly Unusable[];
+}
+
+/** Reads every byte. Where backups overlap, it also sees whether they are of the same log. */
+export async function verifyFolder(
+  folder: BackupFolder,
+  onProgress: (bytes: number) => void = () => {},
+): Promise<FolderReport> {
+  const { backups, unusable } = await folder.contents();
+  const ends = new Set(backups.flatMap(({ from, to }) => [from.index, to.index]));
+  const whole: Backup[] = [];
+  const damaged: Unusable[] = [...unusable];
+  for (const backup of backups) {
+    try {
+      whole.push(await read(folder, backup, ends, onProgress));
+    } catch (error) {
+      // Another writer may have removed it since it was listed.
+      if ((error as BackupError).code !== "MISSING") damaged.push({ name: backup.name, error: error as Error });
+    }
+  }
+  return {
+    catalog: new Catalog(whole),
+    files: backups.length + unusable.length,
+    bytes: backups.reduce((sum, one) => sum + one.bytes, 0),
+    unusable: damaged,
+  };
+}
+
+async function read(
+  folder: BackupFolder,
+  backup: Backup,
+  ends: ReadonlySet<number>,
+  onProgress: (bytes: number) => void,
+): Promise<Backup> {
+  const { name, open } = folder.part(backup);
+  const check = new Check(name);
+  const chains = new Map<number, number>();
+  for await (const block of readBlocks(open(), name)) {
+    check.take(block);
+    if (block.type === "rows") onProgress(block.rows.reduce((sum, { value }) => sum + (value?.length ?? 0), 0));
+    if (block.type !== "entries") continue;
+    onProgress(block.entries.reduce((sum, { payload }) => sum + payload.length, 0));
+    for (const { index, chain } of block.entries) if (ends.has(index)) chains.set(index, chain);
+  }
+  const verified = check.finish();
+  // What the file holds counts, and not what its name says.
+  return { ...backup, ...factsOf(verified), chains };
+}

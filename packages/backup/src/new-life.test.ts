@@ -1,0 +1,71 @@
+import { FORMAT } from "@rookery/protocol/peer";
+import { Tree } from "@rookery/tree";
+import { describe, expect, it } from "vitest";
+import { bytesOf, openEngine, partOf, startWorld } from "../test/world.ts";
+import { type Clock, firstEpoch } from "./new-life.ts";
+import { restore } from "./restore.ts";
+import { takeFull } from "./take.ts";
+import { importTree, replaceTree } from "./zookeeper/import.ts";
+import { ZkTree } from "./zookeeper/tree.ts";
+
+/** A clock that goes on by itself only while somebody waits for it. */
+class OwnClock implements Clock {
+  ms: number;
+  constructor(at: string) {
+    this.ms = Date.parse(at);
+  }
+  readonly nowMs = () => this.ms;
+  async sleep(ms: number): Promise<void> {
+    this.ms += ms;
+  }
+}
+
+describe("data that was made anew", { timeout: 120_000 }, () => {
+  it("serves the clients of every earlier life of it", async () => {
+    await using origin = await startWorld();
+    await origin.zk.create("/a");
+    await origin.server.commit();
+    const backup = partOf(await bytesOf(takeFull(origin.engine, Date.now())));
+    const tree = () => Object.assign(new ZkTree(), { zxid: 0x500000001n });
+    const clock = new OwnClock("2026-07-01T12:00:00.400Z");
+    let seen = 0n;
+    const lives = [
+      async () => void (await restore(engine, [backup], {}, () => {}, clock)),
+      async () => void (await importTree(engine, tree(), 5, () => {}, clock)),
+      async () => void (await restore(engine, [backup], {}, () => {}, clock)),
+      async () => void (await importTree(engine, tree(), 5, () => {}, clock)),
+    ];
+    let engine = openEngine();
+    for (const begin of lives) {
+      engine = openEngine();
+      await begin();
+      expect(new Tree(engine.state, { cacheBytesMax: 1 << 20 }).formats).toEqual({ allowed: FORMAT });
+      await using world = await startWorld(engine);
+      const { stat } = await world.zk.create("/next");
+      expect(stat.czxid).toBeGreaterThan(seen);
+      seen = stat.czxid;
+    }
+  });
+
+  it("goes on behind the data that it replaces, also on a clock that was set back", async () => {
+    const engine = openEngine();
+    const clock = new OwnClock("2026-07-01T12:00:00Z");
+    await importTree(engine, new ZkTree(), 5, () => {}, clock);
+    let highest = engine.meta.acceptedEpoch;
+    for (const passedMs of [1000, 0, -86_400_000]) {
+      clock.ms += passedMs;
+      await replaceTree(engine, new ZkTree(), clock);
+      expect(engine.meta.acceptedEpoch).toBeGreaterThan(highest);
+      expect(engine.state.applied.epoch).toBe(engine.meta.acceptedEpoch);
+      highest = engine.meta.acceptedEpoch;
+    }
+  });
+
+  it("has epochs that ZooKeeper's clients can compare, whatever the clock says", () => {
+    for (const year of [1970, 2026, 2093, 2300]) {
+      const epoch = firstEpoch(7, Date.UTC(year, 5));
+      expect(epoch).toBeGreaterThan(7);
+      expect(epoch).toBeLessThan(2 ** 31);
+    }
+  });
+});

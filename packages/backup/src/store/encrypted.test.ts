@@ -1,0 +1,82 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { bytesOf } from "../../test/world.ts";
+import { encryptedStore } from "./encrypted.ts";
+import { localFolder } from "./local-folder.ts";
+
+let folder: string;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), "rookery-encrypted-"));
+});
+
+afterEach(async () => {
+  await rm(folder, { recursive: true, force: true });
+});
+
+async function newKey(): Promise<{ readonly identity: string; readonly recipient: string }> {
+  const identity = await generateX25519Identity();
+  return { identity, recipient: await identityToRecipient(identity) };
+}
+
+async function* pieces(bytes: Buffer): AsyncGenerator<Buffer, void> {
+  for (let at = 0; at < bytes.length; at += 50_021) yield bytes.subarray(at, at + 50_021);
+}
+
+const TEXT = Buffer.from("a backup ".repeat(30_000));
+
+describe("an encrypted place for backups", { timeout: 60_000 }, () => {
+  it("is written with public keys, and read with the secret key of any of them", async () => {
+    const [ann, bob] = [await newKey(), await newKey()];
+    const server = encryptedStore(localFolder(folder), { recipients: [ann.recipient, bob.recipient] });
+    await server.write("a", pieces(TEXT));
+    expect((await server.list()).map(({ name }) => name)).toEqual(["a.age"]);
+    expect((await bytesOf(localFolder(folder).read("a.age"))).includes("backup")).toBe(false);
+    for (const { identity } of [ann, bob]) {
+      const reader = encryptedStore(localFolder(folder), { identities: [identity] });
+      expect((await bytesOf(reader.read("a.age"))).equals(TEXT)).toBe(true);
+      expect((await bytesOf(reader.read("a.age", 200_000))).equals(TEXT.subarray(200_000))).toBe(true);
+    }
+  });
+
+  it("says which key is missing, wrong or none, and shows no secret one", async () => {
+    const [own, other] = [await newKey(), await newKey()];
+    await encryptedStore(localFolder(folder), { recipients: [own.recipient] }).write("a", pieces(TEXT));
+    const read = (identities: string[]) => bytesOf(encryptedStore(localFolder(folder), { identities }).read("a.age"));
+    await expect(read([])).rejects.toThrow("a.age is encrypted: say with --identity");
+    await expect(read([other.identity])).rejects.toMatchObject({ code: "NO_KEY" });
+    await expect(read(["AGE-SECRET-KEY-1"])).rejects.toMatchObject({ code: "BAD_KEY" });
+    const swapped = encryptedStore(localFolder(folder), { recipients: [own.identity] }).write("b", pieces(TEXT));
+    const error = await swapped.catch((reason: Error) => reason);
+    expect(error).toMatchObject({ code: "BAD_KEY" });
+    expect((error as Error).message).not.toContain(own.identity);
+  });
+
+  it("finds every change and every missing byte", async () => {
+    const { identity, recipient } = await newKey();
+    const plain = localFolder(folder);
+    await encryptedStore(plain, { recipients: [recipient] }).write("a", pieces(TEXT));
+    const bytes = await bytesOf(plain.read("a.age"));
+    const reader = encryptedStore(plain, { identities: [identity] });
+    const changed = Buffer.from(bytes);
+    changed[bytes.length - 10_000] = (changed[bytes.length - 10_000] as number) ^ 1;
+    for (const [at, damaged] of [changed, bytes.subarray(0, -1), bytes.subarray(0, 65_000)].entries()) {
+      await plain.write(`${at}.age`, pieces(damaged));
+      await expect(bytesOf(reader.read(`${at}.age`))).rejects.toMatchObject({ code: "DAMAGED" });
+    }
+    await expect(bytesOf(reader.read("none.age"))).rejects.toMatchObject({ code: "MISSING" });
+  });
+
+  it("leaves nothing behind when the source of the bytes fails", async () => {
+    const store = encryptedStore(localFolder(folder), { recipients: [(await newKey()).recipient] });
+    const failing = (async function* () {
+      yield TEXT;
+      throw new Error("the server is gone");
+    })();
+    await expect(store.write("a", failing)).rejects.toThrow("the server is gone");
+    expect(await store.list()).toEqual([]);
+  });
+});

@@ -1,0 +1,127 @@
+/**
+ * Encrypts objects with public keys before another store gets them, in the format of age. Whoever has one of the secret keys can read them,
+ * with the program `age`, too. A server needs the public keys alone, and cannot read its own backups.
+ */
+import type { Decrypter, Encrypter } from "age-encryption";
+import { BackupError } from "../backup-error.ts";
+import type { ObjectStore } from "./object-store.ts";
+
+export interface EncryptionKeys {
+  /** Public keys, such as `age1…`. Each of them suffices. Without any, new objects are not encrypted. */
+  readonly recipients?: readonly string[];
+  /** Secret keys, such as `AGE-SECRET-KEY-1…`. */
+  readonly identities?: readonly string[];
+}
+
+/** What the name of an encrypted object ends with. */
+export const ENCRYPTED = ".age";
+
+/**
+ * A store whose `write` adds {@link ENCRYPTED} to the name and encrypts, and whose `read` decrypts what has such a name. `list` shows names as
+ * they are stored. An offset counts decrypted bytes, and all before it is read.
+ */
+export function encryptedStore(store: ObjectStore, { recipients = [], identities = [] }: EncryptionKeys): ObjectStore {
+  return {
+    name: store.name,
+    list: () => store.list(),
+    remove: (name) => store.remove(name),
+    read: (name, from = 0) =>
+      name.endsWith(ENCRYPTED) ? decrypted(store, name, from, identities) : store.read(name, from),
+    async write(name, bytes, signal) {
+      if (recipients.length === 0) return store.write(name, bytes, signal);
+      const encrypter = await encrypterFor(recipients);
+      await store.write(`${name}${ENCRYPTED}`, encrypted(encrypter, bytes), signal);
+    },
+  };
+}
+
+/** @throws {@link BackupError} `BAD_KEY` for a text that is no public key. */
+async function encrypterFor(recipients: readonly string[]): Promise<Encrypter> {
+  const { Encrypter } = await import("age-encryption");
+  const encrypter = new Encrypter();
+  for (const recipient of recipients) {
+    try {
+      encrypter.addRecipient(recipient);
+    } catch (cause) {
+      // A secret key in the wrong place must not be repeated.
+      const shown = recipient.startsWith("age1")
+        ? `${recipient} is no`
+        : "A public key of age begins with age1, and this is no";
+      throw new BackupError("BAD_KEY", `${shown} public key. age-keygen prints one for each new key.`, { cause });
+    }
+  }
+  return encrypter;
+}
+
+async function* encrypted(encrypter: Encrypter, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+  yield* await encrypter.encrypt(streamOf(bytes));
+}
+
+async function* decrypted(
+  store: ObjectStore,
+  name: string,
+  from: number,
+  identities: readonly string[],
+): AsyncGenerator<Uint8Array, void> {
+  const whole = `${store.name.replace(/\/$/, "")}/${name}`;
+  if (identities.length === 0)
+    throw new BackupError("NO_KEY", `${whole} is encrypted: say with --identity which file has its secret key.`);
+  const decrypter = await decrypterFor(identities);
+  let skip = from;
+  let source: Error | undefined;
+  const bytes = (async function* () {
+    try {
+      yield* store.read(name);
+    } catch (error) {
+      source = error as Error;
+      throw error;
+    }
+  })();
+  try {
+    for await (const piece of await decrypter.decrypt(streamOf(bytes))) {
+      if (piece.length > skip) yield piece.subarray(skip);
+      skip = Math.max(0, skip - piece.length);
+    }
+  } catch (cause) {
+    if (source !== undefined) throw source;
+    const { message } = cause as Error;
+    if (/no identity matched/.test(message))
+      throw new BackupError(
+        "NO_KEY",
+        `${whole} is encrypted for another key than those that were given. Without its own key nobody can read it.`,
+        { cause },
+      );
+    throw new BackupError("DAMAGED", `${whole} is damaged: ${message}.`, { cause });
+  }
+}
+
+async function decrypterFor(identities: readonly string[]): Promise<Decrypter> {
+  const { Decrypter } = await import("age-encryption");
+  const decrypter = new Decrypter();
+  for (const identity of identities) {
+    try {
+      decrypter.addIdentity(identity);
+    } catch {
+      throw new BackupError("BAD_KEY", "One of the secret keys is none. A key of age begins with AGE-SECRET-KEY-1.");
+    }
+  }
+  return decrypter;
+}
+
+/** Pieces are taken one at a time, as they are needed. */
+function streamOf(bytes: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> {
+  const pieces = bytes[Symbol.asyncIterator]();
+  return new ReadableStream<Uint8Array>(
+    {
+      async pull(controller) {
+        const next = await pieces.next();
+        if (next.done === true) controller.close();
+        else controller.enqueue(next.value);
+      },
+      async cancel() {
+        await pieces.return?.();
+      },
+    },
+    { highWaterMark: 0 },
+  );
+}

@@ -1,0 +1,43 @@
+import { mkdtemp, readdir, rm, utimes, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { localFolder } from "./local-folder.ts";
+import { objectStoreSuite } from "./suite.ts";
+
+async function emptyFolder(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), "rookery-store-"));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  return join(folder, "backups");
+}
+
+objectStoreSuite({
+  name: "a local folder",
+  async open() {
+    const folder = await emptyFolder();
+    return { store: localFolder(folder), again: () => localFolder(folder) };
+  },
+});
+
+const ID = "0123456789abcdef";
+
+it("removes what a dead writer has left behind, and leaves living ones and files of other programs alone", async () => {
+  const folder = await emptyFolder();
+  const store = localFolder(folder);
+  await store.write("a", some());
+  const drafts = [`dead.${ID}.part`, "rookery-0000000100000001-full.backup.part", `alive.${ID}.part`, "film.part"];
+  for (const name of drafts) {
+    const minutes = name.startsWith("alive") ? 50 : 61;
+    const path = join(folder, name);
+    await writeFile(path, "half");
+    const changed = new Date(Date.now() - minutes * 60_000);
+    await utimes(path, changed, changed);
+  }
+  expect((await store.list()).map(({ name }) => name)).toEqual(["a"]);
+  await store.write("b", some());
+  expect((await readdir(folder)).sort()).toEqual(["a", `alive.${ID}.part`, "b", "film.part"]);
+});
+
+async function* some(): AsyncGenerator<Uint8Array, void> {
+  yield Buffer.from("some");
+}

@@ -1,0 +1,175 @@
+/** Keeps objects as files of a folder, which may be on another machine (NFS, SMB). */
+import { randomBytes } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { type FileHandle, link, mkdir, open, readdir, rename, stat, unlink } from "node:fs/promises";
+import { join } from "node:path";
+import { crc32 } from "node:zlib";
+import { BackupError } from "../backup-error.ts";
+import type { ObjectStore, StoredObject } from "./object-store.ts";
+import { untilAborted } from "./until-aborted.ts";
+
+/** Files under construction end so. */
+const DRAFT = ".part";
+/** Drafts of this version, and of earlier ones. Other programs have files that end so, too. */
+const IS_OWN_DRAFT = /(?:\.[0-9a-f]{16}|^rookery-.*)\.part$/;
+/** A draft that nobody has written to for so long belongs to a writer that is dead. A living writer gives a sign every minute. */
+const DRAFT_LIVES_MS = 3_600_000;
+const SIGN_EVERY_MS = 60_000;
+const READ_BYTES = 256 * 1024;
+/** What a file system says that has no hard links. */
+const NO_LINKS = ["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS", "EMLINK", "EINVAL"];
+
+/** The folder is made when the first object is written. */
+export function localFolder(path: string): ObjectStore {
+  return new LocalFolder(path);
+}
+
+class LocalFolder implements ObjectStore {
+  readonly name: string;
+
+  constructor(path: string) {
+    this.name = path;
+  }
+
+  async list(): Promise<readonly StoredObject[]> {
+    const names = (await readdir(this.name).catch(orIfMissing([]))).filter((name) => !name.endsWith(DRAFT));
+    const found = await Promise.all(
+      names.map(async (name): Promise<StoredObject | undefined> => {
+        // Another writer may have removed it.
+        const facts = await stat(join(this.name, name)).catch(orIfMissing(undefined));
+        return facts?.isFile() === true ? { name, bytes: facts.size } : undefined;
+      }),
+    );
+    return found.filter((one) => one !== undefined);
+  }
+
+  async *read(name: string, from = 0): AsyncGenerator<Uint8Array, void> {
+    try {
+      yield* createReadStream(join(this.name, name), { start: from, highWaterMark: READ_BYTES });
+    } catch (error) {
+      if (codeOf(error) !== "ENOENT") throw error;
+      throw new BackupError("MISSING", `${join(this.name, name)} does not exist.`, { cause: error });
+    }
+  }
+
+  async write(name: string, bytes: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
+    await mkdir(this.name, { recursive: true, mode: 0o750 });
+    const path = join(this.name, name);
+    // Writers in containers have the same process id, and maybe the same host name. Only chance tells them apart.
+    const draft = `${path}.${randomBytes(8).toString("hex")}${DRAFT}`;
+    const file = await open(draft, "wx+", 0o640);
+    try {
+      try {
+        await this.#removeDeadDrafts(draft);
+        await fill(file, bytes, draft, signal);
+      } finally {
+        await file.close();
+      }
+      signal?.throwIfAborted();
+      await publish(draft, path);
+    } finally {
+      await unlink(draft).catch(orIfMissing(undefined));
+    }
+    await syncFolder(this.name);
+  }
+
+  async remove(name: string): Promise<void> {
+    await unlink(join(this.name, name)).catch(orIfMissing(undefined));
+  }
+
+  /** The file server's clock stands in all of its files, so that clocks of the writers do not matter. */
+  async #removeDeadDrafts(own: string): Promise<void> {
+    const { mtimeMs: now } = await stat(own);
+    for (const name of await readdir(this.name)) {
+      if (!IS_OWN_DRAFT.test(name)) continue;
+      const path = join(this.name, name);
+      const facts = await stat(path).catch(orIfMissing(undefined));
+      if (facts !== undefined && now - facts.mtimeMs > DRAFT_LIVES_MS) await unlink(path).catch(orIfMissing(undefined));
+    }
+  }
+}
+
+/** Writes the bytes, makes them durable, and reads them back. */
+async function fill(
+  file: FileHandle,
+  bytes: AsyncIterable<Uint8Array>,
+  draft: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  let length = 0;
+  let checksum = 0;
+  for await (const piece of signal === undefined ? bytes : untilAborted(bytes, signal)) {
+    for (let at = 0; at < piece.length; ) {
+      const { bytesWritten } = await file.write(piece, at, piece.length - at, length + at);
+      at += bytesWritten;
+    }
+    length += piece.length;
+    checksum = crc32(piece, checksum);
+  }
+  await file.sync();
+  const { mtimeMs: writtenMs } = await file.stat();
+  const began = performance.now();
+  const buffer = Buffer.allocUnsafe(READ_BYTES);
+  let readBack = 0;
+  let found = 0;
+  for (let signedAt = began; ; ) {
+    signal?.throwIfAborted();
+    const { bytesRead } = await file.read(buffer, 0, buffer.length, readBack);
+    if (bytesRead === 0) break;
+    found = crc32(buffer.subarray(0, bytesRead), found);
+    readBack += bytesRead;
+    const now = performance.now();
+    if (now - signedAt < SIGN_EVERY_MS) continue;
+    // Other writers see by the time of the last change that this one lives.
+    signedAt = now;
+    const changed = new Date(writtenMs + now - began);
+    await file.utimes(changed, changed);
+  }
+  if (readBack !== length || found !== checksum)
+    throw new BackupError(
+      "DAMAGED",
+      `${draft} does not hold what was written to it. Check the disk, or use another one.`,
+    );
+}
+
+/** Gives a draft its name, in one step that never replaces a file. */
+async function publish(draft: string, path: string): Promise<void> {
+  try {
+    await link(draft, path);
+  } catch (error) {
+    const code = codeOf(error) ?? "";
+    // NFS repeats a call whose answer was lost. The second call then finds the work of the first.
+    if (code === "EEXIST" && (await isSameFile(draft, path))) return;
+    if (code !== "EEXIST" && !NO_LINKS.includes(code)) throw error;
+    if (code === "EEXIST" || (await stat(path).catch(orIfMissing(undefined))) !== undefined)
+      throw new BackupError("EXISTS", `${path} exists already, and stays as it is.`, { cause: error });
+    await rename(draft, path);
+  }
+}
+
+async function isSameFile(one: string, other: string): Promise<boolean> {
+  const [a, b] = await Promise.all([stat(one, { bigint: true }), stat(other, { bigint: true })]);
+  return a.ino === b.ino && a.dev === b.dev;
+}
+
+async function syncFolder(path: string): Promise<void> {
+  if (process.platform === "win32") return;
+  const folder = await open(path, "r");
+  try {
+    await folder.sync();
+  } finally {
+    await folder.close();
+  }
+}
+
+function codeOf(error: unknown): string | undefined {
+  return (error as NodeJS.ErrnoException).code;
+}
+
+/** For `catch`: what a missing file stands for. Every other error goes on. */
+function orIfMissing<T>(instead: T): (error: unknown) => T {
+  return (error) => {
+    if (codeOf(error) === "ENOENT") return instead;
+    throw error;
+  };
+}

@@ -1,0 +1,25 @@
+/** Keeps objects in memory, for tests. Every store of one map is another writer of the same place. */
+import { BackupError } from "../backup-error.ts";
+import type { ObjectStore } from "./object-store.ts";
+import { untilAborted } from "./until-aborted.ts";
+
+export function memoryStore(objects: Map<string, Buffer> = new Map(), name = "memory"): ObjectStore {
+  return {
+    name,
+    list: async () => Array.from(objects, ([name, { length }]) => ({ name, bytes: length })),
+    async *read(object, from = 0) {
+      const bytes = objects.get(object);
+      if (bytes === undefined) throw new BackupError("MISSING", `${name}/${object} does not exist.`);
+      if (from < bytes.length) yield bytes.subarray(from);
+    },
+    async write(object, bytes, signal) {
+      const pieces: Uint8Array[] = [];
+      for await (const piece of signal === undefined ? bytes : untilAborted(bytes, signal)) pieces.push(piece);
+      if (objects.has(object)) throw new BackupError("EXISTS", `${name}/${object} exists already, and stays as it is.`);
+      objects.set(object, Buffer.concat(pieces));
+    },
+    async remove(object) {
+      objects.delete(object);
+    },
+  };
+}

@@ -1,0 +1,105 @@
+/** What a bucket's server may answer. tools/interop/places runs the suite of places for backups against a real one. */
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { afterEach, describe, expect, it } from "vitest";
+import { bytesOf } from "../../test/world.ts";
+import type { ObjectStore } from "./object-store.ts";
+import { s3Bucket } from "./s3.ts";
+
+type Answer = (asked: IncomingMessage, answer: ServerResponse, body: Buffer) => void;
+
+let server: Server | undefined;
+
+afterEach(() => {
+  server?.closeAllConnections();
+  server?.close();
+});
+
+/** A bucket on a server that answers as `answer` says. `asked` has the requests in order. */
+async function bucket(answer: Answer): Promise<{ readonly store: ObjectStore; readonly asked: string[] }> {
+  const asked: string[] = [];
+  server = createServer(async (request, response) => {
+    asked.push(`${request.method} ${request.url}`);
+    answer(request, response, await bytesOf(request));
+  });
+  await new Promise<void>((resolve) => server?.listen(0, "127.0.0.1", resolve));
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const credentials = () => ({ accessKeyId: "the-key", secretAccessKey: "the-secret" });
+  return { store: s3Bucket({ bucket: "b", prefix: "at/", endpoint, credentials }), asked };
+}
+
+async function* one(text: string): AsyncGenerator<Buffer, void> {
+  yield Buffer.from(text);
+}
+
+function error(code: string, message: string): string {
+  return `<?xml version="1.0"?><Error><Code>${code}</Code><Message>${message}</Message><StringToSign>the-secret</StringToSign></Error>`;
+}
+
+describe("a bucket of S3", { timeout: 30_000 }, () => {
+  it("says why its server refuses, where the bucket is, and nothing of the credentials", async () => {
+    const { store } = await bucket((_asked, answer) => {
+      answer.writeHead(403, { "x-amz-bucket-region": "eu-central-1" });
+      answer.end(error("AccessDenied", "the-key may not &lt;list&gt;"));
+    });
+    const refusal = (await store.list().catch((reason: Error) => reason)) as Error;
+    expect(refusal).toMatchObject({ code: "REFUSED" });
+    expect(refusal.message).toBe(
+      "s3://b/at: the server refuses (AccessDenied: … may not <list>). The bucket is in the region eu-central-1, and not in us-east-1.",
+    );
+  });
+
+  it("asks again when its server is busy, and finds its own work when an answer was lost", async () => {
+    let writer: string | undefined;
+    let tries = 0;
+    const { store, asked } = await bucket(({ method, headers, socket }, answer) => {
+      if (method === "HEAD")
+        answer.writeHead(writer === undefined ? 404 : 200, { "x-amz-meta-writer": writer ?? "" }).end();
+      else if (tries++ === 0) answer.writeHead(503).end(error("SlowDown", ""));
+      else if (writer !== undefined) answer.writeHead(412).end(error("PreconditionFailed", ""));
+      else {
+        expect(headers["if-none-match"]).toBe("*");
+        writer = `${headers["x-amz-meta-writer"]}`;
+        socket.destroy();
+      }
+    });
+    await store.write("a b+c", one("text"));
+    expect(asked).toEqual(["HEAD", "PUT", "PUT", "PUT", "HEAD"].map((method) => `${method} /b/at/a%20b%2Bc`));
+  });
+
+  it("goes on where a connection ended in the middle of an object", async () => {
+    const { store } = await bucket(({ headers }, answer) => {
+      const [, from = "0"] = /bytes=(\d+)-/.exec(`${headers.range}`) ?? [];
+      const rest = "0123456789".slice(Number(from));
+      answer.writeHead(from === "0" ? 200 : 206, { "content-length": rest.length });
+      if (rest.length <= 4) answer.end(rest);
+      else answer.write(rest.slice(0, 4), () => answer.destroy());
+    });
+    expect((await bytesOf(store.read("a"))).toString()).toBe("0123456789");
+    expect((await bytesOf(store.read("a", 3))).toString()).toBe("3456789");
+  });
+
+  it("removes what writers left that are dead, and no upload of a living one", async () => {
+    const now = Date.now();
+    const time = (agoMs: number) => new Date(now - agoMs).toISOString();
+    const uploads = { dead: 90, slow: 90, young: 5 };
+    const { store, asked } = await bucket(({ method, url = "" }, answer, body) => {
+      const xml = (text: string) => answer.end(text);
+      if (method === "HEAD") answer.writeHead(404).end();
+      else if (method === "GET" && url.includes("uploads")) {
+        const listed = Object.entries(uploads).map(
+          ([id, minutes]) =>
+            `<Upload><Key>at/${id}</Key><UploadId>${id}</UploadId><Initiated>${time(minutes * 60_000)}</Initiated></Upload>`,
+        );
+        xml(`<ListMultipartUploadsResult>${listed.join("")}</ListMultipartUploadsResult>`);
+      } else if (method === "GET") {
+        const minutes = url.includes("slow") ? 1 : 80;
+        xml(`<ListPartsResult><Part><LastModified>${time(minutes * 60_000)}</LastModified></Part></ListPartsResult>`);
+      } else if (method === "DELETE") answer.writeHead(204).end();
+      else if (url.includes("uploads")) xml("<R><UploadId>own</UploadId></R>");
+      else answer.writeHead(200, { etag: `"${body.length}"` }).end();
+    });
+    await store.write("a", one("x".repeat(40 << 20)));
+    expect(asked.filter((line) => line.startsWith("DELETE"))).toEqual(["DELETE /b/at/dead?uploadId=dead"]);
+  });
+});

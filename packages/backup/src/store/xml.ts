@@ -1,0 +1,24 @@
+/** Reads the answers of S3: elements with text, without attributes that matter, comments or CDATA. */
+
+/** The text of the first element of this name. */
+export function element(xml: string, name: string): string | undefined {
+  const content = elements(xml, name)[0];
+  return content === undefined ? undefined : unescapeXml(content);
+}
+
+/** The contents of all elements of this name, as they are written. No element of this name may be within another one. */
+export function elements(xml: string, name: string): string[] {
+  return [...xml.matchAll(new RegExp(`<${name}(?:\\s[^>]*)?(?:/>|>([\\s\\S]*?)</${name}>)`, "g"))].map(
+    ([, content = ""]) => content,
+  );
+}
+
+function unescapeXml(text: string): string {
+  return text.replace(/&(?:#x([0-9a-f]+)|#(\d+)|(\w+));/gi, (whole, hex?: string, decimal?: string, name = "") => {
+    if (hex !== undefined) return String.fromCodePoint(Number.parseInt(hex, 16));
+    if (decimal !== undefined) return String.fromCodePoint(Number(decimal));
+    return NAMED[name] ?? whole;
+  });
+}
+
+const NAMED: Readonly<Record<string, string>> = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'" };

@@ -1,0 +1,158 @@
+/**
+ * An ensemble without sockets and without waiting: what is committed goes straight into the logs of the servers that are in touch. All else is
+ * the real thing: logs, states, transactions, and what is taken of them. It remembers what a client would have seen at each moment.
+ */
+import { encodeEpochStart } from "@rookery/consensus";
+import {
+  chainOf,
+  EPOCH_START,
+  type LogEntry,
+  type MemoryEngine,
+  openMemoryEngine,
+  TRANSACTION,
+} from "@rookery/storage";
+import { type Change, encodeTransaction, KIND, STATE_TABLES } from "@rookery/tree";
+import { contentsOfState } from "../src/contents.ts";
+import type { Source } from "../src/folder/back-up.ts";
+import type { Clock } from "../src/new-life.ts";
+import { replay } from "../src/replay.ts";
+import { takeFull, takeIncrement } from "../src/take.ts";
+
+/** The data of each znode by its path. */
+export type Seen = ReadonlyMap<string, string>;
+
+interface Server {
+  readonly engine: MemoryEngine;
+  /** Whether it hears from the leader. */
+  inTouch: boolean;
+}
+
+export class Ensemble {
+  readonly servers: readonly Server[];
+  readonly #entries: LogEntry[] = [];
+  readonly #versions = new Map<string, number>();
+  #last: LogEntry | undefined;
+  #epoch = 0;
+  /** What was there from each moment on, the oldest first. */
+  readonly moments: { readonly timeMs: number; readonly seen: Seen }[] = [];
+
+  /** @param engines - One for each server, all with the same content. */
+  private constructor(engines: readonly MemoryEngine[]) {
+    this.servers = engines.map((engine) => ({ engine, inTouch: true }));
+  }
+
+  static async found(engines: readonly MemoryEngine[], nowMs: number): Promise<Ensemble> {
+    const ensemble = new Ensemble(engines);
+    const [first] = engines;
+    if (first !== undefined && first.log.last.index > 0) {
+      ensemble.#last = { ...first.log.last, kind: EPOCH_START, payload: new Uint8Array(0) };
+      ensemble.#epoch = first.meta.acceptedEpoch;
+      const seen = await seenIn(first);
+      for (const path of seen.keys()) ensemble.#versions.set(path, 0);
+      ensemble.moments.push({ timeMs: nowMs, seen });
+    }
+    await ensemble.elect(1);
+    return ensemble;
+  }
+
+  /** A new leader opens an epoch. */
+  async elect(leader: number): Promise<void> {
+    this.#epoch++;
+    await this.#commit(EPOCH_START, encodeEpochStart(leader));
+  }
+
+  async write(path: string, data: string, timeMs: number): Promise<void> {
+    const version = this.#versions.get(path);
+    this.#versions.set(path, (version ?? -1) + 1);
+    const bytes = Buffer.from(data);
+    const change: Change =
+      version === undefined
+        ? {
+            type: "create",
+            path,
+            data: bytes,
+            acl: new Uint8Array(0),
+            kind: KIND.persistent,
+            ttlMs: 0,
+            parentCversion: 0,
+            withStat: false,
+          }
+        : { type: "setData", path, data: bytes, version: version + 1 };
+    await this.#commit(TRANSACTION, encodeTransaction({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change }));
+    const seen = new Map(this.moments.at(-1)?.seen);
+    this.moments.push({ timeMs, seen: seen.set(path, data) });
+  }
+
+  seenAt(timeMs: number): Seen {
+    return this.moments.findLast((moment) => moment.timeMs <= timeMs)?.seen ?? new Map();
+  }
+
+  /** What `rookery backup` gets from a server at this moment. */
+  sourceAt(server: number, nowMs: number): Source {
+    const { engine, inTouch } = this.servers[server] as Server;
+    return async (after) => {
+      await this.#bringUp(server);
+      return after === undefined
+        ? takeFull(engine, nowMs, false, inTouch)
+        : takeIncrement(engine, after, nowMs, inTouch);
+    };
+  }
+
+  /** The servers forget what is older than so many entries. */
+  async trim(entriesKept: number): Promise<void> {
+    for (const { engine } of this.servers) await engine.log.trim(engine.state.applied.index - entriesKept);
+  }
+
+  /** An entry that only this server has, as after a crash in the middle of a write. Returns its engine. */
+  async writeAlone(server: number, path: string, data: string, timeMs: number): Promise<MemoryEngine> {
+    const { engine } = this.servers[server] as Server;
+    await this.#bringUp(server);
+    const { index, epoch, counter, chain } = engine.log.last;
+    const change: Change = { type: "setData", path, data: Buffer.from(data), version: 1 };
+    const payload = encodeTransaction({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change });
+    const entry = { index: index + 1, epoch, counter: counter + 1, kind: TRANSACTION, payload };
+    await engine.log.append([{ ...entry, chain: chainOf(chain, entry) }], index);
+    return engine;
+  }
+
+  async #commit(kind: number, payload: Uint8Array): Promise<void> {
+    const { index = 0, chain = 0, epoch = 0, counter = 0 } = this.#last ?? {};
+    const entry = {
+      index: index + 1,
+      epoch: this.#epoch,
+      counter: epoch === this.#epoch ? counter + 1 : 0,
+      kind,
+      payload,
+    };
+    this.#last = { ...entry, chain: chainOf(chain, entry) };
+    this.#entries.push(this.#last);
+  }
+
+  async #bringUp(server: number): Promise<void> {
+    const { engine, inTouch } = this.servers[server] as Server;
+    if (!inTouch) return;
+    const { index } = engine.log.last;
+    const first = this.#entries[0]?.index ?? index + 1;
+    const missing = this.#entries.slice(index + 1 - first);
+    if (missing.length > 0) await engine.log.append(missing, missing.at(-1)?.index ?? index);
+    await replay(engine, engine.log.last.index);
+  }
+}
+
+export async function seenIn(engine: MemoryEngine): Promise<Seen> {
+  const snapshot = engine.state.snapshot();
+  const seen = new Map<string, string>();
+  for await (const { path, data } of contentsOfState(snapshot).znodes())
+    if (path !== "/" && !path.startsWith("/zookeeper")) seen.set(path, Buffer.from(data ?? []).toString());
+  snapshot.close();
+  return seen;
+}
+
+export function newDisk(sid: number, clusterId: string): MemoryEngine {
+  return openMemoryEngine({ tables: STATE_TABLES, sid, clusterId });
+}
+
+/** For restores, which begin a new life at a time of their own and wait for its second to end. */
+export function clockAt(nowMs: number): Clock {
+  return { nowMs: () => nowMs, sleep: async () => {} };
+}

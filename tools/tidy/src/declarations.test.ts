@@ -1,0 +1,16 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { declarationProblems } from "./declarations.mjs";
+
+it("finds what an older target does not know in declarations", { timeout: 60_000 }, () => {
+  const folder = mkdtempSync(join(tmpdir(), "rookery-tidy-"));
+  const file = join(folder, "index.d.ts");
+  writeFileSync(
+    file,
+    "export interface Good extends AsyncDisposable {}\nexport interface Newer extends ErrorOptions {}\n",
+  );
+  expect(declarationProblems([file])).toEqual([`${file}:2: Cannot find name 'ErrorOptions'.`]);
+  rmSync(folder, { recursive: true });
+});
