@@ -478,9 +478,7 @@ async function serving() {
     ),
     "log lines are JSON with level, time, pid and msg",
   );
-  // It would warn of an admin port that another server has, and of a slow disk.
-  const quiet = ["--admin-server-port=0", "--fsync-warningthresholdms=600000"];
-  const again = start(at, ["serve", "--client-port=0", "--data-dir=data", ...quiet]);
+  const again = start(at, ["serve", "--client-port=0", "--data-dir=data"]);
   await until(
     () => /:(\d+),/.test(again.out) || again.code !== undefined,
     "a port of the system's choice in the greeting",

@@ -19,7 +19,7 @@ process.on("exit", () => {
 });
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(1));
 
-/** `peers`: the folders' ids, each with its ports; none for a server alone. */
+/** `peers`: the folders' ids, each with its ports; none for a server alone. `program` may be set to that of another release. */
 export class Server {
   constructor(folder, port, { sid, peers = [] } = {}) {
     Object.assign(this, { folder, port, sid });
@@ -44,7 +44,7 @@ export class Server {
 
   start(...flags) {
     this.said = "";
-    this.child = spawn(process.execPath, [MAIN, "serve", "--config", this.config, ...flags], {
+    this.child = spawn(process.execPath, [this.program ?? MAIN, "serve", "--config", this.config, ...flags], {
       env,
       stdio: ["ignore", "pipe", "pipe"],
     });
