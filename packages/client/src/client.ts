@@ -3,18 +3,10 @@ import type { EventEmitter } from "node:events";
 import {
   type Acl,
   AddWatchMode,
-  addWatchRequest,
   CreateFlag,
   type CreateRequest,
-  createRequest,
-  createTTLRequest,
-  deleteRequest,
   ErrorCode,
-  empty,
-  existsRequest,
   formatSessionId,
-  getACLRequest,
-  getEphemeralsRequest,
   type JuteReader,
   joinPath,
   type MultiOperation,
@@ -22,18 +14,13 @@ import {
   OpCode,
   parentPath,
   pathProblem,
-  reconfigRequest,
-  removeWatchesRequest,
   type SessionId,
-  setACLRequest,
-  setDataRequest,
   WatcherType,
   whoAmIResponse,
   type Zxid,
 } from "@rookery/protocol/client";
 import { offAbort, onAbort } from "./aborts.ts";
 import { isBytes } from "./bytes.ts";
-import type { Request } from "./call.ts";
 import { type ConnectTarget, type Host, isService } from "./connect-string.ts";
 import { type Environment, realEnvironment } from "./environment.ts";
 import { badArgument, CoordinationError, isCoordinationError, throwAtCaller } from "./errors.ts";
@@ -52,6 +39,7 @@ import {
 } from "./options.ts";
 import { type Creator, createOnce } from "./protected-create.ts";
 import { readAcl, readChildren, readCreated, readData, readInt, readNames, readNothing, readStat } from "./replies.ts";
+import { type Hooks, requestOf } from "./requests.ts";
 import { Session } from "./session.ts";
 import type { SessionEvents } from "./states.ts";
 import { ReadBatch, Transaction, type TransactionHost } from "./transaction.ts";
@@ -111,7 +99,6 @@ const CONFIG_PATH = "/zookeeper/config";
 const AT_A_TIME = 64;
 const BUFFER_MAX = 4096;
 /** The hooks of requests without a watch. */
-const NO_HOOKS = { onReply: undefined, onLateReply: undefined };
 /** The kinds of watches that rely on the server's mark of each type. When the server drops a mark, these watches need a new one. */
 const MARKED_BY: Readonly<Record<number, readonly WatchKind[]>> = {
   [WatcherType.Data]: ["data", "exist"],
@@ -399,15 +386,12 @@ export class Client implements AsyncDisposable {
   async create(path: string, data?: Uint8Array | string | null, options?: CreateOptions): Promise<CreateResult> {
     if (options?.protect !== undefined && options.protect !== false) return this.createProtected(path, data, options);
     const { type, request } = this.createOperation(path, data, options);
-    const call: Request<CreateResult> = {
-      op: type,
-      operation: "create",
+    const call = requestOf(
+      type,
       path,
-      isWrite: true,
-      codec: type === OpCode.createTTL ? createTTLRequest : createRequest,
-      record: request,
-      read: this.chroot === "" ? readCreated : (input) => this.readCreatedBelow(input),
-    };
+      request,
+      this.chroot === "" ? readCreated : (input) => this.readCreatedBelow(input),
+    );
     const parents = options?.parents ?? false;
     if (parents === false) return this.session.call(call, options);
     if (parents !== true && parents !== "container")
@@ -452,28 +436,19 @@ export class Client implements AsyncDisposable {
   /** Replaces a znode's data. @throws CoordinationError `NO_NODE`, `BAD_VERSION` */
   async set(path: string, data: Uint8Array | string | null, options?: VersionOptions): Promise<Stat> {
     const record = { path: this.absolute(path), data: bytesOf(data), version: versionOf(options) };
-    return this.session.call(
-      { op: OpCode.setData, operation: "setData", path, isWrite: true, codec: setDataRequest, record, read: readStat },
-      options,
-    );
+    return this.session.call(requestOf(OpCode.setData, path, record, readStat), options);
   }
 
   /** Deletes a znode without children. @throws CoordinationError `NO_NODE`, `BAD_VERSION`, `NOT_EMPTY` */
   async delete(path: string, options?: VersionOptions): Promise<void> {
     const record = { path: this.absolute(path), version: versionOf(options) };
-    return this.session.call(
-      { op: OpCode.delete, operation: "delete", path, isWrite: true, codec: deleteRequest, record, read: readNothing },
-      options,
-    );
+    return this.session.call(requestOf(OpCode.delete, path, record, readNothing), options);
   }
 
   /** Replaces a znode's ACL; `version` is compared with its `aversion`. */
   async setAcl(path: string, acl: readonly Acl[], options?: VersionOptions): Promise<Stat> {
     const record = { path: this.absolute(path), acl: aclOption(acl ?? []), version: versionOf(options) };
-    return this.session.call(
-      { op: OpCode.setACL, operation: "setACL", path, isWrite: true, codec: setACLRequest, record, read: readStat },
-      options,
-    );
+    return this.session.call(requestOf(OpCode.setACL, path, record, readStat), options);
   }
 
   /** Several writes and checks that are applied together or not at all. */
@@ -492,18 +467,7 @@ export class Client implements AsyncDisposable {
       newMembers: members ?? null,
       curConfigId: fromConfig ?? -1n,
     };
-    return this.session.call(
-      {
-        op: OpCode.reconfig,
-        operation: "reconfig",
-        path: undefined,
-        isWrite: true,
-        codec: reconfigRequest,
-        record,
-        read: readData,
-      },
-      options,
-    );
+    return this.session.call(requestOf(OpCode.reconfig, undefined, record, readData), options);
   }
 
   // ── Reads ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -511,22 +475,9 @@ export class Client implements AsyncDisposable {
   /** Reads a znode's data. The watch fires when the data changes or the znode is deleted. @throws CoordinationError `NO_NODE` */
   async get(path: string, options?: WatchableOptions): Promise<GetResult> {
     const absolute = this.absolute(path);
-    const watcher = this.watcherOf(options);
-    const hooks = watcher === undefined ? NO_HOOKS : this.hooks(absolute, "data", undefined, watcher);
-    return this.session.call(
-      {
-        op: OpCode.getData,
-        operation: "getData",
-        path,
-        isWrite: false,
-        codec: existsRequest,
-        record: { path: absolute, watch: watcher !== undefined },
-        read: readData,
-        onReply: hooks.onReply,
-        onLateReply: hooks.onLateReply,
-      },
-      options,
-    );
+    const hooks = this.hooks(absolute, "data", undefined, options);
+    const record = { path: absolute, watch: hooks !== undefined };
+    return this.session.call(requestOf(OpCode.getData, path, record, readData, hooks), options);
   }
 
   /**
@@ -535,71 +486,34 @@ export class Client implements AsyncDisposable {
    */
   async exists(path: string, options?: WatchableOptions): Promise<Stat | undefined> {
     const absolute = this.absolute(path);
-    const watcher = this.watcherOf(options);
-    const hooks = watcher === undefined ? NO_HOOKS : this.hooks(absolute, "data", "exist", watcher);
-    return this.session.call<Stat | undefined>(
-      {
-        op: OpCode.exists,
-        operation: "exists",
-        path,
-        isWrite: false,
-        codec: existsRequest,
-        record: { path: absolute, watch: watcher !== undefined },
-        read: readStat,
-        noneError: ErrorCode.NONODE,
-        onReply: hooks.onReply,
-        onLateReply: hooks.onLateReply,
-      },
-      options,
-    );
+    const hooks = this.hooks(absolute, "data", "exist", options);
+    const record = { path: absolute, watch: hooks !== undefined };
+    return this.session.call(requestOf(OpCode.exists, path, record, readStat, hooks, ErrorCode.NONODE), options);
   }
 
   /** Reads the names of a znode's children. The watch fires when a child is created or deleted, or when the znode itself is deleted. */
   async getChildren(path: string, options?: WatchableOptions): Promise<ChildrenResult> {
     const absolute = this.absolute(path);
-    const watcher = this.watcherOf(options);
-    const hooks = watcher === undefined ? NO_HOOKS : this.hooks(absolute, "child", undefined, watcher);
-    return this.session.call(
-      {
-        op: OpCode.getChildren2,
-        operation: "getChildren",
-        path,
-        isWrite: false,
-        codec: existsRequest,
-        record: { path: absolute, watch: watcher !== undefined },
-        read: readChildren,
-        onReply: hooks.onReply,
-        onLateReply: hooks.onLateReply,
-      },
-      options,
-    );
+    const hooks = this.hooks(absolute, "child", undefined, options);
+    const record = { path: absolute, watch: hooks !== undefined };
+    return this.session.call(requestOf(OpCode.getChildren2, path, record, readChildren, hooks), options);
   }
 
   async getAcl(path: string, options?: CallOptions): Promise<AclResult> {
-    return this.session.call(this.pathRequest(OpCode.getACL, "getACL", path, readAcl), options);
+    const record = { path: this.absolute(path) };
+    return this.session.call(requestOf(OpCode.getACL, path, record, readAcl), options);
   }
 
   /** Counts the znodes below a path, at any depth. */
   async getAllChildrenNumber(path: string, options?: CallOptions): Promise<number> {
-    const { getAllChildrenNumber } = OpCode;
-    return this.session.call(this.pathRequest(getAllChildrenNumber, "getAllChildrenNumber", path, readInt), options);
+    const record = { path: this.absolute(path) };
+    return this.session.call(requestOf(OpCode.getAllChildrenNumber, path, record, readInt), options);
   }
 
   /** The paths of this session's ephemerals that begin with the path `prefix`, in no particular order. */
   async getEphemerals(prefix = "/", options?: CallOptions): Promise<readonly string[]> {
     const record = { prefixPath: prefix === "/" && this.chroot === "" ? "/" : this.absolute(prefix) };
-    const paths = await this.session.call(
-      {
-        op: OpCode.getEphemerals,
-        operation: "getEphemerals",
-        path: prefix,
-        isWrite: false,
-        codec: getEphemeralsRequest,
-        record,
-        read: readNames,
-      },
-      options,
-    );
+    const paths = await this.session.call(requestOf(OpCode.getEphemerals, prefix, record, readNames), options);
     if (this.chroot === "") return paths;
     // The server compares characters: for the chroot /app it also reports /apples, which is not below it.
     return paths.filter((path) => path.startsWith(`${this.chroot}/`)).map((path) => this.relative(path));
@@ -607,47 +521,22 @@ export class Client implements AsyncDisposable {
 
   /** Makes later reads show everything that was committed before this call. */
   async sync(path = "/", options?: CallOptions): Promise<void> {
-    return this.session.call(this.pathRequest(OpCode.sync, "sync", path, readNothing), options);
+    const record = { path: this.absolute(path) };
+    return this.session.call(requestOf(OpCode.sync, path, record, readNothing), options);
   }
 
   /** The identities under which the server knows this client. ZooKeeper 3.7 and later. */
   async whoAmI(options?: CallOptions): Promise<readonly Identity[]> {
-    return this.session.call(
-      {
-        op: OpCode.whoAmI,
-        operation: "whoAmI",
-        path: undefined,
-        isWrite: false,
-        codec: empty,
-        record: undefined,
-        read: (input) =>
-          whoAmIResponse.decode(input).clientInfo.map(({ authScheme, user }) => ({
-            scheme: authScheme ?? "",
-            id: user ?? "",
-          })),
-      },
-      options,
-    );
+    const request = requestOf(OpCode.whoAmI, undefined, undefined, (input) => whoAmIResponse.decode(input).clientInfo);
+    const identities = await this.session.call(request, options);
+    return identities.map(({ authScheme, user }) => ({ scheme: authScheme ?? "", id: user ?? "" }));
   }
 
   /** The ensemble's configuration, as text in `data`. It is not below the chroot. */
   async getConfig(options?: WatchableOptions): Promise<GetResult> {
-    const watcher = this.watcherOf(options);
-    const hooks = watcher === undefined ? NO_HOOKS : this.hooks(CONFIG_PATH, "data", undefined, watcher);
-    return this.session.call(
-      {
-        op: OpCode.getData,
-        operation: "getData",
-        path: CONFIG_PATH,
-        isWrite: false,
-        codec: existsRequest,
-        record: { path: CONFIG_PATH, watch: watcher !== undefined },
-        read: readData,
-        onReply: hooks.onReply,
-        onLateReply: hooks.onLateReply,
-      },
-      options,
-    );
+    const hooks = this.hooks(CONFIG_PATH, "data", undefined, options);
+    const record = { path: CONFIG_PATH, watch: hooks !== undefined };
+    return this.session.call(requestOf(OpCode.getData, CONFIG_PATH, record, readData, hooks), options);
   }
 
   /** Collects reads that the server answers as of one moment. ZooKeeper 3.6 and later. */
@@ -679,29 +568,18 @@ export class Client implements AsyncDisposable {
       session.open.delete(watch);
       if (session.watches.remove(kind, absolute, watch)) await this.forget(absolute, type);
     });
-    await session.call(
-      {
-        op: OpCode.addWatch,
-        operation: "addWatch",
-        path,
-        isWrite: false,
-        codec: addWatchRequest,
-        record: {
-          path: absolute,
-          mode: recursive ? AddWatchMode.persistentRecursive : AddWatchMode.persistent,
-        },
-        read: readNothing,
-        onReply: (err) => {
-          if (err !== ErrorCode.OK) return;
-          session.watches.add(kind, absolute, watch);
-          session.open.add(watch);
-        },
-        onLateReply: (err) => {
-          if (err === ErrorCode.OK && !session.watches.has(kind, absolute)) void this.forget(absolute, type);
-        },
+    const mode = recursive ? AddWatchMode.persistentRecursive : AddWatchMode.persistent;
+    const request = requestOf(OpCode.addWatch, path, { path: absolute, mode }, readNothing, {
+      onReply: (err) => {
+        if (err !== ErrorCode.OK) return;
+        session.watches.add(kind, absolute, watch);
+        session.open.add(watch);
       },
-      options,
-    );
+      onLateReply: (err) => {
+        if (err === ErrorCode.OK && !session.watches.has(kind, absolute)) void this.forget(absolute, type);
+      },
+    });
+    await session.call(request, options);
     return watch;
   }
 
@@ -729,21 +607,11 @@ export class Client implements AsyncDisposable {
     const renew = (err: number) => {
       if (err === ErrorCode.OK) session.renewMarks(absolute, MARKED_BY[type] ?? []);
     };
+    const hooks = { onReply: renew, onLateReply: renew };
+    const record = { path: absolute, type };
+    const request = requestOf(OpCode.removeWatches, this.relative(absolute), record, readNothing, hooks);
     try {
-      await session.call(
-        {
-          op: OpCode.removeWatches,
-          operation: "removeWatches",
-          path: this.relative(absolute),
-          isWrite: false,
-          codec: removeWatchesRequest,
-          record: { path: absolute, type },
-          read: readNothing,
-          onReply: renew,
-          onLateReply: renew,
-        },
-        { timeoutMs: FORGET_MS },
-      );
+      await session.call(request, { timeoutMs: FORGET_MS });
     } catch (error) {
       // Either the mark is gone already, with its connection or because it has just fired, or the server keeps a mark that no watcher
       // relies on. Neither does harm, so nobody needs to wait for a server that does not answer.
@@ -900,10 +768,6 @@ export class Client implements AsyncDisposable {
     }
   }
 
-  private pathRequest<T>(op: number, operation: string, path: string, read: Request<T>["read"]): Request<T> {
-    return { op, operation, path, isWrite: false, codec: getACLRequest, record: { path: this.absolute(path) }, read };
-  }
-
   private watcherOf(options: WatchableOptions | undefined): OneShotWatcher | undefined {
     const listener = options?.watch;
     if (listener === undefined) return undefined;
@@ -919,14 +783,16 @@ export class Client implements AsyncDisposable {
   /**
    * Registers a one-shot watch when its call is answered: as kind `found`, or as kind `missing` if there is no such znode. Without a kind
    * `missing`, a missing znode gets no watch. If the caller has given up, the server is told to drop its mark, unless another watcher
-   * relies on it.
+   * relies on it. Undefined if the options ask for no watch.
    */
   private hooks(
     absolute: string,
     found: OneShotKind,
     missing: OneShotKind | undefined,
-    watcher: OneShotWatcher,
-  ): Pick<Request<unknown>, "onReply" | "onLateReply"> {
+    options: WatchableOptions | undefined,
+  ): Hooks | undefined {
+    const watcher = this.watcherOf(options);
+    if (watcher === undefined) return undefined;
     const { watches } = this.session;
     const kindOf = (err: number) => (err === ErrorCode.OK ? found : err === ErrorCode.NONODE ? missing : undefined);
     const type = found === "child" ? WatcherType.Children : WatcherType.Data;

@@ -8,17 +8,13 @@
  */
 import type { EventEmitter } from "node:events";
 import {
-  type Codec,
   connectRequest,
   connectResponse,
-  empty,
   formatSessionId,
   type JuteReader,
   OpCode,
   ProtocolError,
   type SessionId,
-  setWatches,
-  setWatches2,
   Xid,
   type Zxid,
 } from "@rookery/protocol/client";
@@ -32,6 +28,7 @@ import { CoordinationError, closedError, protocolError } from "./errors.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { Identities } from "./identities.ts";
 import { readNothing } from "./replies.ts";
+import { requestOf } from "./requests.ts";
 import { Search, type SearchHost } from "./search.ts";
 import type { AuthInfo, SessionOptions } from "./session-options.ts";
 import { moveOf } from "./spread.ts";
@@ -404,15 +401,7 @@ export class Session implements SearchHost {
       persistentWatches: persistent,
       persistentRecursiveWatches: recursive,
     };
-    const request: Request<undefined> = {
-      op: stays ? OpCode.setWatches2 : OpCode.setWatches,
-      operation: "setWatches",
-      path: undefined,
-      isWrite: false,
-      codec: stays ? setWatches2 : (setWatches as Codec<typeof record>),
-      record,
-      read: readNothing,
-    };
+    const request = requestOf(stays ? OpCode.setWatches2 : OpCode.setWatches, undefined, record, readNothing);
     const call = new Call(request, done, (error) => {
       if (this.connection !== connection) return;
       // If the server was too busy, the next connection tries again. Any other error means that the server cannot set watches. The session
@@ -527,15 +516,7 @@ export class Session implements SearchHost {
         timer.stop();
         resolve();
       };
-      const request: Request<undefined> = {
-        op: OpCode.closeSession,
-        operation: "closeSession",
-        path: undefined,
-        isWrite: true,
-        codec: empty,
-        record: undefined,
-        read: readNothing,
-      };
+      const request = requestOf(OpCode.closeSession, undefined, undefined, readNothing);
       this.calls.send(connection, new Call(request, finish, finish), Number.POSITIVE_INFINITY);
     });
   }

@@ -1,17 +1,10 @@
 /** Several writes in one request, which are applied together or not at all; or several reads as of one moment. */
-import {
-  type MultiOperation,
-  type MultiRequest,
-  type MultiResult,
-  multiRequest,
-  multiResponse,
-  OpCode,
-  ProtocolError,
-} from "@rookery/protocol/client";
+import { type MultiOperation, type MultiResult, multiResponse, OpCode, ProtocolError } from "@rookery/protocol/client";
 import type { Request } from "./call.ts";
 import { CoordinationError, recogniseCopies, serverError } from "./errors.ts";
 import { versionOf } from "./options.ts";
 import { resultOf } from "./replies.ts";
+import { requestOf } from "./requests.ts";
 import type { CallOptions, CreateOptions, CreateResult, GetResult, Stat, VersionOptions } from "./types.ts";
 
 /** The error of a transaction. Nothing was applied. `index` is the position of the operation that failed, from 0. */
@@ -101,7 +94,7 @@ export class Transaction<Results extends readonly unknown[] = []> {
     // Operations that are added later do not belong to this commit.
     const operations = [...this.operations];
     if (operations.length === 0) return [] as unknown as Results;
-    const results = await host.call(multi(OpCode.multi, "multi", true, operations), options);
+    const results = await host.call(multi(OpCode.multi, operations), options);
     const index = results.findIndex(({ type }, at) => type === OpCode.error && isCause(results[at] as MultiResult));
     if (index >= 0) {
       const { err } = results[index] as { readonly err: number };
@@ -140,7 +133,7 @@ export class ReadBatch<Results extends readonly unknown[] = []> {
     const { host } = this;
     const operations = [...this.operations];
     if (operations.length === 0) return [] as unknown as Results;
-    const results = await host.call(multi(OpCode.multiRead, "multiRead", false, operations), options);
+    const results = await host.call(multi(OpCode.multiRead, operations), options);
     return results.map((result, at) => {
       if (result.type !== OpCode.error) return resultOf(result);
       const operation = operations[at] as MultiOperation;
@@ -155,25 +148,15 @@ export class ReadBatch<Results extends readonly unknown[] = []> {
 }
 
 function multi(
-  op: number,
-  operation: string,
-  isWrite: boolean,
+  op: typeof OpCode.multi | typeof OpCode.multiRead,
   operations: readonly MultiOperation[],
 ): Request<readonly MultiResult[]> {
-  return {
-    op,
-    operation,
-    path: undefined,
-    isWrite,
-    codec: multiRequest,
-    record: { operations } satisfies MultiRequest,
-    read: (input) => {
-      const { results } = multiResponse.decode(input);
-      if (results.length !== operations.length)
-        throw new ProtocolError("BAD_COUNT", `${operations.length} operations have ${results.length} results`);
-      return results;
-    },
-  };
+  return requestOf(op, undefined, { operations }, (input) => {
+    const { results } = multiResponse.decode(input);
+    if (results.length !== operations.length)
+      throw new ProtocolError("BAD_COUNT", `${operations.length} operations have ${results.length} results`);
+    return results;
+  });
 }
 
 /** Whether this operation made the transaction fail. The others report success, or −2 because they were not tried. */
