@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Extractor, ExtractorConfig } from "@microsoft/api-extractor";
+import { CompilerState, Extractor, ExtractorConfig } from "@microsoft/api-extractor";
 
 /** @typedef {{ readonly name: string, readonly exports: Readonly<Record<string, { readonly types?: string } | string>> }} Manifest */
 
@@ -34,6 +34,8 @@ const reports = Object.entries(manifest.exports).flatMap(([entry, conditions]) =
     : [{ file: reportName(basename(folder), entry), types: join(folder, conditions.types) }],
 );
 const stale = readdirSync(join(folder, "api")).filter((name) => !reports.some(({ file }) => file === name));
+/** One program has all entry points, since most of its time goes into reading the libraries. @type {CompilerState | undefined} */
+let compilerState;
 let failed = false;
 for (const name of stale) {
   if (update) rmSync(join(folder, "api", name));
@@ -63,7 +65,9 @@ function report(file, types) {
     configObjectFullPath: undefined,
     packageJsonFullPath: join(folder, "package.json"),
   });
+  compilerState ??= CompilerState.create(config, { additionalEntryPoints: reports.map((each) => each.types) });
   const result = Extractor.invoke(config, {
+    compilerState,
     localBuild: update,
     messageCallback(message) {
       // What it says of its own doings is said better below; what it says of the code is left to speak.
