@@ -4,7 +4,11 @@ import { defineConfig } from "vite";
 const server = process.env.VITE_SERVER ?? "http://127.0.0.1:8080";
 
 export default defineConfig({
-  base: "/console/",
+  /** All addresses are relative to the page, so a proxy may show it below any path. */
+  base: "./",
+  experimental: {
+    renderBuiltUrl: (file, { hostType }) => (hostType === "html" ? `console/${file}` : { relative: true }),
+  },
   /** Types and a name are all that comes from a sibling: its sources do, so that this build waits for none. */
   resolve: { conditions: ["@rookery/source"] },
   build: { target: "es2022", modulePreload: { polyfill: false }, assetsInlineLimit: 0, reportCompressedSize: false },

@@ -116,7 +116,7 @@ async function buildConsole(folder) {
   });
   cpSync("apps/console/src/icon.svg", join(assets, "icon.svg"));
   /** @param {string} end */
-  const built = (end) => `/console/assets/${readdirSync(assets).find((name) => name.endsWith(end))}`;
+  const built = (end) => `console/assets/${readdirSync(assets).find((name) => name.endsWith(end))}`;
   const page = readFileSync("apps/console/index.html", "utf8")
     .replace("/src/icon.svg", built(".svg"))
     .replace("/src/main.tsx", built(".js"))

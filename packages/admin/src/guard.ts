@@ -37,12 +37,16 @@ function objection(headers: Headers, changes: boolean, hosts: readonly string[])
   if (!isBrowser) return undefined;
   const host = headers.get("host") ?? "";
   // Somebody else's name may lead to this machine. The browser would then take that page for one of this origin (DNS rebinding).
-  if (!isOurs(nameOf(host), hosts))
-    return `this port is not known as ${JSON.stringify(host)}: use its address, or say the name in admin.hosts`;
+  if (!isOurs(nameOf(host), hosts)) return unknown(host);
   const origin = headers.get("origin") ?? undefined;
-  if (origin !== undefined && origin !== `http://${host}` && origin !== `https://${host}`)
-    return "a page of another origin may not use this port";
   const site = headers.get("sec-fetch-site") ?? undefined;
+  if (origin !== undefined && origin !== `http://${host}` && origin !== `https://${host}`) {
+    if (site !== "same-origin")
+      return "a page of another origin may not use this port; a proxy in front of it must pass the header Host on";
+    // The browser says that the page asks its own origin. So a proxy has put another name into Host, and the page's name counts.
+    const shown = origin.replace(/^https?:\/\//, "");
+    if (!isOurs(nameOf(shown), hosts)) return unknown(shown);
+  }
   if (site === "cross-site" || site === "same-site") {
     // A person who follows a link to this port may see the page. The page that has the link does not see it.
     if (changes || headers.get("sec-fetch-mode") !== "navigate")
@@ -51,6 +55,10 @@ function objection(headers: Headers, changes: boolean, hosts: readonly string[])
   if (changes && site === undefined && origin === undefined && !has("x-requested-with"))
     return "this changes something, and the browser does not say which page asks: send X-Requested-With, or use curl";
   return undefined;
+}
+
+function unknown(host: string): string {
+  return `this port is not known as ${JSON.stringify(host)}: use its address, or say the name in admin.hosts`;
 }
 
 const BROWSER_HEADERS = ["accept-language", "origin", "referer", "sec-fetch-site", "sec-fetch-mode", "cookie"];

@@ -1,6 +1,7 @@
 /** The console as people use it, in a real Chromium. */
 import { expect, it } from "vitest";
 import { writeTree } from "./large-tree.ts";
+import { startNginx } from "./nginx.ts";
 import { Stand } from "./stand.ts";
 
 it("opens a tree of a million znodes, and finds the last of 100,000 children", async () => {
@@ -128,5 +129,31 @@ it("says since when a server does not answer, and keeps what it showed", async (
   await stand.killServer();
   await page.getByRole("alert").getByText("No answer").waitFor();
   await page.getByText("One server, running alone").waitFor();
+  expect(stand.complaints).toEqual([]);
+});
+
+it("works below a path of nginx, beside a second one, and keeps the bytes of a text from Windows", async () => {
+  await using stand = await Stand.open();
+  await using nginx = await startNginx(stand.url);
+  const { client, page } = stand;
+  for (const name of ["zk", "bare"]) {
+    const path = `/${name}.ini`;
+    await client.create(path, "\ufeff[größe]\r\nwidth=1\r\n");
+    await page.goto(`${nginx.url}${name}#/tree${path}`);
+    await page.getByText("UTF-8 with BOM, CRLF").waitFor();
+    await stand.login(`user-${name}`, "secret");
+    await page.getByRole("button", { name: "Edit …" }).click();
+    await page.getByLabel(`Data of ${path}`).press("Control+End");
+    await page.keyboard.type("height=2\n");
+    await page.getByRole("button", { name: "Save" }).click();
+    await page.locator("pre", { hasText: "height=2" }).waitFor();
+    expect((await client.get(path)).data.toString()).toBe("\ufeff[größe]\r\nwidth=1\r\nheight=2\r\n");
+  }
+  await page.goto(`${nginx.url}zk/#/tree/zk.ini?tab=live`);
+  await page.getByText("user-zk", { exact: true }).waitFor();
+  await page.getByText("Changes here and below show as they happen.").waitFor();
+  await client.set("/zk.ini", "");
+  await page.getByRole("listitem").filter({ hasText: "changed/zk.ini" }).waitFor();
+  expect(await page.context().cookies(`${nginx.url}wiki/`)).toEqual([]);
   expect(stand.complaints).toEqual([]);
 });

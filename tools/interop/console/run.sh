@@ -5,6 +5,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need_target
 export CHROMIUM=${CHROMIUM:-chromium}
 need "$CHROMIUM" chromium
+need nginx nginx-light
 CHROMIUM=$(command -v "$CHROMIUM")
 
 heading "console"

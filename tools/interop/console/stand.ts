@@ -15,7 +15,7 @@ export class Stand implements AsyncDisposable {
   private readonly folder: string;
   private readonly child: ChildProcess;
   private readonly browser: Browser;
-  private readonly url: string;
+  readonly url: string;
 
   /** @param fill - Puts data into the server's folder before it starts. */
   static async open(fill: (folder: string) => Promise<void> = async () => {}): Promise<Stand> {

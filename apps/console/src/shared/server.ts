@@ -58,7 +58,7 @@ async function ask<T>(what: string, request: RequestInit, signal: AbortSignal | 
   const timeout = AbortSignal.timeout(PATIENCE_MS);
   let response: Response;
   try {
-    response = await fetch(`/console/api/${what}`, {
+    response = await fetch(`console/api/${what}`, {
       ...request,
       signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
     });

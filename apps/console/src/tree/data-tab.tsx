@@ -9,9 +9,8 @@ import { useNarrow } from "../shared/use-narrow.ts";
 import { useLoggedIn } from "../shared/user.tsx";
 import { bytes, counted } from "../shared/words.ts";
 import { Confirm, useChange } from "./change.tsx";
-import { bestForm, bytesIn, type Form, hexRows, pretty, SHOWN_MAX, typed, untyped } from "./data.ts";
-
-const FORMS: readonly Form[] = ["text", "JSON", "hex"];
+import { bestForm, bytesIn, type Form, formsOf, hexRows, pretty, SHOWN_MAX, textIn, typed, untyped } from "./data.ts";
+import { formatOf, storedText } from "./stored-text.ts";
 
 export interface DataTabProps {
   readonly znode: ZnodeAnswer;
@@ -29,9 +28,7 @@ export function DataTab({ znode, form: said, onDone }: DataTabProps) {
     if (data !== undefined) setBase({ data, stat });
   });
   if (data === undefined) return <Empty>The ACL does not allow you to read this. Another login may.</Empty>;
-  const possible = FORMS.filter(
-    (form) => form === "hex" || (data.form === "text" && (form === "text" || pretty(data.value) !== undefined)),
-  );
+  const possible = formsOf(data);
   const form = possible.find((each) => each === said) ?? bestForm(data);
   if (base !== undefined)
     return (
@@ -69,7 +66,7 @@ export function DataTab({ znode, form: said, onDone }: DataTabProps) {
 
 function Shown({ data, form }: { readonly data: Bytes; readonly form: Form }) {
   const isNarrow = useNarrow(560);
-  const { rows, text, left } = useMemo(() => {
+  const { rows, text, left, format } = useMemo(() => {
     if (form === "hex") {
       const all = bytesIn(data);
       return {
@@ -78,8 +75,15 @@ function Shown({ data, form }: { readonly data: Bytes; readonly form: Form }) {
         left: all.length - SHOWN_MAX / 16,
       };
     }
-    const whole = form === "JSON" ? (pretty(data.value) ?? data.value) : data.value;
-    return { rows: [], text: whole.slice(0, SHOWN_MAX), left: whole.length - SHOWN_MAX };
+    const stored = storedText(bytesIn(data));
+    const plain = stored?.text ?? "";
+    const whole = form === "JSON" ? (pretty(plain) ?? plain) : plain;
+    return {
+      rows: [],
+      text: whole.slice(0, SHOWN_MAX),
+      left: whole.length - SHOWN_MAX,
+      format: stored && formatOf(stored),
+    };
   }, [data, form, isNarrow]);
   return (
     <>
@@ -92,6 +96,7 @@ function Shown({ data, form }: { readonly data: Bytes; readonly form: Form }) {
       ) : (
         <pre class="text">{text}</pre>
       )}
+      {format !== undefined && <p class="quiet">{format}. An edit keeps that.</p>}
       {left > 0 && <p class="quiet">{bytes(left)} more are not shown. Download has all.</p>}
     </>
   );
@@ -122,7 +127,9 @@ interface EditorProps {
   onCancel(): void;
 }
 
-function Editor({ path, base, form, onRebase, onDone, onCancel }: EditorProps) {
+function Editor({ path, base, form: first, onRebase, onDone, onCancel }: EditorProps) {
+  // The form belongs to the text in the field. It stays when somebody else stores another kind of data meanwhile.
+  const [form, setForm] = useState(first);
   const [text, setText] = useState(() => typed(base.data, form));
   const [wrong, setWrong] = useState<string>();
   const change = useChange();
@@ -161,7 +168,7 @@ function Editor({ path, base, form, onRebase, onDone, onCancel }: EditorProps) {
           </p>
           <h2>There now</h2>
           <pre class="text">
-            {theirs.data.form === "text" || form === "hex"
+            {textIn(theirs.data) !== undefined || form === "hex"
               ? typed(theirs.data, form).slice(0, SHOWN_MAX)
               : "(bytes that are no text)"}
           </pre>
@@ -170,7 +177,9 @@ function Editor({ path, base, form, onRebase, onDone, onCancel }: EditorProps) {
               type="button"
               onClick={() => {
                 onRebase(theirs);
-                setText(typed(theirs.data, form));
+                const next = formsOf(theirs.data).includes(form) ? form : bestForm(theirs.data);
+                setForm(next);
+                setText(typed(theirs.data, next));
                 change.forget();
               }}
             >

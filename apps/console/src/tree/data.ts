@@ -1,5 +1,6 @@
 /** A znode's data in three forms, and back. What is typed becomes the same bytes again, or a sentence that says where it cannot. */
 import type { Bytes } from "@rookery/admin/console";
+import { storedText, storeLike } from "./stored-text.ts";
 
 export type Form = "text" | "JSON" | "hex";
 
@@ -18,10 +19,23 @@ export function fromBytes(data: Uint8Array): Bytes {
   return { form: "base64", value: btoa(text) };
 }
 
+/** The data as a text field takes it. Undefined if it is no text. */
+export function textIn(data: Bytes): string | undefined {
+  return data.form === "text" ? data.value : storedText(bytesIn(data))?.text;
+}
+
+/** The forms in which the data can be shown. */
+export function formsOf(data: Bytes): readonly Form[] {
+  const text = textIn(data);
+  if (text === undefined) return ["hex"];
+  return isJson(text) ? ["text", "JSON", "hex"] : ["text", "hex"];
+}
+
 /** The form that says most: JSON if it is an object or a list, text if it can be typed. */
 export function bestForm(data: Bytes): Form {
-  if (data.form === "base64") return "hex";
-  return /^\s*[[{]/.test(data.value) && pretty(data.value) !== undefined ? "JSON" : "text";
+  const text = textIn(data);
+  if (text === undefined) return "hex";
+  return /^\s*[[{]/.test(text) && isJson(text) ? "JSON" : "text";
 }
 
 /** With a line for each value; undefined if it is no JSON. Numbers and strings stay as they were written: a parser would round some. */
@@ -89,29 +103,33 @@ export function hexRows(
   return rows;
 }
 
-/** For a text field: hex has its bytes in rows of sixteen. */
+/** For a text field: hex has its bytes in rows of sixteen. JSON that has lines of its own keeps them. */
 export function typed(data: Bytes, form: Form): string {
   if (form === "hex")
     return hexRows(bytesIn(data))
       .map(({ hex }) => hex)
       .join("\n");
-  return form === "JSON" ? (pretty(data.value) ?? data.value) : data.value;
+  const text = textIn(data) ?? "";
+  return form === "JSON" && !text.includes("\n") ? (pretty(text) ?? text) : text;
 }
 
 /**
- * @param before - What was there: JSON that stood in one line is saved in one again.
+ * @param before - What was there. Its encoding and line ends stay, and JSON that stood in one line is saved in one again.
  * @throws Error with a sentence for who typed it.
  */
 export function untyped(text: string, form: Form, before?: Bytes): Bytes {
-  if (form === "text") return { form: "text", value: text };
+  const stored = before === undefined || form === "hex" ? undefined : storedText(bytesIn(before));
+  const saved = (value: string): Bytes =>
+    stored === undefined || before?.form === "text" ? { form: "text", value } : fromBytes(storeLike(stored, value));
+  if (form === "text") return saved(text);
   if (form === "JSON") {
     try {
       JSON.parse(text);
     } catch (error) {
       throw new Error(`This is not valid JSON: ${(error as Error).message}.`);
     }
-    const isOneLine = before?.form === "text" && before.value !== "" && !before.value.includes("\n");
-    return { form: "text", value: isOneLine ? respaced(text, false) : text };
+    const isOneLine = stored !== undefined && stored.text !== "" && stored.lineEnds.length === 0;
+    return saved(isOneLine ? respaced(text, false) : text);
   }
   const digits = text.replace(/\s/g, "");
   const wrong = /[^0-9a-f]/i.exec(digits);

@@ -25,7 +25,7 @@ export function LiveTab({ path }: { readonly path: string }) {
     const open = () => {
       source?.close();
       if (document.hidden) return;
-      source = new EventSource(`/console/api/live?${new URLSearchParams({ path })}`);
+      source = new EventSource(`console/api/live?${new URLSearchParams({ path })}`);
       source.onopen = () => setOn(true);
       source.onerror = () => setOn(false);
       source.onmessage = ({ data }: MessageEvent<string>) => {

@@ -66,6 +66,20 @@ describe("the console's interface", () => {
     expect(listed.status).toBe(403);
   });
 
+  it("takes a login through a proxy whose name it knows, and gives the cookie to no other page there", async () => {
+    const { ask } = await run({}, { hosts: ["tools.example"] });
+    const login = (origin: string, site: string) =>
+      ask(`${API}/login`, {
+        method: "POST",
+        headers: { [CONSOLE_HEADER]: "1", origin, "sec-fetch-site": site },
+        body: JSON.stringify({ user: "ann", password: "secret" }),
+      });
+    const { headers } = await login("https://tools.example", "same-origin");
+    expect(headers["set-cookie"]?.[0]).toMatch(/^[\w-]+=[\w-]+; HttpOnly; Secure; SameSite=Strict$/);
+    expect((await login("https://tools.example", "same-site")).status).toBe(403);
+    expect((await login("https://other.example", "same-origin")).text).toContain("say the name in admin.hosts");
+  });
+
   it("needs one session for whatever a page asks together", async () => {
     const running = await run();
     const asked = Array.from({ length: 8 }, () => running.ask(`${API}/znode?path=/zookeeper`));

@@ -4,7 +4,7 @@
  */
 import type { AdminPort } from "@rookery/server";
 import type { Context, Hono } from "hono";
-import { getCookie, setCookie } from "hono/cookie";
+import { getCookie } from "hono/cookie";
 import type { AdminEnv } from "../env.ts";
 import { CONSOLE_HEADER, type StateAnswer } from "./api.ts";
 import { fieldsOf, pathIn, textIn } from "./asked.ts";
@@ -157,14 +157,12 @@ export function addConsole(
     // The server knows only the password of `super`. For other users, the ACLs decide what their password is worth.
     if (user === "super" && serving().authorize("digest", `${user}:${password}`, addressOf(context)) !== "granted")
       throw new Refused("denied", "This is not the password of super, or super is not set up here.");
-    const secure = new URL(context.req.url).protocol === "https:";
-    const token = visitors.login(user, password);
-    setCookie(context, cookieOf(context), token, { httpOnly: true, sameSite: "Strict", path: "/", secure });
+    setLogin(context, visitors.login(user, password));
     return { user };
   });
   post("logout", (context) => {
     visitors.logout(getCookie(context, cookieOf(context)));
-    setCookie(context, cookieOf(context), "", { httpOnly: true, sameSite: "Strict", path: "/", maxAge: 0 });
+    setLogin(context, undefined);
     return {};
   });
 
@@ -176,7 +174,10 @@ export function addConsole(
       const path = pathIn(context.req.query());
       if (!visit.port.permits(path, 1, visit.identities)) throw new Refused("denied", "The ACL does not allow this.");
       const events = await liveEvents(await visit.client(), path, nowMs, () => live--);
-      return new Response(events, { headers: { "Content-Type": "text/event-stream", "Cache-Control": "no-store" } });
+      // Without the last header, nginx holds events back until its buffer is full.
+      return new Response(events, {
+        headers: { "Content-Type": "text/event-stream", "Cache-Control": "no-store", "X-Accel-Buffering": "no" },
+      });
     } catch (error) {
       live--;
       return refused(context, refusalOf(error));
@@ -207,6 +208,17 @@ function refused(context: Context<AdminEnv>, { refusal, status }: Refused): Resp
 /** Browsers send a host's cookies to all of its ports, and the servers of `rookery dev` share one host. So the name has the port. */
 function cookieOf({ req }: Context<AdminEnv>): string {
   return `rookery-console-${new URL(req.url).port || "default"}`;
+}
+
+/**
+ * Sets or ends the cookie of a login. The cookie names no path, so the browser takes that of the interface as it sees it. Other pages behind
+ * the same proxy then do not get it, and each console there has its own.
+ */
+function setLogin(context: Context<AdminEnv>, token: string | undefined): void {
+  const { req } = context;
+  const secure = (req.header("origin") ?? req.url).startsWith("https:") ? "; Secure" : "";
+  const value = token ?? "; Max-Age=0";
+  context.header("Set-Cookie", `${cookieOf(context)}=${value}; HttpOnly${secure}; SameSite=Strict`);
 }
 
 function addressOf({ env }: Context<AdminEnv>): string {
