@@ -353,20 +353,20 @@ export class Core {
   }
 
   logRead(now: number, id: number, entries: readonly Entry[]): void {
-    if (this.at(now)) this.leader?.logRead(id, entries);
+    if (this.at(now)) this.leader?.sending.logRead(id, entries);
   }
 
   logReadFailed(now: number, id: number): void {
-    if (this.at(now)) this.leader?.logRead(id, undefined);
+    if (this.at(now)) this.leader?.sending.logRead(id, undefined);
   }
 
   /** The whole snapshot at `position` has been sent to a learner. */
   snapshotSent(now: number, to: number, position: Position): void {
-    if (this.at(now)) this.leader?.snapshotSent(to, position);
+    if (this.at(now)) this.leader?.sending.snapshotSent(to, position);
   }
 
   snapshotFailed(now: number, to: number): void {
-    if (this.at(now)) this.leader?.snapshotFailed(to);
+    if (this.at(now)) this.leader?.sending.snapshotFailed(to);
   }
 
   /**
@@ -388,7 +388,7 @@ export class Core {
 
   /** Hands the lead over to server `to`. With 0, any voter that holds everything gets it (§6.2). */
   transfer(now: number, to = 0): void {
-    if (this.at(now)) this.leader?.transfer(to);
+    if (this.at(now)) this.leader?.transfer.begin(to);
   }
 
   /** Everything produced since the last call, or undefined if that is nothing. */

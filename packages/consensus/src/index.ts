@@ -7,7 +7,7 @@ export { InvariantError } from "./invariants.ts";
 export { DEFAULT_LIMITS, timeoutsOf } from "./limits.ts";
 export { type LoggedRows, loggedMembers } from "./logged.ts";
 export { type ConfigurationInForce, Membership } from "./membership.ts";
-export type { Progress } from "./progress.ts";
+export type { LearnerFlow, LearnerLink, Progress } from "./progress.ts";
 export { type QuorumSystem, quorumSystemOf } from "./quorum.ts";
 export { NO_DISK } from "./roster.ts";
 export {

@@ -1,6 +1,7 @@
 /**
  * A member that leads. It claims an epoch (discovery, P1–P4), brings a quorum in line, opens the epoch in the log, and replicates
  * from then on (§7, §8). It can leave the epoch for a higher one by the same steps, without an election (§10).
+ * `sending.ts` brings the learners in line, and `transfer.ts` hands the lead over.
  */
 import { type Context, DISKS_FORMAT, positionOf } from "./context.ts";
 import { encodeEpochStart, matchPoint } from "./epoch-table.ts";
@@ -9,6 +10,8 @@ import { Membership } from "./membership.ts";
 import { Progress } from "./progress.ts";
 import { Reconfiguring } from "./reconfiguring.ts";
 import { isGiven } from "./roster.ts";
+import { Sending } from "./sending.ts";
+import { Transfer } from "./transfer.ts";
 import type {
   AckEpoch,
   AppendAck,
@@ -47,18 +50,15 @@ export class Leader {
   /** Index of the entry that opened it. */
   start = Number.POSITIVE_INFINITY;
   established = false;
-  draining = false;
-  /** The server to hand the lead over to. 0 means any voter that holds everything. Undefined while nobody has asked. */
-  transferTo: number | undefined;
-  private transferUntil = 0;
   serving = false;
   readonly learners = new Map<number, Progress>();
   uncommittedBytes = 0;
   /** Length of the shortest proposal that was put off. Infinity when none was. */
   private putOff = Number.POSITIVE_INFINITY;
   private readonly context: Context;
-  private readonly leave: (why: string) => void;
-  private readonly onHandOver: (to: number) => void;
+  readonly leave: (why: string) => void;
+  readonly sending: Sending;
+  readonly transfer: Transfer;
   readonly reconfiguring: Reconfiguring;
   private readonly joins = new Map<number, { readonly acceptedEpoch: number }>();
   private claim: Claim | undefined;
@@ -71,17 +71,14 @@ export class Leader {
   private progressAt = 0;
   private bumpedAt = Number.NEGATIVE_INFINITY;
   private bumpTo = 0;
-  private logReadId = 0;
-  private readonly logReads = new Map<number, { readonly sid: number; readonly from: number }>();
-  private shared: { readonly from: number; readonly to: number; readonly entries: readonly Entry[]; bytes: number } =
-    NOTHING;
   private digest = { index: 0, value: 0 };
   private readSeqSent = 0;
 
   constructor(context: Context, leave: (why: string) => void, onHandOver: (to: number) => void) {
     this.context = context;
     this.leave = leave;
-    this.onHandOver = onHandOver;
+    this.sending = new Sending(context, this.learners, this);
+    this.transfer = new Transfer(context, this, onHandOver);
     this.reconfiguring = new Reconfiguring(context, this);
     const { timeouts } = context.config;
     this.beganAt = context.now;
@@ -111,9 +108,13 @@ export class Leader {
     return this.established && this.claim === undefined;
   }
 
+  get isClaiming(): boolean {
+    return this.claim !== undefined;
+  }
+
   get canPropose(): boolean {
     const { applied } = this.context;
-    return this.established && this.claim === undefined && !this.draining && applied >= this.start; // I8
+    return this.established && this.claim === undefined && !this.transfer.draining && applied >= this.start; // I8
   }
 
   /** Whether a proposal of one byte would be accepted. */
@@ -289,10 +290,10 @@ export class Leader {
     // A learner that has not acknowledged the new epoch counts for nothing in it.
     for (const progress of [...this.learners.values()]) {
       if (claim.acks.has(progress.sid)) {
-        progress.active = false;
+        progress.link = "outdated";
         continue;
       }
-      this.freeSnapshot(progress);
+      this.sending.freeSnapshot(progress);
       this.learners.delete(progress.sid);
       // It is offered the epoch over the connection by which it joined. On another connection it joins anew, and its log is checked anew.
       if (progress.active) this.joins.set(progress.sid, { acceptedEpoch: 0 });
@@ -365,13 +366,10 @@ export class Leader {
       // The follower rejoined on the same connection and no longer knows how far our logs match. The next append settles that.
       // What its message reports is durable (§5.3), so it counts.
       this.counted(known, match ?? 0);
-      known.rewind(context.now);
-      known.sentCommit = 0;
-      // A snapshot that arrived while the learner followed nobody was thrown away.
-      known.installing = 0;
+      this.sending.onRejoined(known);
       return;
     }
-    if (known !== undefined) this.freeSnapshot(known);
+    if (known !== undefined) this.sending.freeSnapshot(known);
     const progress = new Progress(sid, this.counts(sid, ack), match, context.now);
     progress.guest = ack.guest;
     progress.disk = ack.disk;
@@ -382,14 +380,8 @@ export class Leader {
     this.judgeVotes(progress);
     this.learners.set(sid, progress);
     this.witness(progress);
-    this.continueFrom(progress, match);
+    this.sending.continueFrom(progress, match);
     context.trace("learner", { peer: sid, match: match ?? -1, last: ack.last.index, how: howTo(progress, ack) });
-  }
-
-  /** Goes on sending behind `point`, up to which the two logs are the same. `match` stays: only what is durable there raises it. */
-  private continueFrom(progress: Progress, point: number | undefined): void {
-    progress.needsSnapshot = point === undefined || point + 1 < this.context.log.firstIndex;
-    progress.rewind(this.context.now, progress.needsSnapshot ? 0 : point);
   }
 
   // ── Epochs in place (§10) ──────────────────────────────────────────────────────────────────────────────────
@@ -435,7 +427,7 @@ export class Leader {
   propose(kind: number, payload: Uint8Array, asked: number): Proposal {
     const room = this.mayPropose(asked);
     if (room === "yes") return { accepted: true, entry: this.append(kind, payload) };
-    if (this.draining) return { accepted: false, reason: "draining" };
+    if (this.transfer.draining) return { accepted: false, reason: "draining" };
     if (room === "never") return { accepted: false, reason: "tooLarge" };
     // A leader that is opening the next epoch in place is still serving. Proposals wait for it (§10), so the answer is "overloaded".
     if (!this.canPropose && !this.serving) return { accepted: false, reason: "notLeader" };
@@ -511,10 +503,8 @@ export class Leader {
     invariant(message.durable <= context.log.last.index, () => `server ${from} acknowledged ${message.durable}`);
     if (!progress.active) {
       // Either the connection was replaced before one side gave the other up, or it never broke. In the second case nothing was lost.
-      progress.active = true;
-      progress.silent = false;
       if (progress.broken) progress.rewind(context.now);
-      progress.broken = false;
+      progress.link = "heard";
     }
     // What counts is when the answered message was sent, by this clock. The answer may have waited here while this process stood
     // still, and then says nothing about the present (§6.1).
@@ -531,15 +521,9 @@ export class Leader {
     if (message.durable > progress.match) {
       this.counted(progress, message.durable);
       this.progressAt = context.now;
-      if (progress.match >= progress.installing) progress.installing = 0;
-      if (progress.needsSnapshot && progress.match + 1 >= context.log.firstIndex) this.snapshotArrived(progress);
+      this.sending.onAdvanced(progress);
     }
-    const { reject } = message;
-    if (reject !== undefined && context.now >= progress.rejectAt && progress.installing === 0) {
-      progress.rejectAt = context.now + context.config.timeouts.heartbeatMs;
-      const { log } = context;
-      this.continueFrom(progress, matchPoint(log.rows, log.last.index, reject.epochs, reject.last.index));
-    }
+    if (message.reject !== undefined) this.sending.onRejected(progress, message.reject);
   }
 
   private counted(progress: Progress, durable: number): void {
@@ -553,36 +537,6 @@ export class Leader {
     if (voter) context.witness(this.epoch, context.sid, { sid, index: match }, disk);
   }
 
-  private snapshotArrived(progress: Progress): void {
-    progress.needsSnapshot = false;
-    this.freeSnapshot(progress);
-    progress.rewind(this.context.now);
-  }
-
-  private freeSnapshot(progress: Progress): void {
-    if (!progress.sendingSnapshot) return;
-    progress.sendingSnapshot = false;
-    this.context.out.snapshotsCancelled.push(progress.sid);
-  }
-
-  snapshotSent(to: number, position: Position): void {
-    const progress = this.learners.get(to);
-    if (progress === undefined || !progress.sendingSnapshot) return;
-    progress.sendingSnapshot = false;
-    progress.snapshotAt = this.context.now;
-    progress.needsSnapshot = false;
-    progress.rewind(this.context.now, position.index);
-    // Entries fit only when the snapshot is in force there. The learner's acknowledgement shows that.
-    if (progress.match < position.index) progress.installing = position.index;
-  }
-
-  snapshotFailed(to: number): void {
-    const progress = this.learners.get(to);
-    if (progress === undefined) return;
-    progress.sendingSnapshot = false;
-    progress.snapshotAt = this.context.now;
-  }
-
   /**
    * Forgets all about a server. Either it has another disk than before, and what the old disk
    * acknowledged does not count any more. Or it was removed and is not let in as a guest.
@@ -593,7 +547,7 @@ export class Leader {
     this.claim?.acks.delete(sid);
     const progress = this.learners.get(sid);
     if (progress === undefined) return;
-    this.freeSnapshot(progress);
+    this.sending.freeSnapshot(progress);
     this.learners.delete(sid);
   }
 
@@ -607,112 +561,8 @@ export class Leader {
     this.joins.delete(sid);
     const progress = this.learners.get(sid);
     if (progress === undefined) return;
-    progress.active = false;
-    progress.broken = true;
-    progress.reading = undefined;
-    this.freeSnapshot(progress);
-  }
-
-  /** Sends a learner the entries that it lacks. The commit index travels with them, or alone if nothing else carries it (§4.4). */
-  private pump(progress: Progress): void {
-    const { context } = this;
-    const { log } = context;
-    const { limits } = context.config;
-    if (!progress.active || progress.needsSnapshot || context.paused.has(progress.sid)) return;
-    if (progress.installing > 0) {
-      if (context.now < progress.snapshotAt + context.config.timeouts.syncMs) return;
-      progress.installing = 0;
-    }
-    // §9: only voters may hold entries that are not committed.
-    const to = progress.voter ? log.last.index : context.commit;
-    while (progress.next <= to && progress.hasRoom(limits)) {
-      if (progress.next < log.firstIndex) {
-        progress.needsSnapshot = true;
-        return;
-      }
-      if (progress.next < log.tailFirst) {
-        this.readLog(progress, Math.min(to, log.tailFirst - 1));
-        return;
-      }
-      const { entries, bytes } = this.slice(progress.next, to);
-      this.sendEntries(progress, entries, bytes);
-    }
-    if (progress.sentCommit < context.commit && progress.next > to) this.sendEntries(progress, NO_ENTRIES, 0);
-  }
-
-  private sendEntries(progress: Progress, entries: readonly Entry[], bytes: number): void {
-    const { context } = this;
-    const prev = context.log.positionAt(progress.next - 1);
-    if (prev === undefined) {
-      progress.needsSnapshot = true;
-      return;
-    }
-    context.send(progress.sid, {
-      type: "append",
-      epoch: this.epoch,
-      prev: positionOf(prev),
-      entries,
-      commit: context.commit,
-      sentAt: context.now,
-    });
-    progress.sentCommit = context.commit;
-    const last = entries.at(-1);
-    if (last !== undefined) progress.sending(last.index, bytes, context.now);
-  }
-
-  /** Learners that have come equally far get the same array, so that it is encoded once. */
-  private slice(from: number, to: number): { entries: readonly Entry[]; bytes: number } {
-    if (this.shared.from === from && this.shared.to === to) return this.shared;
-    const { limits } = this.context.config;
-    const entries = this.context.log.slice(from, to, limits.appendEntries, limits.appendBytes);
-    let bytes = 0;
-    for (const { payload } of entries) bytes += payload.length + 32;
-    this.shared = { from, to, entries, bytes };
-    return this.shared;
-  }
-
-  private readLog(progress: Progress, to: number): void {
-    if (progress.reading !== undefined || this.logReads.size >= this.context.config.limits.logReads) return;
-    const id = ++this.logReadId;
-    progress.reading = id;
-    this.logReads.set(id, { sid: progress.sid, from: progress.next });
-    const { appendBytes } = this.context.config.limits;
-    this.context.out.logReads.push({ id, from: progress.next, to, bytesMax: 4 * appendBytes });
-  }
-
-  logRead(id: number, entries: readonly Entry[] | undefined): void {
-    const read = this.logReads.get(id);
-    if (read === undefined) return;
-    this.logReads.delete(id);
-    const progress = this.learners.get(read.sid);
-    if (progress === undefined || progress.reading !== id) return;
-    progress.reading = undefined;
-    // The learner has reported meanwhile that it holds them.
-    if (progress.next !== read.from) return;
-    if (entries === undefined) {
-      // The entries were deleted meanwhile, or cannot be read. A snapshot contains them.
-      progress.needsSnapshot = true;
-      return;
-    }
-    if (!progress.active || progress.needsSnapshot || entries.length === 0) return;
-    const { limits } = this.context.config;
-    let chunk: Entry[] = [];
-    let bytes = 0;
-    const send = () => {
-      this.sendEntries(progress, chunk, bytes);
-      chunk = [];
-      bytes = 0;
-    };
-    for (const entry of entries) {
-      if (
-        chunk.length > 0 &&
-        (bytes + entry.payload.length > limits.appendBytes || chunk.length >= limits.appendEntries)
-      )
-        send();
-      chunk.push(entry);
-      bytes += entry.payload.length + 32;
-    }
-    send();
+    progress.link = progress.silent ? "silentAndBroken" : "broken";
+    this.sending.onLinkDown(progress);
   }
 
   // ── Time ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -772,20 +622,8 @@ export class Leader {
       }
       if (message === undefined || progress?.active !== true) continue;
       context.send(sid, message);
-      if (progress.outstanding && context.now - progress.movedAt > 2 * heartbeatMs) this.probe(progress); // B3
+      if (progress.outstanding && context.now - progress.movedAt > 2 * heartbeatMs) this.sending.probe(progress); // B3
     }
-  }
-
-  /**
-   * Asks a learner that has acknowledged nothing for a while how far it is, with an append that has no entries (B3).
-   *
-   * As a rule, what was sent is only late, and sending it again would make it later. If something was lost, the
-   * append does not fit, and the answer says where to go on.
-   */
-  private probe(progress: Progress): void {
-    if (progress.needsSnapshot || progress.installing > 0 || this.context.paused.has(progress.sid)) return;
-    progress.movedAt = this.context.now;
-    this.sendEntries(progress, NO_ENTRIES, 0);
   }
 
   /**
@@ -797,8 +635,7 @@ export class Leader {
   private judge(progress: Progress): void {
     const { context } = this;
     if (!progress.active || progress.ackAt > context.now - context.config.timeouts.electionMs) return;
-    progress.active = false;
-    progress.silent = true;
+    progress.link = "silent";
     this.joins.delete(progress.sid);
     context.trace("does not hear", { peer: progress.sid });
   }
@@ -841,7 +678,7 @@ export class Leader {
     this.digest = { index, value };
   }
 
-  // ── Other claimants, hand-over, end ────────────────────────────────────────────────────────────────────────
+  // ── Other claimants, room, end ─────────────────────────────────────────────────────────────────────────────
 
   heard(from: number, notify: Notify): void {
     const { context } = this;
@@ -887,70 +724,12 @@ export class Leader {
     });
   }
 
-  /** An unfit leader hands over if a quorum of fit members can take the lead. Otherwise it stays, so that at least reads go on. */
-  private leaveToTheFit(): void {
-    const { context } = this;
-    if (context.fit || !this.established || this.claim !== undefined || this.transferTo !== undefined) return;
-    if (this.isQuorumFit()) this.transfer(0);
-  }
-
-  private isQuorumFit(): boolean {
-    const { context } = this;
-    const since = context.now - context.config.timeouts.electionMs;
-    return context.membership.isQuorum((sid, at) => {
-      const progress = this.voter(sid, at);
-      return progress?.active === true && progress.fit && progress.ackAt > since;
-    });
-  }
-
-  /** Begins to hand the lead over: takes no more proposals, and waits for a voter that holds everything (§6.2). */
-  transfer(to: number): void {
-    const { context } = this;
-    if (!this.established || this.transferTo !== undefined) return;
-    this.transferTo = to;
-    this.draining = true;
-    this.transferUntil = context.now + context.config.timeouts.electionMs;
-    context.trace("hands over", { to });
-  }
-
-  private tryTransfer(): void {
-    const { context, transferTo } = this;
-    if (transferTo === undefined) return;
-    if (context.now >= this.transferUntil) {
-      if (!context.fit && this.isQuorumFit()) {
-        this.leave("others are fit and this member is not");
-        return;
-      }
-      if (this.reconfiguring.isOver && !context.isVoter) {
-        this.leave("this member has no vote any more");
-        return;
-      }
-      context.trace("keeps the lead", {});
-      this.transferTo = undefined;
-      this.draining = false;
-      return;
-    }
-    const { last } = context.log;
-    if (context.commit < last.index || this.claim !== undefined) return;
-    const heard = context.now - 2 * context.config.timeouts.heartbeatMs;
-    let best: Progress | undefined;
-    for (const sid of context.membership.voters) {
-      const progress = this.learners.get(sid);
-      if (progress?.voter !== true || !progress.active || progress.match !== last.index || progress.ackAt < heard)
-        continue;
-      if (transferTo === sid || (transferTo === 0 && (progress.fit || best === undefined))) best = progress;
-    }
-    if (best === undefined) return;
-    context.send(best.sid, { type: "transferLead", epoch: this.epoch });
-    this.onHandOver(best.sid);
-  }
-
   private stopped = false;
 
   /** Ends the lead. Writes and snapshots that are still under way have no effect any more. */
   stop(): void {
     this.stopped = true;
-    for (const progress of this.learners.values()) this.freeSnapshot(progress);
+    for (const progress of this.learners.values()) this.sending.freeSnapshot(progress);
   }
 
   /** Carries out everything that follows from the inputs since the last call. */
@@ -959,38 +738,13 @@ export class Leader {
     this.commitWhenDurable();
     if (this.established && context.applied >= this.start) this.serving = true;
     this.reconfiguring.goOn();
-    this.leaveToTheFit();
-    this.tryTransfer();
+    this.transfer.goOn();
     if (this.stopped || !this.elected) return;
     this.bumpWhenDue();
-    for (const progress of this.learners.values()) this.pump(progress);
-    this.scheduleSnapshots();
+    this.sending.flush();
     this.tellOfRoom();
   }
-
-  private scheduleSnapshots(): void {
-    const { context } = this;
-    const { limits, timeouts } = context.config;
-    const waiting: Progress[] = [];
-    let slots = limits.snapshotSends;
-    for (const progress of this.learners.values()) {
-      if (progress.sendingSnapshot) slots--;
-      else if (progress.needsSnapshot && progress.active && context.now >= progress.snapshotAt + timeouts.heartbeatMs)
-        waiting.push(progress);
-    }
-    if (slots <= 0 || waiting.length === 0) return;
-    // Voters go before observers. Within each kind, the sid decides.
-    waiting.sort((a, b) => Number(b.voter) - Number(a.voter) || a.sid - b.sid);
-    for (const progress of waiting.slice(0, slots)) {
-      progress.sendingSnapshot = true;
-      context.out.snapshots.push(progress.sid);
-      context.trace("sends a snapshot", { peer: progress.sid });
-    }
-  }
 }
-
-const NO_ENTRIES: readonly Entry[] = [];
-const NOTHING = { from: 0, to: 0, entries: NO_ENTRIES, bytes: 0 };
 
 function howTo({ needsSnapshot, match }: Progress, { last }: AckEpoch): string {
   if (needsSnapshot) return "SNAP";

@@ -6,6 +6,35 @@ interface Sent {
   readonly bytes: number;
 }
 
+/** Whether the leader speaks to a learner. An acknowledgement in the open epoch leads from each state to `heard`. */
+export type LearnerLink =
+  /** The learner has acknowledged the epoch over its present connection. The leader speaks to it in this state alone. */
+  | "heard"
+  /** The connection is up, but the learner has not answered for an election timeout. Nothing that was sent is lost. */
+  | "silent"
+  /** The connection has broken, and all that was on its way is lost. */
+  | "broken"
+  /** The learner fell silent, and then the connection broke. The learner may not have noticed that. */
+  | "silentAndBroken"
+  /** The leader has opened another epoch. This progress is of the one before, and is about to be replaced. */
+  | "outdated";
+
+/** How a learner's log is brought in line. */
+export type LearnerFlow =
+  /** Entries go out from `next` on, as far as the window allows. */
+  | { readonly state: "entries" }
+  /** The entries from `next` on are not in memory. The log read `id` fetches them, and no second one begins. */
+  | { readonly state: "reading"; readonly id: number }
+  /** Entries alone cannot bring this log in line, so none go out. The learner waits for its turn. */
+  | { readonly state: "snapshotWanted" }
+  /** A snapshot is on its way, and takes one of the leader's places for snapshots. No entries go out. */
+  | { readonly state: "snapshotSending" }
+  /** The snapshot up to `index` was sent. Entries fit only when it is in force there, so they wait for its acknowledgement. */
+  | { readonly state: "installing"; readonly index: number };
+
+export const ENTRIES: LearnerFlow = { state: "entries" };
+export const SNAPSHOT_WANTED: LearnerFlow = { state: "snapshotWanted" };
+
 export class Progress {
   readonly sid: number;
   /** The learner's disk has a vote in some configuration in force, and may hold entries that are not committed. */
@@ -20,12 +49,8 @@ export class Progress {
   isVouched = false;
   /** Answers to messages that were sent earlier come from another disk of that server. In milliseconds on the leader's clock. */
   since = Number.NEGATIVE_INFINITY;
-  /** The learner has acknowledged the epoch over its present connection. */
-  active = true;
-  /** The leader does not speak to the learner, which has been silent for an election timeout although its connection is up. */
-  silent = false;
-  /** The connection has broken since the learner was last active. Everything on its way then is lost. */
-  broken = false;
+  link: LearnerLink = "heard";
+  flow: LearnerFlow;
   /** Up to this index, the learner's log is durable and the same as the leader's. */
   match: number;
   next: number;
@@ -34,15 +59,8 @@ export class Progress {
   full = false;
   /** The last index that the learner has applied, for reports. */
   applied = 0;
-  /** Entries alone cannot bring this log in line. The learner waits for a snapshot, or one is on its way. */
-  needsSnapshot: boolean;
-  sendingSnapshot = false;
-  /** Index of a snapshot that was sent and that the learner has not confirmed. 0 for none. */
-  installing = 0;
   /** When the last snapshot to this learner ended. The next one waits a while. */
   snapshotAt = Number.NEGATIVE_INFINITY;
-  /** Id of the log read that is under way for this learner. */
-  reading: number | undefined;
   /** When the newest message that the learner has answered was sent, in milliseconds on the leader's clock. */
   ackAt: number;
   readSeq = 0;
@@ -58,9 +76,39 @@ export class Progress {
     this.voter = voter;
     this.match = match ?? 0;
     this.next = this.match + 1;
-    this.needsSnapshot = match === undefined;
+    this.flow = match === undefined ? SNAPSHOT_WANTED : ENTRIES;
     this.ackAt = now;
     this.movedAt = now;
+  }
+
+  get active(): boolean {
+    return this.link === "heard";
+  }
+
+  get silent(): boolean {
+    return this.link === "silent" || this.link === "silentAndBroken";
+  }
+
+  get broken(): boolean {
+    return this.link === "broken" || this.link === "silentAndBroken";
+  }
+
+  get needsSnapshot(): boolean {
+    return this.flow.state === "snapshotWanted" || this.sendingSnapshot;
+  }
+
+  get sendingSnapshot(): boolean {
+    return this.flow.state === "snapshotSending";
+  }
+
+  /** Index of a snapshot that was sent and that the learner has not confirmed. 0 for none. */
+  get installing(): number {
+    return this.flow.state === "installing" ? this.flow.index : 0;
+  }
+
+  /** Id of the log read that is under way for this learner. */
+  get reading(): number | undefined {
+    return this.flow.state === "reading" ? this.flow.id : undefined;
   }
 
   hasRoom(limits: Limits): boolean {

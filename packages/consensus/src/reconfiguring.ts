@@ -32,7 +32,7 @@ interface Lead {
   nameDisks(isReady: (sid: number) => boolean): void;
   mayPropose(bytes: number): Room;
   append(kind: number, payload: Uint8Array): Entry;
-  transfer(to: number): void;
+  readonly transfer: { begin(to: number): void };
 }
 
 export class Reconfiguring {
@@ -165,7 +165,7 @@ export class Reconfiguring {
     const last = context.log.configurations.at(-1);
     if (last === undefined || last.index > context.commit || !lead.settled) return;
     if (last.kind === ENTRY.reconfigDone) {
-      if (!context.isVoter && this.isKnown(last.index)) lead.transfer(0);
+      if (!context.isVoter && this.isKnown(last.index)) lead.transfer.begin(0);
     } else if (context.log.last.counter < context.config.limits.counterMax) {
       lead.append(ENTRY.reconfigDone, encodeConfigurations(context.roster.configurations.slice(-1)));
     }

@@ -210,7 +210,7 @@ export const MENDS: readonly Mend[] = [
   },
   {
     name: "a learner that has caught up is sent a snapshot, since what it lacked cannot be read any more",
-    edits: [edit(`${CONSENSUS}/leader.ts`, "    if (progress.next !== read.from) return;\n", "")],
+    edits: [edit(`${CONSENSUS}/sending.ts`, "    if (progress.next !== read.from) return;\n", "")],
     file: `${CONSENSUS}/leader.test.ts`,
     test: "needs no snapshot for entries that cannot be read any more and that the learner has meanwhile",
   },

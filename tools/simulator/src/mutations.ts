@@ -194,7 +194,7 @@ export const MUTATIONS: readonly Hunt[] = [
     script: "match-from-a-reject.txt",
     edits: [
       edit(
-        "leader",
+        "sending",
         "progress.rejectAt = context.now + context.config.timeouts.heartbeatMs;",
         "progress.rejectAt = context.now + context.config.timeouts.heartbeatMs;\n" +
           "      progress.match = Math.max(progress.match, matchPoint(context.log.rows, context.log.last.index, reject.epochs, reject.last.index) ?? 0);",
@@ -258,7 +258,7 @@ export const MUTATIONS: readonly Hunt[] = [
     seeds: 50,
     rules: ["I16"],
     edits: [
-      edit("leader", "const to = progress.voter ? log.last.index : context.commit;", "const to = log.last.index;"),
+      edit("sending", "const to = progress.voter ? log.last.index : context.commit;", "const to = log.last.index;"),
     ],
   },
   {
@@ -270,8 +270,8 @@ export const MUTATIONS: readonly Hunt[] = [
     edits: [
       edit(
         "leader",
-        "if (claim.acks.has(progress.sid)) {\n        progress.active = false;\n        continue;\n      }",
-        "progress.active = false;\n      continue;",
+        'if (claim.acks.has(progress.sid)) {\n        progress.link = "outdated";\n        continue;\n      }',
+        'progress.link = "outdated";\n      continue;',
       ),
     ],
   },
@@ -348,14 +348,20 @@ export const MUTATIONS: readonly Hunt[] = [
     seeds: 100,
     swarm: "reads",
     rules: ["I8"],
-    edits: [edit("leader", "!this.draining && applied >= this.start; // I8", "!this.draining && applied >= 0;")],
+    edits: [
+      edit(
+        "leader",
+        "!this.transfer.draining && applied >= this.start; // I8",
+        "!this.transfer.draining && applied >= 0;",
+      ),
+    ],
   },
   {
     name: "the lead is handed to whoever is heard (§6.2)",
     seeds: 100,
     swarm: "transfers",
     rules: ["§6.2"],
-    edits: [edit("leader", "!progress.active || progress.match !== last.index || ", "!progress.active || ")],
+    edits: [edit("transfer", "!progress.active || progress.match !== last.index || ", "!progress.active || ")],
   },
   // ── Snapshots ────────────────────────────────────────────────────────────────────────────────────────────────
   {
@@ -386,10 +392,10 @@ export const MUTATIONS: readonly Hunt[] = [
     rules: ["I16"],
     script: "snapshot-forgotten-by-a-bump.txt",
     edits: [
-      edit("leader", "if (known !== undefined) this.freeSnapshot(known);", ""),
+      edit("leader", "if (known !== undefined) this.sending.freeSnapshot(known);", ""),
       edit(
         "leader",
-        "this.freeSnapshot(progress);\n      this.learners.delete(progress.sid);\n      // It",
+        "this.sending.freeSnapshot(progress);\n      this.learners.delete(progress.sid);\n      // It",
         "this.learners.delete(progress.sid);\n      // It",
       ),
     ],
@@ -605,7 +611,7 @@ export const MUTATIONS: readonly Hunt[] = [
     seeds: 50,
     swarm: "slow",
     rules: ["I17"],
-    edits: [edit("leader", "this.scheduleSnapshots();\n    this.tellOfRoom();", "this.scheduleSnapshots();")],
+    edits: [edit("leader", "this.sending.flush();\n    this.tellOfRoom();", "this.sending.flush();")],
   },
   {
     name: "what is not acknowledged in time is sent again, though nothing was lost (B3)",
@@ -613,7 +619,11 @@ export const MUTATIONS: readonly Hunt[] = [
     swarm: "slow",
     rules: ["I19"],
     edits: [
-      edit("leader", "2 * heartbeatMs) this.probe(progress); // B3", "2 * heartbeatMs) progress.rewind(context.now);"),
+      edit(
+        "leader",
+        "2 * heartbeatMs) this.sending.probe(progress); // B3",
+        "2 * heartbeatMs) progress.rewind(context.now);",
+      ),
     ],
   },
   {
@@ -631,7 +641,7 @@ export const MUTATIONS: readonly Hunt[] = [
     seeds: 300,
     swarm: "hung",
     rules: ["L1", "L2"],
-    edits: [edit("leader", "this.leaveToTheFit();\n    this.tryTransfer();", "this.tryTransfer();")],
+    edits: [edit("transfer", "this.leaveToTheFit();\n    this.tryTransfer();", "this.tryTransfer();")],
   },
   {
     name: "who reaches no quorum stands, and each round is like the last (E5)",
@@ -712,7 +722,7 @@ export const MUTATIONS: readonly Hunt[] = [
     edits: [
       edit(
         "leader",
-        "if (progress.outstanding && context.now - progress.movedAt > 2 * heartbeatMs) this.probe(progress); // B3",
+        "if (progress.outstanding && context.now - progress.movedAt > 2 * heartbeatMs) this.sending.probe(progress); // B3",
         "",
       ),
     ],
@@ -742,7 +752,7 @@ export const HARMLESS: readonly (Hunt & { readonly because: string })[] = [
     seeds: 150,
     swarm: "idle",
     rules: ["L1", "L2"],
-    edits: [edit("leader", "known.rewind(context.now);\n      known.sentCommit = 0;\n", "")],
+    edits: [edit("sending", "progress.rewind(this.context.now);\n    progress.sentCommit = 0;\n", "")],
   },
   {
     name: "AckEpoch to an earlier life of the leader counts (P3)",

@@ -1,0 +1,95 @@
+/** How a leader hands the lead over to a voter that holds everything (§6.2). */
+import type { Context } from "./context.ts";
+import type { Progress } from "./progress.ts";
+
+/** What this needs of the leader. */
+interface Lead {
+  readonly epoch: number;
+  readonly established: boolean;
+  readonly settled: boolean;
+  /** Another epoch is claimed and not opened yet. */
+  readonly isClaiming: boolean;
+  readonly learners: ReadonlyMap<number, Progress>;
+  readonly reconfiguring: { readonly isOver: boolean };
+  voter(sid: number, at: number): Progress | undefined;
+  leave(why: string): void;
+}
+
+export class Transfer {
+  private readonly context: Context;
+  private readonly lead: Lead;
+  private readonly onHandOver: (to: number) => void;
+  /** The server that is to lead, or 0 for any voter, and when the attempt ends. Undefined while nobody has asked. */
+  private asked: { readonly to: number; readonly until: number } | undefined;
+
+  constructor(context: Context, lead: Lead, onHandOver: (to: number) => void) {
+    this.context = context;
+    this.lead = lead;
+    this.onHandOver = onHandOver;
+  }
+
+  /** The leader takes no proposals, so that a voter can catch up. */
+  get draining(): boolean {
+    return this.asked !== undefined;
+  }
+
+  goOn(): void {
+    this.leaveToTheFit();
+    this.tryTransfer();
+  }
+
+  /** An unfit leader hands over if a quorum of fit members can take the lead. Otherwise it stays, so that at least reads go on. */
+  private leaveToTheFit(): void {
+    const { context } = this;
+    if (context.fit || !this.lead.settled || this.draining) return;
+    if (this.isQuorumFit()) this.begin(0);
+  }
+
+  private isQuorumFit(): boolean {
+    const { context } = this;
+    const since = context.now - context.config.timeouts.electionMs;
+    return context.membership.isQuorum((sid, at) => {
+      const progress = this.lead.voter(sid, at);
+      return progress?.active === true && progress.fit && progress.ackAt > since;
+    });
+  }
+
+  /** Begins to hand the lead over: takes no more proposals, and waits for a voter that holds everything (§6.2). */
+  begin(to: number): void {
+    const { context } = this;
+    if (!this.lead.established || this.draining) return;
+    this.asked = { to, until: context.now + context.config.timeouts.electionMs };
+    context.trace("hands over", { to });
+  }
+
+  private tryTransfer(): void {
+    const { context, asked } = this;
+    if (asked === undefined) return;
+    if (context.now >= asked.until) {
+      if (!context.fit && this.isQuorumFit()) {
+        this.lead.leave("others are fit and this member is not");
+        return;
+      }
+      if (this.lead.reconfiguring.isOver && !context.isVoter) {
+        this.lead.leave("this member has no vote any more");
+        return;
+      }
+      context.trace("keeps the lead", {});
+      this.asked = undefined;
+      return;
+    }
+    const { last } = context.log;
+    if (context.commit < last.index || this.lead.isClaiming) return;
+    const heard = context.now - 2 * context.config.timeouts.heartbeatMs;
+    let best: Progress | undefined;
+    for (const sid of context.membership.voters) {
+      const progress = this.lead.learners.get(sid);
+      if (progress?.voter !== true || !progress.active || progress.match !== last.index || progress.ackAt < heard)
+        continue;
+      if (asked.to === sid || (asked.to === 0 && (progress.fit || best === undefined))) best = progress;
+    }
+    if (best === undefined) return;
+    context.send(best.sid, { type: "transferLead", epoch: this.lead.epoch });
+    this.onHandOver(best.sid);
+  }
+}
