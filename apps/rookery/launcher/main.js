@@ -4,6 +4,17 @@
 // share the pool with DNS, files and hashes, and four threads are too few. An ES module is too late on Node 20, whose
 // loader reads modules on that pool (counted: 4 threads instead of 8); CommonJS is not (8 on 20.19, 20.20 and 26).
 process.env.UV_THREADPOOL_SIZE ??= "8";
+const serves = process.argv[2] === "serve";
+// Process 1 never gets a signal that it has no handler for. These hold while the program loads, and for commands that have none.
+if (serves || process.pid === 1) {
+  for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143 })) {
+    process.on(signal, () => {
+      if (process.listenerCount(signal) === 1) process.exit(serves ? 0 : code);
+    });
+  }
+}
+// Scripts that rotate logs send SIGHUP, and Node undoes what nohup has set. Only a server that writes to a terminal ends with it.
+if (serves && !require("node:tty").isatty(1)) process.on("SIGHUP", () => {});
 // While idle V8 shrinks its heap to what is live, and under the next load collects all of it ten times a second: 44 full
 // collections in five seconds instead of 4, and a 99th percentile of writes of 11.7 ms instead of 3.4.
 require("node:v8").setFlagsFromString("--no-memory-reducer");

@@ -80,7 +80,7 @@ describe("who wins", () => {
   });
 
   it("of two equal keys in a file the later, with a warning if they differ", () => {
-    const { values, warnings } = accepted({ file: "tickTime=1\nzookeeper.tickTime=2\nclientPort=3\nclientPort=3" });
+    const { values, warnings } = accepted({ file: "tickTime=1\ntickTime=2\nclientPort=3\nclientPort=3" });
     expect(values).toEqual({ tickTime: 2, clientPort: 3 });
     expect(warnings).toEqual(["tickTime stands twice: zoo.cfg:2 counts, zoo.cfg:1 does not"]);
   });
@@ -173,14 +173,14 @@ describe("what the server is told", () => {
 describe("refusals", () => {
   it("name all problems at once, each with its place and what is allowed", () => {
     const said = {
-      file: "tickTime=soon\nclientPort=65536\nenforceQuota=yes",
+      file: "tickTime=soon\nclientPort=65536\nreconfigEnabled=yes",
       variables: { ROOKERY_MAX_CLIENT_CNXNS: "-5" },
       flags: { skipACL: "maybe" },
     };
     expect(refused(said)).toEqual([
       "zoo.cfg:1 | tickTime = soon | must be a whole number of milliseconds from 1 to 2147483647",
       "zoo.cfg:2 | clientPort = 65536 | must be a port number from 0 to 65535",
-      "zoo.cfg:3 | enforceQuota = yes | must be true or false",
+      "zoo.cfg:3 | reconfigEnabled = yes | must be true or false",
       "variable ROOKERY_MAX_CLIENT_CNXNS | maxClientCnxns = -5 | must be a whole number from 0 to 2147483647, or -1 for no limit",
       "flag --skip-acl | skipACL = maybe | must be yes or no",
     ]);
@@ -215,7 +215,7 @@ describe("refusals", () => {
   });
 
   it("name what was typed for somebody else to understand", () => {
-    expect(refused("tickTime=2000 # two seconds\nmaxCnxns=7;\nclientPort=$PORT")).toEqual([
+    expect(refused("tickTime=2000 # two seconds\nmaxClientCnxns=7;\nclientPort=$PORT")).toEqual([
       expect.stringContaining(
         "; a # behind a value is no comment but a part of it: give the comment a line of its own",
       ),
@@ -278,8 +278,8 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
     ]);
   });
 
-  it("of skipACL=true keep ACLs on, since ZooKeeper knows only yes", () => {
-    expect(refused("skipACL=true")).toEqual(["zoo.cfg:1 | skipACL = true | must be yes or no"]);
+  it("of skipACL=true are made when asked for, since ZooKeeper knows only yes", () => {
+    expect(refused("skipACL=true\nstrictConfig=true")).toEqual(["zoo.cfg:1 | skipACL = true | must be yes or no"]);
   });
 
   it("mark what must not be shown", () => {
@@ -611,9 +611,8 @@ describe("an ensemble", () => {
   });
 
   it("refuses what there is not yet, and what ZooKeeper refuses", () => {
-    expect(refused("electionAlg=1\nobserverMasterPort=2191\noraclePath=/o")).toEqual([
+    expect(refused("electionAlg=1\noraclePath=/o")).toEqual([
       "zoo.cfg:1 | electionAlg = 1 | must be 3, as in ZooKeeper",
-      expect.stringContaining("observerMasterPort = 2191 | observers that follow a follower are not supported"),
       expect.stringContaining("oraclePath = /o | an oracle for two servers is not supported"),
     ]);
     expect(accepted({ file: "sever.1=a:1:2" }).warnings).toEqual([
@@ -650,5 +649,68 @@ describe("variables", () => {
       ROOKERY_PORT_2181_TCP_ADDR: "10.0.0.7",
     };
     expect(accepted({ variables })).toMatchObject({ values: {}, warnings: [] });
+  });
+});
+
+describe("values that ZooKeeper starts with", () => {
+  it.each([
+    ["skipACL", "true", "no"],
+    ["leaderServes", "false", "yes"],
+    ["audit.enable", "yes", false],
+    ["admin.enableServer", "no", true],
+    ["DigestAuthenticationProvider.enabled", "no", false],
+    ["ssl.hostnameVerification", "yes", true],
+    ["maxCnxns", "0x10", 16],
+    ["jute.maxbuffer", "4M", undefined],
+  ] as const)("%s=%s counts as %s with a warning, and is refused as a flag", (key, text, value) => {
+    const { values, warnings } = accepted({ file: `${key}=${text}\nstandaloneEnabled=false\nserver.1=a:1:2\nmyid=1` });
+    expect(values[key]).toBe(value);
+    expect(warnings).toEqual([expect.stringContaining(`${key}=${text} counts as ${value ?? "not set"}: it must be`)]);
+    expect(refused({ flags: { [key]: text } })).toHaveLength(1);
+  });
+
+  it("may be empty, as templates leave them", () => {
+    const { values, warnings } = accepted({
+      file: "superUser=\nDigestAuthenticationProvider.superDigest=\nauthProvider.1=",
+    });
+    expect([values, warnings]).toEqual([{}, []]);
+    expect(accepted({ file: "superUser=\nsuperUser.1=a" }).values).toEqual({ superUser: ["a"] });
+    expect(refused("dataDir=")).toHaveLength(1);
+  });
+
+  it("include observerMasterPort, and a * among four-letter words", () => {
+    expect(accepted({ file: "observerMasterPort=2191\n4lw.commands.whitelist=stat, *" })).toMatchObject({
+      values: { "4lw.commands.whitelist": "*" },
+      withoutEffect: [{ key: "observerMasterPort" }],
+    });
+  });
+
+  it("include one client address on the loopback interface of each machine", () => {
+    const lines = (second: string) => `myid=1\nserver.1=a:1:2;127.0.0.1:12181\nserver.2=${second}:3:4;127.0.0.1:12181`;
+    expect(refused(lines("b"))).toEqual([]);
+    expect(refused(lines("a"))).toEqual([expect.stringContaining("has the client port of server.1")]);
+  });
+
+  it("open isro with readonlymode.enabled, also on a server alone", () => {
+    const { values } = accepted({ file: "readonlymode.enabled=true\n4lw.commands.whitelist=ruok" });
+    expect(wired(values).server.fourLetterWords).toEqual(["ruok", "isro"]);
+  });
+});
+
+describe("a name that ZooKeeper overlooks", () => {
+  it("never switches ACLs off", () => {
+    const { values, withoutEffect } = accepted({
+      file: "zookeeper.skipACL=yes",
+      variables: { JVMFLAGS: "-DskipACL=yes" },
+    });
+    expect(values).toEqual({});
+    expect(withoutEffect.map(({ key }) => key)).toEqual(["-DskipACL", "zookeeper.skipACL"]);
+  });
+
+  it("counts with a warning otherwise, and does not stop the start", () => {
+    expect(accepted({ file: "zookeeper.maxCnxns=8\nzookeeper.emulate353TTLNodes=true" })).toMatchObject({
+      values: { maxCnxns: 8 },
+      warnings: [expect.stringContaining("zookeeper.maxCnxns counts here"), expect.stringContaining("has no effect")],
+    });
   });
 });

@@ -1,50 +1,52 @@
 /**
- * Checks whether `dataDir` is the folder that its writer means. A value that a shell or an editor would have changed is refused, with what
- * to write instead. If a server already has its data in that folder, it goes on there, with a warning.
+ * Checks whether `dataDir` can be used, and is the folder that its writer means. A value that a shell or an editor would have changed is
+ * refused, with what to write instead. If a server already has its data in that folder, it goes on there, with a warning.
  */
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { access, constants, mkdir, readdir, stat } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { asShell, isCommented, isForeignPath, slipIn } from "./as-typed.ts";
-import { discreet, type Given, type Said, type Sorted } from "./said.ts";
+import { DRAFT } from "./backup/draft.ts";
+import type { Chosen } from "./chosen.ts";
+import { discreet, type Finding, type Given, problem, type Said, warning } from "./said.ts";
+import { codeOf, REASONS } from "./start-failure.ts";
 
-export function judgeFolder({ holdsData = () => false, variables }: Said, sorted: Sorted): void {
-  const given = sorted.origins.get("dataDir");
+export function* judgeFolder({ holdsData = () => false, variables }: Said, chosen: Chosen): Generator<Finding> {
+  const given = chosen.origins.get("dataDir");
   if (given === undefined) return;
   const { value, quoted, place } = given;
-  const warn = (message: string) =>
-    sorted.warnings.push(`dataDir = ${JSON.stringify(discreet(value))} ${message} (${place})`);
+  const warn = (message: string) => warning(`dataDir = ${JSON.stringify(discreet(value))} ${message} (${place})`);
   if (quoted !== undefined && holdsData(resolve(quoted))) {
     // The quotes belonged to the name when this folder was made.
-    sorted.values.dataDir = quoted;
-    sorted.origins.set("dataDir", { ...given, value: quoted });
-    warn(`holds no data, but ${resolve(quoted)} does, with the quotes: it is used. Rename it to be rid of them`);
+    yield* chosen.offer("dataDir", { ...given, value: quoted });
+    yield warn(`holds no data, but ${resolve(quoted)} does, with the quotes: it is used. Rename it to be rid of them`);
     return;
   }
   const slip = lostBackslash(given) ?? slipIn(value);
   if (slip === undefined) {
-    if (isForeignPath(value)) warn(`is the path of another system: here it is ${discreet(resolve(value))}`);
+    if (isForeignPath(value)) yield warn(`is the path of another system: here it is ${discreet(resolve(value))}`);
     return;
   }
   const meant = given.entry !== undefined && lostBackslash(given) ? undefined : asShell(value, variables);
   const advice = meant === undefined || isCommented(value) ? "" : `. Write ${meant}`;
   const message = `is the folder ${discreet(resolve(value))}: ${slip}${advice}`;
-  if (isCommented(value) || holdsData(resolve(value))) warn(message);
-  else sorted.problems.push({ ...given, message });
+  if (isCommented(value) || holdsData(resolve(value))) yield warn(message);
+  else yield problem(given, message);
 }
 
 /**
  * Like {@link judgeFolder}, for the folder of the log. That setting may be left out, so if its writer cannot have meant the path, the log
  * stays beside the state.
  */
-export function judgeLogFolder({ values, origins, warnings }: Sorted): void {
-  const given = origins.get("dataLogDir");
+export function* judgeLogFolder(chosen: Chosen): Generator<Finding> {
+  const given = chosen.origins.get("dataLogDir");
   if (given === undefined) return;
   const { value, place } = given;
   const slip =
     lostBackslash(given) ?? slipIn(value) ?? (isForeignPath(value) ? "it is a path of another system" : undefined);
   if (slip === undefined) return;
-  delete values.dataLogDir;
-  origins.delete("dataLogDir");
-  warnings.push(
+  chosen.drop("dataLogDir");
+  yield warning(
     `dataLogDir = ${JSON.stringify(discreet(value))} has no effect: ${slip}. The log stays where it is (${place})`,
   );
 }
@@ -58,4 +60,38 @@ function lostBackslash({ entry }: Given): string | undefined {
   if (own === raw && !/\\(?![\\ :=#!u])/.test(raw.replace(/\\\\/g, ""))) return undefined;
   const meant = own.replace(/\\\\?/g, "/");
   return `a backslash vanishes, begins an escape or joins the next line. Write ${meant}`;
+}
+
+/** Whether a folder is the data folder of a server. Such a folder has a log. */
+export function holdsData(folder: string): boolean {
+  return existsSync(join(folder, "log"));
+}
+
+/** Why the folder cannot be used, and what to do. Undefined if it can. */
+export async function prepareFolder(folder: string, make: boolean): Promise<string | undefined> {
+  try {
+    if (make) await mkdir(folder, { recursive: true });
+    if (!(await stat(folder)).isDirectory())
+      return `The data folder ${folder} is not a folder. Choose another with --data-dir.`;
+    await access(folder, constants.R_OK | constants.W_OK | constants.X_OK);
+    const names = await readdir(folder);
+    if (names.includes(DRAFT)) {
+      return (
+        `The data folder ${folder} holds a restore or an import that was not finished (${DRAFT}).\n` +
+        "Run that command again: it begins anew. Or empty the folder, but for myid."
+      );
+    }
+    if (names.includes("version-2") && !names.includes("log")) {
+      return (
+        `The data folder ${folder} holds ZooKeeper's data (version-2), which this server does not serve as it is.\n` +
+        `Copy it into a new folder: rookery import ${folder} --data-dir NEW. Then start with --data-dir NEW.`
+      );
+    }
+    return undefined;
+  } catch (error) {
+    const reason = REASONS[codeOf(error)] ?? (error as Error).message;
+    const hint =
+      codeOf(error) === "ENOENT" ? "Make it, or let datadir.autocreate be true." : "Choose another with --data-dir.";
+    return `The data folder ${folder} cannot be used: ${reason}.\n${hint}`;
+  }
 }

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";
-import { DEV_VARIABLE } from "./configuration.ts";
+import { DEV_VARIABLE } from "./sources/variables.ts";
 
 /** The state of the process. */
 export type ProcessState = "running" | "paused" | "stopped";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { configure } from "./configuration.ts";
 import { systemProperties } from "./jvm-flags.ts";
-import { shown } from "./serve.ts";
+import { shown } from "./messages.ts";
 
 const DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule";
 const KERBEROS = "com.sun.security.auth.module.Krb5LoginModule";
@@ -123,6 +123,10 @@ server.3=zk3:2888:3888;2181`;
       },
       naming: { defaultRealm: "EXAMPLE.COM", removeHost: true, removeRealm: true },
     });
+  });
+
+  it.each(["=/a b", "file:/a b", "file:///a%20b", "=file://localhost/a%20b"])("may be named as %s", (name) => {
+    expect(accepted(`java.security.auth.login.config=${name}`, { "/a b": USERS }).logins.sasl?.users?.size).toBe(2);
   });
 
   it("never shows its passwords", () => {

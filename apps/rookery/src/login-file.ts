@@ -9,7 +9,9 @@ import {
   type SaslOptions,
   type SaslSecrets,
 } from "@rookery/server";
-import type { Said, Sorted } from "./said.ts";
+import type { Chosen } from "./chosen.ts";
+import { loginFilePath } from "./jvm-flags.ts";
+import { type Finding, type Said, warning } from "./said.ts";
 import { isBrought, SASL_CLASS } from "./settings/sasl.ts";
 import type { SettingKey, Values } from "./settings.ts";
 
@@ -27,14 +29,20 @@ type Blame = (key: SettingKey, message: string) => undefined;
 const LOGIN_FILE = "java.security.auth.login.config";
 const DEFAULT_KEYTAB = "/etc/krb5.keytab";
 
-/** Adds problems and warnings to `sorted`. */
-export function settleLogins(read: Said["read"], variables: Said["variables"], sorted: Sorted): Logins {
-  const values = sorted.values as Values;
+export function* settleLogins(said: Said, chosen: Chosen): Generator<Finding, Logins> {
+  const problems: Finding[] = [];
+  const logins = loginsOf(said, chosen.values, (key, message) => void problems.push(...chosen.blame(key, message)));
+  yield* problems;
+  const password = chosen.origins.get("SASLAuthenticationProvider.superPassword");
+  if (password !== undefined && logins.sasl?.users?.has("super") !== true)
+    yield warning(
+      `SASLAuthenticationProvider.superPassword has no effect without user_super in the login file (${password.place})`,
+    );
+  return logins;
+}
+
+function loginsOf({ read, variables }: Said, values: Values, blame: Blame): Logins {
   const { authProvider = [] } = values;
-  const blame: Blame = (key, message) => {
-    const given = sorted.origins.get(key);
-    if (given !== undefined) sorted.problems.push({ ...given, message });
-  };
   const providers = authProvider.filter(isBrought);
   const sections = sectionsOf(values, read, blame);
   const realm = defaultRealm(values, read, variables);
@@ -50,12 +58,6 @@ export function settleLogins(read: Said["read"], variables: Said["variables"], s
     modules === undefined ? {} : secretsOf(modules, realm, (message) => blame(LOGIN_FILE, `${name}: ${message}`));
   const { users } = secrets;
   const password = values["SASLAuthenticationProvider.superPassword"];
-  if (password !== undefined && users?.has("super") !== true) {
-    const place = sorted.origins.get("SASLAuthenticationProvider.superPassword")?.place;
-    sorted.warnings.push(
-      `SASLAuthenticationProvider.superPassword has no effect without user_super in the login file (${place})`,
-    );
-  }
   if (modules === undefined && !authProvider.includes(SASL_CLASS)) {
     if (values.sessionRequireClientSASLAuth === true)
       blame("sessionRequireClientSASLAuth", `needs ${LOGIN_FILE}, which says who can log in`);
@@ -146,7 +148,7 @@ function credentialsOf(
 function sectionsOf(values: Values, read: Said["read"], blame: Blame): Sections | undefined {
   const path = values[LOGIN_FILE];
   if (path === undefined) return undefined;
-  const file = read(resolve(path));
+  const file = read(resolve(loginFilePath(path)));
   if (file.text === undefined) return blame(LOGIN_FILE, `cannot be read: ${file.reason}`);
   try {
     return readJaas(file.text, (name) => (name === "user.home" ? homedir() : undefined));

@@ -26,6 +26,22 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(existsSync(join(at.folder, "data"))).toBe(true);
   });
 
+  it("goes on after a SIGHUP", async () => {
+    const server = await start("--client-port=0");
+    server.child.kill("SIGHUP");
+    expect(await ask(server.port, "ruok")).toBe("imok");
+    server.child.kill("SIGTERM");
+    expect(await server.ended).toEqual({ code: 0, signal: null });
+  });
+
+  it("stops with 0 when it is asked while it loads", () => {
+    writeFileSync(join(at.folder, "early.cjs"), 'setImmediate(() => process.kill(process.pid, "SIGTERM"));');
+    expect(run({ NODE_OPTIONS: "--require ./early.cjs" }, "serve", "--client-port=0")).toMatchObject({
+      code: 0,
+      out: "",
+    });
+  });
+
   it("takes zoo.cfg, variables and flags, the later over the earlier", async () => {
     writeFileSync(join(at.folder, "zoo.cfg"), "tickTime=1000\nclientPort=0\ndataDir=a\ninitLimit=5\nlogLevel=info\n");
     const { out } = run({ ROOKERY_DATA_DIR: "b" }, "serve", "--config=zoo.cfg", "--client-port=7", "--show-config");

@@ -6,6 +6,7 @@ import { CERTS_DAYS_MAX, certs } from "./certs.ts";
 import { completion, SHELLS } from "./completion.ts";
 import { CLIENT_PORT_MAX, dev, SERVERS_MAX } from "./dev.ts";
 import { addDigest } from "./digest.ts";
+import { INVALID_INVOCATION } from "./exit-codes.ts";
 import { reference } from "./reference.ts";
 import type { Said } from "./said.ts";
 import { type ServeRequest, serve } from "./serve.ts";
@@ -13,9 +14,6 @@ import type { Setting } from "./settings/setting.ts";
 import { flagOf, NUMBERED, NUMBERED_KEYS, type NumberedKey, SETTING_KEYS, SETTINGS } from "./settings.ts";
 import { addShell } from "./shell/program.ts";
 import { addStatus } from "./status.ts";
-
-/** ZooKeeper's ExitCode.INVALID_INVOCATION. */
-const INVALID_INVOCATION = 2;
 
 /** Runs any command but `shell`. `words` have neither the program nor the script in front. Resolves to the exit code. */
 export async function run(words: readonly string[]): Promise<number> {

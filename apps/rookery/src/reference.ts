@@ -40,17 +40,17 @@ const INTRODUCTION = `<!-- Made by \`rookery settings\` from src/settings.ts; \`
 
 # Configuration of \`rookery serve\`
 
-Every setting can be said in three places. The first that speaks counts:
+Every setting can be said in four places. The first that speaks counts:
 
 1. a flag: \`--tick-time 2000\`;
 2. a variable: \`ROOKERY_TICK_TIME=2000\`;
 3. a line in the configuration file, \`tickTime=2000\`, which is ZooKeeper's \`zoo.cfg\` (\`--config FILE\` or
-   \`ROOKERY_CONFIG=FILE\`).
+   \`ROOKERY_CONFIG=FILE\`);
+4. a flag for ZooKeeper's JVM: \`-Djute.maxbuffer=4194304\`.
 
 Names follow from the key: a dash, or an underscore, takes the place of each dot and stands before each word that begins
 with a capital. A flag with two values, such as \`--enforce-quota\`, means \`true\` (or \`yes\`) when it stands alone. An
-empty variable says nothing. In the file a key may also be spelt as the system property it is in ZooKeeper,
-\`zookeeper.extendedTypesEnabled\`.
+empty variable says nothing.
 
 All values are checked, also those that others hide. Whatever is wrong is reported at once, with its place and what is
 allowed, and the server does not start (exit code 2). \`rookery serve --show-config\` prints what counts, where it
@@ -95,7 +95,10 @@ An existing \`zoo.cfg\` works as it is, of a standalone server and of an ensembl
 - Keys that say how the Java server does its work (\`snapCount\`, \`autopurge.*\`, \`commitProcessor.*\`,
   \`cnxTimeout\`, \`tcpKeepAlive\` …) are accepted and have no effect. One line each says at the start what there is in their place, and
   so does \`--show-config\`. What is said of ensembles (\`initLimit\`, \`syncLimit\` …) to a server that runs alone is told at level info.
-- Keys that would change what the server does, if it could do that yet, are refused with what to do: several addresses in a \`server.N\` (with \`|\`), \`observerMasterPort\`, \`oraclePath\`, and others. \`electionAlg\` must be 3.
+- Keys that would change what the server does, if it could do that yet, are refused with what to do: several addresses in a \`server.N\` (with \`|\`), \`oraclePath\`, and others. \`electionAlg\` must be 3.
+- A wrong value that ZooKeeper starts with counts as it does there, with a warning: \`skipACL=true\` is \`no\`, \`audit.enable=yes\` is \`false\`, and
+  \`jute.maxbuffer=4M\` is the default. A check of host names stays on. \`--strict-config\` refuses these values. An empty value, as in \`superUser=\`, sets nothing.
+- \`zookeeper.KEY\` in the file has no effect in ZooKeeper. Here it counts as \`KEY\`, with a warning. \`zookeeper.skipACL\` never counts.
 - A key that neither knows has no effect, and a warning names the key that may have been meant. A misspelt \`dataDir\` is refused.
 
 The file has the format of \`java.util.Properties\`: \`key=value\`, \`key: value\` or \`key value\`, comments after \`#\` or
@@ -103,6 +106,18 @@ The file has the format of \`java.util.Properties\`: \`key=value\`, \`key: value
 \`C:/data\`. It is UTF-8, or UTF-16 as Notepad and PowerShell save it; a line that is neither is read as ISO-8859-1.
 
 A \`dataDir\` in which ZooKeeper keeps its own data (\`version-2/\`) is refused rather than shown as an empty tree.
+
+## Flags for a JVM
+
+System properties count in \`JAVA_TOOL_OPTIONS\`, \`JDK_JAVA_OPTIONS\`, \`KAFKA_OPTS\`, \`EXTRA_ARGS\`, \`SERVER_JVMFLAGS\`, \`JVMFLAGS\` and
+\`_JAVA_OPTIONS\`. The later variable wins. One line at the start names the flags that have no effect.
+
+\`zookeeper-env.sh\` and \`java.env\` beside the configuration file may set these variables. The scripts are read and never run.
+Assignments, variables and included files count. A flag that depends on a condition or a command is left out, with a warning.
+
+## Signals
+
+SIGTERM and SIGINT stop the server, and a second one ends it at once. SIGHUP is ignored, unless standard output is a terminal.
 
 ## Logs
 

@@ -1,4 +1,4 @@
-/** The types that the parts of `configuration.ts` share: which settings were given, by whom and where, and what became of them. */
+/** What the parts of `configuration.ts` share: which settings were given, by whom and where, and what became of them. */
 import type { PropertyEntry } from "./properties.ts";
 import type { NumberedKey, SettingKey } from "./settings.ts";
 import type { TextFile } from "./text-file.ts";
@@ -10,7 +10,7 @@ export interface Said {
   readonly numberedFlags?: Readonly<Partial<Record<NumberedKey, readonly string[]>>>;
   readonly variables: Readonly<Record<string, string | undefined>>;
   readonly file: NamedFile | undefined;
-  /** Reads the files that settings lead to: myid and dynamicConfigFile. */
+  /** Reads the files that settings lead to, such as myid and java.env. */
   readonly read: (path: string) => FileRead;
   /** Whether a server keeps its data in a folder already. */
   readonly holdsData?: (folder: string) => boolean;
@@ -24,7 +24,7 @@ export interface NamedFile extends TextFile {
 export type FileRead = TextFile | { readonly text: undefined; readonly missing: boolean; readonly reason: string };
 
 /** The sources of settings, from the weakest to the strongest. */
-export const SOURCES = ["file", "variable", "flag"] as const;
+export const SOURCES = ["jvm", "file", "variable", "flag"] as const;
 
 export type Source = (typeof SOURCES)[number];
 
@@ -50,19 +50,42 @@ export interface Problem extends Given {
   readonly message: string;
   /** The value must not be shown. */
   readonly secret?: boolean;
+  /** For a key that nobody knows: the one that may have been meant. */
+  readonly near?: string | undefined;
 }
 
-/** All given values, sorted by what is known about them so far. */
-export interface Sorted {
-  readonly values: Partial<Record<SettingKey, unknown>>;
-  readonly origins: Map<SettingKey, Given>;
-  /** Every server.N, weight.N and group.N line, from all sources. */
-  readonly numbered: Record<NumberedKey, Given[]>;
-  readonly withoutEffect: Given[];
-  /** Keys that nobody knows, with the key that may have been meant. */
-  readonly unknown: (Problem & { readonly near: string | undefined })[];
-  readonly warnings: string[];
-  readonly problems: Problem[];
+/** What a step has to say about the settings. Steps yield their findings, and `configure` alone collects them. */
+export type Finding =
+  | { readonly type: "problem"; readonly problem: Problem }
+  | { readonly type: "doubt"; readonly problem: Problem; readonly text: string }
+  | { readonly type: "warning" | "note"; readonly text: string }
+  | { readonly type: "idle"; readonly given: Given };
+
+/** One item in the list of a source. */
+export type Heard = Given | Finding;
+
+/** The server does not start. */
+export function problem(given: Omit<Problem, "message">, message: string): Finding {
+  return { type: "problem", problem: { ...given, message } };
+}
+
+/** ZooKeeper starts with it. So it is a problem with `strictConfig`, and otherwise the warning `text`. */
+export function doubt(problem: Problem, text: string): Finding {
+  return { type: "doubt", problem, text };
+}
+
+export function warning(text: string): Finding {
+  return { type: "warning", text };
+}
+
+/** Told at the level info. */
+export function note(text: string): Finding {
+  return { type: "note", text };
+}
+
+/** A value that has no effect. */
+export function idle(given: Given, why?: string): Finding {
+  return { type: "idle", given: why === undefined ? given : { ...given, why } };
 }
 
 const SECRET = "pas+|pw|digest|secret";

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { configure } from "./configuration.ts";
+import { explain, shown } from "./messages.ts";
 import type { Said } from "./said.ts";
-import { explain, shown, whyNotStarted } from "./serve.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTING_KEYS, SETTINGS, variableOf } from "./settings.ts";
+import { whyNotStarted } from "./start-failure.ts";
 
 /** Settings can lead to no other files. */
 const read: Said["read"] = () => ({ text: undefined, missing: true, reason: "it does not exist" });

@@ -15,3 +15,8 @@ export const SERVER_LINE = "HOST:PORT:PORT[:participant|observer][;[CLIENTHOST:]
 export function joined(host: string, port: number): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
+
+/** The line of this server. Undefined if it runs alone. */
+export function ownOf(ensemble: EnsembleOptions | undefined): EnsembleMember | undefined {
+  return ensemble?.members.find(({ sid }) => sid === ensemble.sid);
+}

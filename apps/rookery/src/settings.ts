@@ -148,6 +148,9 @@ export function wired(values: Values): Wired {
   if (values["enforce.auth.enabled"] !== true) delete options.server?.enforceAuthSchemes;
   if (values.sessionRequireClientSASLAuth === true)
     Object.assign(options.server ?? {}, { enforceAuthSchemes: ["sasl"] });
+  // Clients that may read alone ask isro, also of a server that is in no ensemble.
+  const words = options.server?.fourLetterWords;
+  if (values["readonlymode.enabled"] === true && Array.isArray(words) && !words.includes("isro")) words.push("isro");
   const { server, ensemble, engine, tls, peerTls } = options;
   return {
     server: { ...server, ...(isEmpty(tls) ? {} : { tls }) },

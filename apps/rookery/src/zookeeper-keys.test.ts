@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { configure } from "./configuration.ts";
+import { explain, shown } from "./messages.ts";
 import type { Said } from "./said.ts";
-import { explain, shown } from "./serve.ts";
 
 const fixture = readFileSync(new URL("../test/zookeeper-keys.properties", import.meta.url), "utf8");
 const lines = fixture.split("\n").filter((line) => /^[^#]/.test(line));

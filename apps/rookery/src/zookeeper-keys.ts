@@ -48,7 +48,7 @@ const RULES: readonly Rule[] = [
   { key: "oraclePath", judge: refuse("an oracle for two servers is not supported: three servers need none") },
   {
     key: "observerMasterPort",
-    judge: unless("0", "observers that follow a follower are not supported: they follow the leader"),
+    judge: (value) => (value === "0" ? SAME : { type: "no-effect", why: "observers follow the leader" }),
   },
 
   ...["ssl", "ssl.quorum"].flatMap((prefix): readonly Rule[] => [

@@ -1,8 +1,10 @@
 /** The command line of the commands for stored data. The code that does the work is loaded when a command is called. */
 import { resolve } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { complain, configurationOf, REASONS } from "../serve.ts";
+import { complain } from "../messages.ts";
+import { configurationOf } from "../read-settings.ts";
 import { DEFAULT_DATA_DIR } from "../settings/where.ts";
+import { REASONS } from "../start-failure.ts";
 import { Refusal } from "./refusal.ts";
 
 const OK = 0;

@@ -24,7 +24,7 @@ export function wholeNumber(unit: string, min: number, max = INT32_MAX): Kind<nu
     .regex(/^[+-]?\d+$/)
     .transform(Number)
     .pipe(z.number().min(min).max(max));
-  return kind(schema, `${UNITS[unit] ?? "a whole number"} from ${min} to ${max}`, unit);
+  return { ...kind(schema, `${UNITS[unit] ?? "a whole number"} from ${min} to ${max}`, unit), numeric: true };
 }
 
 /** Reads numbers as Java's `Integer.getInteger` reads system properties: decimal, or hexadecimal after 0x. */
@@ -35,16 +35,13 @@ export function javaInteger(unit: string, min: number): Kind<number> {
     .regex(/^(\d+|0[xX][0-9a-fA-F]+)$/)
     .transform(Number)
     .pipe(z.number().min(min).max(INT32_MAX));
-  return kind(schema, `${allowed}, or hexadecimal after 0x`, unit);
+  return { ...kind(schema, `${allowed}, or hexadecimal after 0x`, unit), numeric: true };
 }
 
 /** Also takes -1. ZooKeeper uses it to say "as if this line were not there". */
 export function orMinusOne(of: Kind<number>, meaning: string): Kind<number> {
-  return kind(
-    z.union([z.literal("-1").transform(Number), of.schema]),
-    `${of.allowed}, or -1 for ${meaning}`,
-    of.placeholder,
-  );
+  const schema = z.union([z.literal("-1").transform(Number), of.schema]);
+  return { ...of, schema, allowed: `${of.allowed}, or -1 for ${meaning}` };
 }
 
 export function fromMinusOne(value: number): number | undefined {
@@ -96,7 +93,7 @@ export function names(): Kind<readonly string[]> {
 export function fourLetterWords(): Kind<readonly string[] | "*"> {
   const list = z.string().transform(commaSeparated);
   return kind(
-    z.union([z.string().trim().pipe(z.literal("*")), list]),
+    list.transform((words) => (words.includes("*") ? "*" : words)),
     `* for all, or a comma-separated list of ${inWords(FOUR_LETTER_WORDS, "and")}`,
     "words",
   );

@@ -12,6 +12,8 @@ export interface Kind<T> {
   readonly placeholder: string;
   /** The value that a flag without a value stands for. Only for kinds that have two values. */
   readonly bare?: string;
+  /** The value is a whole number. */
+  readonly numeric?: true;
   /** The possible values, for completion. */
   readonly choices?: readonly string[];
 }

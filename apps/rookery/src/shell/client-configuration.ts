@@ -7,7 +7,7 @@ import type { ConnectionOptions, SecureVersion } from "node:tls";
 import type { ConnectOptions } from "@rookery/client";
 import { JaasError, type JaasModule, readJaas } from "@rookery/server";
 import { identityOptions, opensslCiphers, readKeyStore, toPem } from "@rookery/server/internal";
-import { systemProperties } from "../jvm-flags.ts";
+import { loginFilePath, systemProperties } from "../jvm-flags.ts";
 import { parseProperties } from "../properties.ts";
 import { decodeText } from "../text-file.ts";
 import { Failure } from "./failure.ts";
@@ -93,7 +93,7 @@ async function loginOf(properties: Properties): Promise<Pick<ConnectOptions, "sa
   const section = properties.get("sasl.clientconfig") ?? "Client";
   let modules: readonly JaasModule[] | undefined;
   try {
-    modules = readJaas(decodeText(await read(path)).text).get(section);
+    modules = readJaas(decodeText(await read(loginFilePath(path))).text).get(section);
   } catch (error) {
     if (error instanceof JaasError) throw new Failure(`${path}, ${error.message}`);
     throw error;

@@ -207,6 +207,9 @@ function checkAddresses<L extends Line>(members: readonly Placed<L>[], problems:
       "client port",
       ({ host, clientHost, clientPort }) => {
         if (clientPort === undefined) return undefined;
+        // Each machine has a loopback interface of its own.
+        if (clientHost !== undefined && isLoopback(clientHost) && !isLoopback(host))
+          return `${placeOf(clientHost, clientPort)} on ${host}`;
         return placeOf(clientHost === undefined || isAny(clientHost) ? host : clientHost, clientPort);
       },
     ],
@@ -230,6 +233,10 @@ function checkAddresses<L extends Line>(members: readonly Placed<L>[], problems:
 /** `host:port`, with the brackets that an IPv6 address needs. */
 function placeOf(host: string, port: number): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
+function isLoopback(host: string): boolean {
+  return /^(127(\.\d+){3}|localhost|[0:]+:0*1)$/i.test(host);
 }
 
 function isAny(host: string): boolean {

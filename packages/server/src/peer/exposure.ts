@@ -35,5 +35,10 @@ export function publicAddresses(address: string, own: readonly string[] = ownAdd
 }
 
 function ownAddresses(): readonly string[] {
-  return Object.values(networkInterfaces()).flatMap((addresses) => (addresses ?? []).map(({ address }) => address));
+  try {
+    return Object.values(networkInterfaces()).flatMap((addresses) => (addresses ?? []).map(({ address }) => address));
+  } catch {
+    // The list needs a netlink socket, which systemd's RestrictAddressFamilies may forbid. Only a warning is lost.
+    return [];
+  }
 }

@@ -28,9 +28,9 @@ export const THIS_HOST: Host = {
       ["os.name", type()],
       ["os.arch", JAVA_ARCH[arch()] ?? arch()],
       ["os.version", release()],
-      ["user.name", userName()],
-      ["user.home", homedir()],
-      ["user.dir", process.cwd()],
+      ["user.name", orUnknown(() => userInfo().username)],
+      ["user.home", orUnknown(homedir)],
+      ["user.dir", orUnknown(() => process.cwd())],
       ["jvm.memory.free", megabytes(heap.total_heap_size - heap.used_heap_size)],
       ["jvm.memory.max", megabytes(heap.heap_size_limit)],
       ["jvm.memory.total", megabytes(heap.total_heap_size)],
@@ -59,11 +59,11 @@ const UNKNOWN = "<NA>";
 /** Node's names of architectures that Java names differently. */
 const JAVA_ARCH: Readonly<Record<string, string>> = { x64: "amd64", arm64: "aarch64", ia32: "x86" };
 
-function userName(): string {
+function orUnknown(ask: () => string): string {
   try {
-    return userInfo().username;
+    return ask();
   } catch {
-    // In a container, the user may have a number and no name.
+    // In a container, the user may have a number and neither name nor home. The working folder may have been removed.
     return UNKNOWN;
   }
 }

@@ -1,0 +1,52 @@
+/** The value that counts for each setting, and where it comes from. */
+import { slipIn } from "./as-typed.ts";
+import { discreet, doubt, type Finding, type Given, idle, problem } from "./said.ts";
+import type { Setting } from "./settings/setting.ts";
+import { SETTINGS, type SettingKey, type Values } from "./settings.ts";
+import { asJavaReads } from "./system-properties.ts";
+
+export class Chosen {
+  readonly #values: Partial<Record<SettingKey, unknown>> = {};
+  readonly #origins = new Map<SettingKey, Given>();
+  readonly values = this.#values as Values;
+  readonly origins: ReadonlyMap<SettingKey, Given> = this.#origins;
+
+  /** Checks one value. If it is good, it wins over the values that came before. */
+  offer(key: SettingKey, given: Given): readonly Finding[] {
+    if (this.#take(key, given)) return [];
+    const { allowed, secret }: Setting = SETTINGS[key];
+    const slip = slipIn(given.value);
+    const message = `must be ${allowed}${slip === undefined ? "" : `; ${slip}`}`;
+    const wrong = { ...given, key, secret: secret === true };
+    // Flags and variables are Rookery's own: ZooKeeper has never started with them.
+    const read = given.source === "file" || given.source === "jvm" ? asJavaReads(key, given.value) : undefined;
+    if (read === undefined) return [problem(wrong, message)];
+    const { value } = read;
+    if (value === undefined) this.drop(key);
+    else if (!this.#take(key, { ...given, value })) return [problem(wrong, message)];
+    if (value === undefined && given.value === "") return [idle({ ...given, harmless: true }, "it is empty")];
+    const said = `${key}=${discreet(given.value)} counts as ${value ?? "not set"}: it ${message} (${given.place})`;
+    return [doubt({ ...wrong, message }, said)];
+  }
+
+  /** The default counts again. */
+  drop(key: SettingKey): void {
+    delete this.#values[key];
+    this.#origins.delete(key);
+  }
+
+  /** A problem with the value that counts. A default has none. */
+  blame(key: SettingKey, message: string): readonly Finding[] {
+    const given = this.#origins.get(key);
+    return given === undefined ? [] : [problem(given, message)];
+  }
+
+  #take(key: SettingKey, given: Given): boolean {
+    const { schema }: Setting = SETTINGS[key];
+    const result = schema.safeParse(given.value);
+    if (!result.success) return false;
+    this.#values[key] = result.data;
+    this.#origins.set(key, given);
+    return true;
+  }
+}

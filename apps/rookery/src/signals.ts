@@ -1,0 +1,49 @@
+/** What passes between a server's process and whoever runs it. `launcher/main.js` takes the signals until this file is loaded. */
+import { spawn } from "node:child_process";
+import type { Logger } from "pino";
+import { FAILED } from "./exit-codes.ts";
+import { DEV_VARIABLE } from "./sources/variables.ts";
+
+/**
+ * Resolves with the first SIGTERM or SIGINT. A second one ends the process at once, since somebody who asks twice wants that. A server that
+ * `rookery dev` has started stops with it, however that ended.
+ */
+export function firstSignal(): Promise<"SIGTERM" | "SIGINT"> {
+  return new Promise((resolve) => {
+    let asked = false;
+    const onSignal = (signal: "SIGTERM" | "SIGINT") => {
+      if (asked) process.exit(signal === "SIGTERM" ? 143 : 130);
+      asked = true;
+      resolve(signal);
+    };
+    process.on("SIGTERM", onSignal);
+    process.on("SIGINT", onSignal);
+    if (process.env[DEV_VARIABLE] !== undefined) process.once("disconnect", () => onSignal("SIGTERM"));
+  });
+}
+
+/**
+ * Ends the process after an error that nobody expected. It may be a bug, or one of the rejections that lmdb raises beside the one that its
+ * caller sees (a full disk). In either case memory may no longer match the disk, and only a new start makes sure that it does.
+ */
+export function exitOnSurprise(logger: Logger): void {
+  const onSurprise = (error: unknown) => {
+    logger.error({ err: error }, "something failed that nothing was prepared for; the process ends");
+    process.exit(FAILED);
+  };
+  process.on("uncaughtException", onSurprise);
+  process.on("unhandledRejection", onSurprise);
+}
+
+/**
+ * Tells systemd, if it started this process. Node has no datagram Unix sockets, so another program does it, and the unit needs
+ * NotifyAccess=all.
+ */
+export function notifySystemd(state: "READY=1" | "STOPPING=1"): void {
+  if (process.env.NOTIFY_SOCKET === undefined) return;
+  // The program waits until systemd has read the message. Without that wait, systemd may not see the message of a server with User=.
+  const child = spawn("systemd-notify", [state], { stdio: "ignore" });
+  // If the program is missing, nobody waits for the message either.
+  child.on("error", () => {});
+  child.unref();
+}

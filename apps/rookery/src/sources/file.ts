@@ -1,0 +1,79 @@
+/** The settings of zoo.cfg. */
+import { trimmed } from "../as-typed.ts";
+import { familyOf, isSetting, typed, unknownKey } from "../given.ts";
+import { parseProperties } from "../properties.ts";
+import {
+  discreet,
+  type Finding,
+  type Given,
+  type Heard,
+  type NamedFile,
+  problem,
+  type Said,
+  warning,
+} from "../said.ts";
+import { listOfKey } from "../settings/sasl.ts";
+import { underOtherName } from "../system-properties.ts";
+import { judgeZookeeperKey } from "../zookeeper-keys.ts";
+
+export function* fromFile({ file }: Said): Generator<Heard> {
+  if (file === undefined) return;
+  const given = yield* entriesOf(file);
+  const last = new Map(given.filter(({ key }) => familyOf(key) === undefined).map((entry) => [entry.key, entry]));
+  for (const entry of given) {
+    const final = last.get(entry.key);
+    if (final === undefined) yield entry;
+    else if (final.value !== entry.value)
+      yield warning(`${entry.key} stands twice: ${final.place} counts, ${entry.place} does not`);
+  }
+  yield* gathered([...last.values()]);
+}
+
+export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generator<Finding, readonly Given[]> {
+  const { entries, problems } = parseProperties(text);
+  for (const { line, message } of problems)
+    yield problem({ key: "", value: "", place: `${path}:${line}`, source: "file" }, message);
+  const all: Given[] = [];
+  for (const entry of entries) {
+    const place = `${path}:${entry.line}`;
+    const name = trimmed(entry.key);
+    if (latin1Lines.includes(entry.line))
+      yield warning(`${name} is not saved as UTF-8, and is read as ISO-8859-1, as by ZooKeeper (${place})`);
+    const swallowed = entry.joined.find(isEntry);
+    if (swallowed !== undefined) {
+      yield warning(
+        `the backslash at the end of a line makes ${JSON.stringify(discreet(swallowed))} a part of ${name} (${place})`,
+      );
+    }
+    // People copy the name of a system property into the file. ZooKeeper then puts a second zookeeper. before it.
+    const key = name.replace(/^zookeeper\./, "");
+    const given: Given = { key, ...typed(entry.value), place, source: "file", entry };
+    const isOverlooked = key !== name && isSetting(listOfKey(key) ?? key);
+    if (key !== name && !isOverlooked && judgeZookeeperKey(key, given.value)?.type === "refuse")
+      yield unknownKey({ ...given, key: name }, undefined);
+    else if (!isOverlooked || (yield* underOtherName(name, given))) all.push(given);
+  }
+  return all;
+}
+
+/** Joins `superUser=a` and `superUser.1=b` to one `superUser=a,b`, at the place of the first. */
+export function gathered(entries: readonly Given[]): readonly Given[] {
+  const lists = new Map<string, Given>();
+  for (const entry of entries) {
+    const key = listOfKey(entry.key) ?? entry.key;
+    const before = lists.get(key);
+    lists.set(
+      key,
+      before === undefined
+        ? { ...entry, key }
+        : { ...before, value: [before.value, entry.value].filter(Boolean).join(",") },
+    );
+  }
+  return [...lists.values()];
+}
+
+/** Whether a line looks like a setting of its own, although a backslash has joined it to the line before. */
+function isEntry(line: string): boolean {
+  const [, key = ""] = /^([\w.]+)\s*[=:]/.exec(line) ?? [];
+  return isSetting(key) || familyOf(key) !== undefined || judgeZookeeperKey(key, "") !== undefined;
+}

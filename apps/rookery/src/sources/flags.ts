@@ -1,0 +1,33 @@
+/** The settings of the command line. */
+import { typed } from "../given.ts";
+import { type Given, type Heard, problem, type Said } from "../said.ts";
+import { flagOf, NUMBERED, NUMBERED_KEYS, type NumberedKey, SETTING_KEYS, SETTINGS } from "../settings.ts";
+
+export function* fromFlags({ flags, numberedFlags }: Said): Generator<Heard> {
+  for (const key of SETTING_KEYS) {
+    const flag = flags[key];
+    if (flag === undefined) continue;
+    const text = flag === true ? (SETTINGS[key].bare ?? "") : flag;
+    yield { key, ...typed(text), place: `flag ${flagOf(key)}`, source: "flag" };
+  }
+  for (const family of NUMBERED_KEYS) {
+    for (const text of numberedFlags?.[family] ?? [])
+      yield numberedLine(family, text, { place: `flag ${NUMBERED[family].flag}`, source: "flag" });
+  }
+}
+
+/** Reads one numbered setting of a flag or a variable, such as `1=host:2888:3888`. Container images write `server.1=…`. */
+export function numberedLine(
+  family: NumberedKey,
+  text: string,
+  { place, source }: Pick<Given, "place" | "source">,
+): Heard {
+  const { value: whole } = typed(text);
+  const at = whole.indexOf("=");
+  const number = whole.slice(0, Math.max(at, 0)).trim();
+  const key = number.startsWith(`${family}.`) ? number : `${family}.${number}`;
+  const given: Given = { key, ...typed(whole.slice(at + 1)), place, source };
+  if (family === "server" && /;\s*(server\.)?\d+=/.test(given.value))
+    return problem(given, "names several servers: blanks or commas belong between them");
+  return at >= 0 ? given : problem({ ...given, key: family }, `must be N=…, as ${NUMBERED[family].example}`);
+}

@@ -1,0 +1,101 @@
+/**
+ * The settings among the flags that ZooKeeper's JVM would have got: from variables, and from the scripts beside zoo.cfg. Source: bin/zkEnv.sh
+ * and bin/zkServer.sh of ZooKeeper, and Kafka's zookeeper-server-start.sh.
+ */
+import { dirname, join, resolve } from "node:path";
+import { isSetting, typed } from "../given.ts";
+import { propertyOf, wordsOf } from "../jvm-flags.ts";
+import { type Given, type Heard, note, type Said, warning } from "../said.ts";
+import { listOfKey } from "../settings/sasl.ts";
+import { isPropertyName, underOtherName } from "../system-properties.ts";
+import { judgeZookeeperKey } from "../zookeeper-keys.ts";
+import { gathered } from "./file.ts";
+import { type Assignment, readScripts, UNKNOWN } from "./script.ts";
+
+/** In the order of the JVM's command line, where the last one wins. */
+const VARIABLES = [
+  ...["JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "KAFKA_OPTS", "EXTRA_ARGS"],
+  ...["SERVER_JVMFLAGS", "JVMFLAGS", "_JAVA_OPTIONS"],
+];
+const SCRIPTS = ["zookeeper-env.sh", "java.env"];
+
+/** Every setting may be given in these variables. Elsewhere only ZooKeeper's system properties count. */
+const OPEN_PLACES = ["variable SERVER_JVMFLAGS", "variable JVMFLAGS"];
+/** Properties that nearly every start script sets, for the Java server's logging. */
+const OF_LOGGING = /^zookeeper\.(log|tracelog|root|console|jmx)\./;
+
+interface Flag {
+  readonly word: string;
+  readonly place: string;
+}
+
+export function* fromJvm({ file, variables, read }: Said): Generator<Heard> {
+  const folder = dirname(file?.path ?? "");
+  const paths = file === undefined ? [] : SCRIPTS.map((name) => join(folder, name));
+  const { assignments, unread } = readScripts(paths, { ZOOCFGDIR: resolve(folder), ...variables }, read);
+  const flags = VARIABLES.flatMap((name) => flagsIn(name, variables[name] ?? "", assignments));
+  const given = new Map<string, Given>();
+  const unused: Flag[] = [];
+  for (const flag of flags) {
+    const [name, value] = propertyOf(flag.word) ?? ["", ""];
+    const key = name.replace(/^zookeeper\./, "");
+    const one: Given = { key, ...typed(value), place: flag.place, source: "jvm" };
+    const setting = listOfKey(key) ?? key;
+    if (flag.word.includes(UNKNOWN)) unused.push(flag);
+    else if (!isSetting(setting)) {
+      if (name !== key && judgeZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
+      else unused.push(flag);
+    } else if (isPropertyName(name)) given.set(key, one);
+    else if (!OPEN_PLACES.includes(flag.place)) unused.push(flag);
+    else if (yield* underOtherName(`-D${name}`, one)) given.set(key, one);
+  }
+  yield* gathered([...given.values()]);
+
+  const needShell = [...unused.filter(({ word }) => word.includes(UNKNOWN)), ...uncertainFlags(assignments)]
+    .map((flag) => ({ ...flag, word: flag.word.replace(/=.*/s, "") }))
+    .filter(({ word }) => (word.includes(UNKNOWN) ? !word.startsWith("-X") : isMissed(word)))
+    .filter(({ word }) => !given.has(word.replace(/^-D(zookeeper\.)?/, "")));
+  if (needShell.length + unread.length > 0) {
+    const what = [...named(needShell), ...unread].join("; ");
+    yield warning(`scripts are read and not run, so put into zoo.cfg what these would set: ${what}`);
+  }
+  const idle = unused.filter(({ word }) => word.startsWith("-") && !word.includes(UNKNOWN));
+  const tell = idle.some(({ word }) => isMissed(word)) ? warning : note;
+  if (idle.length > 0) yield tell(`these flags for a JVM have no effect: ${named(idle).join("; ")}`);
+}
+
+/** The flags of a variable: those of the environment, and then those that the scripts leave in it. */
+function flagsIn(variable: string, inherited: string, assignments: readonly Assignment[]): readonly Flag[] {
+  const places = new Map(wordsOf(inherited).map((word) => [word, `variable ${variable}`]));
+  let words: readonly string[] = [];
+  for (const { name, value, place, certain } of assignments) {
+    if (name !== variable || !certain) continue;
+    words = wordsOf(value);
+    for (const word of words) if (!places.has(word)) places.set(word, place);
+  }
+  return [...wordsOf(inherited), ...words].map((word) => ({ word, place: places.get(word) ?? "" }));
+}
+
+/** Flags that a script sets under a condition. They may be collected in a variable of any name. */
+function uncertainFlags(assignments: readonly Assignment[]): readonly Flag[] {
+  return assignments
+    .filter(({ name, certain }) => !certain && name !== "CLIENT_JVMFLAGS")
+    .flatMap(({ value, place }) => wordsOf(value).map((word) => ({ word, place })))
+    .filter(({ word }) => word.startsWith("-D"));
+}
+
+/** Whether a flag is meant for the server itself, and not for the JVM or a library. */
+function isMissed(word: string): boolean {
+  const [name = ""] = propertyOf(word) ?? [];
+  return isSetting(name) || (name.startsWith("zookeeper.") && !OF_LOGGING.test(name));
+}
+
+/** The flags by their places, without values: any of these may be a password. */
+function named(flags: readonly Flag[]): readonly string[] {
+  const names = new Map<string, Set<string>>();
+  for (const { word, place } of flags) {
+    const name = word.startsWith("-") ? word.replace(/=.*/s, "").replaceAll(UNKNOWN, "…") : "…";
+    names.set(place, (names.get(place) ?? new Set<string>()).add(name));
+  }
+  return [...names].map(([place, all]) => `${[...all].join(" ")} (${place})`);
+}

@@ -1,0 +1,70 @@
+/**
+ * How ZooKeeper reads settings. It parses some keys of zoo.cfg itself, and refuses wrong values of these. Every other key becomes the system
+ * property `zookeeper.KEY`, and Java makes something of any value there. Source: QuorumPeerConfig.parseProperties.
+ */
+import { type Finding, type Given, idle, warning } from "./said.ts";
+import type { Setting } from "./settings/setting.ts";
+import { SETTINGS, type SettingKey } from "./settings.ts";
+
+const PARSED_KEYS: readonly string[] = [
+  ...["dataDir", "dataLogDir", "dynamicConfigFile", "tickTime", "initLimit", "syncLimit", "peerType"],
+  ...["clientPort", "clientPortAddress", "clientPortListenBacklog", "secureClientPort", "secureClientPortAddress"],
+  ...["maxClientCnxns", "minSessionTimeout", "maxSessionTimeout", "standaloneEnabled", "reconfigEnabled"],
+  ...["localSessionsEnabled", "localSessionsUpgradingEnabled", "quorumListenOnAllIPs"],
+  ...["sslQuorum", "portUnification", "sslQuorumReloadCertFiles"],
+];
+const PARSED_FAMILIES = /^(quorum\.auth|jvm\.pause|metricsProvider)\./;
+
+/** Properties that ZooKeeper reads without `zookeeper.` before them. It reads those of `fsync.` both ways. */
+const BARE = /^(jute|java|readonlymode|znode\.container)\./;
+
+/** Switches that one exact word turns, and what every other value means. */
+const OTHERWISE: Partial<Record<SettingKey, string>> = {
+  skipACL: "no",
+  leaderServes: "yes",
+  "admin.enableServer": "true",
+};
+
+/** Whether a system property of this name has an effect in ZooKeeper, given that it names a setting. */
+export function isPropertyName(name: string): boolean {
+  const key = name.replace(/^zookeeper\./, "");
+  return !isParsed(key) && (key.startsWith("fsync.") || BARE.test(key) === (key === name));
+}
+
+/**
+ * Judges a setting under a name that ZooKeeper overlooks, and returns whether it counts. It does, since earlier releases took it. But ACLs
+ * that held under ZooKeeper must not fall.
+ */
+export function* underOtherName(name: string, given: Given): Generator<Finding, boolean> {
+  const { key, place } = given;
+  if (key === "skipACL") {
+    yield idle(
+      { ...given, key: name },
+      "ZooKeeper overlooks this name, too, and ACLs hold. The key in zoo.cfg is skipACL",
+    );
+    return false;
+  }
+  yield warning(
+    `${name} counts here, though ZooKeeper overlooks it: write ${key} in zoo.cfg, or leave it out (${place})`,
+  );
+  return true;
+}
+
+/**
+ * What ZooKeeper makes of a value that its setting does not allow: another value, or the default if `value` is undefined. Undefined if
+ * ZooKeeper does not start with it, or would do what this server cannot.
+ */
+export function asJavaReads(key: SettingKey, text: string): { readonly value: string | undefined } | undefined {
+  const { ours, bare, numeric }: Setting = SETTINGS[key];
+  if (ours === true || (isParsed(key) && key !== "metricsProvider.exportJvmInfo")) return undefined;
+  // Java reads "yes" as false. A slip of the pen must not switch a check of certificates off.
+  if (/hostnameVerification$/i.test(key)) return { value: "true" };
+  if (bare !== undefined) return { value: OTHERWISE[key] ?? "false" };
+  if (text === "") return { value: undefined };
+  if (numeric !== true || /^[+-]?\d+$/.test(text)) return undefined;
+  return { value: /^0x[\da-f]+$/i.test(text) ? `${Number(text)}` : undefined };
+}
+
+function isParsed(key: string): boolean {
+  return PARSED_KEYS.includes(key) || PARSED_FAMILIES.test(key);
+}

@@ -1,0 +1,48 @@
+/** Checks values that can only be wrong together. */
+import { FOUR_LETTER_WORDS } from "@rookery/server";
+import type { Chosen } from "./chosen.ts";
+import { type Finding, warning } from "./said.ts";
+import { ELECTION_TIMEOUT_MIN_MS, ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
+import { unknownWords } from "./settings/kinds.ts";
+import { closest } from "./spelling.ts";
+
+export function* checkTogether(chosen: Chosen, ensemble: boolean): Generator<Finding> {
+  const { values } = chosen;
+  const tick = values.tickTime ?? 3000;
+  const { syncLimit = ENSEMBLE_DEFAULTS.syncLimit, electionTimeout } = values;
+  if (ensemble && electionTimeout !== undefined && electionTimeout >= syncLimit * tick) {
+    const product = `${syncLimit} × ${tick} = ${syncLimit * tick} ms`;
+    yield* chosen.blame("electionTimeout", `must be less than syncLimit × tickTime, which is ${product}`);
+  } else if (ensemble && syncLimit * tick <= ELECTION_TIMEOUT_MIN_MS) {
+    const message = `makes syncLimit × tickTime ${syncLimit * tick} ms: it must be more than ${ELECTION_TIMEOUT_MIN_MS} ms`;
+    yield* chosen.blame("tickTime", message);
+  }
+  const least = positive(values.minSessionTimeout) ?? 2 * tick;
+  const most = positive(values.maxSessionTimeout) ?? 20 * tick;
+  if (least > most) {
+    const guilty = positive(values.maxSessionTimeout) === undefined ? "minSessionTimeout" : "maxSessionTimeout";
+    yield* chosen.blame(
+      guilty,
+      `leaves no session timeout: the shortest would be ${least} ms and the longest ${most} ms`,
+    );
+  }
+  if (values["enforce.auth.enabled"] === true && values["enforce.auth.schemes"] === undefined) {
+    yield* chosen.blame("enforce.auth.enabled", "needs enforce.auth.schemes, which says how clients must authenticate");
+  }
+  const words = chosen.origins.get("4lw.commands.whitelist");
+  for (const word of words === undefined ? [] : unknownWords(values["4lw.commands.whitelist"] ?? [])) {
+    const near = closest(word, FOUR_LETTER_WORDS);
+    const message = `${JSON.stringify(word)} is no four-letter word${near === undefined ? "" : `: did you mean ${near}?`}`;
+    if (values.strictConfig === true) yield* chosen.blame("4lw.commands.whitelist", message);
+    else yield warning(`4lw.commands.whitelist: ${message} (${words?.place})`);
+  }
+  const pause = values.outputBytesPause;
+  const limit = values.outputBytesMax;
+  if (pause !== undefined && limit !== undefined && pause > limit) {
+    yield* chosen.blame("outputBytesPause", `must not exceed outputBytesMax (${limit})`);
+  }
+}
+
+function positive(value: number | undefined): number | undefined {
+  return value === undefined || value < 0 ? undefined : value;
+}
