@@ -1,7 +1,10 @@
-import { describe, expect, it } from "vitest";
-import type { Logger } from "../logger.ts";
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { type Logger, SILENT } from "../logger.ts";
 import { auditLine } from "./event.ts";
-import { streamSink } from "./sink.ts";
+import { openAuditSink, streamSink } from "./sink.ts";
 
 describe("an audit log whose reader does not keep up", () => {
   it("loses lines beyond a bound, and the server's log says how many", async () => {
@@ -22,5 +25,44 @@ describe("an audit log whose reader does not keep up", () => {
     sink.write(event);
     await sink.close();
     expect(errors.at(-1)).toEqual({ file: "standard error", lost: 1 });
+  });
+});
+
+describe("an audit log in a file", () => {
+  const options = { format: "text", fileBytesMax: 1000, filesKept: 1 } as const;
+  const event = { user: "ann", operation: "serverStop", result: "invoked" } as const;
+
+  it.each<[string, (file: string) => void]>([
+    ["moved", (file) => renameSync(file, `${file}-1`)],
+    [
+      "replaced",
+      (file) => {
+        renameSync(file, `${file}-1`);
+        writeFileSync(file, "");
+      },
+    ],
+    ["emptied", (file) => truncateSync(file)],
+    ["removed with its folder", (file) => rmSync(dirname(file), { recursive: true })],
+  ])("goes on under its name when the file is %s", async (_, change) => {
+    const file = join(mkdtempSync(join(tmpdir(), "audit-")), "audit.log");
+    onTestFinished(() => rmSync(dirname(file), { recursive: true, force: true }));
+    writeFileSync(file, "\n".repeat(999));
+    const sink = await openAuditSink({ ...options, file }, SILENT);
+    change(file);
+    sink.write(event);
+    await sink.close();
+    expect(readFileSync(file, "utf8")).toMatch(/^.*user=ann.*\n$/);
+  });
+
+  it.runIf(existsSync("/dev/full"))("says at its end how many lines a full disk never took", async () => {
+    const errors: unknown[] = [];
+    const sink = await openAuditSink(
+      { ...options, file: "/dev/full" },
+      { ...SILENT, error: (fields) => errors.push(fields) },
+    );
+    sink.write(event);
+    sink.write(event);
+    await sink.close();
+    expect(errors.at(-1)).toEqual({ file: "/dev/full", lost: 2 });
   });
 });

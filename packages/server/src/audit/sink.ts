@@ -3,11 +3,10 @@
  * number of bytes waits for a disk or a reader that is slow. Lines that do not fit are lost. They are counted, and the server's own log
  * says so.
  */
-import { createWriteStream, type WriteStream } from "node:fs";
-import { mkdir, rename, rm, stat } from "node:fs/promises";
-import { dirname } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import type { Logger } from "../logger.ts";
 import { type AuditEvent, type AuditLog, auditJson, auditLine } from "./event.ts";
+import { AuditFile } from "./file.ts";
 
 export interface AuditSinkOptions {
   /** Undefined means standard error. */
@@ -25,16 +24,18 @@ export interface AuditSink extends AuditLog {
 
 const WAITING_BYTES_MAX = 8 << 20;
 const CLOSE_MS = 2000;
+const RETRY_MS = 5000;
+/** After a write, lines gather for so many milliseconds. So a busy server looks at the file's name a bounded number of times. */
+const GATHER_MS = 5;
 
 /** Rejects with the system's error if the file cannot be written. */
 export async function openAuditSink(options: AuditSinkOptions, logger: Logger): Promise<AuditSink> {
   const { file, format } = options;
   const line = format === "json" ? auditJson : auditLine;
   if (file === undefined) return streamSink(process.stderr, line, logger);
-  await mkdir(dirname(file), { recursive: true });
-  const sink = new FileSink(file, options, line, logger);
-  await sink.open();
-  return sink;
+  const opened = new AuditFile(file, options.fileBytesMax, options.filesKept);
+  await opened.open();
+  return new FileSink(opened, line, logger);
 }
 
 /** Writes to a stream that somebody else owns and closes. */
@@ -68,8 +69,9 @@ class Losses {
     this.file = file;
   }
 
-  add(): void {
-    if (this.lost++ === 0)
+  add(lines = 1): void {
+    this.lost += lines;
+    if (lines > 0 && this.lost === lines)
       this.logger.error({ file: this.file }, "what takes the audit log does not keep up: lines of it are lost");
   }
 
@@ -81,113 +83,59 @@ class Losses {
 }
 
 class FileSink implements AuditSink {
-  private readonly file: string;
-  private readonly options: AuditSinkOptions;
+  private readonly file: AuditFile;
   private readonly line: (event: AuditEvent, at: Date) => string;
   private readonly logger: Logger;
-  private stream: WriteStream | undefined;
-  private fileBytes = 0;
-  /** Lines that wait while a new file is begun. */
-  private waiting: string[] = [];
-  private waitingBytes = 0;
-  private changing = false;
   private readonly losses: Losses;
+  /** What is being written, and the lines that have come since. A write that fails loses neither. */
+  private batch = Buffer.alloc(0);
+  private waiting = "";
+  private writing: Promise<void> | undefined;
+  private closed = false;
 
-  constructor(file: string, options: AuditSinkOptions, line: FileSink["line"], logger: Logger) {
+  constructor(file: AuditFile, line: FileSink["line"], logger: Logger) {
     this.file = file;
-    this.options = options;
     this.line = line;
     this.logger = logger;
-    this.losses = new Losses(logger, file);
-  }
-
-  async open(): Promise<void> {
-    const stream = createWriteStream(this.file, { flags: "a", mode: 0o640 });
-    await new Promise<void>((resolve, reject) => {
-      stream.once("open", () => resolve());
-      stream.once("error", reject);
-    });
-    stream.on("error", (error) => {
-      if (this.stream !== stream) return;
-      this.stream = undefined;
-      this.logger.error(
-        { file: this.file, error: error.message },
-        "the audit log cannot be written; it is tried again",
-      );
-      setTimeout(() => void this.change(false), RETRY_MS).unref();
-    });
-    this.fileBytes = (await stat(this.file)).size;
-    this.stream = stream;
+    this.losses = new Losses(logger, file.path);
   }
 
   write(event: AuditEvent): void {
-    const text = this.line(event, new Date());
-    const { stream } = this;
-    if ((stream?.writableLength ?? 0) + this.waitingBytes > WAITING_BYTES_MAX) {
+    if (this.closed || this.batch.length + this.waiting.length > WAITING_BYTES_MAX) {
       this.losses.add();
       return;
     }
-    if (stream === undefined || this.changing) {
-      this.waiting.push(text);
-      this.waitingBytes += text.length;
-      return;
-    }
     this.losses.tell();
-    stream.write(text);
-    this.fileBytes += text.length;
-    if (this.fileBytes >= this.options.fileBytesMax) void this.change(true);
+    this.waiting += this.line(event, new Date());
+    this.writing ??= this.writeAll();
   }
 
-  /** Begins a new file, or opens the same one again. */
-  private change(rotate: boolean): Promise<void> {
-    if (!this.changing) this.changed = this.begin(rotate);
-    return this.changed;
-  }
-
-  private changed: Promise<void> = Promise.resolve();
-
-  private async begin(rotate: boolean): Promise<void> {
-    this.changing = true;
-    try {
-      const { stream } = this;
-      if (stream !== undefined) await new Promise<void>((resolve) => stream.end(resolve));
-      if (rotate) await this.rotate();
-      await this.open();
-    } catch (error) {
-      this.logger.error(
-        { file: this.file, error: (error as Error).message },
-        "the audit log cannot be opened; it is tried again",
-      );
-      this.stream = undefined;
-      setTimeout(() => void this.change(false), RETRY_MS).unref();
+  private async writeAll(): Promise<void> {
+    while (!this.closed && this.batch.length + this.waiting.length > 0) {
+      if (this.batch.length === 0) [this.batch, this.waiting] = [Buffer.from(this.waiting), ""];
+      try {
+        this.batch = this.batch.subarray(await this.file.append(this.batch));
+        if (this.batch.length === 0) await this.file.rotateIfLong();
+        await pause(GATHER_MS);
+      } catch (error) {
+        const fields = { file: this.file.path, error: (error as Error).message };
+        this.logger.error(fields, "the audit log cannot be written; it is tried again");
+        await this.file.close().catch(() => {});
+        await pause(RETRY_MS, undefined, { ref: false });
+      }
     }
-    this.changing = false;
-    if (this.stream === undefined) return;
-    const text = this.waiting.join("");
-    this.waiting = [];
-    this.waitingBytes = 0;
-    this.stream.write(text);
-    this.fileBytes += text.length;
-  }
-
-  private async rotate(): Promise<void> {
-    const { file, options } = this;
-    if (options.filesKept === 0) await rm(file, { force: true });
-    for (let number = options.filesKept; number > 0; number--) {
-      const from = number === 1 ? file : `${file}.${number - 1}`;
-      await rename(from, `${file}.${number}`).catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== "ENOENT") throw error;
-      });
-    }
+    this.writing = undefined;
   }
 
   async close(): Promise<void> {
-    const late = new Promise<void>((resolve) => setTimeout(resolve, CLOSE_MS).unref());
-    // Lines that wait for a new file are written to it first.
-    const end = this.changed.then(() => new Promise<void>((resolve) => this.stream?.end(resolve) ?? resolve()));
-    await Promise.race([end, late]);
+    if (this.closed) return;
+    const patience = new AbortController();
+    const late = pause(CLOSE_MS, undefined, { signal: patience.signal });
+    await Promise.race([this.writing, late]);
+    this.closed = true;
+    await Promise.race([this.file.close().catch(() => {}), late]);
+    patience.abort();
+    this.losses.add(`${this.batch}${this.waiting}`.split("\n").length - 1);
     this.losses.tell();
   }
 }
-
-const RETRY_MS = 5000;

@@ -1,0 +1,74 @@
+/**
+ * The file of the audit log. It is replaced by a new one when it is long. Another program, such as logrotate, may also move, remove or empty
+ * it at any time, and need not send a signal. Calls must not overlap.
+ */
+import type { Stats } from "node:fs";
+import { type FileHandle, mkdir, open, rename, rm, stat } from "node:fs/promises";
+import { dirname } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+
+/** How long the program that has moved the file may take to make the next one, in milliseconds. logrotate puts aside one that it finds. */
+const MOVING_MS = 250;
+
+export class AuditFile {
+  readonly path: string;
+  private readonly bytesMax: number;
+  private readonly kept: number;
+  private opened: { readonly handle: FileHandle; readonly stats: Stats } | undefined;
+  private bytes = 0;
+
+  constructor(path: string, bytesMax: number, kept: number) {
+    this.path = path;
+    this.bytesMax = bytesMax;
+    this.kept = kept;
+  }
+
+  /** The file that has the name now. */
+  async open(): Promise<FileHandle> {
+    if (this.opened !== undefined) {
+      const { handle, stats } = this.opened;
+      const named = await stat(this.path).catch(() => undefined);
+      if (named?.ino === stats.ino && named.dev === stats.dev) return handle;
+      await this.close();
+      await pause(MOVING_MS);
+    }
+    await mkdir(dirname(this.path), { recursive: true });
+    const handle = await open(this.path, "a", 0o640);
+    this.opened = { handle, stats: await handle.stat() };
+    return handle;
+  }
+
+  /** Resolves to the number of bytes that are in the file. The caller offers the others again. */
+  async append(bytes: Buffer): Promise<number> {
+    const handle = await this.open();
+    const { bytesWritten } = await handle.write(bytes);
+    const stats = await handle.stat();
+    // A path below /dev, such as /dev/stdout, is not ours to rotate.
+    if (!stats.isFile() || /^\/(dev\/(?!shm\/)|proc\/)/.test(this.path)) return bytesWritten;
+    this.bytes = stats.size;
+    // The file was removed between the look at its name and the write.
+    if (stats.nlink === 0 && (await this.open()) !== handle) return 0;
+    return bytesWritten;
+  }
+
+  async rotateIfLong(): Promise<void> {
+    if (this.bytes < this.bytesMax) return;
+    const { path, kept } = this;
+    await this.close();
+    if (kept === 0) await rm(path, { force: true });
+    for (let number = kept; number > 0; number--) {
+      const from = number === 1 ? path : `${path}.${number - 1}`;
+      await rename(from, `${path}.${number}`).catch((error: NodeJS.ErrnoException) => {
+        if (error.code !== "ENOENT") throw error;
+      });
+    }
+    await this.open();
+  }
+
+  async close(): Promise<void> {
+    const { opened } = this;
+    this.opened = undefined;
+    this.bytes = 0;
+    await opened?.handle.close();
+  }
+}
