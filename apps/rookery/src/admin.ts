@@ -56,6 +56,7 @@ export async function openOperatorPorts(
       rateLimitMs: values["admin.rateLimiterIntervalInMS"],
       snapshotEnabled: values["admin.snapshot.enabled"],
       restoreEnabled: values["admin.restore.enabled"],
+      behindProxy: values["IPAuthenticationProvider.usexforwardedfor"],
       hosts,
       exportProcess,
       consoleFolder: CONSOLE_FOLDER,

@@ -376,6 +376,7 @@ describe("an ensemble", () => {
       syncLimit: 5,
       electionTimeoutMs: undefined,
       listenOnAllIps: false,
+      multiAddress: false,
       standaloneEnabled: true,
       readOnly: false,
       localSessions: false,

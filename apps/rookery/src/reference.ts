@@ -95,7 +95,7 @@ An existing \`zoo.cfg\` works as it is, of a standalone server and of an ensembl
 - Keys that say how the Java server does its work (\`snapCount\`, \`autopurge.*\`, \`commitProcessor.*\`,
   \`cnxTimeout\`, \`tcpKeepAlive\` …) are accepted and have no effect. One line each says at the start what there is in their place, and
   so does \`--show-config\`. What is said of ensembles (\`initLimit\`, \`syncLimit\` …) to a server that runs alone is told at level info.
-- Keys that would change what the server does, if it could do that yet, are refused with what to do: several addresses in a \`server.N\` (with \`|\`), \`oraclePath\`, and others. \`electionAlg\` must be 3.
+- Keys that would change what the server does, if it could do that yet, are refused with what to do: \`oraclePath\` and others. \`electionAlg\` must be 3.
 - A wrong value that ZooKeeper starts with counts as it does there, with a warning: \`skipACL=true\` is \`no\`, \`audit.enable=yes\` is \`false\`, and
   \`jute.maxbuffer=4M\` is the default. A check of host names stays on. \`--strict-config\` refuses these values. An empty value, as in \`superUser=\`, sets nothing.
 - \`zookeeper.KEY\` in the file has no effect in ZooKeeper. Here it counts as \`KEY\`, with a warning. \`zookeeper.skipACL\` never counts.

@@ -72,7 +72,7 @@ export const NUMBERED: Readonly<Record<NumberedKey, NumberedSetting>> = {
     fallback: "none: a standalone server",
     help:
       "A server of the ensemble, and its id; say all of them, this one included. The first port is for " +
-      "the other servers, the second is only told to clients that ask, and the last is for clients.",
+      "the other servers, the second is only told to clients that ask, and the last is for clients. A | stands between several addresses.",
   },
   weight: {
     flag: "--weight",

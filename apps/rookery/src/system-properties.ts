@@ -37,10 +37,10 @@ export function isPropertyName(name: string): boolean {
  */
 export function* underOtherName(name: string, given: Given): Generator<Finding, boolean> {
   const { key, place } = given;
-  if (key === "skipACL") {
+  if (key === "skipACL" || key === "IPAuthenticationProvider.usexforwardedfor") {
     yield idle(
       { ...given, key: name },
-      "ZooKeeper overlooks this name, too, and ACLs hold. The key in zoo.cfg is skipACL",
+      `ZooKeeper overlooks this name, too, and ACLs hold. The key in zoo.cfg is ${key}`,
     );
     return false;
   }

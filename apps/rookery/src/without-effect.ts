@@ -59,7 +59,7 @@ export const WITHOUT_EFFECT: readonly (readonly [keys: string, why: string])[] =
   ],
   ["leaderConnectDelayDuringRetryMs", "servers that are lost are tried again after a moment"],
   ["tcpKeepAlive clientTcpKeepAlive", "heartbeats notice connections that are dead"],
-  ["multiAddress.", "a server has one address; a name may lead to several"],
+  ["multiAddress.", "the addresses of a server are called in turn, without a ping before"],
   [
     "netty.advancedFlowControl.enabled",
     "a client that does not read its replies is not read either (outputBytesPause)",

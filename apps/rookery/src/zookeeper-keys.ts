@@ -70,11 +70,6 @@ const RULES: readonly Rule[] = [
   { key: "client.secure", judge: () => ({ type: "no-effect", why: OF_CLIENTS }) },
   { key: "fips-mode", judge: fipsMode },
 
-  {
-    key: "IPAuthenticationProvider.usexforwardedfor",
-    judge: unless("false", "X-Forwarded-For is not supported: the ip scheme uses the address of the connection"),
-  },
-
   { key: "emulate353TTLNodes", judge: unless("false", "the encoding of ZooKeeper 3.5.3 is not supported") },
   { key: "controllerPort", judge: refuse("fault injection from outside is not supported") },
   { key: "testingonly.", judge: refuse("test settings of ZooKeeper's are not supported") },

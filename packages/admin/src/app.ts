@@ -9,6 +9,7 @@ import { addConsole, type Console } from "./console/console.ts";
 import type { AdminEnv, Attached } from "./env.ts";
 import { guard } from "./guard.ts";
 import { healthOf } from "./health.ts";
+import { subjectOf } from "./http.ts";
 import { type Json, writeJson } from "./json.ts";
 import { answerMetrics } from "./metrics/app.ts";
 import type { AdminOptions } from "./options.ts";
@@ -32,23 +33,32 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
   app.use(guard(options.hosts, (path) => commands.find(nameIn(path, commandUrl))?.changes === true));
   app.get("/metrics", () => answerMetrics(attached.port, options.exportProcess));
 
-  for (const name of ["livez", "readyz"] as const) {
-    app.get(`/${name}`, (context) => {
-      const { port, stage } = attached;
-      const asker = context.req.query("for") ?? "clients";
-      if (asker !== "clients" && asker !== "members")
-        return context.text(`for=${JSON.stringify(asker.slice(0, 100))}: must be clients or members\n`, 400);
-      const starting = { name: "leader", ok: false, why: stage };
-      const checks = port?.health(asker) ?? [{ name: "process", ok: true, why: undefined }, starting];
-      const { status, text } = healthOf(name, checks, context.req.query("verbose") !== undefined);
-      return context.text(text, status);
-    });
-  }
+  const health = (name: "livez" | "readyz") => (context: Context<AdminEnv>) => {
+    const { port, stage } = attached;
+    const asker = context.req.query("for") ?? "clients";
+    if (asker !== "clients" && asker !== "members")
+      return context.text(`for=${JSON.stringify(asker.slice(0, 100))}: must be clients or members\n`, 400);
+    const starting = { name: "leader", ok: false, why: stage };
+    const checks = port?.health(asker) ?? [{ name: "process", ok: true, why: undefined }, starting];
+    const { status, text } = healthOf(name, checks, context.req.query("verbose") !== undefined);
+    return context.text(text, status);
+  };
+  // HAProxy asks with OPTIONS unless it is told a method, and for / unless it is told a path.
+  app.on(["GET", "OPTIONS"], "/livez", health("livez"));
+  app.on(["GET", "OPTIONS"], "/readyz", health("readyz"));
+  app.options("/", health("readyz"));
+  app.on("OPTIONS", ["/metrics", commandUrl, `${commandUrl}/*`], (context) => context.text(""));
 
   const permitOf = (context: Context<AdminEnv>): Permit | "missing" | "too many" => {
-    const address = context.env.incoming.socket.remoteAddress?.replace(/^::ffff:/, "") ?? "";
+    const { socket } = context.env.incoming;
+    // The proxy writes the last address. The caller may have written the others.
+    const forwarded =
+      options.behindProxy === true ? context.req.header("x-forwarded-for")?.split(",").at(-1) : undefined;
+    const address = (forwarded ?? socket.remoteAddress ?? "").trim().replace(/^::ffff:/, "");
     const { port } = attached;
-    return port === undefined ? "denied" : authentication.permit(port, context.req.header("authorization"), address);
+    return port === undefined
+      ? "denied"
+      : authentication.permit(port, context.req.header("authorization"), address, subjectOf(socket));
   };
   addSnapshots(app, options, attached, permitOf, nowMs);
 
@@ -62,6 +72,8 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
     if (port === undefined) return answer(200, { command: name, error: NOT_SERVING });
     const body = req.method === "POST" ? await bodyOf(context) : undefined;
     if (body === TOO_LONG) return answer(413, { command: name, error: `the body is longer than ${BODY_MAX} bytes` });
+    if (req.method === "POST" && !context.env.incoming.complete)
+      return answer(400, { command: name, error: "the body broke off" });
     const permit = () => permitOf(context);
     const query = new URL(req.url).searchParams;
     const { status, json } = await commands.run({ method: req.method, name, port, options, query, body, permit });
@@ -85,17 +97,17 @@ function nameIn(path: string, commandUrl: string): string {
 
 const TOO_LONG = Symbol("the body is too long");
 
-/** The body as JSON. Undefined if there is no body, or if it is not JSON. */
+/** The body as JSON. Undefined if there is no body, if it breaks off, or if it is not JSON. */
 async function bodyOf({ env }: Context<AdminEnv>): Promise<unknown> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  // Without this option, a body that is too long would close the connection, and nobody would read why.
-  for await (const chunk of env.incoming.iterator({ destroyOnReturn: false })) {
-    chunks.push(chunk as Buffer);
-    bytes += (chunk as Buffer).length;
-    if (bytes > BODY_MAX) return TOO_LONG;
-  }
   try {
+    // Without this option, a body that is too long would close the connection, and nobody would read why.
+    for await (const chunk of env.incoming.iterator({ destroyOnReturn: false })) {
+      chunks.push(chunk as Buffer);
+      bytes += (chunk as Buffer).length;
+      if (bytes > BODY_MAX) return TOO_LONG;
+    }
     return JSON.parse(Buffer.concat(chunks).toString("utf8"));
   } catch {
     return undefined;

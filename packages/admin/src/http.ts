@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo, Socket } from "node:net";
 import { getRequestListener } from "@hono/node-server";
 import type { SecurePort } from "@rookery/server";
+import { listenOnce } from "@rookery/server/internal";
 import type { Hono } from "hono";
 import type { AdminEnv } from "./env.ts";
 import { Share } from "./share.ts";
@@ -32,17 +33,23 @@ export interface HttpServer {
 export async function serveHttp(app: Hono<AdminEnv>, options: HttpOptions): Promise<HttpServer> {
   const listener = getRequestListener(app.fetch as Parameters<typeof getRequestListener>[0], {
     overrideGlobalObjects: false,
+    // HTTP/1.0 needs no Host header, and load balancers send none.
+    hostname: "localhost",
   });
   const share = new Share(() => performance.now(), cpuMs);
   const server = createServer(
     { keepAliveTimeout: options.idleTimeoutMs, headersTimeout: HEADERS_MS, requestTimeout: REQUEST_MS },
-    (request, response) => admit(share, listener, request, response),
+    (request, response) => {
+      response.on("timeout", () => onIdle(request, options.idleTimeoutMs));
+      admit(share, listener, request, response);
+    },
   );
   if (options.secure !== undefined) putBefore(server, options.secure);
   server.maxConnections = CONNECTIONS_MAX;
   server.setTimeout(options.idleTimeoutMs);
   try {
-    await listen(server, options);
+    await listenOnce(server, { host: options.address, port: options.port });
+    server.on("error", () => {});
   } catch (error) {
     options.secure?.close();
     throw error;
@@ -66,7 +73,25 @@ function putBefore(server: Server, secure: SecurePort): void {
   const [serve] = server.listeners("connection") as ((this: Server, socket: Socket) => void)[];
   if (serve === undefined) throw new Error("Node's HTTP server does not listen for connections");
   server.off("connection", serve);
-  server.on("connection", (socket: Socket) => secure.accept(socket, (stream) => serve.call(server, stream)));
+  server.on("connection", (socket: Socket) =>
+    secure.accept(socket, (stream, subject) => {
+      subjects.set(stream, subject);
+      serve.call(server, stream);
+    }),
+  );
+}
+
+const subjects = new WeakMap<Socket, string | undefined>();
+
+/** The name in the trusted certificate that the caller has shown, if any. */
+export function subjectOf(socket: Socket): string | undefined {
+  return subjects.get(socket);
+}
+
+/** Closes a connection whose caller does not send or read. The time in which the server works on a request does not count. */
+function onIdle({ socket, complete, readableLength }: IncomingMessage, idleTimeoutMs: number): void {
+  if (socket.writableLength > 0 || (!complete && readableLength === 0)) socket.destroy();
+  else socket.setTimeout(idleTimeoutMs);
 }
 
 function isProbe({ url = "" }: IncomingMessage): boolean {
@@ -107,15 +132,4 @@ function admit(share: Share, listener: Listener, request: IncomingMessage, respo
 async function answer(listener: Listener, request: IncomingMessage, response: ServerResponse): Promise<void> {
   if (response.destroyed) return;
   await listener(request, response);
-}
-
-function listen(server: Server, { address, port }: HttpOptions): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    server.listen({ host: address === "*" ? undefined : address, port }, () => {
-      server.off("error", reject);
-      server.on("error", () => {});
-      resolve();
-    });
-  });
 }

@@ -22,6 +22,8 @@ export interface AdminOptions {
   readonly restoreEnabled: boolean;
   /** Names by which browsers may reach this port, besides addresses, `localhost` and the machine's own name. */
   readonly hosts: readonly string[];
+  /** Whether the last address in X-Forwarded-For counts as the caller's. IPAuthenticationProvider.usexforwardedfor */
+  readonly behindProxy?: boolean;
   /** Whether `/metrics` also has metrics of the process. metricsProvider.exportJvmInfo */
   readonly exportProcess: boolean;
   /** The folder of the console's built page; undefined if there is none. */

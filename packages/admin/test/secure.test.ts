@@ -71,6 +71,22 @@ describe("the admin port over TLS", () => {
     }
   });
 
+  it("knows a caller by the certificate, and never by a name in the header", async () => {
+    const of = (commonName: string) => pemPair(issue(authority, { commonName, ...validity }));
+    const { admin, connect } = await run(
+      { x509SuperUser: "CN=boss", secureClientPort: 0, tls: { keyStore, trustStore } },
+      { secure: await open({ clientAuth: "want" }) },
+    );
+    await (await connect()).setAcl("/", [{ scheme: "x509", id: "CN=prometheus", perms: 31 }]);
+    const snapshot = (how: RequestOptions, authorization = "x509") =>
+      ask(admin.address.port, "/commands/snapshot", { ...how, headers: { authorization } });
+    // This server takes no snapshots, and says so to those who may ask.
+    for (const allowed of [caller, of("boss")]) expect(await snapshot(allowed)).toContain("not ready");
+    expect(await snapshot(of("other"), "x509 CN=boss")).toContain("Not authorized");
+    expect(await snapshot({}, "x509 CN=boss")).toContain("Not authenticated");
+    await expect(snapshot(pemPair(createAuthority({ commonName: "boss", ...validity })))).rejects.toThrow();
+  });
+
   it("is not opened where nobody could have a good certificate", async () => {
     await expect(open({ trustStore: undefined, clientAuth: "need" })).rejects.toThrow("no trust store says");
     await expect(open({ keyStore: join(folder, "none.pem") })).rejects.toThrow("it does not exist");

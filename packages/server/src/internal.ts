@@ -3,6 +3,8 @@
  * whole ensembles on a clock, network and disk of their own. It also has the functions that make certificates and open key stores, and
  * ports for tests that start programs.
  */
+
+export { addressesOf } from "./ensemble/addresses.ts";
 export { tellingOf } from "./ensemble/configuration-data.ts";
 export { membership, type Placed, sidOf } from "./ensemble/members.ts";
 export { othersIn } from "./member/belonging.ts";
@@ -14,6 +16,7 @@ export { keepsMembers } from "./member/membership.ts";
 export { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "./member/peers.ts";
 export type { Runtime, Timer, Transport } from "./member/ports.ts";
 export { ConsensusError } from "./member/replication.ts";
+export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
 export { type Credential, createAuthority, issue, pemPair, type Wanted } from "./secure/certificates.ts";
 export { opensslCiphers } from "./secure/cipher-suites.ts";

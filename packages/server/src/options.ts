@@ -17,6 +17,12 @@ export interface EnsembleMember {
   readonly peerPort: number;
   /** The second port of the line. Elections use the first port, too. This one is only told to clients that ask for the configuration. */
   readonly electionPort: number;
+  /** The addresses on further networks, which stand behind a `|` in the line. */
+  readonly otherAddresses?: readonly {
+    readonly host: string;
+    readonly peerPort: number;
+    readonly electionPort: number;
+  }[];
   /** Where clients reach the server, if the line says so; otherwise undefined. */
   readonly clientHost: string | undefined;
   readonly clientPort: number | undefined;
@@ -34,6 +40,8 @@ export interface EnsembleOptions {
   readonly sid: number;
   /** Every server, including this one, by sid. */
   readonly members: readonly EnsembleMember[];
+  /** Whether a `reconfig` may give a server several addresses, which earlier releases cannot read. zoo.cfg: multiAddress.enabled */
+  readonly multiAddress?: boolean;
   /** How many ticks a follower may synchronise without progress. */
   readonly initLimit: number;
   /** After how many ticks a silent peer is given up. This also bounds `electionTimeoutMs`. */

@@ -3,6 +3,7 @@ import { randomInt } from "node:crypto";
 import type { AddressInfo } from "node:net";
 import { type StorageEngine, StorageError } from "@rookery/storage";
 import type { AuditLog } from "./audit/event.ts";
+import { hostsOf } from "./ensemble/addresses.ts";
 import { type Logger, SILENT } from "./logger.ts";
 import { configHash, configurationOf } from "./member/boot.ts";
 import { fetchState } from "./member/lost-state.ts";
@@ -11,13 +12,7 @@ import type { PeerNetwork } from "./member/peers.ts";
 import type { AnswerWord } from "./net/connection.ts";
 import { isEveryAddress } from "./net/listen.ts";
 import { type ClientAddresses, Listener } from "./net/listener.ts";
-import {
-  DEFAULT_OPTIONS,
-  type EnsembleMember,
-  type EnsembleOptions,
-  type ServerOptions,
-  type SettledOptions,
-} from "./options.ts";
+import { DEFAULT_OPTIONS, type EnsembleOptions, type ServerOptions, type SettledOptions } from "./options.ts";
 import { peerBoundsFor } from "./peer/peer-bounds.ts";
 import { PeerMesh } from "./peer/peer-mesh.ts";
 import { PeerSecurity } from "./peer/peer-security.ts";
@@ -134,7 +129,6 @@ async function meshOf(
   const { sid, members, listenOnAllIps } = ensemble;
   const self = members.find((member) => member.sid === sid);
   if (self === undefined) throw new Error(`server ${sid} is not one of the ensemble's`);
-  const hostsOf = (all: readonly EnsembleMember[]) => all.map(({ host }) => host);
   const login = ensemble.sasl === undefined ? undefined : await PeerLogin.open(ensemble.sasl, hostsOf(members));
   const security = await peerTls(ensemble, logger);
   return new PeerMesh({
@@ -144,6 +138,7 @@ async function meshOf(
     onMembers: (all) => login?.admit(hostsOf([...all, ...members])),
     sid,
     members,
+    multiAddress: ensemble.multiAddress === true,
     guests: reconfigEnabled || autoJoin,
     bootId,
     clusterId: () => engine.meta.clusterId,

@@ -74,6 +74,12 @@ export const ADMIN = {
       "Whether the admin command restore puts a snapshot in the place of the data of a server that runs alone, for who may do " +
       "everything at the root.",
   }),
+  "IPAuthenticationProvider.usexforwardedfor": setting(trueOrFalse(), {
+    group: "Admin port",
+    to: "program",
+    fallback: "false",
+    help: "Whether Authorization: ip takes the last address of X-Forwarded-For. Only for a port that nobody but the proxy can reach.",
+  }),
   "admin.hosts": setting(kind(z.string().transform(names), "host names with commas between them, or *", "names"), {
     group: "Admin port",
     to: "program",

@@ -10,6 +10,7 @@ export const ENSEMBLE_DEFAULTS: EnsembleDefaults = {
   syncLimit: 5,
   electionTimeoutMs: undefined,
   listenOnAllIps: false,
+  multiAddress: false,
   readOnly: false,
   localSessions: false,
   localSessionsUpgrading: false,
@@ -117,6 +118,12 @@ export const ENSEMBLE = {
     to: "ensemble.listenOnAllIps",
     fallback: "false",
     help: "Listen for the other servers on every address instead of the host's of the own server.N line.",
+  }),
+  "multiAddress.enabled": setting(trueOrFalse(), {
+    group: "Ensemble",
+    to: "ensemble.multiAddress",
+    fallback: "false",
+    help: "Whether a reconfig may bring the first server with several addresses. Lines in the settings may always have them.",
   }),
   leaderServes: setting(oneOf(["yes", "no"], "yes"), {
     group: "Ensemble",

@@ -1,5 +1,6 @@
 /** Addresses as ZooKeeper's admin port prints them. */
 import type { EnsembleMember, EnsembleOptions } from "@rookery/server";
+import { addressesOf } from "@rookery/server/internal";
 import type { JsonObject } from "../json.ts";
 
 export function addressText(host: string, port: number): string {
@@ -10,19 +11,27 @@ export function memberAt({ members }: EnsembleOptions, sid: number): EnsembleMem
   return members.find((member) => member.sid === sid);
 }
 
-/** A ZooKeeper server can have several addresses. Here a server has one, and nobody tries whether it can be reached. */
-export function multipleAddress(host: string, port: number): JsonObject {
-  const address = addressText(host, port);
+type Port = "peerPort" | "electionPort";
+
+export function addressTexts(member: EnsembleMember, port: Port): string[] {
+  return addressesOf(member).map((address) => addressText(address.host, address[port]));
+}
+
+/** Nobody tries for this report whether an address can be reached. */
+export function multipleAddress(member: EnsembleMember, port: Port): JsonObject {
+  const first = addressText(member.host, member[port]);
+  const all = addressTexts(member, port);
+  const ports = [...new Set(addressesOf(member).map((address) => address[port]))];
   return {
     empty: false,
-    all_addresses: [address],
-    wildcard_addresses: [`0.0.0.0:${port}`],
-    all_ports: [port],
-    all_host_strings: [host],
-    reachable_address: address,
-    all_reachable_addresses: [address],
-    all_reachable_addresses_or_all: [address],
-    reachable_or_one: address,
-    one: address,
+    all_addresses: all,
+    wildcard_addresses: ports.map((number) => `0.0.0.0:${number}`),
+    all_ports: ports,
+    all_host_strings: [...new Set(addressesOf(member).map(({ host }) => host))],
+    reachable_address: first,
+    all_reachable_addresses: all,
+    all_reachable_addresses_or_all: all,
+    reachable_or_one: first,
+    one: first,
   };
 }

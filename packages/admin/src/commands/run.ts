@@ -44,7 +44,8 @@ export class Commands {
         return refused(primary, error, status);
       }
     }
-    if (call.method !== command.method) return refused(primary, `${primary} is asked with ${command.method}`, 405);
+    const method = call.method === "HEAD" && !command.changes ? "GET" : call.method;
+    if (method !== command.method) return refused(primary, `${primary} is asked with ${command.method}`, 405);
     const answer = await command.run(call);
     if (answer instanceof Refusal) return refused(primary, answer.error, answer.status);
     return { status: 200, json: new Pairs(withEnd(answer, primary)) };

@@ -2,7 +2,7 @@
 import type { AdminPort, ConfigurationFacts, ConnectionFacts, LearnerFacts, Sizes } from "@rookery/server";
 import { valuesOf } from "@rookery/server";
 import { Decimal, type Json, type JsonObject, jsonOf, List, Pairs } from "../json.ts";
-import { addressText, memberAt, multipleAddress } from "./addresses.ts";
+import { addressText, addressTexts, memberAt, multipleAddress } from "./addresses.ts";
 import { type Answer, type Asked, type Command, Refusal, telling } from "./command.ts";
 
 export const ZOOKEEPER_COMMANDS: readonly Command[] = [
@@ -224,8 +224,8 @@ function votingView({ port }: Asked): Answer {
   const view = voters.map((member): readonly [string, Json] => [
     `${member.id ?? member.sid}`,
     {
-      server_addresses: [addressText(member.host, member.peerPort)],
-      election_addresses: [addressText(member.host, member.electionPort)],
+      server_addresses: addressTexts(member, "peerPort"),
+      election_addresses: addressTexts(member, "electionPort"),
       client_address: clientAddress(member.clientHost, member.clientPort),
       learner_type: member.role,
     },
@@ -262,8 +262,8 @@ function zabState({ port }: Asked): Answer {
   return {
     myid: self.id ?? self.sid,
     is_leader: facts.mode === "leader",
-    quorum_address: multipleAddress(self.host, self.peerPort),
-    election_address: multipleAddress(self.host, self.electionPort),
+    quorum_address: multipleAddress(self, "peerPort"),
+    election_address: multipleAddress(self, "electionPort"),
     client_address: addressText(self.clientHost ?? "0.0.0.0", self.clientPort ?? clientPort),
     voting: self.role === "participant",
     last_zxid: `0x${facts.zxid.toString(16)}`,

@@ -23,6 +23,7 @@ export function makeMetricsApp({ hosts, exportProcess }: MetricsOptions, attache
   const app = new Hono<AdminEnv>();
   app.use(guard(hosts, () => false));
   app.get("/metrics", () => answerMetrics(attached.port, exportProcess));
+  app.options("/metrics", (context) => context.text(""));
   app.notFound((context: Context<AdminEnv>) => context.text("Nothing is here but /metrics.\n", 404));
   return app;
 }

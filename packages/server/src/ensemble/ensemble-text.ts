@@ -1,5 +1,6 @@
 /** The members of the ensemble as clients read them at /zookeeper/config. Source: specification §7.5. */
 import type { EnsembleMember } from "../options.ts";
+import { addressesOf } from "./addresses.ts";
 import { membership } from "./members.ts";
 
 /** The zxid of the configuration that the settings of the servers have given. */
@@ -44,12 +45,13 @@ function idOf({ sid, id = sid }: EnsembleMember): number {
 }
 
 function serverLine(member: EnsembleMember): string {
-  const { role, host, peerPort, electionPort, clientHost, clientPort } = member;
+  const { role, clientHost, clientPort } = member;
   const { secureClientHost, secureClientPort } = member;
   const bracketed = (name: string) => (name.includes(":") ? `[${name}]` : name);
   const place = (name: string | undefined, port: number) => `${bracketed(name ?? "0.0.0.0")}:${port}`;
   const client = clientPort === undefined ? "" : `;${place(clientHost, clientPort)}`;
   const secure =
     secureClientPort === undefined ? "" : `${client === "" ? ";" : ""};${place(secureClientHost, secureClientPort)}`;
-  return `${bracketed(host)}:${peerPort}:${electionPort}:${role}${client}${secure}`;
+  const own = addressesOf(member).map(({ host, peerPort, electionPort }) => `${place(host, peerPort)}:${electionPort}`);
+  return `${own.join("|")}:${role}${client}${secure}`;
 }

@@ -3,6 +3,7 @@
  * come from an operator's settings, or from a client that changes the ensemble.
  */
 import type { EnsembleMember } from "../options.ts";
+import { addressesOf } from "./addresses.ts";
 import { parseServerLine, type ServerLine } from "./server-line.ts";
 
 /** One line. Its key is complete, such as `server.1`. */
@@ -214,13 +215,16 @@ function checkAddresses<L extends Line>(members: readonly Placed<L>[], problems:
       },
     ],
   ];
+  const all = members.flatMap(({ member, given }) =>
+    addressesOf(member).map((address) => ({ member: { ...member, ...address }, given })),
+  );
   for (const [what, addressOf] of uses) {
     const seen = new Map<string, L>();
-    for (const { member, given } of members) {
+    for (const { member, given } of all) {
       const address = addressOf(member)?.toLowerCase();
       if (address === undefined) continue;
       const other = seen.get(address);
-      if (other === undefined) seen.set(address, given);
+      if (other === undefined || other === given) seen.set(address, given);
       else
         problems.push({
           ...given,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { linesOf, membersIn } from "./ensemble-text.ts";
 import { parseServerLine } from "./server-line.ts";
 
 const NOWHERE = { clientHost: undefined, clientPort: undefined };
@@ -61,8 +62,16 @@ describe("a server line", () => {
     expect(parseServerLine("zk1:2888:3888;1;2;3")).toMatch(/^must be HOST:PORT:PORT/);
   });
 
+  it("may have several addresses, which the log keeps and no other server has", () => {
+    expect(linesOf(membersIn("server.1=a:1:2:observer | [::2]:3:4|a:1:2;5"))).toBe(
+      "server.1=a:1:2|[::2]:3:4:observer;0.0.0.0:5",
+    );
+    expect(() => membersIn("server.1=a:1:2|c:1:2\nserver.2=b:1:2|c:1:3")).toThrow("has the first port of server.1");
+  });
+
   it("is refused with its reason when it asks for what is not there", () => {
-    expect(parseServerLine("zk1:2888:3888|zk1b:2889:3889;2181")).toMatch(/^several addresses of one server/);
+    expect(parseServerLine("a:1:2:observer|b:1:2:participant")).toBe("must have the same role at all its addresses");
+    expect(parseServerLine("a:1:2|b")).toMatch(/^must be HOST/);
     expect(parseServerLine("zk1:2888:3888:leader")).toBe("the role must be participant or observer, not leader");
   });
 

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { networkInterfaces } from "node:os";
 import { afterEach, describe, expect, it } from "vitest";
 import { type Logger, SILENT } from "../logger.ts";
-import { listen } from "./listen.ts";
+import { listen, listenOnce } from "./listen.ts";
 
 const servers: Server[] = [];
 
@@ -32,6 +32,15 @@ describe("listening", () => {
     }
   });
 
+  it("on a name takes its address of IPv4, as Java does", async () => {
+    const server = newServer();
+    await listenOnce(server, { host: "localhost", port: 0 }, async () => [
+      { address: "::1", family: 6 },
+      { address: "127.0.0.1", family: 4 },
+    ]);
+    expect(server.address()).toMatchObject({ address: "127.0.0.1" });
+  });
+
   it("waits for a port that its predecessor still has, and says so once", async () => {
     const predecessor = newServer();
     await listen(predecessor, { host: "127.0.0.1", port: 0 }, { attempts: 1, logger: SILENT });
@@ -57,19 +66,11 @@ describe("listening", () => {
 
   it("waits for a name that is published later, and asks for it anew each time", async () => {
     const asked: unknown[] = [];
-    // This server stands in for the system's resolver, which cannot find the name at first.
-    const server = newServer();
-    const { listen: listenFor } = server;
-    server.listen = ((place: { host: string; port: number }) => {
-      asked.push(place.host);
-      if (asked.length < 3) {
-        const error = Object.assign(new Error("getaddrinfo ENOTFOUND pod-1"), { code: "ENOTFOUND" });
-        process.nextTick(() => server.emit("error", error));
-        return server;
-      }
-      return listenFor.call(server, { port: place.port, host: "127.0.0.1" });
-    }) as Server["listen"];
-    await listen(server, { host: "pod-1", port: 0 }, { attempts: 3, pauseMs: 1, logger: SILENT });
+    const find = async (name: string) => {
+      if (asked.push(name) < 3) throw Object.assign(new Error("getaddrinfo ENOTFOUND pod-1"), { code: "ENOTFOUND" });
+      return [{ address: "127.0.0.1", family: 4 }];
+    };
+    await listen(newServer(), { host: "pod-1", port: 0 }, { attempts: 3, pauseMs: 1, find, logger: SILENT });
     expect(asked).toEqual(["pod-1", "pod-1", "pod-1"]);
   });
 

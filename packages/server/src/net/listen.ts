@@ -1,4 +1,6 @@
 /** Binds a port, on request on every address of both families. Waits for a name or a port that is not available yet. */
+import type { LookupAddress } from "node:dns";
+import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import type { Server } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
@@ -20,6 +22,8 @@ export interface Patience {
   readonly pauseMs?: number;
   /** Whether the port is still wanted. This is asked before each attempt but the first. */
   readonly wanted?: () => boolean;
+  /** The default is the system's look-up. */
+  readonly find?: (name: string) => Promise<LookupAddress[]>;
   readonly logger: Logger;
 }
 
@@ -51,7 +55,7 @@ export async function listen(server: Server, place: ListenPlace, patience: Patie
   const { attempts, pauseMs = PAUSE_MS, wanted = () => true, logger } = patience;
   for (let attempt = 1; ; attempt++) {
     try {
-      return await listenOnce(server, place);
+      return await listenOnce(server, isEveryAddress(place.host) ? { ...place, host: "*" } : place, patience.find);
     } catch (error) {
       const { host: address, port } = place;
       const reason = PASSING[(error as NodeJS.ErrnoException).code ?? ""];
@@ -69,9 +73,23 @@ export async function listen(server: Server, place: ListenPlace, patience: Patie
   }
 }
 
-async function listenOnce(server: Server, { host, port, backlog }: ListenPlace): Promise<void> {
-  const listening = once(server, "listening");
+/**
+ * Listens on the first address of a name that this machine has. Those of IPv4 come first, as in Java: the system puts ::1 before 127.0.0.1
+ * for `localhost`. Only `*` stands for the addresses of both families here.
+ */
+export async function listenOnce(
+  server: Server,
+  { host, port, backlog }: ListenPlace,
+  find = (name: string) => lookup(name, { all: true }),
+): Promise<void> {
   // Without a host, Node listens on IPv6's any-address, which takes IPv4 as well. Where there is no IPv6, it listens on IPv4's.
-  server.listen(isEveryAddress(host) ? { port, backlog } : { host, port, backlog });
-  await listening;
+  const found = host === "*" || host === "" ? [undefined] : (await find(host)).sort((a, b) => a.family - b.family);
+  for (const one of found) {
+    try {
+      await once(server.listen({ host: one?.address, port, backlog }), "listening");
+      return;
+    } catch (error) {
+      if (one === found.at(-1) || (error as NodeJS.ErrnoException).code !== "EADDRNOTAVAIL") throw error;
+    }
+  }
 }

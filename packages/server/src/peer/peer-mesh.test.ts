@@ -864,3 +864,35 @@ describe("closing", () => {
     await expect(three.mesh.start()).rejects.toMatchObject({ code: "EADDRINUSE" });
   });
 });
+
+describe("a member with several addresses", () => {
+  const withTwo = (sid: number, first: number, peerPort: number): EnsembleMember => ({
+    ...member(sid, first),
+    otherAddresses: [{ host: "127.0.0.1", peerPort, electionPort: 1 }],
+  });
+
+  it("starts and is reached at the second while the first is not to be had", async () => {
+    const [a = 0, b = 0, c = 0, nowhere = 0] = await freePorts(4);
+    (await listening(b)).on("connection", (socket) => socket.destroy());
+    const one = station(1, [member(1, a), withTwo(2, b, c)]);
+    const two = station(2, [member(1, nowhere), withTwo(2, b, c)]);
+    await started(two, one);
+    await one.hears("up 2");
+    one.mesh.send(2, CREDIT);
+    await two.hears("1: snapshotCredit");
+  });
+
+  it("listens on an address that a change brings, until a change takes it away", async () => {
+    const [a = 0, b = 0, c = 0, nowhere = 0] = await freePorts(4);
+    const one = station(1, [member(1, a), member(2, c)]);
+    const two = station(2, [member(1, nowhere), member(2, b)], { multiAddress: true });
+    const next = [member(1, nowhere), withTwo(2, b, c)];
+    await started(two, one);
+    expect(one.mesh.objectionToMembers(next)).toContain("multiAddress.enabled");
+    expect(two.mesh.objectionToMembers(next)).toBeUndefined();
+    two.mesh.connectTo(next);
+    await one.hears("up 2");
+    two.mesh.connectTo([member(1, nowhere), member(2, b)]);
+    await expect(Wire.to(c)).rejects.toThrow("ECONNREFUSED");
+  });
+});

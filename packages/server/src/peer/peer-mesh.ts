@@ -5,6 +5,8 @@
  * id begins, and of two calls at a time its call counts. So there is only one. The member that first has something for the bulk connection
  * opens that one. Where both members know of the pulse connection, it stands beside the control connection. Over it they
  * hear that the other one is alive, however much data is on its way.
+ *
+ * A member with several addresses listens on all of them. The others call one, and the next one when that fails.
  */
 import { BlockList, connect as connectSocket, createServer, isIP, isIPv6, type Server, type Socket } from "node:net";
 import {
@@ -17,11 +19,13 @@ import {
   type PeerMessage,
   type Place,
 } from "@rookery/protocol/peer";
+import { addressesOf, hasSeveralAddresses, hostsOf } from "../ensemble/addresses.ts";
 import type { Logger } from "../logger.ts";
 import { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "../member/peers.ts";
 import type { Runtime, Timer } from "../member/ports.ts";
 import { type ListenPlace, listen } from "../net/listen.ts";
 import { MovedPort } from "../net/moved-port.ts";
+import { OtherPorts } from "../net/other-ports.ts";
 import type { EnsembleMember } from "../options.ts";
 import type { Proof } from "../secure/acceptor.ts";
 import { Dialler } from "./dialler.ts";
@@ -40,6 +44,8 @@ export interface PeerMeshOptions {
   readonly members: readonly EnsembleMember[];
   /** Whether servers are let in that are not in the configuration. {@link PeerMesh.connectTo} lets them in, too. Default: false. */
   readonly guests?: boolean;
+  /** Whether a change may bring the first member with several addresses. Default: false. */
+  readonly multiAddress?: boolean;
   /** Called when the list has changed. */
   readonly onMembers?: (members: readonly EnsembleMember[]) => void;
   /** A random number from 1 to 2^53−1, new at each start of the process. */
@@ -108,6 +114,9 @@ export class PeerMesh implements PeerNetwork {
   private readonly server: Server;
   /** The port that a `reconfig` has given this server while it runs. */
   private readonly moved: MovedPort;
+  private readonly others: OtherPorts;
+  /** Which of a member's addresses a connection goes to, where that is known. */
+  private readonly routes = new WeakMap<PeerConnection, number>();
   private readonly peers: Roster;
   /** Servers that are not in the configuration are let in. This server may have slept through a change, and not know who belongs now. */
   private isOpen: boolean;
@@ -158,6 +167,7 @@ export class PeerMesh implements PeerNetwork {
         return server;
       },
     });
+    this.others = new OtherPorts(() => this.makeServer(), options.logger);
     this.peers = new Roster(
       options.sid,
       (peer, plane) => new Dialler(runtime, options.random, () => this.open(peer, plane)),
@@ -177,6 +187,7 @@ export class PeerMesh implements PeerNetwork {
     const { logger, runtime, silenceMs = SILENCE_MS } = this.options;
     await this.listen();
     this.home = this.place;
+    this.keepOtherPorts();
     this.server.on("error", (error) => logger.error({ error: error.message }, "the peer port failed to accept"));
     this.warnOfExposure();
     this.checks = runtime.every(silenceMs / CHECKS_PER_SILENCE, () => {
@@ -191,6 +202,22 @@ export class PeerMesh implements PeerNetwork {
     return this.place.port === this.home?.port && this.place.host === this.home.host;
   }
 
+  /** Where this server listens, if it has several addresses. */
+  private get severalPlaces(): readonly ListenPlace[] {
+    const { sid, listenHost } = this.options;
+    const self = this.peers.members.find((member) => member.sid === sid);
+    if (self === undefined || !hasSeveralAddresses(self)) return [];
+    return addressesOf(self).map(({ host, peerPort }) => ({ host: listenHost === "*" ? "*" : host, port: peerPort }));
+  }
+
+  private keepOtherPorts(): void {
+    if (this.home === undefined || this.closing !== undefined) return;
+    const open = [this.home, this.place];
+    this.others.keep(
+      this.severalPlaces.filter(({ host, port }) => !open.some((one) => one.host === host && one.port === port)),
+    );
+  }
+
   private makeServer(): Server {
     return createServer({ allowHalfOpen: false }, (socket) => this.onAccepted(socket));
   }
@@ -198,6 +225,16 @@ export class PeerMesh implements PeerNetwork {
   private async listen(): Promise<void> {
     const { listenHost, listenPort, listenAttempts: attempts = 1, logger } = this.options;
     const wanted = () => this.closing === undefined;
+    // One network is enough to begin with.
+    for (const place of this.severalPlaces) {
+      try {
+        await listen(this.server, place, { attempts: 1, logger });
+        this.place = place;
+        return;
+      } catch {
+        // The place is tried again, below or by `others`, and the reason is told then.
+      }
+    }
     const given = { host: listenHost, port: listenPort };
     if (this.place.host !== listenHost || this.place.port !== listenPort) {
       try {
@@ -226,14 +263,19 @@ export class PeerMesh implements PeerNetwork {
       for (const connection of Object.values(peer.connections)) this.judgeAnew(peer, connection);
       if (this.checks !== undefined && this.dials(peer.sid)) this.dialControl(peer);
     }
+    this.keepOtherPorts();
   }
 
   objectionToMembers(members: readonly EnsembleMember[]): string | undefined {
+    const takesSeveral = this.options.multiAddress === true || this.peers.members.some(hasSeveralAddresses);
+    if (!takesSeveral && members.some(hasSeveralAddresses))
+      return "several addresses for a server need multiAddress.enabled=true";
     for (const member of members) {
-      const { sid, host } = member;
-      if (this.peers.members.some((before) => before.sid === sid && before.host === host)) continue;
+      const { sid } = member;
+      const hosts = hostsOf([member]).join();
+      if (this.peers.members.some((before) => before.sid === sid && hostsOf([before]).join() === hosts)) continue;
       const proof = this.peers.get(sid)?.connections.control?.proof;
-      const impostor = proof && this.options.security?.impostor(proof, member);
+      const impostor = proof && this.impostor(proof, member);
       if (impostor !== undefined) return impostor;
     }
     return undefined;
@@ -242,15 +284,20 @@ export class PeerMesh implements PeerNetwork {
   /** The configuration says something new of a peer that is connected. */
   private judgeAnew({ member }: Peer, connection: PeerConnection | undefined): void {
     if (connection === undefined || member === undefined) return;
-    const { security } = this.options;
     const { dialled, proof, hello } = connection;
     const isProven = dialled || proof === undefined || (hello !== undefined && this.isOfEnsemble(connection, hello));
-    const impostor = isProven ? undefined : security?.impostor(proof, member);
+    const impostor = isProven ? undefined : this.impostor(proof, member);
     if (impostor !== undefined) this.tell(member.sid, impostor, undefined);
     // A server with another port on the same host opens that port as soon as it knows of it, and is the same server.
-    const isElsewhere = dialled && connection.host !== member.host;
+    const isElsewhere = dialled && !addressesOf(member).some(({ host }) => host === connection.host);
     if (impostor !== undefined || isElsewhere)
       connection.destroy(impostor ?? "the other member has another address now");
+  }
+
+  /** Why a caller cannot be this member. A certificate for one of its hosts is enough. */
+  private impostor(proof: Proof, member: EnsembleMember): string | undefined {
+    const doubts = hostsOf([member]).map((host) => this.options.security?.impostor(proof, { sid: member.sid, host }));
+    return doubts.includes(undefined) ? undefined : doubts[0];
   }
 
   private dialControl({ member, connections, diallers }: Peer): void {
@@ -262,7 +309,8 @@ export class PeerMesh implements PeerNetwork {
     const address = this.server.address();
     if ((security !== undefined && !security.takesStrangers) || loginDemanded === true) return;
     if (address === null || typeof address === "string") return;
-    const addresses = publicAddresses(address.address);
+    const hosts = [address.address, ...this.severalPlaces.map(({ host }) => host)];
+    const addresses = [...new Set(hosts.flatMap((host) => publicAddresses(host)))];
     if (addresses.length === 0) return;
     logger.warn(
       { addresses, port: address.port },
@@ -337,6 +385,7 @@ export class PeerMesh implements PeerNetwork {
       return connection.whenClosed();
     });
     this.moved.close();
+    this.others.keep([]);
     if (this.server.listening) {
       released.push(new Promise((resolve) => this.server.close(() => resolve())));
     }
@@ -350,9 +399,9 @@ export class PeerMesh implements PeerNetwork {
 
   // ── Opening ────────────────────────────────────────────────────────────────────────────────────────────────
 
-  private open({ sid, member }: Peer, plane: Plane): PeerConnection {
+  private open({ sid, member, route }: Peer, plane: Plane): PeerConnection {
     if (member === undefined) throw new Error(`nobody knows where server ${sid} is`);
-    const { host, peerPort } = member;
+    const { host, peerPort } = addressesOf(member)[route] ?? member;
     const socket = connectSocket({
       host,
       port: peerPort,
@@ -362,6 +411,7 @@ export class PeerMesh implements PeerNetwork {
     });
     const connection = new PeerConnection(socket, { sid, plane, host }, this.owner);
     this.connections.add(connection);
+    this.routes.set(connection, route);
     return connection;
   }
 
@@ -444,9 +494,10 @@ export class PeerMesh implements PeerNetwork {
   /** Why a caller cannot be the server that it says it is, or no server at all, for people. */
   private doubtOf(sid: number, line: EnsembleMember | undefined, proof: Proof): string | undefined {
     const { security, loginDemanded } = this.options;
-    if (line !== undefined) return security?.impostor(proof, line);
+    if (line !== undefined) return this.impostor(proof, line);
     // Who has logged in knows what no client knows.
-    if (loginDemanded === true || security?.couldBeServer(proof, this.peers.members) !== false) return undefined;
+    if (loginDemanded === true || security?.couldBeServer(proof, this.peers.members.flatMap(addressesOf)) !== false)
+      return undefined;
     return (
       `server ${sid} is not in the configuration of this ensemble, and a client could have its certificate: ` +
       `let it in with "reconfig -add server.${sid}=…"`
@@ -487,14 +538,22 @@ export class PeerMesh implements PeerNetwork {
     peer.connections[plane] = connection;
     if (connection.dialled) {
       peer.diallers[plane].onUp();
-      if (peer.member !== undefined) this.names.reached(peer.member.host, connection.address);
+      if (connection.host !== undefined) this.names.reached(connection.host, connection.address);
     } else if (plane === "control") {
       if (this.dials(sid)) peer.diallers.control.rest();
       else peer.diallers.control.yield();
-      if (peer.member !== undefined) this.names.calledFrom(peer.member.host, connection.address);
+      if (peer.member !== undefined) this.noteCall(peer.member, connection);
     }
+    peer.route = this.routes.get(connection) ?? peer.route;
     if (plane === "control") this.onControlUp(connection, hello);
     else if (plane === "bulk") this.onBulkUp(peer, connection);
+  }
+
+  /** A call shows where a member is, or which of its networks works. */
+  private noteCall(member: EnsembleMember, connection: PeerConnection): void {
+    const route = hostsOf([member]).indexOf(connection.address);
+    if (!hasSeveralAddresses(member)) this.names.calledFrom(member.host, connection.address);
+    else if (route >= 0) this.routes.set(connection, route);
   }
 
   private onControlUp({ sid, address }: PeerConnection, { configHash, bootId }: Hello): void {
@@ -535,6 +594,8 @@ export class PeerMesh implements PeerNetwork {
     for (const { sid, address } of places) {
       const peer = this.peers.get(sid);
       if (peer?.member === undefined || peer.connections.control !== undefined || isIP(address) === 0) continue;
+      // Nobody knows to which of several names the address belongs.
+      if (hasSeveralAddresses(peer.member)) continue;
       if (this.names.calledFrom(peer.member.host, address)) peer.diallers.control.redial();
     }
   }
@@ -592,6 +653,10 @@ export class PeerMesh implements PeerNetwork {
     else if (established) logger.info({ sid, plane, reason }, "connection to another member closed");
     else logger.debug({ sid, plane, reason }, "no connection to another member");
     if (peer === undefined) return;
+    // A control connection that gives way to another one says nothing about its network.
+    const hasFailed = plane === "control" ? (peer.connections.control ?? connection) === connection : !established;
+    if (hasFailed && peer.member !== undefined && this.routes.get(connection) === peer.route)
+      peer.route = (peer.route + 1) % addressesOf(peer.member).length;
     this.onGone(connection);
     if (dialled) peer.absent = connection.absent && !established;
     if (dialled) peer.diallers[plane].onDown(connection);
@@ -622,9 +687,8 @@ export class PeerMesh implements PeerNetwork {
     this.handlers.onBulkDown(peer.sid);
   }
 
-  private onRefused({ hello, sid, dialled, address }: PeerConnection, reason: string): void {
+  private onRefused({ hello, sid, dialled, address, host }: PeerConnection, reason: string): void {
     const other = sid === 0 ? (hello?.fromSid ?? 0) : sid;
-    const host = dialled ? this.peers.get(sid)?.member?.host : undefined;
     if (host !== undefined) this.names.forget(host, address);
     if (dialled && reason.includes(CALLS_ITSELF)) return;
     this.tell(other, reason, () => this.handlers.onRefused(other, reason));

@@ -2,6 +2,7 @@
  * The other members that this one speaks to, and their connections. Most are in the configuration. Others are guests: they call by themselves,
  * since nobody here knows their addresses. A server that is to be added comes as a guest, and one that was removed stays as one for a while.
  */
+import { addressesOf } from "../ensemble/addresses.ts";
 import type { EnsembleMember } from "../options.ts";
 import type { Dialler } from "./dialler.ts";
 import type { PeerConnection, Plane } from "./peer-connection.ts";
@@ -10,6 +11,8 @@ export interface Peer {
   readonly sid: number;
   /** What the configuration says of it. Undefined for a guest. */
   member: EnsembleMember | undefined;
+  /** Which of its addresses is called next, from 0. */
+  route: number;
   /** The established connections. */
   readonly connections: Record<Plane, PeerConnection | undefined>;
   readonly diallers: Readonly<Record<Plane, Dialler>>;
@@ -77,7 +80,7 @@ export class Roster {
       const peer = this.peers.get(member.sid);
       const before = peer?.member;
       if (peer !== undefined) peer.member = member;
-      if (before?.host !== member.host || before.peerPort !== member.peerPort)
+      if (before === undefined || placesOf(before) !== placesOf(member))
         changed.push(peer ?? this.add(member.sid, member));
     }
     return changed;
@@ -88,6 +91,7 @@ export class Roster {
     const peer: Peer = {
       sid,
       member,
+      route: 0,
       connections: { control: undefined, bulk: undefined, pulse: undefined },
       diallers: diallers as Peer["diallers"],
       waiting: [],
@@ -101,6 +105,12 @@ export class Roster {
     this.peers.set(sid, peer);
     return peer;
   }
+}
+
+function placesOf(member: EnsembleMember): string {
+  return addressesOf(member)
+    .map(({ host, peerPort }) => `${host} ${peerPort}`)
+    .join();
 }
 
 const PLANES: readonly Plane[] = ["control", "bulk", "pulse"];

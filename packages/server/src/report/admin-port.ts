@@ -171,8 +171,11 @@ export interface AdminPort {
   countRestore(ms: number): void;
   resetStatistics(): void;
   resetConnections(): void;
-  /** Whether these credentials allow everything at the root, as ZooKeeper demands for its admin commands. */
-  authorize(scheme: string, credentials: string, address: string): Permit;
+  /**
+   * Whether these credentials allow everything at the root, as ZooKeeper demands for its admin commands.
+   * @param subject - The name in the trusted certificate of the connection. The scheme `x509` takes nothing else.
+   */
+  authorize(scheme: string, credentials: string, address: string, subject?: string): Permit;
   /**
    * Gives up the way back to the release before, so that new formats may be used at once. Returns what is in the way, if anything is. Only the
    * leader can do this.
@@ -369,8 +372,8 @@ class ReportingPort implements AdminPort {
     this.report.resetConnections();
   }
 
-  authorize(scheme: string, credentials: string, address: string): Permit {
-    return permitOf(this.member, scheme, credentials, address);
+  authorize(scheme: string, credentials: string, address: string, subject?: string): Permit {
+    return permitOf(this.member, scheme, credentials, address, subject);
   }
 
   finishUpgrade(): string | undefined {

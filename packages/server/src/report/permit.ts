@@ -6,20 +6,30 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import { digestId, ipMatches, Permission } from "@rookery/protocol/client";
 import { authenticate } from "@rookery/tree";
 import type { Member } from "../member/member.ts";
+import { certificateIdentities } from "../secure/x509-scheme.ts";
 
 /** `unknown`: the credentials prove nothing. `denied`: the caller may not do everything at the root. */
 export type Permit = "granted" | "unknown" | "denied";
 
-export function permitOf({ options, tree }: Member, scheme: string, credentials: string, address: string): Permit {
+export function permitOf(
+  { options, tree }: Member,
+  scheme: string,
+  credentials: string,
+  address: string,
+  subject: string | undefined,
+): Permit {
   const proof = Buffer.from(credentials, "utf8");
   const { superDigest, digestEnabled, digestAlgorithm } = options;
   if (scheme === "digest" && digestEnabled) {
     if (superDigest !== undefined && isSame(digestId(proof, digestAlgorithm), superDigest)) return "granted";
     if (credentials.startsWith("super:")) return "unknown";
   }
-  const identities = authenticate(scheme, proof, address, options);
+  const identities =
+    scheme === "x509" && subject !== undefined
+      ? certificateIdentities(subject, options.x509SuperUser)
+      : authenticate(scheme, proof, address, options);
   if (identities === undefined) return "unknown";
-  if (options.skipAcl) return "granted";
+  if (options.skipAcl || identities.some((identity) => identity.scheme === "super")) return "granted";
   for (const entry of tree.find("/")?.acl.entries ?? []) {
     if ((entry.perms & Permission.ALL) !== Permission.ALL) continue;
     if (entry.scheme === "world") return "granted";

@@ -21,8 +21,8 @@ export interface SecurePortOptions {
 }
 
 export interface SecurePort {
-  /** Hands the connection to `serve` when it may be served, and closes it otherwise. */
-  accept(socket: Socket, serve: (socket: Socket) => void): void;
+  /** Hands the connection to `serve` when it may be served, and closes it otherwise. `subject` is that of a trusted certificate. */
+  accept(socket: Socket, serve: (socket: Socket, subject?: string) => void): void;
   /** Closes what has not been handed out. */
   close(): void;
 }
@@ -41,9 +41,9 @@ export async function openSecurePort({ name, tls, plain }: SecurePortOptions, lo
   return {
     accept(socket, serve) {
       const address = plainAddress(socket.remoteAddress ?? "");
-      acceptor.accept(socket, plain, (stream, { objection }) => {
+      acceptor.accept(socket, plain, (stream, { objection, subject }) => {
         if (objection === undefined) {
-          serve(stream);
+          serve(stream, subject);
           return;
         }
         stream.destroy();

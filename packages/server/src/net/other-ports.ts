@@ -1,0 +1,42 @@
+/** The further ports of a server with several addresses. One of its networks may be down, so each port is tried until it can be had. */
+import type { Server } from "node:net";
+import type { Logger } from "../logger.ts";
+import { type ListenPlace, listen } from "./listen.ts";
+
+export class OtherPorts {
+  private readonly makeServer: () => Server;
+  private readonly logger: Logger;
+  private readonly servers = new Map<string, Server>();
+
+  constructor(makeServer: () => Server, logger: Logger) {
+    this.makeServer = makeServer;
+    this.logger = logger;
+  }
+
+  /** Listens at these places from now on, and at no others. */
+  keep(places: readonly ListenPlace[]): void {
+    const wanted = new Map(places.map((place) => [`${place.host} ${place.port}`, place]));
+    for (const [key, server] of this.servers) {
+      if (wanted.has(key)) continue;
+      this.servers.delete(key);
+      if (server.listening) server.close();
+    }
+    for (const [key, place] of wanted) if (!this.servers.has(key)) void this.open(key, place);
+  }
+
+  private async open(key: string, place: ListenPlace): Promise<void> {
+    const { logger } = this;
+    const server = this.makeServer();
+    this.servers.set(key, server);
+    const wanted = () => this.servers.get(key) === server;
+    try {
+      await listen(server, place, { attempts: 0, wanted, logger });
+      server.on("error", (error) => logger.error({ error: error.message }, "the peer port failed to accept"));
+      if (!wanted()) server.close();
+    } catch (error) {
+      if (!wanted()) return;
+      const fields = { address: place.host, port: place.port, reason: (error as Error).message };
+      logger.warn(fields, "cannot listen on one of its addresses, and goes on with the others");
+    }
+  }
+}
