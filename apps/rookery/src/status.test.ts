@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTestEnsemble, startTestServer } from "@rookery/server/testing";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { openShell } from "../test/shell.ts";
 import { status } from "./status.ts";
 
 /** What `rookery status` prints on standard output, and its exit code. */
@@ -44,7 +45,7 @@ it("status finds the server by its configuration, as zkServer.sh does, and ends 
   });
 });
 
-it("status says of a server that runs why it serves nobody, as its log does", async () => {
+it("status and the shell say of a server that runs why it serves nobody, as its log does", async () => {
   const ensemble = await startTestEnsemble();
   onTestFinished(() => ensemble.stop());
   const [one, two, three] = ensemble.servers;
@@ -59,4 +60,10 @@ it("status says of a server that runs why it serves nobody, as its log does", as
     expect(why === undefined ? 0 : 1).toBe(code);
   }
   expect(why).toBe("There is no leader, so clients are not served. There is no connection to server 2, 3.");
+
+  await using heard = openShell(`${one?.connectString},${two?.connectString}`, { timeoutMs: 6000, quiet: false });
+  const reason = `${one?.connectString} is running, and says: ${why}`;
+  expect(await heard.says("get /")).toBe(
+    `Waiting for a session. ${reason}\nKeeperErrorCode = ConnectionLoss for /\n${reason}\n`,
+  );
 });

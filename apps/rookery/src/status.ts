@@ -4,7 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { type Command, Option } from "commander";
 import { parseProperties } from "./properties.ts";
 import { connectOptionsOf } from "./shell/client-configuration.ts";
-import { addressesOf, addressText, ask } from "./shell/four-letter.ts";
+import { addressesOf, addressText, ask, whyNotServing } from "./shell/four-letter.ts";
 import { ofSrvr } from "./shell/server-figures.ts";
 import { decodeText } from "./text-file.ts";
 
@@ -41,7 +41,7 @@ export async function status(server: string | undefined, config: string | undefi
     const answer = await ask(address, "srvr", { timeoutMs: ANSWER_MS, ...options });
     const figures = ofSrvr(answer);
     if (figures === undefined) {
-      const why = await whyNot(ask(address, "well", { timeoutMs: ANSWER_MS, ...options }));
+      const why = await whyNotServing(address, { timeoutMs: ANSWER_MS, ...options });
       process.stdout.write(
         `Error contacting service. It is running, and does not serve clients.\n${why ?? answer.trim()}\n`,
       );
@@ -56,16 +56,6 @@ export async function status(server: string | undefined, config: string | undefi
     process.stderr.write(`${addressText(address)}: ${(error as Error).message}\n`);
     if (isSecure) process.stderr.write("CLIENT_JVMFLAGS says whom to trust with TLS, as for zkServer.sh status.\n");
     return 1;
-  }
-}
-
-/** Undefined if the server does not know the word, as ZooKeeper and earlier releases do not. */
-async function whyNot(answer: Promise<string>): Promise<string | undefined> {
-  try {
-    const why = (await answer).trim();
-    return why === "" || why === "yes" || why.startsWith("well is not executed") ? undefined : why;
-  } catch {
-    return undefined;
   }
 }
 

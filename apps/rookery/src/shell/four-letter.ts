@@ -60,3 +60,14 @@ export function ask({ host, port }: Address, word: string, { timeoutMs, tls, sig
     });
   });
 }
+
+/** Why a server serves no clients. Undefined if it does, does not answer, or does not know the word, as ZooKeeper and earlier releases. */
+export async function whyNotServing(address: Address, options: AskOptions): Promise<string | undefined> {
+  try {
+    const why = (await ask(address, "well", options)).trim();
+    // The reason is one line of text. A port for TLS or HTTP answers something else.
+    return !/^\P{C}+$/u.test(why) || why === "yes" || why.startsWith("well is not executed") ? undefined : why;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,6 +1,7 @@
 /** The shell's session. It is opened in the background, and `connect` replaces it. Its state is told in ZooKeeper's words. */
 import { type Client, type ConnectOptions, connect, isCoordinationError, type SessionState } from "@rookery/client";
 import { Failure } from "./failure.ts";
+import { addressesOf, addressText, whyNotServing } from "./four-letter.ts";
 
 export interface LinkOptions {
   readonly servers: string;
@@ -14,6 +15,8 @@ export interface LinkOptions {
   readonly waits: boolean;
   /** Called with ZooKeeper's name of each new state, such as `SyncConnected`. */
   readonly onState: (state: string) => void;
+  /** Called with each new reason why the servers give no session, while the search goes on. */
+  readonly onRefusal: (why: string) => void;
 }
 
 /** The names of states in Java's `ZooKeeper.States`. */
@@ -40,6 +43,8 @@ export class Link {
   readonly servers: string;
   /** Whether this session has made ephemerals. They must outlive a script, as they do with zkCli. */
   hasEphemerals = false;
+  /** Why a server that runs gave no session at the last attempt, in its own words. */
+  refusal: string | undefined;
   private readonly options: LinkOptions;
   private readonly stop = new AbortController();
   private opening: Promise<Client> | undefined;
@@ -132,9 +137,25 @@ export class Link {
         }
         const mayPass = isCoordinationError(error, "CONNECTION_LOSS");
         const isOver = !patient && (refusedByAll(error) || performance.now() - began >= timeoutMs);
-        if (!mayPass || isOver) throw error;
+        if (!mayPass) throw error;
+        // An election is over by the second attempt, and is no news.
+        if (!isOver && lookMs === LOOK_MS) continue;
+        const before = this.refusal;
+        this.refusal = refusedByAll(error) ? undefined : await this.askWhy();
+        if (isOver) throw error;
+        if (this.refusal !== undefined && this.refusal !== before) this.options.onRefusal(this.refusal);
       }
     }
+  }
+
+  private async askWhy(): Promise<string | undefined> {
+    const { tls } = this.options.options;
+    const how = { timeoutMs: LOOK_MS, tls: typeof tls === "function" ? undefined : tls, signal: this.stop.signal };
+    const reasons = addressesOf(this.servers).map(async (address) => {
+      const why = await whyNotServing(address, how);
+      return why && `${addressText(address)} is running, and says: ${why}`;
+    });
+    return (await Promise.all(reasons)).find((why) => why !== undefined);
   }
 }
 
@@ -150,7 +171,7 @@ function refusedByAll(error: unknown): boolean {
 }
 
 /** Turns a failure to connect into the words of Java's client, which has them for every command that waited. */
-export function notReached(error: unknown, path: string | undefined, hasTls: boolean): unknown {
+export function notReached(error: unknown, path: string | undefined, hasTls: boolean, refusal?: string): unknown {
   if (isCoordinationError(error, "AUTH_FAILED")) {
     const text = `KeeperErrorCode = AuthFailed${path === undefined ? "" : ` for ${path}`}`;
     return new Failure(text, { code: "AUTH_FAILED", path, hint: error.message });
@@ -164,6 +185,6 @@ export function notReached(error: unknown, path: string | undefined, hasTls: boo
   return new Failure(`KeeperErrorCode = ConnectionLoss${path === undefined ? "" : ` for ${path}`}`, {
     code: "CONNECTION_LOSS",
     path,
-    hint: `${error.message}. ${advice}`,
+    hint: refusal ?? `${error.message}. ${advice}`,
   });
 }

@@ -125,7 +125,9 @@ export class Shell implements ShellControl {
     } catch (error) {
       this.tellFailure(
         name,
-        stop.signal.aborted ? stop.signal.reason : notReached(error, words.find(isPath), this.tls !== undefined),
+        stop.signal.aborted
+          ? stop.signal.reason
+          : notReached(error, words.find(isPath), this.tls !== undefined, this.link.refusal),
         json,
       );
     } finally {
@@ -279,6 +281,10 @@ export class Shell implements ShellControl {
     return new Link({
       ...{ servers, timeoutMs, readOnly, options: connectOptions, patient, waits },
       onState: (state) => this.tellState(state),
+      onRefusal: (why) => {
+        if (!this.options.json && !this.options.quiet)
+          this.aside(() => this.options.output.error(`Waiting for a session. ${why}`));
+      },
     });
   }
 

@@ -36,6 +36,7 @@ function remedy(left: readonly number[]): string {
   return (
     " A majority is lost, and writes may be lost with it, so nobody goes on by itself. Put the old disks back. Or stop all servers and begin " +
     `anew with the data of server ${left.join(" or ")}: "rookery backup last.backup --data-dir ITS-FOLDER", then "rookery restore last.backup ` +
-    '--data-dir NEW-FOLDER".'
+    '--data-dir NEW-FOLDER".' +
+    (left.length > 1 ? " Back up each of them, and restore the backup with the highest zxid." : "")
   );
 }
