@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Stats } from "./stats.ts";
+import { Stats, Summary } from "./stats.ts";
 
 const MINUTE_MS = 60_000;
 
@@ -21,4 +21,14 @@ describe("percentiles", () => {
     expect(readLatency.recentMs(50)).toBeNaN();
     expect(readLatency.percentileMs(50)).toBeCloseTo(100, 0);
   });
+});
+
+it("a reset forgets every figure but failed authentications and moments", () => {
+  const stats = new Stats();
+  for (const [name, value] of Object.entries(stats)) {
+    if (value instanceof Summary) value.add(7);
+    else if (typeof value === "number") Object.assign(stats, { [name]: 7 });
+  }
+  stats.reset();
+  expect(stats).toEqual({ ...new Stats(), authFailures: 7, committedMs: 7, proposedMs: 7, passedMs: 7 });
 });

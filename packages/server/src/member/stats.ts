@@ -229,62 +229,15 @@ export class Stats {
 
   /** Resets what `srst` resets: everything but failed authentications, as in ZooKeeper. */
   reset(): void {
-    this.packetsReceived = 0;
-    this.packetsSent = 0;
-    this.latency.reset();
-    this.readLatency.reset();
-    this.updateLatency.reset();
-    this.flushTime.reset();
-    this.slowFlushes = 0;
-    this.commitTime.reset();
-    this.commitSize.reset();
-    this.batchSize.reset();
-    this.connectionRequests = 0;
-    this.connectionsRejected = 0;
-    this.connectionsDropped = 0;
-    this.sessionlessExpired = 0;
-    this.sessionsExpired = 0;
-    this.revalidations = 0;
-    this.digestMismatches = 0;
-    this.disksReplaced = 0;
-    this.throttled = 0;
-    this.throttleWaits = 0;
-    this.throttleQueueTime.reset();
-    this.stale = 0;
-    this.staleDropped = 0;
-    this.largeRejected = 0;
-    this.tokenDeficit.reset();
-    this.bytesReceived = 0;
-    this.responseBytes = 0;
-    this.watchBytes = 0;
-    this.proposals = 0;
-    this.proposalBytes.reset();
-    this.proposalBytesLast = -1;
-    this.lookings = 0;
-    this.electionTime.reset();
-    this.electionTimeOfLeader.reset();
-    this.snapshotErrors = 0;
-    this.snapshotsLimited = 0;
-    this.restoreErrors = 0;
-    this.restoresLimited = 0;
-    this.restoreTime.reset();
-    this.diffs = 0;
-    this.snapshots = 0;
-    this.commits = 0;
-    this.commitsReceived = 0;
-    this.proposalsReceived = 0;
-    this.proposalLatency.reset();
-    this.propagationLatency.reset();
+    for (const [name, first] of Object.entries(new Stats())) {
+      if (first instanceof Summary) (this[name as keyof Stats] as Summary).reset();
+      else if (typeof first === "number" && !KEPT.has(name)) Object.assign(this, { [name]: first });
+    }
     for (const times of this.followers.values()) times.reset();
-    this.pauseTime.reset();
     for (const name of this.quotaExceeded.keys()) this.quotaExceeded.set(name, 0);
-    this.ttlCreated = 0;
-    this.ttlDeleted = 0;
-    this.sessionsOpened = 0;
-    this.sessionsClosed = 0;
     this.requests.fill(0);
-    this.responseBytesLast = -1;
-    this.responseBytesMin = -1;
-    this.responseBytesMax = -1;
   }
 }
+
+/** A reset keeps the failed authentications, and the numbers that are moments. */
+const KEPT: ReadonlySet<string> = new Set(["authFailures", "committedMs", "proposedMs", "passedMs"]);
