@@ -40,3 +40,13 @@ JSON
 node "$repo/node_modules/typescript/bin/tsc" -p .
 [ "$(node program.js)" = "a lock was held" ]
 echo "a server that runs, and a client with its types"
+
+heading "single packages from a clone that is built, as their READMEs say"
+(cd "$repo" && pnpm exec turbo run build --filter='./packages/*' --output-logs=errors-only)
+mkdir "$folder/project"
+ln -s "$repo" "$folder/rookery"
+cd "$folder/project"
+echo '{ "type": "module", "private": true }' >package.json
+npm install --no-audit --no-fund --loglevel=error ../rookery/packages/{client,recipes,server,storage}
+sed 's|"rookery/|"@rookery/|' ../program.js >program.js
+[ "$(node program.js)" = "a lock was held" ]
