@@ -135,6 +135,8 @@ export interface ServerOptions {
   readonly containerNeverUsedMs: number;
   /** Whether hard quotas refuse writes. zookeeper.enforceQuota */
   readonly enforceQuota: boolean;
+  /** Whether ClickHouse is offered the operations that its own Keeper adds to the protocol. zoo.cfg: clickhouseExtensions */
+  readonly clickhouseExtensions?: boolean;
   /** Whether all checks of ACLs are skipped. zookeeper.skipACL */
   readonly skipAcl: boolean;
   /** `super:<base64 digest>`. zookeeper.DigestAuthenticationProvider.superDigest */
@@ -282,6 +284,7 @@ export const DEFAULT_OPTIONS: SettledOptions = {
   containersPerMinuteMax: 10_000,
   containerNeverUsedMs: 300_000,
   enforceQuota: false,
+  clickhouseExtensions: false,
   skipAcl: false,
   superDigest: undefined,
   digestAlgorithm: "sha1",

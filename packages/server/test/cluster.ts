@@ -3,7 +3,7 @@
  * happens by itself and nothing by chance, so a run is the same each time.
  */
 import { connectRequest, JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
-import { decodePeerMessage, encodePeerMessage, isBulk, type PeerMessage } from "@rookery/protocol/peer";
+import { decodePeerMessage, encodePeerMessage, FORMAT, isBulk, type PeerMessage } from "@rookery/protocol/peer";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Survivors } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { type Logger, SILENT } from "../src/logger.ts";
@@ -36,6 +36,8 @@ class HandNetwork {
   private readonly links: Link[] = [];
   /** Sees each message before it goes out, and may put another in its place or, with undefined, lose it. */
   pass: (message: PeerMessage, from: number, to: number) => PeerMessage | undefined = (message) => message;
+  /** The formats that members of earlier releases know. */
+  readonly formats = new Map<number, number>();
   /** What the connections show against these members. */
   objection: (members: readonly EnsembleMember[]) => string | undefined = () => undefined;
 
@@ -131,6 +133,10 @@ class Port implements PeerNetwork {
     if (passed === undefined) return;
     const other = link.ends[0] === this ? link.ends[1] : link.ends[0];
     other.arrive({ type: "message", link, frame: encodePeerMessage(passed), bulk });
+  }
+
+  formatOf(sid: number): number {
+    return this.network.formats.get(sid) ?? FORMAT;
   }
 
   congested(): boolean {
@@ -248,6 +254,8 @@ export class ClusterClient extends ClusterTransport {
   timeoutMs = 0;
   /** The highest zxid a reply has shown. */
   lastZxid = 0n;
+  /** Takes replies and events, which then make no lines. */
+  onReply: ((frame: Buffer) => void) | undefined;
   private readonly member: Member;
   private readonly runtime: HandRuntime;
   private readonly client: Client;
@@ -320,6 +328,10 @@ export class ClusterClient extends ClusterTransport {
       this.sessionId = frame.readBigInt64BE(8);
       this.password = Uint8Array.from(frame.subarray(20, 36));
       this.lines.push(`${this.timeoutMs > 0 ? "opened" : "refused"}${frame[36] === 1 ? " read-only" : ""}`);
+      return;
+    }
+    if (this.onReply !== undefined) {
+      this.onReply(frame);
       return;
     }
     const xid = frame.readInt32BE(0);
@@ -476,7 +488,7 @@ export interface ClusterOptions {
   readonly observers?: number;
   readonly options?: Partial<Omit<ServerOptions, "ensemble">>;
   readonly ensemble?: Partial<EnsembleOptions>;
-  readonly ports?: Partial<Pick<MemberPorts, "logEntriesKept" | "limits" | "bounds">>;
+  readonly ports?: Partial<Pick<MemberPorts, "logEntriesKept" | "limits" | "bounds" | "audit">>;
   readonly logger?: Logger;
 }
 

@@ -13,6 +13,8 @@ export {
   shownUser,
 } from "./acl.ts";
 export { applyInTurns, applyTransaction, type OperationResult } from "./apply.ts";
+export { answerKeeperInTurns, answerKeeperRead, type KeeperReader } from "./keeper/reads.ts";
+export { keeperResults } from "./keeper/results.ts";
 export type { PageStart } from "./page.ts";
 export { type PrepareConfig, Preparer, type Requester } from "./prepare.ts";
 export type { OnQuota } from "./quotas.ts";

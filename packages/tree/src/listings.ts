@@ -5,6 +5,7 @@
 import type { StateStore } from "@rookery/storage";
 import type { ZnodeCache } from "./cache.ts";
 import { type Listed, Listing, namesToRead } from "./listing.ts";
+import { keyOf } from "./text-keys.ts";
 import type { Znode } from "./znode.ts";
 
 export class Listings {
@@ -15,6 +16,8 @@ export class Listings {
   private readonly open = new Set<Listing>();
   /** The list that was answered last. */
   private last: Listing | undefined;
+  /** Who else must hear of children, by {@link keyOf} the parent's path. */
+  private readonly followers = new Map<string, Set<(name: string) => void>>();
 
   /** @param step - How many names are read per step. */
   constructor(store: StateStore, cache: Pick<ZnodeCache, "find">, step: number) {
@@ -72,8 +75,19 @@ export class Listings {
     }
   }
 
+  /** Tells of each child that has come or gone at `path`, until the function that is returned is called. */
+  follow(path: string, changed: (name: string) => void): () => void {
+    const key = keyOf(path);
+    const all = this.followers.get(key) ?? new Set();
+    this.followers.set(key, all.add(changed));
+    return () => {
+      if (all.delete(changed) && all.size === 0) this.followers.delete(key);
+    };
+  }
+
   /** Must be called for every child that comes or goes. */
   note(parent: Znode, name: string, came: boolean): void {
+    if (this.followers.size > 0) for (const changed of this.followers.get(keyOf(parent.path)) ?? []) changed(name);
     if (this.open.size === 0) return;
     for (const listing of this.open) {
       if (listing.parent.path !== parent.path) continue;

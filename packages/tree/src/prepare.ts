@@ -6,7 +6,11 @@
 import {
   CreateFlag,
   ErrorCode,
+  isKeeperWrite,
   type JuteReader,
+  KeeperOpCode,
+  type KeeperWrite,
+  keeperWritesOf,
   OpCode,
   type OpCodeOf,
   type OpCodeWithin,
@@ -17,8 +21,16 @@ import {
   sequenceSuffix,
 } from "@rookery/protocol/client";
 import { type AskedAcl, type AuthConfig, encodeAcl, fixAcl, type Identity, OPEN_ACL_BYTES, permits } from "./acl.ts";
+import { Subtrees } from "./keeper/subtrees.ts";
 import { isRootQuota, type OnQuota } from "./quotas.ts";
-import { type Change, type CreateChange, type Operation, sessionIdOf, type Transaction } from "./transaction.ts";
+import {
+  type Change,
+  type CreateChange,
+  type MultiChange,
+  type Operation,
+  sessionIdOf,
+  type Transaction,
+} from "./transaction.ts";
 import { parentOf, type Tree } from "./tree.ts";
 import { KIND, type Kind, Speculation, type Znode } from "./znode.ts";
 
@@ -39,6 +51,8 @@ export interface PrepareConfig extends AuthConfig {
    * handles is decided at once: nobody looks at them before they are deleted, and nothing else is decided until then.
    */
   readonly closesInBulk?: boolean;
+  /** The transactions that are proposed and not applied. Without them, a recursive remove fails where one of them creates a child. */
+  readonly inFlight?: () => Iterable<Transaction>;
 }
 
 /** The operations that change or check one znode, alone or in a multi. */
@@ -92,12 +106,10 @@ export class Preparer {
     this.index = index;
     let change: Change | number;
     try {
-      change =
-        opcode === OpCode.multi
-          ? this.multi(input, who)
-          : opcode === OpCode.reconfig
-            ? this.reconfig()
-            : (this.single(opcode as Single, input, who, false) as Change | number);
+      if (opcode === OpCode.multi) change = this.multi(operationsOf(input), input, who);
+      else if (opcode === OpCode.reconfig) change = this.reconfig();
+      else if (isKeeperWrite(opcode)) change = this.keeperWrite(opcode, input, who);
+      else change = this.single(opcode as Single, input, who, false) as Change | number;
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       change = ErrorCode.MARSHALLINGERROR;
@@ -240,6 +252,7 @@ export class Preparer {
       flags === CreateFlag.PERSISTENT_SEQUENTIAL ||
       flags === CreateFlag.EPHEMERAL_SEQUENTIAL ||
       flags === CreateFlag.PERSISTENT_SEQUENTIAL_WITH_TTL;
+    if (sequential && opcode === KeeperOpCode.createIfNotExists) return ErrorCode.BADARGUMENTS;
     const full = sequential ? path + sequenceSuffix(above.cversion) : path;
     const held = this.tree.peek(full);
     if (held !== undefined && this.seen(held).exists) return ErrorCode.NODEEXISTS;
@@ -354,27 +367,27 @@ export class Preparer {
    * A multi succeeds or fails as a whole. After a failure, everything that its earlier
    * operations changed in the speculations is taken back.
    */
-  private multi(input: JuteReader, who: Requester): Change | number {
+  private multi(asked: readonly KeeperWrite[], input: JuteReader, who: Requester): MultiChange {
     const operations: Operation[] = [];
     const undo: NonNullable<typeof this.undo> = [];
+    let subtrees: Subtrees | undefined;
     this.undo = undo;
-    let failed = -1;
-    let code = 0;
     try {
-      for (const at of operationsOf(input)) {
-        if (failed >= 0) {
-          operations.push({ type: "failure", code: ErrorCode.RUNTIMEINCONSISTENCY });
-          continue;
-        }
-        input.position = at.position;
-        const result = this.single(at.opcode, input, who, true);
+      for (let slot = 0; slot < asked.length; slot++) {
+        const { opcode, position } = asked[slot] as KeeperWrite;
+        input.position = position;
+        let result: Operation | number;
+        if (opcode === KeeperOpCode.removeRecursive) {
+          subtrees ??= this.subtrees(who, operations);
+          result = this.removeRecursive(input, who, subtrees, operations);
+        } else if (opcode === KeeperOpCode.createIfNotExists) result = this.createIfNotExists(input, who);
+        else if (opcode === KeeperOpCode.checkNotExists) result = this.checkNotExists(input, who);
+        else result = this.single(opcode, input, who, true);
         if (typeof result === "number") {
-          failed = operations.length;
-          code = result;
-          operations.push({ type: "failure", code });
-        } else {
-          operations.push(result);
+          this.takeBack(undo);
+          return failedMulti(asked.length, slot, result);
         }
+        operations.push(result);
       }
     } catch (error) {
       this.takeBack(undo);
@@ -382,10 +395,64 @@ export class Preparer {
     } finally {
       this.undo = undefined;
     }
-    if (failed < 0) return { type: "multi", operations };
-    this.takeBack(undo);
-    for (let slot = 0; slot < failed; slot++) operations[slot] = { type: "failure", code: ErrorCode.OK };
     return { type: "multi", operations };
+  }
+
+  /** A write of ClickHouse Keeper's becomes a multi also when it comes alone (`keeper/results.ts`). Source: ClickHouse, KeeperStorage. */
+  private keeperWrite(opcode: number, input: JuteReader, who: Requester): Change {
+    const change = this.multi(keeperWritesOf(opcode, input), input, who);
+    const [first] = change.operations;
+    return opcode !== KeeperOpCode.multi && first?.type === "failure" ? first : change;
+  }
+
+  /** The opposite of a check: it holds where the znode is absent or has another version. */
+  private checkNotExists(input: JuteReader, who: Requester): Operation | number {
+    const checked = this.check(input, who);
+    if (typeof checked !== "number") return ErrorCode.NODEEXISTS;
+    return checked === ErrorCode.NONODE || checked === ErrorCode.BADVERSION ? { type: "check" } : checked;
+  }
+
+  private createIfNotExists(input: JuteReader, who: Requester): Operation | number {
+    const made = this.create(KeeperOpCode.createIfNotExists, input, who, true);
+    return made === ErrorCode.NODEEXISTS ? { type: "check" } : made;
+  }
+
+  /** Adds the deletes to `operations`, and returns the check that ends them. A znode that is absent is no error. */
+  private removeRecursive(
+    input: JuteReader,
+    who: Requester,
+    subtrees: Subtrees,
+    operations: Operation[],
+  ): Operation | number {
+    const path = input.text();
+    const limit = input.uint();
+    if (pathProblem(path) !== undefined || isSpecial(path)) return ErrorCode.BADARGUMENTS;
+    const parent = this.tree.peek(parentOf(path));
+    if (parent !== undefined && this.seen(parent).exists && !this.mayDelete(parent, who)) return ErrorCode.NOAUTH;
+    const top = this.tree.peek(path);
+    const nodes = top !== undefined && this.seen(top).exists ? subtrees.of(top, limit) : [];
+    if (typeof nodes === "number") return nodes;
+    for (const node of nodes) {
+      this.removeSpeculatively(node);
+      operations.push({ type: "delete", path: node.path });
+    }
+    return { type: "check" };
+  }
+
+  private subtrees(who: Requester, earlier: readonly Operation[]): Subtrees {
+    const { inFlight } = this.config;
+    return new Subtrees(this.tree, {
+      seen: (node) => this.seen(node),
+      mayDelete: (node) => this.mayDelete(node, who),
+      *changes() {
+        yield* earlier;
+        for (const { change } of inFlight?.() ?? []) yield change;
+      },
+    });
+  }
+
+  private mayDelete(node: Znode, who: Requester): boolean {
+    return permits(this.seen(node).acl, Permission.DELETE, who.identities, this.config, node.path);
   }
 
   private takeBack(undo: NonNullable<typeof this.undo>): void {
@@ -466,6 +533,15 @@ export class Preparer {
     const bytes = encodeAcl(fixed);
     return OPEN.equals(bytes) ? NO_DATA : bytes;
   }
+}
+
+/** The operations before the one that failed say OK, and those behind it that they were not tried. */
+function failedMulti(length: number, failed: number, code: number): MultiChange {
+  const operations = Array.from({ length }, (_, slot): Operation => {
+    if (slot === failed) return { type: "failure", code };
+    return { type: "failure", code: slot < failed ? ErrorCode.OK : ErrorCode.RUNTIMEINCONSISTENCY };
+  });
+  return { type: "multi", operations };
 }
 
 /** How many bytes of paths a closeSession may name. If there are more, it names none, which means all ephemerals of the session. */

@@ -254,7 +254,7 @@ function redacted(acl: AclList): Uint8Array {
  * The answer to a multiRead stops growing at this many bytes, since one frame can ask for the same large znode sixty thousand
  * times. The reads after that answer THROTTLEDOP, which says that they were not done. The last read before may exceed the limit.
  */
-const MULTI_READ_BYTES_MAX = 32 << 20;
+export const MULTI_READ_BYTES_MAX = 32 << 20;
 
 const NO_LISTS: ReadonlyMap<string, Listed> = new Map();
 
@@ -485,7 +485,7 @@ function getAllChildrenNumber(
   return ErrorCode.OK;
 }
 
-function writeChildren(out: JuteWriter, tree: Tree, node: Znode): void {
+export function writeChildren(out: JuteWriter, tree: Tree, node: Znode): void {
   const names = tree.childrenOf(node);
   out.int(names.size);
   for (const name of names) out.string(name);

@@ -172,6 +172,18 @@ export class Tree {
     return this.children.of(node);
   }
 
+  /** A child of the znode at `path`. If it is not in memory, it is read past the cache. */
+  visitChild(path: string, name: string): Znode | undefined {
+    const parent = this.cache.find(path);
+    const child = parent && this.cache.visit(path === "/" ? `/${name}` : `${path}/${name}`, name, parent);
+    return child?.exists === true ? child : undefined;
+  }
+
+  /** Tells of each child that has come or gone at `path`, until the function that is returned is called. */
+  followChildren(path: string, changed: (name: string) => void): () => void {
+    return this.listings.follow(path, changed);
+  }
+
   /** Some of the children's names, in a lasting order (see {@link pageOf}). */
   pageOf(node: Znode, start: PageStart, limit: number): readonly string[] {
     return pageOf(this.store, node, start, limit);

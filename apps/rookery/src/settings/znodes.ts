@@ -34,4 +34,10 @@ export const ZNODES = {
     fallback: `${DEFAULT_OPTIONS.enforceQuota}`,
     help: "Whether a hard quota refuses writes beyond it. Otherwise it is only logged.",
   }),
+  clickhouseExtensions: setting(trueOrFalse(), {
+    group: "Znodes",
+    to: "clickhouseExtensions",
+    fallback: `${DEFAULT_OPTIONS.clickhouseExtensions}`,
+    help: "Whether ClickHouse is offered the operations of its own Keeper, with which it sends fewer and larger requests. Other clients see no change.",
+  }),
 };

@@ -32,6 +32,18 @@ export { FRAME_BYTES_MAX, FrameSplitter, type OnFrame } from "./frames.ts";
 export { GssapiClient, type KerberosContext, type KerberosPackage } from "./gssapi.ts";
 export { JuteReader } from "./jute-reader.ts";
 export { JuteWriter } from "./jute-writer.ts";
+export {
+  isKeeperRead,
+  isKeeperWrite,
+  KEEPER_PATHS,
+  KeeperFeature,
+  KeeperOpCode,
+  type KeeperRead,
+  type KeeperWrite,
+  keeperReadsOf,
+  keeperWritesOf,
+  kinOf,
+} from "./keeper.ts";
 export { type OperationAt, operationsOf } from "./multi-operations.ts";
 export {
   kindOf,

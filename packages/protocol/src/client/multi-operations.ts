@@ -24,34 +24,39 @@ export function operationsOf(input: JuteReader): readonly OperationAt[] {
     input.int();
     if (done) return found;
     found.push({ opcode, position: input.position });
-    input.skipBuffer();
-    switch (opcode) {
-      case OpCode.create:
-      case OpCode.create2:
-      case OpCode.createContainer:
-      case OpCode.createTTL: {
+    skipOperation(opcode, input);
+  }
+}
+
+/** Steps over the record of one operation. */
+export function skipOperation(opcode: OpCodeWithin<"multi">, input: JuteReader): void {
+  input.skipBuffer();
+  switch (opcode) {
+    case OpCode.create:
+    case OpCode.create2:
+    case OpCode.createContainer:
+    case OpCode.createTTL: {
+      input.skipBuffer();
+      for (let left = input.count(12); left > 0; left--) {
+        input.int();
         input.skipBuffer();
-        for (let left = input.count(12); left > 0; left--) {
-          input.int();
-          input.skipBuffer();
-          input.skipBuffer();
-        }
-        const flags = input.int();
-        if (createMode(flags) === undefined) throw new ProtocolError("BAD_TYPE", `${flags} is no create flag`, flags);
-        if (opcode === OpCode.createTTL) input.skip(8);
-        break;
+        input.skipBuffer();
       }
-      case OpCode.delete:
-      case OpCode.check:
-        input.int();
-        break;
-      case OpCode.setData:
-        input.skipBuffer();
-        input.int();
-        break;
-      default:
-        throw notInMulti(opcode);
+      const flags = input.int();
+      if (createMode(flags) === undefined) throw new ProtocolError("BAD_TYPE", `${flags} is no create flag`, flags);
+      if (opcode === OpCode.createTTL) input.skip(8);
+      break;
     }
+    case OpCode.delete:
+    case OpCode.check:
+      input.int();
+      break;
+    case OpCode.setData:
+      input.skipBuffer();
+      input.int();
+      break;
+    default:
+      throw notInMulti(opcode);
   }
 }
 

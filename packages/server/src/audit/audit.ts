@@ -8,7 +8,7 @@ import { shownUser, type Transaction } from "@rookery/tree";
 import type { Client, Proposal } from "../member/client.ts";
 import type { LongWork } from "../member/long-work.ts";
 import type { AuditEvent, AuditLog } from "./event.ts";
-import { type AskedRequest, askedIn, CHECK } from "./requests.ts";
+import { type AskedRequest, askedIn } from "./requests.ts";
 
 /** How many ephemerals of one session are written at once. */
 const AT_ONCE = 1000;
@@ -52,17 +52,19 @@ export class Audit {
     };
     const tell = (event: Omit<AuditEvent, "user" | "session" | "ip">) => this.log.write(present({ ...who, ...event }));
     const failed = change.type === "failure" || (change.type === "multi" && change.operations.some(isFailure));
-    if (failed || operation !== "multiOperation") {
+    if (failed || change.type !== "multi") {
       // A sequential znode is logged under the name that it got.
       const name = change.type === "create" ? change.path : znode;
       tell({ operation, znode: name, znodeType, acl, result: failed ? "failure" : "success" } as AuditEvent);
       return;
     }
-    for (const [at, one] of operations.entries()) {
+    let at = 0;
+    for (const made of change.operations) {
+      const { isRecursive, ...one } = operations[at] ?? {};
+      // The deletes of a recursive remove end with a check.
+      if (isRecursive !== true || made.type === "check") at++;
       // ZooKeeper, too, logs neither the checks nor the ACL changes of a multi.
-      if (one.operation === CHECK || one.operation === "setAcl") continue;
-      const made = change.type === "multi" ? change.operations[at] : undefined;
-      tell({ ...one, znode: made?.type === "create" ? made.path : one.znode, result: "success" } as AuditEvent);
+      if ("path" in made && made.type !== "setAcl") tell({ ...one, znode: made.path, result: "success" } as AuditEvent);
     }
   }
 

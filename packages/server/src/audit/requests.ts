@@ -5,18 +5,23 @@
 import {
   acl as aclCodec,
   CreateFlag,
+  isKeeperWrite,
   type JuteReader,
+  KeeperOpCode,
+  type KeeperWrite,
   OpCode,
   type OpCodeOf,
-  type OpCodeWithin,
   ProtocolError,
 } from "@rookery/protocol/client";
 import type { AuditEvent, AuditedOperation } from "./event.ts";
 
 /** The fields of an event that the request gives. */
-export type Asked = Pick<AuditEvent, "operation" | "znode" | "znodeType" | "acl">;
+export type Asked = Pick<AuditEvent, "operation" | "znode" | "znodeType" | "acl"> & {
+  /** The delete takes everything below the znode, too. */
+  readonly isRecursive?: true;
+};
 
-/** One request. For a multi, it includes each operation. */
+/** One request. If its transaction is a multi, it includes each operation. */
 export interface AskedRequest extends Asked {
   readonly operations?: readonly Asked[];
 }
@@ -27,8 +32,12 @@ export interface AskedRequest extends Asked {
  */
 export function askedIn(opcode: number, input: JuteReader): AskedRequest | undefined {
   try {
-    if (opcode === OpCode.multi) return { operation: "multiOperation", operations: operationsIn(input) };
-    return opcode === OpCode.reconfig ? { operation: "reconfig" } : operationIn(opcode, input);
+    if (opcode === OpCode.multi || opcode === KeeperOpCode.multi)
+      return { operation: "multiOperation", operations: operationsIn(input) };
+    if (opcode === OpCode.reconfig) return { operation: "reconfig" };
+    const asked = operationIn(opcode, input);
+    if (asked === undefined || asked.operation === CHECK) return undefined;
+    return isKeeperWrite(opcode) ? { ...asked, operations: [asked] } : asked;
   } catch (error) {
     if (error instanceof ProtocolError) return undefined;
     throw error;
@@ -49,8 +58,11 @@ function operationsIn(input: JuteReader): readonly Asked[] {
 }
 
 function operationIn(opcode: number, input: JuteReader): Asked | undefined {
-  const write = opcode as OpCodeOf<"write"> | OpCodeWithin<"multi">;
+  const write = opcode as OpCodeOf<"write"> | KeeperWrite["opcode"];
   switch (write) {
+    case KeeperOpCode.removeRecursive:
+      return { ...withVersion("delete", input.string() ?? "", input), isRecursive: true };
+    case KeeperOpCode.createIfNotExists:
     case OpCode.create:
     case OpCode.create2:
     case OpCode.createContainer:
@@ -64,6 +76,7 @@ function operationIn(opcode: number, input: JuteReader): Asked | undefined {
     }
     case OpCode.delete:
     case OpCode.check:
+    case KeeperOpCode.checkNotExists:
       return withVersion(opcode === OpCode.delete ? "delete" : CHECK, input.string() ?? "", input);
     case OpCode.setData: {
       const znode = input.string() ?? "";
@@ -84,7 +97,7 @@ function operationIn(opcode: number, input: JuteReader): Asked | undefined {
 }
 
 /** Keeps the place of a check among the operations of a multi. It is not logged. */
-export const CHECK = "check" as AuditedOperation;
+const CHECK = "check" as AuditedOperation;
 
 function withVersion(operation: AuditedOperation, znode: string, input: JuteReader): Asked {
   input.int();

@@ -7,7 +7,7 @@
  */
 import { ErrorCode, JuteWriter, KeeperState, Permission, Xid } from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
-import type { AclList, AuthConfig, Identity, Reader, Transaction, TreeSession } from "@rookery/tree";
+import type { AclList, AuthConfig, Identity, KeeperReader, Transaction, TreeSession } from "@rookery/tree";
 import { permits } from "@rookery/tree";
 import type { Transport } from "./ports.ts";
 import type { Timed } from "./session-clock.ts";
@@ -92,7 +92,7 @@ export class ServerSession implements Timed {
 
 export type ClientState = "new" | "opening" | "open" | "closed";
 
-export class Client implements Reader {
+export class Client implements KeeperReader {
   readonly transport: Transport;
   /** When the connection was accepted: `openedMs` by the wall clock, for reports, and `acceptedMs` by the monotonic clock. */
   readonly openedMs: number;
@@ -104,6 +104,10 @@ export class Client implements Reader {
   speaksReadOnly = false;
   /** The client accepts a server without a quorum. */
   acceptsReadOnly = false;
+  /** Whose protocol the client speaks. Where Keeper's is offered, the first request tells (`keeper.ts`). */
+  dialect: "unknown" | "zookeeper" | "keeper";
+  /** The bits of `KeeperFeature` that it was offered. */
+  keeperFeatures = 0;
   readonly out = new JuteWriter();
   readonly waiting: Fifo<Proposal | Held> = new Fifo();
   /** Bytes of the frames in `waiting`. */
@@ -146,7 +150,7 @@ export class Client implements Reader {
     transport: Transport,
     openedMs: number,
     acceptedMs: number,
-    config: AuthConfig & { readonly outputBytesPause: number },
+    config: AuthConfig & { readonly outputBytesPause: number; readonly clickhouseExtensions?: boolean },
     stats: Stats,
     onOutput: (client: Client) => void,
   ) {
@@ -155,6 +159,7 @@ export class Client implements Reader {
     this.acceptedMs = acceptedMs;
     this.identities = [{ scheme: "ip", id: transport.address }, ...(transport.identities ?? [])];
     this.config = config;
+    this.dialect = config.clickhouseExtensions === true ? "unknown" : "zookeeper";
     this.outputBytesHeld = config.outputBytesPause;
     this.stats = stats;
     this.onOutput = onOutput;

@@ -229,6 +229,11 @@ export class Connections {
     return this.clockMs;
   }
 
+  /** The last request may have taken long. The next {@link hasRoom} reads the clock. */
+  mayBeLate(): void {
+    this.turnRequests |= 3;
+  }
+
   /** Whether more frames of this client may come. If not, the client is resumed when there is room. */
   hasRoom(client: Client): boolean {
     if (client.state === "closed") return false;

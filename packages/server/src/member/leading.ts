@@ -4,6 +4,7 @@
  */
 import {
   ErrorCode,
+  isKeeperWrite,
   type JuteReader,
   OpCode,
   JuteReader as Reader,
@@ -118,7 +119,8 @@ export class Leading {
   constructor(host: LeadingHost, checkMs: number) {
     this.host = host;
     const { tree, options, runtime, stats, logger } = host;
-    this.preparer = new Preparer(tree, { ...options, closesInBulk: true }, (path, what, limit, hard) => {
+    const config = { ...options, closesInBulk: true, inFlight: () => this.transactionsInFlight() };
+    this.preparer = new Preparer(tree, config, (path, what, limit, hard) => {
       if (hard) stats.quotaRefused(path);
       logger.warn({ path, what, limit, hard }, hard ? "a write was refused by a quota" : "a soft quota is exceeded");
     });
@@ -182,10 +184,17 @@ export class Leading {
       }
     } else if (code === ErrorCode.OK) {
       this.propose(this.preparer.prepare(opcode, input, who, xid, replication.nextIndex, timeMs), proposal, bytes);
+      if (isKeeperWrite(opcode)) this.mayBeLate();
       return;
     }
     const { sessionHigh, sessionLow } = who;
     this.propose({ sessionHigh, sessionLow, xid, timeMs, change: { type: "failure", code } }, proposal, 1);
+  }
+
+  /** A recursive remove is short and may have taken long, so the clock is read before the next request is decided. */
+  private mayBeLate(): void {
+    this.decided |= 15;
+    this.host.connections.mayBeLate();
   }
 
   /** Says why the log cannot take the request in `input`. Returns OK if it can. */

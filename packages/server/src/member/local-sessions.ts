@@ -2,13 +2,23 @@
  * Finds the requests that need a global session. A session that lives on one member alone must become a global one first. Source:
  * specification §2.6.
  */
-import { CreateFlag, type JuteReader, OpCode, operationsOf, ProtocolError } from "@rookery/protocol/client";
+import {
+  CreateFlag,
+  isKeeperWrite,
+  type JuteReader,
+  KeeperOpCode,
+  keeperWritesOf,
+  OpCode,
+  operationsOf,
+  ProtocolError,
+} from "@rookery/protocol/client";
 
 /** Whether the request creates an ephemeral, alone or within a multi. False if the request cannot be decoded. */
 export function createsEphemeral(opcode: number, input: JuteReader): boolean {
   try {
-    if (opcode !== OpCode.multi) return isEphemeralCreate(opcode, input);
-    return operationsOf(input).some((operation) => {
+    if (opcode !== OpCode.multi && !isKeeperWrite(opcode)) return isEphemeralCreate(opcode, input);
+    const operations = opcode === OpCode.multi ? operationsOf(input) : keeperWritesOf(opcode, input);
+    return operations.some((operation) => {
       input.position = operation.position;
       return isEphemeralCreate(operation.opcode, input);
     });
@@ -19,7 +29,7 @@ export function createsEphemeral(opcode: number, input: JuteReader): boolean {
 }
 
 function isEphemeralCreate(opcode: number, input: JuteReader): boolean {
-  if (opcode !== OpCode.create && opcode !== OpCode.create2) return false;
+  if (opcode !== OpCode.create && opcode !== OpCode.create2 && opcode !== KeeperOpCode.createIfNotExists) return false;
   input.string();
   input.buffer();
   for (let left = input.count(12); left > 0; left--) {

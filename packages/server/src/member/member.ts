@@ -6,7 +6,7 @@
  * requests. The events of a transaction leave before the reply to it, and before the reply to any read after it.
  */
 import type { Configuration, Entry, Limits, RoleState } from "@rookery/consensus";
-import { ErrorCode, kindOf, OpCode } from "@rookery/protocol/client";
+import { ErrorCode, kindOf, kinOf, OpCode } from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { Space, StorageEngine } from "@rookery/storage";
@@ -34,6 +34,7 @@ import { Forwarding } from "./forwarding.ts";
 import { HandOver } from "./hand-over.ts";
 import { Handshakes } from "./handshakes.ts";
 import { Insight } from "./insight.ts";
+import { Keeper } from "./keeper.ts";
 import { Leaderless } from "./leaderless.ts";
 import { Leading } from "./leading.ts";
 import { LongWork } from "./long-work.ts";
@@ -97,6 +98,7 @@ export class Member implements StateMachine {
   readonly writes: Writes;
   private readonly handshakes: Handshakes;
   private readonly authentication: Authentication;
+  private readonly keeper: Keeper;
   readonly options: ServerOptions & Pick<AuthConfig, "schemes">;
   readonly bounds: Bounds;
   readonly engine: StorageEngine;
@@ -186,6 +188,7 @@ export class Member implements StateMachine {
     this.longWork = new LongWork(this);
     this.tree = this.openTree();
     this.membership = new Membership(this, peers);
+    this.keeper = new Keeper(this, peers);
     this.formats = new Formats(this, peers, options.wayBackMs ?? DEFAULT_OPTIONS.wayBackMs);
     this.nowMs = runtime.monotonicMs();
     this.leaderless = new Leaderless(this);
@@ -295,12 +298,17 @@ export class Member implements StateMachine {
       return false;
     }
     const xid = buffer.readInt32BE(start);
-    const opcode = buffer.readInt32BE(start + 4);
+    let opcode = buffer.readInt32BE(start + 4);
     const session = client.session as ServerSession;
     if (session.closing) return false;
-    if (opcode > 0 && opcode < this.stats.requests.length)
-      this.stats.requests[opcode] = (this.stats.requests[opcode] as number) + 1;
-    switch (kindOf(opcode)) {
+    let kin = opcode;
+    if (client.dialect !== "zookeeper") {
+      opcode = this.keeper.opcodeOf(client, opcode, buffer, start, end);
+      kin = kinOf(opcode);
+    }
+    if (kin > 0 && kin < this.stats.requests.length)
+      this.stats.requests[kin] = (this.stats.requests[kin] as number) + 1;
+    switch (kindOf(kin)) {
       case "read":
         session.heardMs = this.nowMs;
         if (!this.authentication.maySpeak(client, xid)) return false;

@@ -3,10 +3,24 @@
  * an answer, its later requests wait behind that one in `Client.waiting`.
  */
 import type { Entry } from "@rookery/consensus";
-import { ErrorCode, JuteReader, JuteWriter, OpCode, ProtocolError, Xid } from "@rookery/protocol/client";
+import {
+  ErrorCode,
+  isKeeperRead,
+  isKeeperWrite,
+  JuteReader,
+  JuteWriter,
+  KeeperOpCode,
+  kinOf,
+  OpCode,
+  ProtocolError,
+  Xid,
+} from "@rookery/protocol/client";
 import {
   answerInTurns,
+  answerKeeperInTurns,
+  answerKeeperRead,
   answerRead,
+  keeperResults,
   LATER,
   type LongAnswer,
   type OperationResult,
@@ -41,6 +55,8 @@ export class Replies {
   private readonly scratch = new JuteWriter();
   /** Requests to set watches that are being answered over several turns. Some of their events have been sent and must not be sent again. */
   private readonly begun = new WeakMap<Held, Iterator<undefined, LongAnswer>>();
+  /** The records of Keeper's writes that are on their way. Their transactions do not say which operations were asked for. */
+  private readonly records = new WeakMap<Proposal, Buffer>();
   /** Clients with reads that wait until a long transaction has been applied, or until this member knows whether it still leads. */
   private readonly delayed = new Set<Client>();
 
@@ -152,7 +168,8 @@ export class Replies {
     stats.latency.add(latencyMs);
     if (latencyMs >= insight.slowMs && opcode !== OpCode.ping) {
       const { sessionHigh, sessionLow } = client;
-      const path = opcode === OpCode.multiRead || opcode >= OpCode.setWatches ? undefined : pathIn(frame, start);
+      const kin = kinOf(opcode);
+      const path = kin === OpCode.multiRead || kin >= OpCode.setWatches ? undefined : pathIn(frame, start);
       insight.slow({ atMs: nowMs, latencyMs, opcode, path, sessionHigh, sessionLow });
     }
     if (opcode !== OpCode.ping) stats.readLatency.add(latencyMs);
@@ -165,7 +182,8 @@ export class Replies {
     const held = heldOf(xid, opcode, receivedMs, frame, ErrorCode.OK, "applied", false, false);
     this.host.connections.held(client, frame.length);
     client.waiting.unshift(held);
-    const steps = answerInTurns(opcode, frame.subarray(8), tree, client, options);
+    const answering = isKeeperRead(opcode) ? answerKeeperInTurns : answerInTurns;
+    const steps = answering(opcode, frame.subarray(8), tree, client, options);
     if (setsWatches(opcode)) this.begun.set(held, steps);
     longWork.start(
       "read",
@@ -222,6 +240,8 @@ export class Replies {
   ): number {
     this.input.reset(buffer, start + 8, end);
     try {
+      if (isKeeperRead(opcode))
+        return answerKeeperRead(opcode, this.input, out, this.host.tree, client, this.host.options, mayWait);
       return answerRead(opcode, this.input, out, this.host.tree, client, this.host.options, mayWait);
     } catch (error) {
       if (error instanceof ProtocolError) return ErrorCode.MARSHALLINGERROR;
@@ -301,13 +321,19 @@ export class Replies {
 
   // ── Writes ─────────────────────────────────────────────────────────────────────────────────────────────────
 
+  /** Must be called when one of Keeper's writes sets out. */
+  remember(proposal: Proposal, record: Buffer): void {
+    this.records.set(proposal, record);
+  }
+
   reply(
     client: Client,
     { epoch, counter }: Entry,
-    { xid, opcode }: Proposal,
+    proposal: Proposal,
     { change }: Transaction,
     results: OperationResult[] | undefined,
   ): void {
+    const { xid, opcode } = proposal;
     if (change.type === "failure") {
       client.replyHeader(xid, epoch, counter, change.code);
       return;
@@ -325,6 +351,10 @@ export class Replies {
       out.raw(this.existing(change.path).wire);
     } else if (change.type === "setData" || change.type === "setAcl") {
       writeStat(out, this.existing(change.path));
+    } else if (results !== undefined && isKeeperWrite(opcode)) {
+      const asked = keeperResults(opcode, this.records.get(proposal) as Buffer, results);
+      if (opcode === KeeperOpCode.multi) writeResults(out, asked);
+      else if (asked[0]?.path !== undefined) out.string(asked[0].path);
     } else if (results !== undefined) {
       writeResults(out, results);
     }

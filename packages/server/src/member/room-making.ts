@@ -1,14 +1,29 @@
 /** Finds the requests that are taken although the disk has little room: those that make room. */
-import { type JuteReader, OpCode, operationsOf, ProtocolError } from "@rookery/protocol/client";
+import {
+  type JuteReader,
+  KeeperOpCode,
+  keeperWritesOf,
+  OpCode,
+  operationsOf,
+  ProtocolError,
+} from "@rookery/protocol/client";
 
 /** Whether the request only deletes. `input` stands at the request's record. False if the request cannot be decoded. */
 export function makesRoom(opcode: number, input: JuteReader): boolean {
-  if (opcode !== OpCode.multi) return opcode === OpCode.delete;
+  if (opcode !== OpCode.multi && opcode !== KeeperOpCode.multi) return deletes(opcode);
   try {
-    const opcodes = operationsOf(input).map((operation) => operation.opcode);
-    return opcodes.includes(OpCode.delete) && opcodes.every((one) => one === OpCode.delete || one === OpCode.check);
+    const operations = opcode === OpCode.multi ? operationsOf(input) : keeperWritesOf(opcode, input);
+    const opcodes = operations.map((operation) => operation.opcode);
+    return (
+      opcodes.some(deletes) &&
+      opcodes.every((one) => deletes(one) || one === OpCode.check || one === KeeperOpCode.checkNotExists)
+    );
   } catch (error) {
     if (error instanceof ProtocolError) return false;
     throw error;
   }
+}
+
+function deletes(opcode: number): boolean {
+  return opcode === OpCode.delete || opcode === KeeperOpCode.removeRecursive;
 }

@@ -2,7 +2,7 @@
  * Sends the writes of this member's clients on their way, and the requests that create or close a session. A member that leads decides them;
  * any other forwards them to its leader. A write that cannot set out is refused in its client's turn.
  */
-import { ErrorCode, JuteReader, OpCode } from "@rookery/protocol/client";
+import { ErrorCode, isKeeperWrite, JuteReader, OpCode } from "@rookery/protocol/client";
 import type { StorageEngine } from "@rookery/storage";
 import type { Audit } from "../audit/audit.ts";
 import type { ServerOptions } from "../options.ts";
@@ -70,6 +70,7 @@ export class Writes {
     const { leading, forwarding, nowMs } = this.host;
     const proposal = proposalOf(client, session, xid, opcode, client.arrivedMs === 0 ? nowMs : client.arrivedMs);
     client.waiting.push(proposal);
+    if (isKeeperWrite(opcode)) this.replies.remember(proposal, buffer.subarray(start + 8, end));
     this.throttle?.began(proposal, end - start);
     this.audit?.asked(proposal, client, buffer, start, end);
     if (leading !== undefined) leading.write(client, proposal, buffer, start, end);

@@ -2,7 +2,7 @@
  * The four-letter word `cons`, and the lines about connections in other words. Source: ZooKeeper 3.9, ServerCnxn.dumpConnectionInfo;
  * specification §10.4.
  */
-import { OPERATION_CODES } from "@rookery/protocol/client";
+import { kinOf, OPERATION_CODES } from "@rookery/protocol/client";
 import type { Client } from "../member/client.ts";
 import type { Transport } from "../member/ports.ts";
 import type { Report } from "./report.ts";
@@ -54,7 +54,7 @@ function sessionFields(client: Client): string {
 
 /** An operation as four letters, such as `GETD`. */
 export function letters(opcode: number): string {
-  return LETTERS.get(opcode) ?? "NA";
+  return LETTERS.get(kinOf(opcode)) ?? "NA";
 }
 
 const LETTERS: ReadonlyMap<number, string> = new Map(

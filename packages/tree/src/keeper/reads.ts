@@ -1,0 +1,208 @@
+/**
+ * Answers the reads of ClickHouse Keeper's: what the server offers, filtered lists and its multiRead. All reads of a request are of one
+ * moment. Source: ClickHouse, KeeperStorage and ZooKeeperMultiResponse.
+ */
+import {
+  ErrorCode,
+  JuteReader,
+  JuteWriter,
+  KEEPER_PATHS,
+  KeeperOpCode,
+  type KeeperRead,
+  keeperReadsOf,
+  OpCode,
+  Permission,
+} from "@rookery/protocol/client";
+import { type AuthConfig, permits } from "../acl.ts";
+import type { Listed } from "../listing.ts";
+import {
+  LATER,
+  type LongAnswer,
+  MULTI_READ_BYTES_MAX,
+  type Reader,
+  writeChildren,
+  writeMultiHeader,
+  writeStat,
+} from "../reads.ts";
+import { TextMap, TextSet } from "../text-keys.ts";
+import type { Tree } from "../tree.ts";
+import { newWire, type Znode } from "../znode.ts";
+import { FilteredList } from "./filtered-list.ts";
+
+/** Filtered lists and multiRead. Keeper says the same to clients that know no feature flags. */
+const API_VERSION = "2";
+
+export interface KeeperReader extends Reader {
+  /** The bits of `KeeperFeature` that are offered to this client. */
+  readonly keeperFeatures: number;
+}
+
+/** Like `answerRead`. */
+export function answerKeeperRead(
+  opcode: number,
+  input: JuteReader,
+  out: JuteWriter,
+  tree: Tree,
+  reader: KeeperReader,
+  config: AuthConfig,
+  mayWait: boolean,
+): number {
+  if (opcode === KeeperOpCode.features) {
+    const isFlags = input.text() === KEEPER_PATHS.featureFlags;
+    out.raw(newWire(isFlags ? Uint8Array.of(reader.keeperFeatures) : Buffer.from(API_VERSION)));
+    return ErrorCode.OK;
+  }
+  const request = new Request(opcode, input, tree, reader, config);
+  if (!request.isLong) return request.answer(out);
+  if (mayWait) return LATER;
+  const steps = request.answering();
+  let step = steps.next();
+  while (step.done !== true) step = steps.next();
+  for (const piece of step.value.pieces) out.raw(piece);
+  return step.value.code;
+}
+
+/** Like `answerInTurns`. */
+export function* answerKeeperInTurns(
+  opcode: number,
+  frame: Buffer,
+  tree: Tree,
+  reader: Reader,
+  config: AuthConfig,
+): Generator<undefined, LongAnswer> {
+  return yield* new Request(opcode, new JuteReader(frame), tree, reader, config).answering();
+}
+
+class Request {
+  private readonly isMulti: boolean;
+  private readonly reads: readonly KeeperRead[];
+  private readonly tree: Tree;
+  private readonly reader: Reader;
+  private readonly config: AuthConfig;
+  /** The lists that were read over turns: whole ones by path, filtered ones by {@link filterOf}. */
+  private whole: ReadonlyMap<string, Listed> | undefined;
+  private filtered: TextMap<FilteredList> | undefined;
+  /** Those lists as they are, with all of the answer that comes before them. */
+  private readonly pieces: Buffer[] = [];
+  private pieceBytes = 0;
+
+  constructor(opcode: number, input: JuteReader, tree: Tree, reader: Reader, config: AuthConfig) {
+    this.isMulti = opcode === KeeperOpCode.multiRead;
+    this.reads = keeperReadsOf(opcode, input);
+    this.tree = tree;
+    this.reader = reader;
+    this.config = config;
+  }
+
+  get isLong(): boolean {
+    let names = 0;
+    for (const { path, children } of this.reads) {
+      if (children === undefined) continue;
+      if (children !== "all") return true;
+      const node = this.find(path);
+      if (node === undefined || node.children !== undefined) continue;
+      if (this.tree.isLongList(node, names)) return true;
+      names += node.numChildren;
+    }
+    return false;
+  }
+
+  *answering(): Generator<undefined, LongAnswer> {
+    const filtered = new TextMap<FilteredList>();
+    const whole = new TextSet();
+    let bytes = 0;
+    try {
+      for (const read of this.reads) {
+        if (read.children === "all") whole.add(read.path);
+        const filter = filterOf(read);
+        if (filter === undefined || filtered.get(filter) !== undefined || bytes > MULTI_READ_BYTES_MAX) continue;
+        const list = new FilteredList(this.tree, read.path || "/", read.children === "ephemeral", this.mayRead);
+        filtered.set(filter, list);
+        yield* list.reading();
+        bytes += list.bytes;
+        yield;
+      }
+      this.filtered = filtered;
+      this.whole = yield* this.tree.listingAll(whole, MULTI_READ_BYTES_MAX);
+      const out = new JuteWriter();
+      const code = this.answer(out);
+      return { code, pieces: code === ErrorCode.OK ? [...this.pieces, out.take()] : [] };
+    } finally {
+      for (const [, list] of filtered) list.close();
+    }
+  }
+
+  answer(out: JuteWriter): number {
+    if (!this.isMulti) return this.answerOne(this.reads[0] as KeeperRead, out);
+    const start = out.position;
+    for (const read of this.reads) {
+      const { position } = out;
+      const isFull = this.pieceBytes + position - start > MULTI_READ_BYTES_MAX;
+      writeMultiHeader(out, read.opcode, false, ErrorCode.OK);
+      const code = isFull ? ErrorCode.THROTTLEDOP : this.answerOne(read, out);
+      if (code === ErrorCode.OK) continue;
+      out.position = position;
+      writeMultiHeader(out, read.opcode, false, code);
+    }
+    writeMultiHeader(out, -1, true, -1);
+    return ErrorCode.OK;
+  }
+
+  /** Writes nothing if it returns the code of an error. */
+  private answerOne(read: KeeperRead, out: JuteWriter): number {
+    const { opcode, path, children } = read;
+    const node = this.find(path);
+    if (node === undefined)
+      return opcode !== OpCode.exists || this.watch(read, path) ? ErrorCode.NONODE : ErrorCode.THROTTLEDOP;
+    if (!this.mayRead(node)) return ErrorCode.NOAUTH;
+    const listed = this.listOf(read);
+    if (typeof listed === "number") return listed;
+    if (!this.watch(read, node.path)) return ErrorCode.THROTTLEDOP;
+    if (listed !== undefined) this.writeListed(out, listed);
+    else if (children !== undefined) writeChildren(out, this.tree, node);
+    if (opcode === OpCode.getData) out.raw(node.wire);
+    else if (opcode !== OpCode.getChildren) writeStat(out, node);
+    return ErrorCode.OK;
+  }
+
+  /** The list that was read over turns, if there is one, or the code of an error. */
+  private listOf(read: KeeperRead): Listed | number | undefined {
+    if (read.children === "all") return this.whole?.get(read.path || "/");
+    const filter = filterOf(read);
+    if (filter === undefined) return undefined;
+    const list = this.filtered?.get(filter);
+    return list === undefined ? ErrorCode.THROTTLEDOP : (list.listed ?? ErrorCode.NOAUTH);
+  }
+
+  private writeListed(out: JuteWriter, { count, names }: Listed): void {
+    out.int(count);
+    for (const piece of [out.take(), ...names]) {
+      this.pieces.push(piece);
+      this.pieceBytes += piece.length;
+    }
+  }
+
+  /** Sets the watch that the read asks for. False if there is no room for it. */
+  private watch({ watch, children }: KeeperRead, path: string): boolean {
+    if (!watch) return true;
+    const { watches } = this.tree;
+    if (!watches.hasRoom(this.reader, 1, path.length)) return false;
+    if (children === undefined) watches.addData(path, this.reader);
+    else watches.addChild(path, this.reader);
+    return true;
+  }
+
+  /** A short answer may come from many large znodes, so the cache is kept to its bound between the reads. */
+  private find(path: string): Znode | undefined {
+    this.tree.shed();
+    return this.tree.find(path);
+  }
+
+  private readonly mayRead = (node: Znode): boolean =>
+    permits(node.acl, Permission.READ, this.reader.identities, this.config, node.path);
+}
+
+/** Names the filtered list that a read asks for, if it asks for one. */
+function filterOf({ children, path }: KeeperRead): string | undefined {
+  return children === undefined || children === "all" ? undefined : `${children} ${path}`;
+}

@@ -1,0 +1,103 @@
+/**
+ * Finds the znodes that a recursive remove deletes, as they will be when everything proposed has been applied. A few bytes can ask for any
+ * amount of work, and a request is decided in one turn. So all removes of a request share the bounds here. Beyond them the answer is
+ * NOTEMPTY, as beyond the client's own limit.
+ */
+import { ErrorCode } from "@rookery/protocol/client";
+import { namesToRead } from "../listing.ts";
+import { TextMap } from "../text-keys.ts";
+import type { Change, Operation } from "../transaction.ts";
+import { parentOf, type Tree } from "../tree.ts";
+import type { Speculation, Znode } from "../znode.ts";
+
+/** ClickHouse asks for as many where it has no other way: for the metadata of an S3Queue. */
+const ZNODES_MAX = 10_000;
+/** The paths go into one entry of the log. */
+const PATH_BYTES_MAX = 4 << 20;
+/** The znodes stay in memory until they are deleted. */
+const DATA_BYTES_MAX = 32 << 20;
+/** How many names of children and proposed operations may be looked at. */
+const LOOKS_MAX = 100_000;
+
+/** What the leader knows beyond the tree. */
+export interface Proposed {
+  seen(node: Znode): Speculation;
+  mayDelete(node: Znode): boolean;
+  /** Everything that is decided and not applied, the earlier operations of this request included. */
+  changes(): Iterable<Change | Operation>;
+}
+
+export class Subtrees {
+  private readonly tree: Tree;
+  private readonly proposed: Proposed;
+  private znodes = 0;
+  private pathBytes = 0;
+  private dataBytes = 0;
+  private looks = 0;
+
+  constructor(tree: Tree, proposed: Proposed) {
+    this.tree = tree;
+    this.proposed = proposed;
+  }
+
+  /** `top` and all below it, children before their parents, or the code of an error. */
+  of(top: Znode, limit: number): readonly Znode[] | number {
+    const most = Math.min(limit, ZNODES_MAX - this.znodes);
+    const found = new Set<Znode>();
+    let coming: TextMap<string[]> | undefined;
+    this.add(top.path, found);
+    // The loop also reaches what it adds.
+    for (const node of found) {
+      const size = found.size + this.proposed.seen(node).numChildren;
+      if (!this.proposed.mayDelete(node)) return ErrorCode.NOAUTH;
+      if (size > most) return ErrorCode.NOTEMPTY;
+      if (found.size < size) for (const name of this.appliedBelow(node)) this.add(`${node.path}/${name}`, found);
+      if (found.size < size) {
+        coming ??= this.proposedBelow(top);
+        for (const path of coming.get(node.path) ?? []) this.add(path, found);
+      }
+      // The delete of a znode that still has a child would stop every member.
+      if (found.size !== size) return ErrorCode.NOTEMPTY;
+    }
+    this.znodes += found.size;
+    return this.isSpent ? ErrorCode.NOTEMPTY : [...found].reverse();
+  }
+
+  private get isSpent(): boolean {
+    return this.pathBytes > PATH_BYTES_MAX || this.dataBytes > DATA_BYTES_MAX || this.looks > LOOKS_MAX;
+  }
+
+  private add(path: string, found: Set<Znode>): void {
+    if (this.isSpent) return;
+    this.pathBytes += Buffer.byteLength(path);
+    const node = this.tree.peek(path);
+    if (node === undefined || !this.proposed.seen(node).exists) return;
+    this.dataBytes += node.dataLength;
+    found.add(node);
+  }
+
+  private appliedBelow(node: Znode): Iterable<string> {
+    if (!node.exists) return [];
+    this.looks += Math.max(node.numChildren, namesToRead(node));
+    return this.isSpent ? [] : this.tree.childrenOf(node);
+  }
+
+  /** The paths below `top` whose creation is proposed, by their parents. */
+  private proposedBelow(top: Znode): TextMap<string[]> {
+    const prefix = `${top.path}/`;
+    const byParent = new TextMap<string[]>();
+    for (const change of this.proposed.changes()) {
+      const operations = change.type === "multi" ? change.operations : [change];
+      this.looks += operations.length;
+      if (this.isSpent) break;
+      for (const one of operations) {
+        if (one.type !== "create" || !one.path.startsWith(prefix)) continue;
+        const parent = parentOf(one.path);
+        const paths = byParent.get(parent);
+        if (paths === undefined) byParent.set(parent, [one.path]);
+        else paths.push(one.path);
+      }
+    }
+    return byParent;
+  }
+}
