@@ -16,7 +16,7 @@ const VARIABLES = [...MANIFEST.matchAll(/\{ name: (ROOKERY_\w+), value: "?([^" }
 
 const { start } = useRookery();
 
-it("the StatefulSet of the manual begins, comes back, and grows and shrinks with its replicas", {
+it("the StatefulSet of the manual begins, rolls, comes back, and grows and shrinks with its replicas", {
   timeout: 300_000,
 }, async () => {
   expect(PROBE).toBe("/readyz?for=members");
@@ -55,6 +55,16 @@ it("the StatefulSet of the manual begins, comes back, and grows and shrinks with
   for (const sid of [1, 2, 3]) await startPod(sid);
   const client = await connect([1, 2, 3].map((sid) => `127.0.0.1:${clientPort(sid)}`).join(","));
   await client.create("/kept", "yes");
+
+  // In a roll, the pods that have just started stay ready while the last one is away. Otherwise their names and the service would go.
+  const probe = async (sid: number) => (await fetch(`http://127.0.0.1:${base + 15 + sid}${PROBE}`)).text();
+  for (const sid of [3, 2]) await stopPod(sid).then(() => startPod(sid));
+  await stopPod(1);
+  for (const sid of [2, 3]) {
+    await until(async () => (await ask(clientPort(sid), "srvr")).includes("Mode: "));
+    expect(await probe(sid)).not.toContain("has just started");
+  }
+
   for (const sid of [1, 2, 3]) pods[sid]?.child.kill("SIGKILL");
   for (const sid of [1, 2, 3]) await startPod(sid);
 

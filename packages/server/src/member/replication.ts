@@ -110,6 +110,8 @@ export class Replication {
   private deliverTo: number;
   private readingBack = false;
   private readonly reads = new Map<number, (index: number | undefined) => void>();
+  /** The voters to which a connection has ended. */
+  private readonly parted = new Set<number>();
   private nextRead = 1;
   private drainers: (() => void)[] = [];
   private stopped = false;
@@ -136,6 +138,7 @@ export class Replication {
         onLinkUp: (sid) => this.input((now) => this.core.linkUp(now, sid)),
         onLinkDown: (sid) => {
           this.input((now) => this.core.linkDown(now, sid));
+          if (this.core.missing.includes(sid)) this.parted.add(sid);
           machine.onLinkDown(sid);
         },
         onMessage: (sid, message) => this.onMessage(sid, message),
@@ -163,6 +166,11 @@ export class Replication {
 
   get role(): RoleState {
     return this.core.role;
+  }
+
+  /** The voters to which there has been no connection since this member started. */
+  get unmet(): readonly number[] {
+    return this.core.missing.filter((sid) => !this.parted.has(sid));
   }
 
   /** Whether nobody is where that member should be. */

@@ -51,15 +51,16 @@ function unserved(member: Member): string | undefined {
 
 /**
  * Whom this server must still find. It has just started and has reached the leader. If the leader were stopped now, this server could not
- * elect another one with the rest.
+ * elect another one with the rest. A server that was found and has gone does not count: it may be the next one of a roll, and can come
+ * back only while the others are ready.
  */
 function unacquainted({ options, replication, nowMs, servesFromMs }: Member): string | undefined {
   if (options.ensemble === undefined || nowMs - servesFromMs >= NAMES_MS) return undefined;
-  const { missing, configurations } = replication.core;
-  if (missing.length === 0) return undefined;
-  const isThere = (sid: number) => sid !== options.ensemble?.sid && !missing.includes(sid);
-  if (new Membership(configurations).isQuorum(isThere)) return undefined;
-  return `this server has just started, and there is no connection to server ${missing.join(", ")} yet`;
+  const { unmet, core } = replication;
+  if (unmet.length === 0) return undefined;
+  const isThere = (sid: number) => sid !== options.ensemble?.sid && !unmet.includes(sid);
+  if (new Membership(core.configurations).isQuorum(isThere)) return undefined;
+  return `this server has just started, and there is no connection to server ${unmet.join(", ")} yet`;
 }
 
 /** Whether there is no leader because the others are not started. A server that is there and cannot be reached is another matter. */
