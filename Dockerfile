@@ -1,0 +1,25 @@
+# docker build --tag rookery .
+
+FROM docker.io/library/node:24-slim AS build
+WORKDIR /clone
+COPY . .
+RUN npm install --global "$(node -p 'require("./package.json").packageManager.split("+")[0]')" \
+ && pnpm install --frozen-lockfile \
+ && pnpm release folder
+
+FROM docker.io/library/debian:bookworm-slim
+# Rookery needs none of these. The probes and start scripts that were written for ZooKeeper's images call them.
+RUN apt-get update \
+ && apt-get install --yes --no-install-recommends curl netcat-openbsd openssl wget \
+ && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
+COPY --from=build /clone/dist/rookery /opt/rookery
+COPY packaging/image /opt/rookery/image
+RUN /opt/rookery/image/lay-out
+ENV PATH=/usr/local/bin:/opt/rookery/bin:/usr/sbin:/usr/bin:/sbin:/bin
+# The user of the official image, and the group of Bitnami's and of OpenShift. So the volumes of each can be used.
+USER 1000:0
+WORKDIR /opt/rookery
+VOLUME /data /datalog
+EXPOSE 2181 2888 8080
+ENTRYPOINT ["/docker-entrypoint.sh"]
+CMD ["zkServer.sh", "start-foreground"]

@@ -1,0 +1,101 @@
+/** What a container is given, and what a family of images makes of it. Nothing here touches a file. */
+
+/** Input that cannot be meant. The message says what to do. */
+export class Refusal extends Error {}
+
+export interface Container {
+  readonly variables: Variables;
+  /** The folders that outlive the container. */
+  readonly volumes: readonly string[];
+  /** The folder into which {@link Plan.files} are written. */
+  readonly memory: string;
+  fullHostname(): string;
+  read(path: string): string;
+  list(folder: string): readonly string[];
+}
+
+/** A line of zoo.cfg. One without a value is left out, and a later one wins. */
+export type Line = readonly [key: string, value: string | undefined];
+
+export interface Plan {
+  readonly lines: readonly Line[];
+  readonly myid: string;
+  /** Whether zoo.cfg is written once, to where the container's command may edit it. Otherwise each start makes it anew. */
+  readonly keepsFile: boolean;
+  /** Files with secrets, by their names. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** System properties for the server and for zkCli.sh. */
+  readonly flags?: string;
+  /** SASL users who alone get the root of a new tree. */
+  readonly owners?: readonly string[];
+}
+
+/** Kubernetes describes every service in variables, also one that is called zookeeper. */
+const OF_SERVICE = /_(SERVICE_(HOST|PORT)(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)_\w+)$/;
+
+/** Remembers which variables were asked for, so that the others can be named. An empty one says nothing. */
+export class Variables {
+  readonly #values: ReadonlyMap<string, string>;
+  readonly #asked = new Set<string>();
+
+  constructor(values: Readonly<Record<string, string | undefined>>) {
+    const all = Object.entries(values).map(([name, value = ""]) => [name, value] as const);
+    this.#values = new Map(
+      all.filter(([name, value]) => value.trim() !== "" && !value.startsWith("tcp://") && !OF_SERVICE.test(name)),
+    );
+  }
+
+  get(name: string): string | undefined {
+    this.#asked.add(name);
+    return this.#values.get(name)?.replace(/[\r\n]+$/, "");
+  }
+
+  names(pattern: RegExp): readonly string[] {
+    return [...this.#values.keys()].filter((name) => pattern.test(name));
+  }
+
+  unused(): readonly string[] {
+    return this.names(/^(ZOO_(?!(CONF|LOG)_DIR$|HC_TIMEOUT$|DATADIR_)|ZOOKEEPER_|JMXPORT$|KAFKA_JMX_)/).filter(
+      (name) => !this.#asked.has(name),
+    );
+  }
+}
+
+export function split(text: string | undefined, between: RegExp): readonly string[] {
+  return (text ?? "")
+    .split(between)
+    .map((part) => part.trim())
+    .filter((part) => part !== "");
+}
+
+/** Entries such as `tickTime=2000`. A wrong one is named by its place, since it may be a part of a password. */
+export function linesOf(name: string, entries: readonly string[]): readonly Line[] {
+  return entries.map((entry, index) => {
+    const at = entry.indexOf("=");
+    if (at < 1) throw new Refusal(`entry ${index + 1} of ${name} must be KEY=VALUE, without blanks`);
+    return [entry.slice(0, at).trim(), entry.slice(at + 1).trim()];
+  });
+}
+
+export function idOf(name: string, text: string | undefined): string | undefined {
+  if (text === undefined || /^\s*\d{1,10}\s*$/.test(text)) return text && `${Number(text)}`;
+  throw new Refusal(`${name} must be the number of a server, and is ${JSON.stringify(text)}`);
+}
+
+/** The folder, if it is on a volume. A state is of no use without its log, so the log never goes to a folder that ends with the container. */
+export function ifKept({ volumes }: Container, folder: string): string | undefined {
+  return volumes.some((volume) => `${folder}/`.startsWith(`${volume}/`)) ? folder : undefined;
+}
+
+/** The mount points in /proc/self/mountinfo, without the volumes that a runtime makes unasked. Their names are 64 hexadecimal digits. */
+export function volumesIn(mountinfo: string): readonly string[] {
+  return mountinfo.split("\n").flatMap((line) => {
+    const [, , , source = "", point = "/"] = line.split(" ");
+    return point === "/" || /\/[0-9a-f]{64}(\/_data)?$/.test(source) ? [] : [point];
+  });
+}
+
+export function textOf(lines: readonly Line[]): string {
+  const said = new Map(lines.filter(([, value]) => value !== undefined));
+  return [...said].map(([key, value = ""]) => `${key}=${value.replace(/\r?\n/g, "\\n")}\n`).join("");
+}

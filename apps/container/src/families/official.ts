@@ -1,0 +1,37 @@
+/** The variables and defaults of the image `zookeeper`. */
+import { type Container, idOf, ifKept, type Line, linesOf, type Plan, split } from "../container.ts";
+
+export function official(container: Container): Plan {
+  const get = (name: string) => container.variables.get(name);
+  const entries = (name: string) => linesOf(name, split(get(name), /\s/));
+  const servers = entries("ZOO_SERVERS");
+  const extra = entries("ZOO_CFG_EXTRA");
+  const standalone = get("ZOO_STANDALONE_ENABLED");
+  const isAlone = servers.length === 0 && get("ROOKERY_SERVERS") === undefined;
+  // Up to 3.4, the port for clients was not in the servers' lines.
+  const hasPort =
+    `${servers} ${get("ROOKERY_SERVERS")}`.includes(";") || (!isAlone && /secureClientPort/.test(`${extra}`));
+  const lines: Line[] = [
+    ["dataDir", get("ZOO_DATA_DIR") ?? "/data"],
+    ["dataLogDir", get("ZOO_DATA_LOG_DIR") ?? ifKept(container, "/datalog")],
+    ["clientPort", hasPort ? undefined : (get("ZOO_PORT") ?? "2181")],
+    ["tickTime", get("ZOO_TICK_TIME") ?? "2000"],
+    ["initLimit", get("ZOO_INIT_LIMIT") ?? "5"],
+    ["syncLimit", get("ZOO_SYNC_LIMIT") ?? "2"],
+    ["maxClientCnxns", get("ZOO_MAX_CLIENT_CNXNS")],
+    ["standaloneEnabled", standalone],
+    ["admin.enableServer", get("ZOO_ADMINSERVER_ENABLED")],
+    ["4lw.commands.whitelist", get("ZOO_4LW_COMMANDS_WHITELIST")],
+    ["server.1", isAlone && standalone === "false" ? "localhost:2888:3888" : undefined],
+    ...servers,
+    ...extra,
+  ];
+  // The admin port shows znodes here. So it is as open as in that image only where the port for clients asks for nothing, either.
+  const said = `${extra} ${get("JVMFLAGS")} ${get("SERVER_JVMFLAGS")} ${container.variables.names(/^ROOKERY_/)}`;
+  if (
+    !/secure.?Client|enforce.auth|Require.?Client|(Port|server).?Address/i.test(said) &&
+    !/;(?!0\.0\.0\.0)[^,]*:/.test(`${servers}`)
+  )
+    lines.push(["admin.serverAddress", "0.0.0.0"]);
+  return { lines, myid: idOf("ZOO_MY_ID", get("ZOO_MY_ID")) ?? "1", keepsFile: true };
+}

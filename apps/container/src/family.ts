@@ -1,0 +1,36 @@
+/** Finds out for which of ZooKeeper's images a container was described. */
+import { type Container, Refusal } from "./container.ts";
+import { bitnami } from "./families/bitnami.ts";
+import { confluent } from "./families/confluent.ts";
+import { official } from "./families/official.ts";
+import { strimzi } from "./families/strimzi.ts";
+
+export const FAMILIES = { official, bitnami, confluent, strimzi };
+type Family = keyof typeof FAMILIES;
+
+/** Variables and volumes that only one image knows. */
+const SIGNS: readonly (readonly [Family, variables: RegExp, volumes: RegExp])[] = [
+  ["official", /^ZOO_(MY_ID|CFG_EXTRA|STANDALONE_ENABLED|ADMINSERVER_ENABLED|DATA_DIR)$/, /^\/data(log)?$/],
+  ["confluent", /^ZOOKEEPER_((SECURE_)?CLIENT_PORT|SERVERS|SERVER_ID)$/, /^\/var\/lib\/zookeeper(\/|$)/],
+  [
+    "bitnami",
+    /^(ALLOW_(ANONYMOUS_LOGIN|EMPTY_PASSWORD)|ZOO_(SERVER_|ENABLE_|TLS_|CLIENT_|PORT_NUMBER))/,
+    /^\/bitnami(\/|$)/,
+  ],
+];
+
+/**
+ * Many compose files have a variable of another image, which never had an effect. So the signs are counted, and a volume counts twice.
+ *
+ * @param called - The family whose start script was called, or "any".
+ */
+export function familyOf(called: string, { variables, volumes }: Container): Family {
+  const said = variables.get("ZOO_IMAGE") ?? called;
+  if (Object.hasOwn(FAMILIES, said)) return said as Family;
+  if (said !== "any")
+    throw new Refusal(`ZOO_IMAGE must be one of ${Object.keys(FAMILIES).join(", ")}, and is ${JSON.stringify(said)}`);
+  const counts = SIGNS.map(([family, names, folders]) => {
+    return { family, count: variables.names(names).length + (volumes.some((each) => folders.test(each)) ? 2 : 0) };
+  });
+  return counts.reduce((best, each) => (each.count > best.count ? each : best)).family;
+}

@@ -1,0 +1,121 @@
+/**
+ * The image's entrypoint runs this before a server: `main.js FAMILY CONF_FOLDER MEMORY_FOLDER`. It writes zoo.cfg and myid, and takes over
+ * ZooKeeper's data. The server checks the values.
+ */
+import { execFileSync, spawn } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type Container, idOf, type Plan, Refusal, textOf, Variables, volumesIn } from "./container.ts";
+import { FAMILIES, familyOf } from "./family.ts";
+import { takeOver } from "./take-over.ts";
+
+const HEADING = "# Made from the container's variables.\n";
+
+const [called = "any", conf = "/conf", memory = "/dev/shm/rookery"] = process.argv.slice(2);
+const variables = new Variables(process.env);
+
+try {
+  prepare({
+    variables,
+    volumes: volumesIn(read("/proc/self/mountinfo")),
+    memory,
+    fullHostname: () => execFileSync("hostname", ["--fqdn"], { encoding: "utf8" }).trim(),
+    read,
+    list: (folder) => readdirSync(folder),
+  });
+} catch (error) {
+  const { code, message } = error as NodeJS.ErrnoException;
+  const isDenied = code === "EACCES" || code === "EROFS";
+  say(isDenied ? `${message}. Mount a volume there that belongs to user ${process.getuid?.()}` : message);
+  process.exitCode = error instanceof Refusal ? 2 : 1;
+}
+
+function prepare(container: Container): void {
+  const family = familyOf(called, container);
+  const plan = FAMILIES[family](container);
+  const named = idOf("ZOO_IMPORT_FROM", variables.get("ZOO_IMPORT_FROM"));
+  const unused = variables.unused();
+  if (unused.length > 0)
+    say(`variables are read as by the ${family} image. These have no effect: ${unused.join(", ")}`);
+
+  const text = configure(plan);
+  const dataDir = variables.get("ROOKERY_DATA_DIR") ?? valueIn(text, "dataDir");
+  if (dataDir === undefined) throw new Refusal(`${join(conf, "zoo.cfg")} names no dataDir`);
+  mkdirSync(dataDir, { recursive: true });
+  const myid = identify(dataDir, idOf("ROOKERY_MYID", variables.get("ROOKERY_MYID")) ?? plan.myid);
+  const isNew = !["version-2", "meta"].some((name) => existsSync(join(dataDir, name)));
+
+  const ids = serverIds(text);
+  if (named !== undefined && ids.length > 1 && !ids.includes(named))
+    throw new Refusal(`ZOO_IMPORT_FROM must be one of the servers ${ids.join(", ")}, and is ${named}`);
+  const logDirs = [valueIn(text, "dataLogDir") ?? "/datalog"];
+  takeOver({ dataDir, logDirs, myid, source: ids.length > 1 ? named : myid }, (words) => {
+    execFileSync("/opt/rookery/bin/rookery", words, { stdio: "inherit" });
+  });
+
+  const { owners = [] } = plan;
+  const reminder = join(dataDir, "root-is-open");
+  if (owners.length > 0 && isNew && myid === "1") writeFileSync(reminder, "");
+  if (owners.length > 0 && existsSync(reminder)) {
+    const program = fileURLToPath(new URL("close-root.js", import.meta.url));
+    const port = valueIn(text, "clientPort") ?? "2181";
+    spawn(process.execPath, [program, port, reminder, ...owners], { stdio: "inherit" }).unref();
+  }
+}
+
+/** Returns the text of the zoo.cfg that counts. One that is there wins over the variables, as in ZooKeeper's images. */
+function configure({ lines, keepsFile, files = {}, flags = "" }: Plan): string {
+  rmSync(memory, { recursive: true, force: true });
+  mkdirSync(memory, { mode: 0o700 });
+  const path = join(conf, "zoo.cfg");
+  const wanted = HEADING + textOf(lines);
+  const found = existsSync(path) ? read(path) : undefined;
+  if (found !== undefined && !found.startsWith(wanted)) say(`${path} is there, so no variable is written into it`);
+  if (found !== undefined && !found.startsWith(HEADING)) return found;
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(memory, name), text, { mode: 0o600 });
+  if (flags !== "")
+    writeFileSync(join(memory, "flags.sh"), `export JVMFLAGS='${flags.replaceAll("'", "'\\''")}'" $JVMFLAGS"\n`);
+  if (found === undefined && !(keepsFile && couldWrite(path, wanted))) writeFileSync(join(memory, "zoo.cfg"), wanted);
+  return found ?? wanted;
+}
+
+function couldWrite(path: string, text: string): boolean {
+  try {
+    writeFileSync(path, text, { mode: 0o660 });
+    return true;
+  } catch (error) {
+    if (["EROFS", "EACCES", "ENOENT"].includes((error as NodeJS.ErrnoException).code ?? "")) return false;
+    throw error;
+  }
+}
+
+/** A volume keeps the id that it has. */
+function identify(dataDir: string, wanted: string): string {
+  const path = join(dataDir, "myid");
+  if (!existsSync(path) || read(path) === "") writeFileSync(path, `${wanted}\n`, { flush: true });
+  const myid = `${Number.parseInt(read(path).trim(), 10)}`;
+  if (myid !== wanted && wanted !== "1") say(`${path} says ${myid}, which wins over the ${wanted} of the variables`);
+  return myid;
+}
+
+function serverIds(text: string): readonly string[] {
+  const dynamic = valueIn(text, "dynamicConfigFile");
+  const own = variables.get("ROOKERY_SERVERS")?.replace(/(^|[\s,]+)(server\.)?/g, "\nserver.");
+  const lines = own ?? (dynamic === undefined ? text : read(dynamic));
+  return [...new Set([...lines.matchAll(/^\s*server\.(\d+)\b/gm)].map(([, id = ""]) => id))];
+}
+
+function valueIn(text: string, key: string): string | undefined {
+  return (
+    [...text.matchAll(new RegExp(`^\\s*${key}[ \\t]*[=: ][ \\t]*"?(.*?)"?[ \\t]*$`, "gm"))].at(-1)?.[1] || undefined
+  );
+}
+
+function read(path: string): string {
+  return readFileSync(path, "utf8");
+}
+
+function say(sentence: string): void {
+  process.stderr.write(`rookery: ${sentence}.\n`);
+}

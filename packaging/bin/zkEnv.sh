@@ -1,0 +1,19 @@
+# shellcheck shell=bash disable=SC1090,SC1091
+# Finds the configuration where ZooKeeper's scripts find it, and runs the files beside it. zkServer.sh and zkCli.sh source this.
+ZOOBINDIR=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+
+if [ "${1:-}" = --config ] && [ $# -ge 2 ]; then
+  ZOOCFGDIR=$2
+  shift 2
+elif [ -e "$ZOOBINDIR/../image/conf.sh" ]; then
+  . "$ZOOBINDIR/../image/conf.sh"
+fi
+: "${ZOOCFGDIR:=${ZOOBINDIR%/*}/conf}"
+
+for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
+  if [ -f "$zoo_file" ]; then . "$zoo_file"; fi
+done
+export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
+
+: "${ZOOCFG:=zoo.cfg}" "${ZOO_LOG_DIR:=${ZOOBINDIR%/*}/logs}"
+[[ $ZOOCFG == /* ]] || ZOOCFG=$ZOOCFGDIR/$ZOOCFG

@@ -1,0 +1,50 @@
+{{- $name := include "rookery.name" . }}
+{{- $ports := include "rookery.ports" . | fromYaml }}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  {{- include "rookery.metadata" . }}
+spec:
+  selector: {{ include "rookery.selector" . }}
+  ports:
+    {{- range $port, $number := $ports }}
+    - { name: {{ $port }}, port: {{ $number }} }
+    {{- end }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-peers
+  {{- include "rookery.metadata" . }}
+    app.kubernetes.io/component: peers
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{ include "rookery.selector" . }}
+  ports:
+    {{- range $port, $number := $ports }}
+    - { name: {{ $port }}, port: {{ $number }} }
+    {{- end }}
+    - { name: peers, port: 2888 }
+    - { name: metrics, port: 7000 }
+{{- if .Values.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ $name }}
+  {{- include "rookery.metadata" . }}
+spec:
+  podSelector: { matchLabels: {{ include "rookery.selector" . }} }
+  policyTypes: [Ingress]
+  ingress:
+    - from: [{ podSelector: { matchLabels: {{ include "rookery.selector" . }} } }]
+    {{- range $ports }}
+    - { ports: [{ port: {{ . }} }], from: {{ toJson $.Values.networkPolicy.clients }} }
+    {{- end }}
+    - { ports: [{ port: 7000 }], from: {{ toJson .Values.networkPolicy.metrics }} }
+    {{- with .Values.networkPolicy.admin }}
+    - { ports: [{ port: 8080 }], from: {{ toJson . }} }
+    {{- end }}
+{{- end }}

@@ -1,0 +1,40 @@
+# shellcheck shell=bash
+# A namespace of its own in the cluster of $KUBECTL, which goes at the end. Sourced, not run.
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# shellcheck source=tools/interop/lib.sh
+. "$here/../lib.sh"
+
+# There is no default: a cluster that happens to be the current one may be somebody's production.
+[ -n "${KUBECTL:-}" ] && [ -n "${IMAGE:-}" ] || not_run "a Kubernetes: KUBECTL and IMAGE (see $here/README.md)"
+namespace=rookery-trial-$RANDOM
+# KUBECTL and HELM may have flags.
+k() { $KUBECTL --namespace "$namespace" "$@"; }
+
+leave() {
+  local status=$? pod
+  if [ $status != 0 ]; then
+    k get pods -o wide || true
+    for pod in $(k get pods -o name); do k logs --prefix --timestamps --tail 25 "$pod" || true; done
+  fi
+  [ -n "${KEEP:-}" ] || $KUBECTL delete namespace "$namespace" >/dev/null
+  exit $status
+}
+k create namespace "$namespace" >/dev/null
+trap leave EXIT
+
+# eventually <command>...: for five minutes at most.
+eventually() {
+  local end=$((SECONDS + 300))
+  until "$@" 2>/dev/null; do
+    [ "$SECONDS" -lt "$end" ] || { echo "still not so after five minutes: $*" >&2; return 1; }
+    sleep 2
+  done
+}
+
+# chart <image> [flag of helm]...: the chart's objects.
+chart() {
+  ${HELM:-helm} template rookery "$repo/packaging/helm/rookery" --namespace "$namespace" \
+    --set-string "image.repository=${1%:*},image.tag=${1##*:}" --set persistence.size=1Gi "${@:2}" 2> >(grep -v "symbolic link" >&2)
+}
+
+rolled_out() { k rollout status "statefulset/$1" --timeout 10m >/dev/null; }

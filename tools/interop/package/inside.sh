@@ -1,0 +1,97 @@
+#!/usr/bin/env bash
+# What an operator does on a new machine. run.sh starts this in a container.
+set -euo pipefail
+trap 'echo "WRONG: line $LINENO: $BASH_COMMAND"; journalctl --no-pager -n 20 -u rookery' ERR
+right() { echo "right: $1"; }
+fails() { ! "$@"; }
+has() { grep "$@" >/dev/null; }
+unit() { systemctl show --value --property "$1" rookery; }
+zk() { timeout 60 rookery shell -q -waitforconnection -server 127.0.0.1:2181 "$@" 2>/dev/null; }
+timeout 120 sh -c 'until systemctl is-active --quiet multi-user.target; do sleep 0.2; done' 2>/dev/null
+
+dpkg --install /release/*.deb >/dev/null
+[ "$(unit ActiveState)" = inactive ]
+[ -z "$(dpkg --verify rookery)" ]
+right "the package installs, and starts nothing"
+
+printf '%s\n' audit.enable=true audit.file=/var/log/rookery/audit.log >>/etc/rookery/zoo.cfg
+systemctl --quiet enable --now rookery
+rookery status | has 'Mode: standalone'
+zk create /kept yes
+has znode=/kept /var/log/rookery/audit.log
+rookery backup --config /etc/rookery/zoo.cfg /root/backups/ >/dev/null 2>&1
+right "the unit is started when the server serves, and audit log and backups work"
+
+pid=$(unit MainPID)
+has -E '^CapBnd:\s+0+$' "/proc/$pid/status"
+has -E '^NoNewPrivs:\s+1' "/proc/$pid/status"
+has -E '^\S+ / \S+ ro,' "/proc/$pid/mounts"
+systemd-analyze security --threshold 20 rookery | tail -n 1
+right "the server has no capabilities, and a root that is read-only"
+
+kill -KILL "$pid"
+[ "$(zk get /kept)" = yes ]
+[ "$(unit NRestarts)" = 1 ]
+right "a server that was killed comes back with its data"
+
+pid=$(unit MainPID)
+dpkg --install /release/*.deb | has 'systemctl restart rookery'
+[ "$(unit MainPID)" = "$pid" ]
+has audit.enable /etc/rookery/zoo.cfg
+systemctl stop rookery
+[ "$(unit Result)" = success ]
+right "an upgrade leaves the server and its settings alone"
+
+echo ROOKERY_TICK_TIME=soon >/etc/default/rookery
+fails systemctl start rookery 2>/dev/null
+[ "$(unit ActiveState) $(unit ExecMainStatus)" = "failed 2" ]
+right "a wrong setting fails the start for good"
+
+printf '%s\n' ROOKERY_MYID=1 ROOKERY_STANDALONE_ENABLED=false ROOKERY_QUORUM_LISTEN_ON_ALL_IPS=true \
+  ROOKERY_SERVERS=1=localhost:2888:3888 >/etc/default/rookery
+systemctl start rookery
+[ "$(zk get /kept)" = yes ]
+rookery status | has 'Mode: leader'
+right "a member of an ensemble runs in the unit"
+
+dpkg --purge rookery >/dev/null
+[ "$(unit ActiveState)" = inactive ]
+[ -e /var/lib/rookery/meta ]
+right "a purge stops the server, and keeps the data"
+
+home=/usr/bigtop/current/zookeeper-server conf=/etc/zookeeper/conf
+useradd zookeeper
+mkdir -p $home $conf
+install -d -o zookeeper /hadoop/zookeeper /var/log/zookeeper /run/zookeeper
+tar -xzf /release/*.tar.gz -C $home --strip-components 1
+printf '%s\n' dataDir=/hadoop/zookeeper clientPort=2181 autopurge.purgeInterval=24 admin.serverPort=9393 server.1=localhost:2888:3888 >$conf/zoo.cfg
+cat >$conf/zookeeper-env.sh <<'END'
+export JAVA_HOME=/usr/lib/jvm/none ZOO_LOG_DIR=/var/log/zookeeper ZOOPIDFILE=/run/zookeeper/zookeeper_server.pid
+export SERVER_JVMFLAGS=-Xmx1024m
+export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -Dzookeeper.skipACL=yes"
+END
+server() { runuser -u zookeeper -- bash -c "source $conf/zookeeper-env.sh; env ZOOCFGDIR=$conf ZOOCFG=zoo.cfg $home/bin/zkServer.sh $1" 2>&1; }
+server start | has STARTED
+server status | has 'Mode: standalone'
+fails server start | has 'already running'
+echo 'create /smoke test ip:192.0.2.1:r' | $home/bin/zkCli.sh -server localhost:2181 2>&1 | has 'Created /smoke'
+server restart | has STARTED
+$home/bin/zkCli.sh -server localhost:2181 get /smoke | has -x test
+server stop | has STOPPED
+fails server status | has 'not running'
+right "zkServer.sh and zkCli.sh of the archive work as Ambari calls them"
+
+runuser -u zookeeper -- sh -c 'sleep 300 >/dev/null 2>&1 & echo $! >/run/zookeeper/zookeeper_server.pid'
+pid=$(cat /run/zookeeper/zookeeper_server.pid)
+server stop | has STOPPED
+kill "$pid"
+right "zkServer.sh ends no stranger that an old file names"
+
+: >$conf/zookeeper-env.sh
+export ZOO_LOG_DIR=/var/log/zookeeper
+printf '\xEF\xBB\xBFdataDir = /hadoop/zookeeper \r\nclientPort=2181\r\n' >$conf/zoo.cfg
+server start | has STARTED
+[ -s /hadoop/zookeeper/zookeeper_server.pid ]
+echo tickTime=soon >>$conf/zoo.cfg
+fails server restart | has -z 'STOPPED.*tickTime.*FAILED TO START'
+right "zkServer.sh reads a file from Windows, and shows why a start fails"

@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# The Debian package under a real systemd, and the archive as Ambari calls it. Both run in a container without a network and without Node.
+# shellcheck source=tools/interop/lib.sh
+. "$(dirname "$0")/../lib.sh"
+[ "$(id -u)" = 0 ] || not_run root
+need podman podman
+release=$repo/dist/release
+ls "$release"/*.deb "$release"/*.tar.gz >/dev/null 2>&1 || not_run "a release: pnpm release deb archive"
+(cd "$release" && sha256sum --quiet --check SHA256SUMS)
+
+podman build --quiet --tag rookery-trial-systemd "$interop/package" >/dev/null
+# Without SYS_ADMIN, systemd would pass over the unit's protections in silence.
+machine=$(podman run --detach --network none --systemd always --cap-add SYS_ADMIN \
+  --volume "$release:/release:ro" --volume "$interop/package:/trial:ro" rookery-trial-systemd)
+trap 'podman rm --force "$machine" >/dev/null' EXIT
+podman exec "$machine" /trial/inside.sh

@@ -1,0 +1,63 @@
+/** Makes the folder that the archive, the Debian package and the image all hold: scripts, Node, the packages, and their list. */
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { bundledIn, isOurs, layOut, packageIn } from "./packages.mjs";
+import { sbomOf } from "./sbom.mjs";
+
+/** @import { Package } from "./packages.mjs" */
+
+/** The console's page has no source map that would name them. */
+const IN_CONSOLE = ["preact", "uplot"];
+const LICENSE = /^(licen[sc]e|notice|copying)/i;
+
+/** @param {string} repository a built clone @param {string} target */
+export function makeFolder(repository, target) {
+  const product = packageIn(join(repository, "apps/rookery"));
+  const places = layOut([product, packageIn(join(repository, "apps/container"))]);
+  for (const [place, one] of places) copyPackage(one, join(target, "lib", place));
+  const bundled = [
+    ...[...places.values()].filter(isOurs).flatMap(bundledIn),
+    ...IN_CONSOLE.map((name) => packageIn(join(repository, "apps/console/node_modules", name))),
+  ];
+  for (const { folder, name } of bundled) {
+    for (const file of readdirSync(folder).filter((each) => LICENSE.test(each)))
+      cpSync(join(folder, file), join(target, "licenses", name, file));
+  }
+  copyNode(target);
+  cpSync(join(repository, "packaging/bin"), join(target, "bin"), { recursive: true });
+  cpSync(join(repository, "LICENSE"), join(target, "LICENSE"));
+  const sbom = sbomOf(product, [...places.values(), ...bundled], process.versions.node);
+  writeFileSync(join(target, "sbom.cdx.json"), `${JSON.stringify(sbom, undefined, 2)}\n`);
+  execFileSync("chmod", ["-R", "u=rwX,go=rX", target]);
+}
+
+/** @param {Package} one @param {string} target */
+function copyPackage(one, target) {
+  const names = isOurs(one) ? ["package.json", "dist"] : readdirSync(one.folder);
+  for (const name of names.filter((each) => !["node_modules", "test", "docs", "benchmarks"].includes(each)))
+    cpSync(join(one.folder, name), join(target, name), { recursive: true, filter: isUsed });
+}
+
+/** Types, maps, C sources, and native code for another Node or another C library are never loaded. @param {string} path */
+function isUsed(path) {
+  const name = basename(path);
+  const abi = /\.abi(\d+)\..*node$/.exec(name)?.[1] ?? process.versions.modules;
+  return abi === process.versions.modules && !/\.(d\.[cm]?ts|map|c|h|cpp|musl\.node)$/.test(name);
+}
+
+/** The Node that runs this goes along, since those of distributions are often too old. @param {string} target */
+function copyNode(target) {
+  const shares = Object.entries(process.config.variables).some(
+    ([name, value]) => name.startsWith("node_shared") && value === true,
+  );
+  const license = ["LICENSE", "share/doc/node/LICENSE", "share/doc/nodejs/LICENSE", "share/doc/nodejs/copyright"]
+    .map((path) => join(dirname(process.execPath), "..", path))
+    .find((path) => existsSync(path));
+  if (shares || license === undefined) {
+    const why = shares ? "needs libraries of this system" : "has no LICENSE beside its folder";
+    throw new Error(`${process.execPath} ${why}, so it cannot be passed on. Run this with a Node from nodejs.org`);
+  }
+  cpSync(process.execPath, join(target, "lib/node"));
+  cpSync(license, join(target, "licenses/node/LICENSE"));
+}

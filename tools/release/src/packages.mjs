@@ -1,0 +1,71 @@
+/** Finds the packages that the binary needs in an installed workspace. So a release has the versions of the lock file. */
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { dirname, join, resolve, sep } from "node:path";
+
+/**
+ * @typedef {object} Package
+ * @property {string} folder where it is, without links
+ * @property {string} name
+ * @property {string} version
+ * @property {string} [license]
+ * @property {Readonly<Record<string, string>>} [dependencies]
+ * @property {Readonly<Record<string, string>>} [optionalDependencies]
+ */
+
+/** @param {string} folder @returns {Package} */
+export function packageIn(folder) {
+  return { ...JSON.parse(readFileSync(join(folder, "package.json"), "utf8")), folder: realpathSync(folder) };
+}
+
+/** @param {Package} one */
+export function isOurs({ folder }) {
+  return !folder.split(sep).includes("node_modules");
+}
+
+/**
+ * Gives these packages and all that they need a place where Node finds them. A second version of a package stands below its user.
+ *
+ * @param {readonly Package[]} roots
+ * @returns {ReadonlyMap<string, Package>} by paths such as `node_modules/pino`
+ */
+export function layOut(roots) {
+  const places = new Map(roots.map((root) => [join("node_modules", root.name), root]));
+  // The loop also comes to what it adds.
+  for (const [place, user] of places) {
+    for (const needed of neededBy(user)) {
+      const seen = searched(place, needed.name).find((path) => places.has(path));
+      if (seen === undefined) places.set(join("node_modules", needed.name), needed);
+      else if (places.get(seen)?.folder !== needed.folder) places.set(join(place, "node_modules", needed.name), needed);
+    }
+  }
+  return places;
+}
+
+/** The packages that a bundler has put into `dist`, as its source maps name them. @param {Package} one @returns {Package[]} */
+export function bundledIn({ folder }) {
+  const dist = join(folder, "dist");
+  const folders = readdirSync(dist, { recursive: true, encoding: "utf8" })
+    .filter((path) => /\.m?js\.map$/.test(path))
+    .flatMap((path) => {
+      /** @type {{ sources: string[] }} */
+      const { sources } = JSON.parse(readFileSync(join(dist, path), "utf8"));
+      return sources.map((source) => resolve(dist, dirname(path), source));
+    })
+    .flatMap((source) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source) ?? []);
+  return [...new Set(folders)].map(packageIn);
+}
+
+/** An optional package is missing if it is for another platform. @param {Package} user @returns {Package[]} */
+function neededBy({ name: user, folder, dependencies = {}, optionalDependencies = {} }) {
+  return Object.keys({ ...dependencies, ...optionalDependencies }).flatMap((name) => {
+    const found = searched(folder, name).find((path) => existsSync(path));
+    if (found !== undefined) return [packageIn(found)];
+    if (name in optionalDependencies) return [];
+    throw new Error(`${user} needs ${name}, which is not installed: run pnpm install`);
+  });
+}
+
+/** Where Node looks for a package, the nearest place first. @param {string} from @param {string} name @returns {string[]} */
+function searched(from, name) {
+  return [join(from, "node_modules", name), ...(dirname(from) === from ? [] : searched(dirname(from), name))];
+}

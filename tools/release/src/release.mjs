@@ -1,0 +1,149 @@
+/** `pnpm release`: makes everything that a release consists of, in `dist/release`. packaging/README.md describes the files. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { makeFolder } from "./folder.mjs";
+import { packageIn } from "./packages.mjs";
+
+const repository = fileURLToPath(new URL("../../..", import.meta.url));
+process.chdir(repository);
+process.umask(0o022);
+const { version } = packageIn("apps/rookery");
+const OUT = "dist/release";
+const WORK = "dist/work";
+const FOLDER = "dist/rookery";
+const stem = `rookery-${version}-${process.platform}-${process.arch}`;
+
+/** Each part needs one of its programs. @type {Readonly<Record<string, { needs: string[], make: (program: string) => void }>>} */
+const PARTS = {
+  archive: { needs: ["tar"], make: makeArchive },
+  deb: { needs: ["dpkg-deb"], make: makeDeb },
+  chart: { needs: ["helm"], make: makeChart },
+  image: { needs: ["podman", "docker"], make: makeImage },
+};
+
+try {
+  release(process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PARTS));
+} catch (error) {
+  console.error(`release: ${/** @type {Error} */ (error).message}`);
+  process.exitCode = 1;
+}
+
+/** @param {readonly string[]} names */
+function release(names) {
+  if (process.platform !== "linux") throw new Error("a release is made on Linux. `docker build .` works everywhere");
+  const steps = [...new Set(names)].filter((name) => name !== "folder").map(stepOf);
+  for (const folder of [OUT, WORK, FOLDER]) {
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder, { recursive: true });
+  }
+  makeFolder(repository, FOLDER);
+  for (const step of steps) step();
+  rmSync(WORK, { recursive: true });
+  cpSync(join(FOLDER, "sbom.cdx.json"), join(OUT, `${stem}.cdx.json`));
+  const sums = sumsOf("sha256", OUT, readdirSync(OUT));
+  writeFileSync(join(OUT, "SHA256SUMS"), sums);
+  process.stdout.write(`${OUT} has:\n${sums}`);
+}
+
+/** @param {string} name */
+function stepOf(name) {
+  const part = Object.hasOwn(PARTS, name) ? PARTS[name] : undefined;
+  const all = `folder, ${Object.keys(PARTS).join(", ")}`;
+  if (part === undefined) throw new Error(`there is no part "${name}". Name none for all, or some of: ${all}`);
+  const program = part.needs.find((each) => spawnSync(each, ["--help"]).error === undefined);
+  if (program === undefined)
+    throw new Error(`the ${name} needs ${part.needs.join(" or ")}. Install it, or name the parts to make: ${all}`);
+  return () => part.make(program);
+}
+
+/** @param {string} tar */
+function makeArchive(tar) {
+  const top = `rookery-${version}`;
+  cpSync(FOLDER, join(WORK, top), { recursive: true });
+  copyText("packaging/debian/zoo.cfg", join(WORK, top, "conf"), "zoo_sample.cfg");
+  const same = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner", `--mtime=@${commitTime()}`];
+  run(tar, [...same, "-czf", join(OUT, `${stem}.tar.gz`), "-C", WORK, top]);
+}
+
+/** @param {string} dpkgDeb */
+function makeDeb(dpkgDeb) {
+  const root = join(WORK, "deb");
+  const control = join(root, "DEBIAN");
+  cpSync(FOLDER, join(root, "usr/lib/rookery"), { recursive: true });
+  copyText("packaging/debian/zoo.cfg", join(root, "etc/rookery"), "zoo.cfg");
+  copyText("packaging/debian/rookery.service", join(root, "usr/lib/systemd/system"), "rookery.service");
+  copyText("packaging/debian/copyright", join(root, "usr/share/doc/rookery"), "copyright");
+  mkdirSync(join(root, "usr/bin"));
+  symlinkSync("../lib/rookery/bin/rookery", join(root, "usr/bin/rookery"));
+  symlinkSync("/etc/rookery", join(root, "usr/lib/rookery/conf"));
+  symlinkSync("/var/log/rookery", join(root, "usr/lib/rookery/logs"));
+  for (const name of ["postinst", "prerm", "postrm"]) copyText(`packaging/debian/${name}`, control, name, 0o755);
+  const fields = [
+    // To dpkg, 1.0.0~rc.1 is earlier than 1.0.0, and 1.0.0-rc.1 is later.
+    `Version: ${version.replace("-", "~")}`,
+    `Architecture: ${said("dpkg", ["--print-architecture"])}`,
+    `Installed-Size: ${Number.parseInt(said("du", ["-sk", "--apparent-size", root]), 10)}`,
+  ];
+  writeFileSync(join(control, "control"), `${readFileSync("packaging/debian/control", "utf8")}${fields.join("\n")}\n`);
+  writeFileSync(join(control, "conffiles"), "/etc/rookery/zoo.cfg\n");
+  const files = said("find", [join(root, "usr"), "-type", "f", "-printf", "usr/%P\n"]).split("\n");
+  writeFileSync(join(control, "md5sums"), sumsOf("md5", root, files));
+  run(dpkgDeb, ["--root-owner-group", "-Zgzip", "-z6", "--build", root, OUT], { SOURCE_DATE_EPOCH: commitTime() });
+}
+
+/** @param {string} helm */
+function makeChart(helm) {
+  run(helm, ["package", "packaging/helm/rookery", "--version", version, "--app-version", version, "-d", WORK]);
+  renameSync(join(WORK, `rookery-${version}.tgz`), join(OUT, `rookery-${version}-chart.tgz`));
+}
+
+/** The folder takes the place of the Dockerfile's first stage. So the image holds what the list says. @param {string} engine */
+function makeImage(engine) {
+  const tag = `rookery:${version}`;
+  const built = join(repository, WORK, "built");
+  cpSync(FOLDER, join(built, "clone", FOLDER), { recursive: true });
+  run(engine, ["build", "--build-context", `build=${built}`, "--tag", tag, "."]);
+  run(engine, ["save", "--output", join(OUT, `${stem}-image.tar`), tag]);
+}
+
+/** @param {string} from @param {string} folder @param {string} name */
+function copyText(from, folder, name, mode = 0o644) {
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, name), readFileSync(from), { mode });
+}
+
+/** Lines as `sha256sum --check` reads them. @param {string} hash @param {string} folder @param {readonly string[]} paths */
+function sumsOf(hash, folder, paths) {
+  /** @param {Buffer} bytes */
+  const sumOf = (bytes) => createHash(hash).update(bytes).digest("hex");
+  const lines = [...paths].sort().map((path) => `${sumOf(readFileSync(join(folder, path)))}  ${path}\n`);
+  return lines.join("");
+}
+
+/** The date of all packed files, in seconds. So one commit gives one checksum. */
+function commitTime() {
+  return existsSync(".git") ? said("git", ["log", "-1", "--format=%ct"]) : `${Math.floor(Date.now() / 1000)}`;
+}
+
+/** @param {string} program @param {readonly string[]} words */
+function run(program, words, variables = {}) {
+  execFileSync(program, words, { stdio: "inherit", env: { ...process.env, ...variables } });
+}
+
+/** @param {string} program @param {readonly string[]} words */
+function said(program, words) {
+  return execFileSync(program, words, { encoding: "utf8" }).trim();
+}
