@@ -148,10 +148,17 @@ function placesOf(admin: AdminPort): readonly Place[] {
   const host = admin.console.clientAddress?.host ?? "127.0.0.1";
   const self = admin.server().sid;
   if (ensemble === undefined) return [{ id: self, sid: self, host, port: plain(clientPort), voter: true }];
+  const own = ensemble.members.find(({ sid }) => sid === self);
   return ensemble.members.map((member) => ({
     id: member.sid,
     sid: member.sid,
-    host: member.clientHost === undefined || member.clientHost === "0.0.0.0" ? member.host : member.clientHost,
+    // A loopback address that servers share would lead to this server each time.
+    host:
+      member.clientHost === undefined ||
+      member.clientHost === "0.0.0.0" ||
+      (member.sid !== self && member.clientHost === own?.clientHost && member.clientPort === own.clientPort)
+        ? member.host
+        : member.clientHost,
     // The servers of one ensemble usually have the same client port.
     port: plain(member.clientPort ?? clientPort),
     voter: member.role === "participant",
