@@ -9,6 +9,8 @@ import { setTimeout as pause } from "node:timers/promises";
 
 /** How long the program that has moved the file may take to make the next one, in milliseconds. logrotate puts aside one that it finds. */
 const MOVING_MS = 250;
+/** How long that program may take to remove a file that it has read to its end, in milliseconds. */
+const COMPRESSING_MS = 750;
 
 export class AuditFile {
   readonly path: string;
@@ -26,9 +28,8 @@ export class AuditFile {
   /** The file that has the name now. */
   async open(): Promise<FileHandle> {
     if (this.opened !== undefined) {
-      const { handle, stats } = this.opened;
-      const named = await stat(this.path).catch(() => undefined);
-      if (named?.ino === stats.ino && named.dev === stats.dev) return handle;
+      const { handle } = this.opened;
+      if ((await this.named()) !== undefined) return handle;
       await this.close();
       await pause(MOVING_MS);
     }
@@ -42,13 +43,22 @@ export class AuditFile {
   async append(bytes: Buffer): Promise<number> {
     const handle = await this.open();
     const { bytesWritten } = await handle.write(bytes);
-    const stats = await handle.stat();
-    // A path below /dev, such as /dev/stdout, is not ours to rotate.
-    if (!stats.isFile() || /^\/(dev\/(?!shm\/)|proc\/)/.test(this.path)) return bytesWritten;
-    this.bytes = stats.size;
-    // The file was removed between the look at its name and the write.
-    if (stats.nlink === 0 && (await this.open()) !== handle) return 0;
+    const named = await this.named();
+    if (named === undefined) {
+      // The file was moved during the write. If it is compressed at once, the copy may lack these lines: twice is better than never.
+      await pause(COMPRESSING_MS);
+      return (await handle.stat()).nlink === 0 ? 0 : bytesWritten;
+    }
+    // A path such as /dev/stdout is not ours to rotate.
+    if (!/^\/(dev\/(?!shm\/)|proc\/)/.test(this.path)) this.bytes = named.size;
     return bytesWritten;
+  }
+
+  /** Undefined if the name no longer leads to the open file. */
+  private async named(): Promise<Stats | undefined> {
+    const named = await stat(this.path).catch(() => undefined);
+    const own = this.opened?.stats;
+    return named?.ino === own?.ino && named?.dev === own?.dev ? named : undefined;
   }
 
   async rotateIfLong(): Promise<void> {

@@ -1,0 +1,24 @@
+import { mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { AuditFile } from "./file.ts";
+
+it.each([
+  ["stays", 5],
+  ["is removed a moment later", 0],
+])("of a line that meets a file as it is moved, and the file %s, %i bytes count as written", async (fate, bytes) => {
+  const folder = mkdtempSync(join(tmpdir(), "audit-"));
+  const file = new AuditFile(join(folder, "new"), 1000, 1);
+  onTestFinished(() => file.close().then(() => rmSync(folder, { recursive: true })));
+  const handle = await file.open();
+  const old = join(folder, "old");
+  vi.spyOn(handle, "write").mockImplementationOnce(async (line) => {
+    renameSync(file.path, old);
+    const written = await handle.write(line);
+    expect(readFileSync(old, "utf8")).toBe("line\n");
+    if (fate !== "stays") setTimeout(() => rmSync(old), 100);
+    return written;
+  });
+  expect(await file.append(Buffer.from("line\n"))).toBe(bytes);
+});
