@@ -49,8 +49,9 @@ function messageOf(node: ts.CallExpression | ts.NewExpression): ts.Expression | 
   const name = node.expression.getText().replaceAll("?", "");
   if (/logger\.(?:warn|error)$/i.test(name) || name === "StorageError" || name.endsWith("context.fail"))
     return node.arguments?.[1];
+  if (name === "doubt") return node.arguments?.[1];
   if (name.endsWith("refusals.tell")) return node.arguments?.[2];
-  return /^(?:complain|failed)$|warnings\.push$/.test(name) ? node.arguments?.[0] : undefined;
+  return /^(?:complain|failed|warning)$|warnings\.push$/.test(name) ? node.arguments?.[0] : undefined;
 }
 
 function joined(before: readonly string[], after: readonly string[]): readonly string[] {
