@@ -258,8 +258,7 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
   });
 
   it("of TLS that Node cannot do are refused with what to do instead", () => {
-    expect(refused("ssl.ocsp=true\nssl.context.supplier.class=a.B\nssl.quorum.allowReverseDnsLookup=true")).toEqual([
-      expect.stringContaining("name lists of revoked ones (crlFiles)"),
+    expect(refused("ssl.context.supplier.class=a.B\nssl.quorum.allowReverseDnsLookup=true")).toEqual([
       expect.stringContaining("name a key store and a trust store"),
       expect.stringContaining("put the address into the certificate"),
     ]);

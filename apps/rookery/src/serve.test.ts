@@ -131,7 +131,7 @@ describe("a secret", () => {
     const outcome = configure({ read, flags, variables: {}, file: { path: "zoo.cfg", text } });
     if (!outcome.ok) throw new Error("refused");
     expect(shown(outcome.configuration)).not.toContain("hunter2");
-    const wrong = configure({ read, flags, variables: {}, file: { path: "zoo.cfg", text: `${text}\nssl.ocsp=true` } });
+    const wrong = configure({ read, flags, variables: {}, file: { path: "zoo.cfg", text: `${text}\nssl.ocsp=soon` } });
     expect(wrong.ok || explain(wrong.problems)).not.toContain("hunter2");
   });
 });

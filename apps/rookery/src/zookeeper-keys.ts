@@ -21,8 +21,6 @@ interface Rule {
   readonly judge: (value: string) => Verdict;
 }
 
-const OCSP =
-  "Node asks nobody whether a certificate is still good: name lists of revoked ones (crlFiles), or leave this key out";
 const REVERSE =
   "a name that the name server gives for an address proves nothing here: put the address into the certificate, or leave this key out";
 const JAVA_CLASS = "a Java class cannot be loaded here: name a key store and a trust store";
@@ -54,7 +52,6 @@ const RULES: readonly Rule[] = [
   ...["ssl", "ssl.quorum"].flatMap((prefix): readonly Rule[] => [
     { key: `${prefix}.context.supplier.class`, judge: refuse(JAVA_CLASS) },
     { key: `${prefix}.allowReverseDnsLookup`, judge: unless("false", REVERSE) },
-    { key: `${prefix}.ocsp`, judge: unless("false", OCSP) },
   ]),
   // Keys of later servers and of forks, by which another part of the certificate would name the client.
   { key: "ssl.x509.clientCertIdType", judge: unless("sdn", SUBJECT) },

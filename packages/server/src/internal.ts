@@ -19,7 +19,7 @@ export { ConsensusError } from "./member/replication.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
 export { type Credential, createAuthority, issue, pemPair, type Wanted } from "./secure/certificates.ts";
-export { opensslCiphers } from "./secure/cipher-suites.ts";
+export { opensslCiphers, usableSuites } from "./secure/cipher-suites.ts";
 export { identityOptions, readKeyStore } from "./secure/key-store.ts";
 export { toPem } from "./secure/pem.ts";
 export { keyPkcs12, trustPkcs12 } from "./secure/pkcs12-writer.ts";

@@ -309,6 +309,14 @@ export const DIFFERENCES = {
     why: "older clients have no other, and it is not broken",
     untested: "packages/server/src/secure/client-tls.test.ts has both versions",
   },
+  "pinned-certificates": {
+    subject: "configuration",
+    title: "Certificates that stand in the trust store",
+    zookeeper: "takes such a certificate after its end, and when it is revoked",
+    rookery: "refuses it after its end, and when a list names it",
+    why: "a short life and revocation must help against a stolen key",
+    untested: "packages/server/src/secure/examiner.test.ts has both",
+  },
   "foreign-principals": {
     subject: "configuration",
     title: "Kerberos principals that no rule fits",

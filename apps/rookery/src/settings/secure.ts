@@ -54,7 +54,7 @@ const BOTH = {
     group: "TLS",
     to: "tls.trustStore",
     fallback: "none: no certificate of another is trusted",
-    help: `File with the authorities whose certificates are trusted. ${STORE_HELP}`,
+    help: `File with the authorities and the single certificates that are trusted. ${STORE_HELP}`,
   }),
   "trustStore.password": setting(password(), {
     group: "TLS",
@@ -116,7 +116,20 @@ const BOTH = {
     group: "TLS",
     to: "tls.revocationLists",
     fallback: "none",
-    help: "Lists of revoked certificates (PEM or DER), one of each authority that signs. Node fetches none by itself.",
+    help: "Lists of revoked certificates (PEM or DER), one of each authority that signs; a file may hold several. Node fetches none by itself.",
+    ours: true,
+  }),
+  ocsp: setting(trueOrFalse(), {
+    group: "TLS",
+    to: "tls.ocsp",
+    fallback: "false",
+    help: "Whether an OCSP responder must say that a certificate is not revoked. Where it says nothing, crlFiles must.",
+  }),
+  ocspResponder: setting(kind(z.string().regex(/^https?:\/\/\S+$/i), "a URL with http:// or https://", "url"), {
+    group: "TLS",
+    to: "tls.ocspResponder",
+    fallback: "the one that each certificate names",
+    help: "The responder for all certificates, as ocsp.responderURL in Java's java.security.",
     ours: true,
   }),
   handshakeDetectionTimeoutMillis: setting(wholeNumber("ms", 1), {

@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import type { ConnectionOptions, SecureVersion } from "node:tls";
 import type { ConnectOptions } from "@rookery/client";
 import { JaasError, type JaasModule, readJaas } from "@rookery/server";
-import { identityOptions, opensslCiphers, readKeyStore, toPem } from "@rookery/server/internal";
+import { identityOptions, opensslCiphers, readKeyStore, toPem, usableSuites } from "@rookery/server/internal";
 import { loginFilePath, systemProperties } from "../jvm-flags.ts";
 import { parseProperties } from "../properties.ts";
 import { decodeText } from "../text-file.ts";
@@ -56,12 +56,12 @@ async function tlsOf(properties: Properties): Promise<ConnectionOptions> {
     .filter((each) => /^TLSv1(\.[123])?$/.test(each))
     .sort();
   const suites = (properties.get("ssl.ciphersuites") ?? "").split(",").filter((each) => each.trim() !== "");
-  const ciphers = opensslCiphers(suites.map((each) => each.trim()));
+  const ciphers = opensslCiphers(usableSuites(suites.map((each) => each.trim())).usable);
   if ("unknown" in ciphers) throw new Failure(`zookeeper.ssl.ciphersuites: Node's OpenSSL has no ${ciphers.unknown}`);
   return {
     ...(own === undefined ? {} : identityOptions(own)),
     // Without a trust store, the authorities that Node knows are trusted. Java's client does the same with its own.
-    ...(trust === undefined ? {} : { ca: trust.trusted.map(toPem) }),
+    ...(trust === undefined ? {} : { ca: trust.trusted.map(toPem), allowPartialTrustChain: true }),
     ...(versions.length === 0
       ? {}
       : { minVersion: versions[0] as SecureVersion, maxVersion: versions.at(-1) as SecureVersion }),

@@ -5,7 +5,7 @@ import type { Runtime } from "../member/ports.ts";
 import { type Proof, TlsAcceptor } from "../secure/acceptor.ts";
 import { isFor } from "../secure/host-names.ts";
 import type { Material } from "../secure/material.ts";
-import { certificateObjection, handshakeObjection } from "../secure/objections.ts";
+import { handshakeObjection } from "../secure/objections.ts";
 import type { TlsIdentity } from "../secure/tls-identity.ts";
 
 /** The member to which a connection is being opened. */
@@ -62,7 +62,7 @@ export class PeerSecurity {
   }
 
   private dial(socket: Socket, { host }: Dialled): Promise<Secured> {
-    const { material, options } = this.identity;
+    const { material, options, examiner } = this.identity;
     if (this.context?.of !== material) this.context = { of: material, made: createSecureContext(material.context) };
     const secured = connect({
       socket,
@@ -80,13 +80,14 @@ export class PeerSecurity {
         refuse(error.code === "ECONNRESET" ? LEFT : handshakeObjection(error));
       secured.once("close", onClose);
       secured.on("error", onError);
-      secured.once("secureConnect", () => {
+      secured.once("secureConnect", async () => {
+        const certificate = secured.getPeerX509Certificate();
+        const objection = certificate && (await examiner.objectionTo(secured, certificate, "server"));
         // The listener for errors stays, because an error may come before the connection's owner listens.
         secured.off("close", onClose);
-        const certificate = secured.getPeerX509Certificate();
         if (certificate === undefined) refuse("it shows no certificate");
-        else if (!secured.authorized)
-          refuse(certificateObjection(`${secured.authorizationError}`, certificate.validTo));
+        else if (objection !== undefined) refuse(objection);
+        else if (secured.destroyed) refuse(LEFT);
         else if (options.checkHostNames && !isFor(certificate, host))
           refuse(
             `its certificate is not for ${host}, by which its server line names it (ssl.quorum.hostnameVerification)`,

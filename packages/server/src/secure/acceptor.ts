@@ -13,7 +13,7 @@ import { createServer, type Server, type TLSSocket } from "node:tls";
 import type { Runtime, Timer } from "../member/ports.ts";
 import { plainAddress } from "../net/connection.ts";
 import { isFor } from "./host-names.ts";
-import { certificateObjection, handshakeObjection } from "./objections.ts";
+import { handshakeObjection } from "./objections.ts";
 import { subjectName } from "./subject-name.ts";
 import type { TlsIdentity } from "./tls-identity.ts";
 
@@ -92,7 +92,7 @@ export class TlsAcceptor {
     this.ports = ports;
     const { identity } = ports;
     const fixed = {
-      // If Node refused by itself, neither side would learn the reason.
+      // The examiner judges certificates, and says why it refuses one.
       rejectUnauthorized: false,
       requestCert: identity.options.clientAuth !== "none",
       handshakeTimeout: HANDSHAKE_MS_MAX,
@@ -200,23 +200,31 @@ export class TlsAcceptor {
     const { clientAuth } = this.ports.identity.options;
     const certificate = clientAuth === "none" ? undefined : socket.getPeerX509Certificate();
     const subject = certificate && readableName(certificate);
-    const objection = this.objectionTo(guest, socket, certificate, subject);
-    this.handOut(guest, socket, { secure: true, certificate, subject, objection });
+    void this.objectionTo(guest, socket, certificate, subject).then((objection) => {
+      // The connection may have ended while a responder was asked.
+      if (this.guests.get(guest.key) !== guest) return;
+      // Whoever gets the socket may ask it, as with any server of Node's.
+      if (certificate !== undefined && objection === undefined)
+        Object.assign(socket, { authorized: true, authorizationError: null });
+      if (socket.destroyed || guest.socket.destroyed) this.refuse(guest, LEFT);
+      else this.handOut(guest, socket, { secure: true, certificate, subject, objection });
+    });
   }
 
-  private objectionTo(
+  private async objectionTo(
     { address }: Guest,
-    { authorized, authorizationError }: TLSSocket,
+    socket: TLSSocket,
     certificate: X509Certificate | undefined,
     subject: string | undefined,
-  ): string | undefined {
+  ): Promise<string | undefined> {
     const { clientAuth, checkClientHostNames, checkHostNames } = this.ports.identity.options;
     if (certificate === undefined) {
       return clientAuth === "need" ? "it shows no certificate, and one is needed (clientAuth=need)" : undefined;
     }
     if (subject === undefined) return "the name in its certificate cannot be read";
     const who = `; it is ${subject}`;
-    if (!authorized) return certificateObjection(`${authorizationError}`, certificate.validTo) + who;
+    const objection = await this.ports.identity.examiner.objectionTo(socket, certificate, "client");
+    if (objection !== undefined) return objection + who;
     if (!this.ports.checksAddresses || !checkHostNames || !checkClientHostNames || isFor(certificate, address)) {
       return undefined;
     }

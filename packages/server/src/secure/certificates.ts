@@ -6,6 +6,7 @@ import { createHash, createPublicKey, generateKeyPairSync, type KeyObject, rando
 import { isIP } from "node:net";
 import { bits, child, der, integer, octets, oid, readDer, sequence, set, Tag, tagged } from "./der.ts";
 import { pemOf, toPem } from "./pem.ts";
+import { Extension, Purpose } from "./x509.ts";
 
 /** A certificate with its private key. */
 export interface Credential {
@@ -27,20 +28,11 @@ export interface Wanted extends Validity {
 }
 
 const ECDSA_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
-const Extension = {
-  subjectKey: "2.5.29.14",
-  keyUsage: "2.5.29.15",
-  hosts: "2.5.29.17",
-  constraints: "2.5.29.19",
-  listNumber: "2.5.29.20",
-  issuerKey: "2.5.29.35",
-  purposes: "2.5.29.37",
-} as const;
 /** The bits of a key's use, from the left. */
 const SIGNS_ALL = bits(Buffer.of(0b1000_0110), 1);
 const SIGNS = bits(Buffer.of(0b1000_0000), 7);
-const SERVER = oid("1.3.6.1.5.5.7.3.1");
-const CLIENT = oid("1.3.6.1.5.5.7.3.2");
+const SERVER = oid(Purpose.server);
+const CLIENT = oid(Purpose.client);
 
 /** Makes a certificate that signs itself and others. */
 export function createAuthority(wanted: Wanted): Credential {

@@ -7,7 +7,8 @@ export function chainOf(own: Buffer | undefined, all: readonly Buffer[]): readon
   for (let next = own; next !== undefined; ) {
     chain.push(next);
     const last = new X509Certificate(next);
-    next = all.find((one) => !chain.some((had) => had.equals(one)) && last.checkIssued(new X509Certificate(one)));
+    const hasSigned = (one: X509Certificate) => last.checkIssued(one) && last.verify(one.publicKey);
+    next = all.find((one) => !chain.some((had) => had.equals(one)) && hasSigned(new X509Certificate(one)));
   }
   return chain;
 }

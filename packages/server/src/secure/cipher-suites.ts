@@ -1,5 +1,5 @@
 /** Translates the names of cipher suites for OpenSSL. ZooKeeper's files use the names of Java and the IANA. */
-import { getCiphers } from "node:tls";
+import { createSecureContext, getCiphers } from "node:tls";
 
 /** The value of `ciphers` for Node's tls, or the first name that Node would drop without saying so. */
 export function opensslCiphers(names: readonly string[]): { readonly ciphers: string } | { readonly unknown: string } {
@@ -7,10 +7,32 @@ export function opensslCiphers(names: readonly string[]): { readonly ciphers: st
   const ciphers: string[] = [];
   for (const name of names) {
     const translated = opensslName(name);
-    if (!known.has(translated.toLowerCase())) return { unknown: name };
+    if (!known.has(translated.toLowerCase()) && !isDhe(translated)) return { unknown: name };
     ciphers.push(translated);
   }
   return { ciphers: ciphers.join(":") };
+}
+
+/**
+ * Sorts out the suites that OpenSSL lacks. Lists for Java often have some, such as those with DSS or 3DES. If no other suite is left, the
+ * list stays as it is, because an empty one would allow all.
+ */
+export function usableSuites(names: readonly string[]): { usable: readonly string[]; lacking: readonly string[] } {
+  const usable = names.filter((name) => "ciphers" in opensslCiphers([name]));
+  // A name that ends in SCSV is a signal and no suite.
+  const lacking = names.filter((name) => !usable.includes(name) && !name.endsWith("_SCSV"));
+  return { usable: usable.length === 0 ? names : usable, lacking };
+}
+
+/** Node lists only the suites that are on by default. A system's OpenSSL may have those with DHE off until they are named. */
+function isDhe(ciphers: string): boolean {
+  if (!/^DHE-RSA-(AES|CHACHA)[\w-]+$/.test(ciphers)) return false;
+  try {
+    createSecureContext({ ciphers, ca: [] });
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** A name that is already OpenSSL's stays as it is. */

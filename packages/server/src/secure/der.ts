@@ -26,6 +26,7 @@ export const Tag = {
   oid: 0x06,
   enumerated: 0x0a,
   utf8: 0x0c,
+  universal: 0x1c,
   bmp: 0x1e,
   utcTime: 0x17,
   generalizedTime: 0x18,
@@ -34,34 +35,51 @@ export const Tag = {
 } as const;
 
 const DEPTH_MAX = 32;
+/** The time to read an identifier grows with the square of its length. */
+const OID_BYTES_MAX = 128;
 
 /** Reads one value. It accepts the indefinite lengths that some writers of PKCS12 use. */
 export function readDer(bytes: Buffer, at = 0, depth = 0): DerNode {
   if (depth > DEPTH_MAX) throw new StoreError("it is nested too deeply");
+  if (bytes[at + 1] === 0x80) return readIndefinite(bytes, at, bytes[at] as number, depth);
+  const node = readFlat(bytes, at);
+  if ((node.tag & 0x20) === 0) return node;
+  const children: DerNode[] = [];
+  for (let next = node.end - node.body.length; next < node.end; ) {
+    const child = readDer(bytes, next, depth + 1);
+    if (child.end > node.end) throw truncated();
+    children.push(child);
+    next = child.end;
+  }
+  return { ...node, children };
+}
+
+/** Reads one value of a definite length, and leaves its children unread. */
+function readFlat(bytes: Buffer, at: number): DerNode {
   if (at + 2 > bytes.length) throw truncated();
   const tag = bytes[at] as number;
-  const short = bytes[at + 1] as number;
+  // No format here has a tag of several bytes.
+  if ((tag & 31) === 31) throw truncated();
+  let length = bytes[at + 1] as number;
   let start = at + 2;
-  if (short === 0x80) return readIndefinite(bytes, at, tag, depth);
-  let length = short;
-  if (short > 0x80) {
-    const size = short & 0x7f;
-    if (size > 4 || start + size > bytes.length) throw truncated();
+  if (length >= 0x80) {
+    const size = length & 0x7f;
+    if (size < 1 || size > 4 || start + size > bytes.length) throw truncated();
     length = bytes.readUIntBE(start, size);
     start += size;
   }
   const end = start + length;
   if (end > bytes.length) throw truncated();
-  const children: DerNode[] = [];
-  if ((tag & 0x20) !== 0) {
-    for (let next = start; next < end; ) {
-      const child = readDer(bytes, next, depth + 1);
-      if (child.end > end) throw truncated();
-      children.push(child);
-      next = child.end;
-    }
+  return { tag, body: bytes.subarray(start, end), raw: bytes.subarray(at, end), end, children: [] };
+}
+
+/** The values that follow each other, without their children. */
+export function* valuesIn(bytes: Buffer): Generator<DerNode> {
+  for (let at = 0; at < bytes.length; ) {
+    const value = readFlat(bytes, at);
+    yield value;
+    at = value.end;
   }
-  return { tag, body: bytes.subarray(start, end), raw: bytes.subarray(at, end), end, children };
 }
 
 function readIndefinite(bytes: Buffer, at: number, tag: number, depth: number): DerNode {
@@ -89,6 +107,7 @@ export function child({ children }: DerNode, at: number): DerNode {
 
 /** For example `1.2.840.113549.1.9.1`. */
 export function oidOf({ body }: DerNode): string {
+  if (body.length > OID_BYTES_MAX) throw truncated();
   const parts: bigint[] = [];
   let value = 0n;
   for (const byte of body) {

@@ -29,15 +29,20 @@ function readerOf(bytes: Buffer): (bytes: Buffer, password: string) => KeyStore 
 }
 
 /** What `tls.createSecureContext` takes from a store with keys: one key of each kind, as Java chooses among them. */
-export function identityOptions({ entries }: KeyStore): { readonly key: string[]; readonly cert: string[] } {
+export function identityOptions(store: KeyStore): { readonly key: string[]; readonly cert: string[] } {
+  const chosen = chosenEntries(store);
+  return {
+    key: chosen.map(({ key }) => key.export({ type: "pkcs8", format: "pem" }) as string),
+    cert: chosen.map(({ chain }) => chain.map(toPem).join("")),
+  };
+}
+
+/** The first key of each kind that has a certificate. */
+export function chosenEntries({ entries }: KeyStore): readonly KeyEntry[] {
   const kinds = new Map<string | undefined, KeyEntry>();
   for (const entry of entries) {
     const kind = entry.key.asymmetricKeyType;
     if (entry.chain.length > 0 && !kinds.has(kind)) kinds.set(kind, entry);
   }
-  const chosen = [...kinds.values()];
-  return {
-    key: chosen.map(({ key }) => key.export({ type: "pkcs8", format: "pem" }) as string),
-    cert: chosen.map(({ chain }) => chain.map(toPem).join("")),
-  };
+  return [...kinds.values()];
 }

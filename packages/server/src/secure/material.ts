@@ -2,12 +2,17 @@
 import { constants, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createSecureContext, type SecureContextOptions, type SecureVersion } from "node:tls";
-import { opensslCiphers } from "./cipher-suites.ts";
+import { announced } from "./announced.ts";
+import { chainOf } from "./chain.ts";
+import { opensslCiphers, usableSuites } from "./cipher-suites.ts";
 import { StoreError } from "./der.ts";
-import { identityOptions, readKeyStore } from "./key-store.ts";
-import { pemOf, toPem } from "./pem.ts";
+import { chosenEntries, identityOptions, readKeyStore } from "./key-store.ts";
+import { Revocation } from "./revocation.ts";
+import { type RevocationList, readRevocationLists } from "./revocation-list.ts";
 import type { KeyStore } from "./store-content.ts";
 import type { SettledTlsOptions, TlsVersion } from "./tls-options.ts";
+import { Trust } from "./trust.ts";
+import { Certificate } from "./x509.ts";
 
 export interface Material {
   readonly context: SecureContextOptions;
@@ -15,6 +20,12 @@ export interface Material {
   readonly certificate: X509Certificate;
   /** How many certificates there are by which others are trusted. */
   readonly trusted: number;
+  /** What this server shows, for each of its keys. */
+  readonly chains: readonly (readonly Certificate[])[];
+  readonly trust: Trust;
+  /** Undefined if revoked certificates are not looked for. */
+  readonly revocation: Revocation | undefined;
+  readonly lists: readonly { readonly file: string; readonly list: RevocationList }[];
 }
 
 /** Every file that counts, so that changes of any of them can be noticed. */
@@ -30,7 +41,6 @@ export async function loadMaterial(options: SettledTlsOptions): Promise<Material
   if (keyStore === undefined)
     throw new StoreError("TLS needs a key and a certificate: name their file as the key store");
   const own = await openStore(keyStore, options.keyStorePassword, options.keyStorePasswordPath);
-  const identity = identityOptions(own);
   const [first] = own.entries.flatMap(({ chain }) => chain.slice(0, 1));
   if (first === undefined) throw new StoreError(`${keyStore} has no private key with its certificate`);
   const others =
@@ -39,26 +49,54 @@ export async function loadMaterial(options: SettledTlsOptions): Promise<Material
       : (await openStore(trustStore, options.trustStorePassword, options.trustStorePasswordPath)).trusted;
   if (trustStore !== undefined && others.length === 0)
     throw new StoreError(`${trustStore} has no certificate to trust`);
-  const { checkRevocation = options.revocationLists.length > 0, revocationLists } = options;
-  if (checkRevocation && revocationLists.length === 0) {
-    throw new StoreError(
-      "to refuse revoked certificates (crl), name the files with lists of them (crlFiles): Node fetches none",
-    );
-  }
-  const lists = checkRevocation ? await Promise.all(revocationLists.map(readRevocationList)) : [];
+  const lists = await listsOf(options);
+  const trust = new Trust(certificatesOf(others, trustStore));
+  // A certificate that stands alone in the key store is shown with its authorities from the trust store.
+  const latestFirst = [...trust.anchors].sort((a, b) => b.toMs - a.toMs).map(({ x509 }) => x509.raw);
+  const entries = chosenEntries(own).map((entry) =>
+    entry.chain.length > 1 ? entry : { ...entry, chain: chainOf(entry.chain[0], latestFirst) },
+  );
   const context: SecureContextOptions = {
-    ...identity,
-    // This must not be absent, or Node would trust every public authority.
-    ca: others.map(toPem),
-    ...(lists.length === 0 ? {} : { crl: lists }),
-    ...spoken(options),
+    ...identityOptions({ ...own, entries }),
+    // This must not be absent, or Node would load every public authority.
+    ca: announced(trust.anchors),
+    ...spoken(options.protocols, usableSuites(options.cipherSuites).usable),
   };
   try {
     createSecureContext(context);
   } catch (error) {
     throw new StoreError(`${keyStore} and the settings beside it cannot be used: ${(error as Error).message}`);
   }
-  return { context, certificate: new X509Certificate(first), trusted: others.length };
+  const known = lists.map(({ list }) => list);
+  return {
+    context,
+    certificate: new X509Certificate(first),
+    trusted: others.length,
+    chains: entries.map(({ chain }) => certificatesOf(chain, keyStore)),
+    trust,
+    revocation: options.ocsp || lists.length > 0 ? new Revocation(trust, known) : undefined,
+    lists,
+  };
+}
+
+function certificatesOf(all: readonly Buffer[], path: string | undefined): readonly Certificate[] {
+  try {
+    return all.map((one) => new Certificate(new X509Certificate(one)));
+  } catch (error) {
+    throw new StoreError(`${path} has a certificate that cannot be used: ${(error as Error).message}`);
+  }
+}
+
+async function listsOf(options: SettledTlsOptions): Promise<Material["lists"]> {
+  const { revocationLists, checkRevocation = revocationLists.length > 0, ocsp, ocspResponder } = options;
+  if (checkRevocation && revocationLists.length === 0 && !ocsp) {
+    throw new StoreError(
+      "to refuse revoked certificates (crl), name the files with lists of them (crlFiles): Node fetches none",
+    );
+  }
+  if (ocspResponder !== undefined && !(ocsp && /^https?:\/\//i.test(ocspResponder) && URL.canParse(ocspResponder)))
+    throw new StoreError("ocspResponder must be a URL with http:// or https://, and needs ocsp=true");
+  return checkRevocation ? (await Promise.all(revocationLists.map(openLists))).flat() : [];
 }
 
 async function openStore(path: string, password = "", passwordPath: string | undefined): Promise<KeyStore> {
@@ -73,12 +111,13 @@ async function openStore(path: string, password = "", passwordPath: string | und
   }
 }
 
-async function readRevocationList(path: string): Promise<string> {
-  const bytes = await read(path);
-  const text = bytes.toString("latin1");
-  if (text.includes("-----BEGIN X509 CRL-----")) return text;
-  if (bytes[0] === 0x30) return pemOf("X509 CRL", bytes);
-  throw new StoreError(`${path} is no list of revoked certificates`);
+async function openLists(file: string): Promise<Material["lists"]> {
+  const bytes = await read(file);
+  try {
+    return (await readRevocationLists(bytes)).map((list) => ({ file, list }));
+  } catch (error) {
+    throw new StoreError(`${file} is no list of revoked certificates: ${(error as Error).message}`);
+  }
 }
 
 async function read(path: string): Promise<Buffer> {
@@ -94,7 +133,7 @@ async function read(path: string): Promise<Buffer> {
 const VERSIONS: readonly TlsVersion[] = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
 
 /** The versions of TLS and the cipher suites. If all suites belong to one version, the other versions are turned off, as in Java. */
-function spoken({ protocols, cipherSuites }: SettledTlsOptions): SecureContextOptions {
+function spoken(protocols: readonly TlsVersion[], cipherSuites: readonly string[]): SecureContextOptions {
   const isNew = (suite: string) => /^TLS_(AES|CHACHA20)_/.test(suite);
   const fitting = VERSIONS.filter((version) => {
     const usable = cipherSuites.length === 0 || cipherSuites.some((suite) => isNew(suite) === (version === "TLSv1.3"));
@@ -114,6 +153,8 @@ function spoken({ protocols, cipherSuites }: SettledTlsOptions): SecureContextOp
     minVersion: minVersion as SecureVersion,
     maxVersion: maxVersion as SecureVersion,
     ...(ciphers === "" ? {} : { ciphers: `${ciphers}${old === "" ? "" : `:${old}`}` }),
+    // OpenSSL passes over suites with DHE unless it has a group. This one is as strong as the server's key.
+    ...(/(^|:)DHE-/i.test(result.ciphers) ? { dhparam: "auto" } : {}),
     // Node leaves a connection open whose client asks for renegotiation too often, so renegotiation is turned off.
     secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
   };

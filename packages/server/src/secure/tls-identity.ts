@@ -6,17 +6,18 @@
 import { stat } from "node:fs/promises";
 import type { Logger } from "../logger.ts";
 import type { Runtime, Timer } from "../member/ports.ts";
+import { usableSuites } from "./cipher-suites.ts";
+import { warnOfEnds } from "./endings.ts";
+import { Examiner } from "./examiner.ts";
 import { filesOf, loadMaterial, type Material } from "./material.ts";
 import { type SettledTlsOptions, TLS_DEFAULTS, type TlsOptions } from "./tls-options.ts";
 
 const LOOK_MS = 1000;
 const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
-/** How many days before its end this server's own certificate causes a warning. */
-const ENDING_DAYS = 14;
 
 export class TlsIdentity {
   readonly options: SettledTlsOptions;
+  readonly examiner: Examiner;
   material: Material;
   /** Called with new material, which new connections must use. */
   onChange: (material: Material) => void = () => {};
@@ -42,6 +43,10 @@ export class TlsIdentity {
     this.seen = seen;
     this.runtime = runtime;
     this.logger = logger;
+    this.examiner = new Examiner(options, () => this.material, runtime);
+    const { lacking } = usableSuites(options.cipherSuites);
+    if (lacking.length > 0)
+      logger.warn({ for: name, suites: lacking }, "cipher suites that Node's OpenSSL lacks are left out");
     this.warnOfEnd();
     this.timers.push(runtime.every(12 * HOUR_MS, () => this.warnOfEnd()));
     if (options.reload) this.timers.push(runtime.every(LOOK_MS, () => void this.look()));
@@ -59,6 +64,7 @@ export class TlsIdentity {
 
   close(): void {
     this.closed = true;
+    this.examiner.close();
     for (const timer of this.timers) timer.stop();
   }
 
@@ -92,11 +98,7 @@ export class TlsIdentity {
   }
 
   private warnOfEnd(): void {
-    const { subject, validTo } = this.material.certificate;
-    const days = Math.floor((Date.parse(validTo) - this.runtime.wallMs()) / DAY_MS);
-    if (days >= ENDING_DAYS) return;
-    const what = days < 0 ? "has expired" : `expires within ${days + 1} days`;
-    this.logger.warn({ for: this.name, subject, validTo }, `this server's certificate ${what}: renew it`);
+    warnOfEnds(this.material, this.name, this.runtime.wallMs(), this.logger);
   }
 }
 

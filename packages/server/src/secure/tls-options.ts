@@ -25,6 +25,10 @@ export interface TlsOptions {
   readonly checkRevocation?: boolean | undefined;
   /** Files with lists of revoked certificates, in PEM or DER. There must be one list for each authority that signs. ssl.crlFiles */
   readonly revocationLists?: readonly string[];
+  /** Whether an OCSP responder must say that a certificate is not revoked. Lists stand in where it says nothing. ssl.ocsp */
+  readonly ocsp?: boolean;
+  /** The URL of the responder. By default, it is the one that each certificate names. ssl.ocspResponder */
+  readonly ocspResponder?: string | undefined;
   /** Whether the other side's certificate must be for its host name. ssl.hostnameVerification */
   readonly checkHostNames?: boolean;
   /** Whether the same holds for the side that connects. ssl.clientHostnameVerification */
@@ -35,7 +39,8 @@ export interface TlsOptions {
   readonly reload?: boolean;
 }
 
-export type SettledTlsOptions = Required<TlsOptions>;
+/** OCSP stays optional, so that programs that name every other field go on to compile. */
+export type SettledTlsOptions = Required<Omit<TlsOptions, "ocsp" | "ocspResponder">> & TlsOptions;
 
 export const TLS_DEFAULTS: SettledTlsOptions = {
   keyStore: undefined,

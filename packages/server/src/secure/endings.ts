@@ -1,0 +1,50 @@
+/** Warns of certificates and lists that end soon. Each kind gets one line, since a trust store may hold hundreds. */
+import type { Logger } from "../logger.ts";
+import type { Material } from "./material.ts";
+import { comparable } from "./x509.ts";
+
+const DAY_MS = 86_400_000;
+const ENDING_DAYS = 14;
+/** A new authority must reach every client, which takes longer. */
+const AUTHORITY_ENDING_DAYS = 28;
+
+export function warnOfEnds({ chains, trust, lists }: Material, name: string, nowMs: number, logger: Logger): void {
+  const leaves = chains.flatMap((chain) => chain.slice(0, 1));
+  const own = mostUrgent(leaves, ENDING_DAYS, nowMs);
+  if (own !== undefined) {
+    const { subject, validTo } = own.one.x509;
+    logger.warn({ for: name, subject, validTo }, `this server's certificate ${own.what}: renew it`);
+  }
+
+  // An anchor whose key has a later certificate in the store has been renewed.
+  const anchors = trust.anchors.filter(({ subject, publicKey, toMs }) =>
+    trust.named(comparable(subject)).every((other) => other.toMs <= toMs || !other.publicKey.raw.equals(publicKey.raw)),
+  );
+  const others = new Map([...chains.flat(), ...anchors].map((one) => [one.id, one]));
+  for (const { id } of leaves) others.delete(id);
+  const trusted = mostUrgent([...others.values()], AUTHORITY_ENDING_DAYS, nowMs);
+  if (trusted !== undefined) {
+    const { one, count, what } = trusted;
+    const fields = { for: name, subject: one.name, validTo: one.x509.validTo, count };
+    logger.warn(fields, `an authority or a trusted certificate ${what}: renew it, or take it out`);
+  }
+
+  const latest = lists
+    .filter(({ list }) => !lists.some((other) => other.list.series === list.series && other.list.toMs > list.toMs))
+    .map(({ file, list }) => ({ file, toMs: list.toMs }));
+  const listed = mostUrgent(latest, ENDING_DAYS, nowMs);
+  if (listed !== undefined) {
+    const { one, count, what } = listed;
+    const fields = { for: name, file: one.file, validTo: new Date(one.toMs).toISOString(), count };
+    logger.warn(fields, `a list of revoked certificates ${what}: renew it, or all of its authority are refused`);
+  }
+}
+
+/** The next one to end, or else the last one that has ended. So an end of long ago hides none that is to come. */
+function mostUrgent<T extends { readonly toMs: number }>(all: readonly T[], withinDays: number, nowMs: number) {
+  const ending = all.filter(({ toMs }) => toMs - nowMs < withinDays * DAY_MS).sort((a, b) => a.toMs - b.toMs);
+  const one = ending.find(({ toMs }) => toMs >= nowMs) ?? ending.at(-1);
+  if (one === undefined) return undefined;
+  const days = Math.floor((one.toMs - nowMs) / DAY_MS);
+  return { one, count: ending.length, what: days < 0 ? "has expired" : `expires within ${days + 1} days` };
+}

@@ -1,0 +1,100 @@
+/**
+ * Asks OCSP responders over HTTP, and remembers their answers for a short time. Only certificates of a good path come here, so a stranger
+ * cannot make the server call an address. Redirections are not followed.
+ */
+import type { ClientRequest, IncomingMessage } from "node:http";
+import type { Runtime } from "../member/ports.ts";
+import { ocspRequest, readOcspAnswer, responderOf } from "./ocsp.ts";
+import type { Standing } from "./revocation.ts";
+import type { Certificate } from "./x509.ts";
+
+const ANSWER_MS_MAX = 3000;
+const ANSWER_BYTES_MAX = 1 << 16;
+/** How long an answer is used. Clients that all come back after an election then cause one question for each certificate. */
+const KEEP_MS = 60_000;
+/** How long a failure is remembered. A caller that gave up waiting gets the verdict of the lists at its next try. */
+const KEEP_FAILURE_MS = 10_000;
+const KEPT_MAX = 10_000;
+const QUESTIONS_MAX = 256;
+
+export class Responders {
+  private readonly fixed: string | undefined;
+  private readonly runtime: Runtime;
+  private readonly kept = new Map<string, { readonly standing: Standing; readonly untilMs: number }>();
+  private readonly awaited = new Map<string, Promise<Standing>>();
+  private readonly requests = new Set<ClientRequest>();
+  private closed = false;
+
+  /** @param fixed - The responder for all certificates. Undefined means the one that each names. */
+  constructor(fixed: string | undefined, runtime: Runtime) {
+    this.fixed = fixed;
+    this.runtime = runtime;
+  }
+
+  async standingOf(certificate: Certificate, issuer: Certificate): Promise<Standing> {
+    const { id } = certificate;
+    const kept = this.kept.get(id);
+    if (kept !== undefined && this.runtime.monotonicMs() < kept.untilMs) return kept.standing;
+    const awaited = this.awaited.get(id);
+    if (awaited !== undefined) return awaited;
+    const address = this.fixed ?? responderOf(certificate);
+    if (address === undefined) return { unknown: "it names no responder: set ocspResponder, or name lists (crlFiles)" };
+    if (this.awaited.size >= QUESTIONS_MAX) return { unknown: `${QUESTIONS_MAX} questions wait for a responder` };
+    const { origin } = new URL(address);
+    const asked = this.post(address, ocspRequest(certificate, issuer))
+      .then((answer) => readOcspAnswer(answer, certificate, issuer, this.runtime.wallMs()))
+      .catch(({ message, code }: NodeJS.ErrnoException) => ({ unknown: `asking ${origin} failed: ${message || code}` }))
+      .then((standing) => this.keep(id, standing));
+    this.awaited.set(id, asked);
+    return asked;
+  }
+
+  close(): void {
+    this.closed = true;
+    for (const request of this.requests) request.destroy();
+  }
+
+  private keep(id: string, standing: Standing): Standing {
+    this.awaited.delete(id);
+    this.kept.delete(id);
+    const [oldest = ""] = this.kept.keys();
+    if (this.kept.size >= KEPT_MAX) this.kept.delete(oldest);
+    const untilMs = this.runtime.monotonicMs() + (typeof standing === "string" ? KEEP_MS : KEEP_FAILURE_MS);
+    this.kept.set(id, { standing, untilMs });
+    return standing;
+  }
+
+  private async post(address: string, question: Buffer): Promise<Buffer> {
+    // A server that asks nobody does not load HTTP.
+    const http = await (/^https:/i.test(address) ? import("node:https") : import("node:http"));
+    if (this.closed) throw new Error("this server stops");
+    const headers = { "content-type": "application/ocsp-request" };
+    const request = http.request(address, { method: "POST", headers, agent: false });
+    this.requests.add(request);
+    const timer = this.runtime.after(ANSWER_MS_MAX, () =>
+      request.emit("error", new Error(`no answer within ${ANSWER_MS_MAX} ms`)),
+    );
+    try {
+      return await new Promise<Buffer>((resolve, reject) => {
+        request.on("error", reject).on("response", (response) => bodyOf(response).then(resolve, reject));
+        request.end(question);
+      });
+    } finally {
+      timer.stop();
+      request.destroy();
+      this.requests.delete(request);
+    }
+  }
+}
+
+async function bodyOf(response: IncomingMessage): Promise<Buffer> {
+  if (response.statusCode !== 200) throw new Error(`it answers with HTTP status ${response.statusCode}`);
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > ANSWER_BYTES_MAX) throw new Error(`its answer is longer than ${ANSWER_BYTES_MAX} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,65 @@
+/**
+ * Decides whether a certificate of a good path is revoked. Each one below the anchor needs a word of its authority, from a responder or
+ * from a list. Without that word it is refused, as by ZooKeeper. An anchor needs none, but a list that names it counts.
+ */
+import type { RevocationList } from "./revocation-list.ts";
+import { called, type Path, type Trust } from "./trust.ts";
+import { type Certificate, comparable } from "./x509.ts";
+
+/** What a responder has said, or why it has said nothing of use. */
+export type Standing = "good" | "revoked" | { readonly unknown: string };
+
+const REVOKED = "has been revoked: give it another";
+
+export class Revocation {
+  private readonly trust: Trust;
+  private readonly lists: readonly RevocationList[];
+
+  constructor(trust: Trust, lists: readonly RevocationList[]) {
+    this.trust = trust;
+    this.lists = lists;
+  }
+
+  /** @param answers - What responders have said of each certificate below the anchor. Empty if none was asked. */
+  objectionTo(path: Path, answers: readonly Standing[], nowMs: number): string | undefined {
+    for (const [at, one] of path.entries()) {
+      const issuer = path[at + 1];
+      const who = called(one, at);
+      if (issuer === undefined) return this.isAnchorRevoked(one, nowMs, new Set()) ? `${who} ${REVOKED}` : undefined;
+      const lists = this.listsFor(one, (list) => list.isSignedBy(issuer), nowMs);
+      const answer = answers[at];
+      if (answer === "revoked" || lists.some((list) => list.names(one))) return `${who} ${REVOKED}`;
+      const covering = lists.filter((list) => list.covers(one));
+      if (answer === "good" || covering.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs <= toMs)) continue;
+      if (answer !== undefined) return `nobody says whether ${who} is revoked (ocsp): ${answer.unknown}`;
+      if (covering.length === 0)
+        return `there is no list of revoked certificates of the authority that signed ${who}: add one, or check none`;
+      return covering.some(({ toMs }) => toMs < nowMs)
+        ? `the list of revoked certificates has expired: renew it (${issuer.name})`
+        : "the list of revoked certificates is not valid yet: look at this server's clock";
+    }
+    return undefined;
+  }
+
+  /** The lists of the certificate's authority, without those of which a later edition is in force. */
+  private listsFor({ issuer }: Certificate, isOwn: (list: RevocationList) => boolean, nowMs: number) {
+    const name = comparable(issuer);
+    const own = this.lists.filter((list) => list.issuer === name && isOwn(list));
+    return own.filter(
+      (list) => !own.some(({ series, fromMs }) => series === list.series && list.fromMs < fromMs && fromMs <= nowMs),
+    );
+  }
+
+  /** Whether a list names the anchor, or an authority of the trust store above it. */
+  private isAnchorRevoked(anchor: Certificate, nowMs: number, seen: Set<string>): boolean {
+    if (this.lists.length === 0 || seen.has(anchor.id)) return false;
+    seen.add(anchor.id);
+    const namesakes = this.trust.named(comparable(anchor.issuer));
+    const signers = namesakes.filter((one) => anchor.isSignedBy(one));
+    // The trust store may lack the signer. The operator has named the list, so it counts unless it is known to be another's.
+    const isOwn = (list: RevocationList) =>
+      signers.length > 0 ? signers.some((one) => list.isSignedBy(one)) : !namesakes.some((one) => list.isSignedBy(one));
+    if (this.listsFor(anchor, isOwn, nowMs).some((list) => list.names(anchor))) return true;
+    return signers.some((one) => this.isAnchorRevoked(one, nowMs, seen));
+  }
+}

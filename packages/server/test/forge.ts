@@ -1,0 +1,84 @@
+/** Certificates, lists and OCSP answers of any shape, also wrong ones. None has key identifiers, so only signatures tell namesakes apart. */
+import { createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
+import type { Credential } from "../src/secure/certificates.ts";
+import { bits, der, integer, NULL, octets, oid, sequence, set, Tag, tagged } from "../src/secure/der.ts";
+import { pemOf } from "../src/secure/pem.ts";
+import { Extension } from "../src/secure/x509.ts";
+
+export interface Forged extends Credential {
+  readonly name: Buffer;
+  readonly serial: Buffer;
+}
+
+type Days = readonly [from: number, to: number];
+
+export interface Shape {
+  readonly days?: Days;
+  readonly key?: KeyObject;
+  readonly sha1?: boolean;
+}
+
+const TRUE = der(Tag.boolean, Buffer.of(0xff));
+export const extension = (name: string, value: Buffer, critical = false) =>
+  sequence(oid(name), ...(critical ? [TRUE] : []), octets(value));
+export const authority = (...belowMax: number[]) =>
+  extension(Extension.constraints, sequence(TRUE, ...belowMax.map(integer)), true);
+export const purpose = (name: string) => extension(Extension.purposes, sequence(oid(name)));
+export const usage = (byte: number) => extension(Extension.keyUsage, bits(Buffer.of(byte)));
+export const text = (tag: number, value: string) => der(tag, Buffer.from(value));
+export const nameOf = (common: string) => sequence(set(sequence(oid("2.5.4.3"), text(Tag.utf8, common))));
+export const rsa = (modulusLength: number) => generateKeyPairSync("rsa", { modulusLength }).privateKey;
+
+let serials = 0;
+
+/** @param by - Undefined for a certificate that signs itself. */
+export function forge(common: string, by?: Forged, extensions: readonly Buffer[] = [], shape: Shape = {}): Forged {
+  const { days = [-1, 365], key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey, sha1 } = shape;
+  const own = { key, name: nameOf(common), serial: integer(++serials) };
+  const signer = by ?? own;
+  const content = sequence(
+    tagged(0, integer(2)),
+    own.serial,
+    algorithmOf(signer.key, sha1),
+    signer.name,
+    sequence(...days.map(time)),
+    own.name,
+    createPublicKey(key).export({ type: "spki", format: "der" }),
+    ...(extensions.length === 0 ? [] : [tagged(3, sequence(...extensions))]),
+  );
+  return { ...own, certificate: sequence(...signed(content, signer.key, sha1)) };
+}
+
+export function listOf(by: Forged, revoked: readonly Forged[] = [], days: Days = [-1, 99], more?: Buffer): string {
+  const entries = revoked.length === 0 ? [] : [sequence(...revoked.map(({ serial }) => sequence(serial, time(-1))))];
+  const extensions = more === undefined ? [] : [tagged(0, sequence(more))];
+  const content = sequence(integer(1), algorithmOf(by.key), by.name, ...days.map(time), ...entries, ...extensions);
+  return pemOf("X509 CRL", sequence(...signed(content, by.key)));
+}
+
+/** @param id - The CertID of a question. */
+export function ocspAnswer(
+  id: Buffer,
+  by: Forged,
+  status: "good" | "revoked" | "unknown",
+  days: Days = [0, 1],
+): Buffer {
+  const said = { good: der(0x80), revoked: tagged(1, time(-1)), unknown: der(0x82) }[status];
+  const single = sequence(id, said, time(days[0]), tagged(0, time(days[1])));
+  const content = sequence(tagged(1, by.name), time(0), sequence(single));
+  const basic = sequence(...signed(content, by.key), tagged(0, sequence(by.certificate)));
+  return sequence(der(Tag.enumerated, Buffer.of(0)), tagged(0, sequence(oid("1.3.6.1.5.5.7.48.1.1"), octets(basic))));
+}
+
+function signed(content: Buffer, key: KeyObject, sha1 = false): readonly Buffer[] {
+  return [content, algorithmOf(key, sha1), bits(sign(sha1 ? "sha1" : "sha256", content, key))];
+}
+
+function algorithmOf({ asymmetricKeyType }: KeyObject, sha1 = false): Buffer {
+  if (asymmetricKeyType === "rsa") return sequence(oid(`1.2.840.113549.1.1.${sha1 ? 5 : 11}`), NULL);
+  return sequence(oid(`1.2.840.10045.4.${sha1 ? "1" : "3.2"}`));
+}
+
+function time(days: number): Buffer {
+  return text(Tag.generalizedTime, new Date(Date.now() + days * 86_400_000).toISOString().replace(/[-:T]|\.\d+/g, ""));
+}
