@@ -119,7 +119,7 @@ function settlePeers(
   const learner = section("learner", "QuorumLearner");
   if (server === undefined || learner === undefined) return undefined;
   const service = values["quorum.auth.kerberos.servicePrincipal"] ?? "zkquorum/localhost";
-  const credentials = credentialsOf(learner, realm, service);
+  const credentials = credentialsOf(learner, realm, service, values["java.security.krb5.conf"]);
   if (credentials === undefined)
     return blame(LOGIN_FILE, "has neither username and password nor a Krb5LoginModule in the section for learners");
   const secrets = secretsOf(server, realm, (message) => blame(LOGIN_FILE, `QuorumServer: ${message}`));
@@ -130,6 +130,7 @@ function credentialsOf(
   modules: readonly JaasModule[],
   realm: string | undefined,
   service: string,
+  krb5Conf: string | undefined,
 ): PeerCredentials | undefined {
   for (const { module, options } of modules) {
     const [user, password] = [options.get("username"), options.get("password")];
@@ -139,7 +140,14 @@ function credentialsOf(
     const full =
       principal === undefined || principal.includes("@") || realm === undefined ? principal : `${principal}@${realm}`;
     const keytab = options.get("useKeyTab") === "true" ? resolve(options.get("keyTab") ?? DEFAULT_KEYTAB) : undefined;
-    return { service, ...(full === undefined ? {} : { principal: full }), ...(keytab === undefined ? {} : { keytab }) };
+    const ticketCache = options.get("ticketCache");
+    return {
+      service,
+      ...(krb5Conf && { krb5Conf }),
+      ...(ticketCache && { ticketCache }),
+      ...(full === undefined ? {} : { principal: full }),
+      ...(keytab === undefined ? {} : { keytab }),
+    };
   }
   return undefined;
 }

@@ -72,7 +72,7 @@ export const WITHOUT_EFFECT: readonly (readonly [keys: string, why: string])[] =
   ],
   [
     "kerberos. kinit requireKerberosConfig jaasLoginRenew",
-    "the system's Kerberos is used, with its own settings (krb5.conf)",
+    "tickets are fetched when they are needed, from the KDCs of krb5.conf",
   ],
   [
     "ssl.keyStore.type ssl.trustStore.type ssl.quorum.keyStore.type ssl.quorum.trustStore.type " +

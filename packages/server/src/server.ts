@@ -129,7 +129,7 @@ async function meshOf(
   const { sid, members, listenOnAllIps } = ensemble;
   const self = members.find((member) => member.sid === sid);
   if (self === undefined) throw new Error(`server ${sid} is not one of the ensemble's`);
-  const login = ensemble.sasl === undefined ? undefined : await PeerLogin.open(ensemble.sasl, hostsOf(members));
+  const login = ensemble.sasl === undefined ? undefined : await PeerLogin.open(ensemble.sasl, hostsOf(members), logger);
   const security = await peerTls(ensemble, logger);
   return new PeerMesh({
     ...(security && { security }),

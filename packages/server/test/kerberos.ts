@@ -112,6 +112,7 @@ export function clientWith(asked: Asked) {
   const oid = Buffer.from("06092a864886f712010202", "hex");
   return {
     session,
+    ticket: { client, service, session, endsMs, bytes: ticket },
     token: makeDer(0x60, oid, Buffer.from([1, 0]), makeDer(0x6e, request)),
     /** What it wishes for at last: no layer, and an identity. */
     wish(layer = 1, identity = ""): Buffer {

@@ -9,7 +9,7 @@ need_kdc() {
 }
 
 # start_kdc <folder> <principal>...: each gets a key in <folder>/<name>.keytab, its slashes as dots. KRB5_CONFIG and KRB5CCNAME are
-# set, and kdc_pid is the KDC's.
+# set, and kdc_pid is the KDC's. kdc_defaults may hold more lines for [libdefaults].
 start_kdc() {
   local folder=$1 port principal
   shift
@@ -22,6 +22,7 @@ start_kdc() {
   dns_lookup_realm = false
   dns_lookup_kdc = false
   rdns = false
+  ${kdc_defaults:-}
   dns_canonicalize_hostname = false
 [realms]
   KAZOOTEST.ORG = {

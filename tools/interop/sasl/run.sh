@@ -174,12 +174,15 @@ ensemble() {
 
 ensemble passwords 3 "QuorumServer { $digest required user_zookeeper=\"peersecret\"; };
 QuorumLearner { $digest required username=\"zookeeper\" password=\"peersecret\"; };"
-# Where they find the package that calling with tickets needs.
+# Here they find the package `kerberos`, and get their tickets with it.
 cd "$installed"
 ensemble tickets 2 "QuorumServer { $kerberos required useKeyTab=true storeKey=true
   keyTab=\"$work/kdc/zkquorum.localhost.keytab\" principal=\"zkquorum/localhost@KAZOOTEST.ORG\"; };
 QuorumLearner { $kerberos required useKeyTab=true storeKey=true
   keyTab=\"$work/kdc/learner.localhost.keytab\" principal=\"learner/localhost@KAZOOTEST.ORG\"; };"
+
+# From here on they get them by themselves.
+cd "$work"
 
 # joining: a fourth server, on a host of its own, is refused until a client has added it, and then votes.
 joining() {

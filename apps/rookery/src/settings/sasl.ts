@@ -114,7 +114,7 @@ export const SASL = {
     group: "SASL",
     to: "program",
     fallback: "KRB5_CONFIG, or else /etc/krb5.conf",
-    help: "Kerberos' own configuration. Its default_realm is the one that the rule DEFAULT fits.",
+    help: "Kerberos' own configuration. Its default_realm is the one that the rule DEFAULT fits. Its KDCs give the tickets for other servers.",
   }),
 
   "quorum.auth.enableSasl": setting(trueOrFalse(), {

@@ -41,7 +41,7 @@ export class Authentication {
     this.replies = replies;
     this.refusals = new Refusals(host.logger, host.runtime);
     const { sasl, authenticationProviders = [] } = host.options;
-    this.login = sasl === undefined ? undefined : new SaslLogin(sasl);
+    this.login = sasl === undefined ? undefined : new SaslLogin(sasl, host.logger);
     this.providers = new Map(authenticationProviders.map((provider) => [provider.scheme, provider]));
   }
 

@@ -1,29 +1,16 @@
-/** Reads and writes the small part of ASN.1 in DER that Kerberos uses. */
+/** Kerberos' use of DER: numbered fields and signed integers. What is malformed is a {@link SaslError}. */
+import { type DerNode as Der, der as makeDer, readFlat } from "../secure/der.ts";
 import { SaslError } from "./exchange.ts";
 
-/** One value: its tag and its content. */
-export interface Der {
-  readonly tag: number;
-  readonly body: Buffer;
-  /** The value with its tag and length. */
-  readonly raw: Buffer;
-}
+export { type Der, makeDer };
 
-/** Reads the value at `at`. Throws {@link SaslError}. */
+/** Reads the value at `at`, without its children. */
 export function readDer(bytes: Buffer, at = 0): Der {
-  const tag = bytes[at];
-  const first = bytes[at + 1];
-  if (tag === undefined || first === undefined || (tag & 31) === 31) throw malformed();
-  let from = at + 2;
-  let length = first;
-  if (first >= 0x80) {
-    const size = first - 0x80;
-    if (size < 1 || size > 4 || from + size > bytes.length) throw malformed();
-    length = bytes.readUIntBE(from, size);
-    from += size;
+  try {
+    return readFlat(bytes, at);
+  } catch {
+    throw malformed();
   }
-  if (from + length > bytes.length) throw malformed();
-  return { tag, body: bytes.subarray(from, from + length), raw: bytes.subarray(at, from + length) };
 }
 
 export function itemsOf({ body }: Der): readonly Der[] {
@@ -77,19 +64,12 @@ export function timeOf({ body }: Der): number {
   return ms;
 }
 
-export function makeDer(tag: number, ...parts: readonly Uint8Array[]): Buffer {
-  const body = Buffer.concat(parts);
-  if (body.length < 0x80) return Buffer.concat([Buffer.from([tag, body.length]), body]);
-  const head = Buffer.from([tag, 0x82, body.length >> 8, body.length & 0xff]);
-  return Buffer.concat([head, body]);
-}
-
 export function makeInteger(value: number): Buffer {
-  const bytes = Buffer.alloc(5);
-  bytes.writeUIntBE(value, 0, 5);
-  let from = 0;
-  while (from < 4 && bytes[from] === 0 && (bytes[from + 1] as number) < 0x80) from++;
-  return makeDer(2, bytes.subarray(from));
+  let size = 1;
+  while (value >= 2 ** (8 * size - 1) || value < -(2 ** (8 * size - 1))) size++;
+  const bytes = Buffer.alloc(size);
+  bytes.writeIntBE(value, 0, size);
+  return makeDer(2, bytes);
 }
 
 function malformed(): SaslError {

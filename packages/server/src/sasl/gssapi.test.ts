@@ -44,7 +44,7 @@ describe("Kerberos' encryption", () => {
     expect(sign(long, 2, text)).toEqual(hex("45EE791567EEFCA37F4AC1E0222DE80D43C3BFA06699672A"));
   });
 
-  it.each([17, 18, 19, 20])("of type %i gives back texts of any length, and nothing that was changed", (type) => {
+  it.each([17, 18, 19, 20, 23])("of type %i gives back texts of any length, and nothing that was changed", (type) => {
     const key = newKey(type);
     for (const length of [0, 1, 15, 16, 17, 31, 32, 33, 100]) {
       const sealed = encrypt(key, 2, Buffer.alloc(length, 7));
@@ -82,7 +82,11 @@ describe("a login by Kerberos", () => {
 
   it.each([
     ["a ticket for another service", { service: "zookeeper/h2@EXAMPLE.COM" }, "this server is zookeeper/h1"],
-    ["a key that is gone", { version: 2 }, "has no key for zookeeper/h1.example.com@EXAMPLE.COM, encryption type 18"],
+    [
+      "a key that is gone",
+      { version: 2, key: newKey(18) },
+      "has no key for zookeeper/h1.example.com@EXAMPLE.COM, encryption type 18",
+    ],
     ["a key that somebody made up", { key: newKey(18) }, "another key"],
     ["a ticket that has ended", { endsMs: NOW - 400_000 }, "not valid now"],
     ["a client whose clock is wrong", { sentMs: NOW + 400_000 }, "are 400 s apart"],
@@ -143,15 +147,30 @@ describe("a keytab", () => {
     writeFileSync(path, keytabOf(entries));
     expect(login().step(clientWith(newer).token).token).not.toBeNull();
     writeFileSync(path, "half of a");
-    expect(() => login().step(clientWith({ ...asked, version: 9 }).token)).toThrow("no key for");
+    expect(() => login().step(clientWith({ ...asked, version: 9, key: newKey(18) }).token)).toThrow("no key for");
     expect(login().step(clientWith(asked).token).token).not.toBeNull();
   });
 
-  it("must have an AES key of the server's", () => {
+  it("opens a ticket with the right key, whatever version either names", () => {
+    const { path, asked, login } = newService();
+    for (const version of [1, 5]) expect(login().step(clientWith({ ...asked, version }).token).token).not.toBeNull();
+    const key = newKey(18);
+    writeFileSync(
+      path,
+      keytabOf([
+        { principal: SERVICE, version: 3, key },
+        { principal: BOB, version: 9, key: asked.key },
+      ]),
+    );
+    expect(login().step(clientWith({ ...asked, key }).token).token).not.toBeNull();
+    expect(() => login().step(clientWith({ ...asked, version: 9 }).token)).toThrow("no key for");
+  });
+
+  it("must have a key of the server's, of a known type", () => {
     const path = join(folder, "other");
     writeFileSync(path, keytabOf([{ principal: BOB, version: 1, key: newKey(18) }]));
     expect(() => new Keytab(path, SERVICE)).toThrow(`has no key for ${SERVICE}, only for ${BOB}`);
-    writeFileSync(path, keytabOf([{ principal: SERVICE, version: 1, key: { type: 23, key: Buffer.alloc(16) } }]));
+    writeFileSync(path, keytabOf([{ principal: SERVICE, version: 1, key: { type: 16, key: Buffer.alloc(24) } }]));
     expect(() => new Keytab(path, SERVICE)).toThrow("no AES key");
   });
 

@@ -1,6 +1,7 @@
-/** The encryption of Kerberos with AES: types 17 and 18 (RFC 3962, with SHA-1), and types 19 and 20 (RFC 8009, with SHA-2). */
+/** The encryption of Kerberos: AES with SHA-1 (types 17 and 18, RFC 3962) or SHA-2 (19 and 20, RFC 8009), and RC4 (23). */
 import { createCipheriv, createDecipheriv, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import { SaslError } from "./exchange.ts";
+import { hmacMd5, RC4, rc4, rc4KeyFor, rc4Sign } from "./rc4.ts";
 
 export interface KerberosKey {
   readonly type: number;
@@ -22,6 +23,10 @@ const PROFILES: Readonly<Record<number, Profile>> = {
   20: { keyBytes: 32, hash: "sha384", sumBytes: 24, sha2: true },
 };
 
+/** The known types, in the order in which they are asked for. */
+export const TYPES: readonly number[] = [18, 17, 20, 19, RC4];
+const SUM_TYPES: Readonly<Record<number, number>> = { 17: 15, 18: 16, 19: 19, 20: 20, 23: -138 };
+
 const NAMES: Readonly<Record<number, string>> = {
   1: "DES",
   3: "DES",
@@ -38,12 +43,13 @@ const ENCRYPTION = 0xaa;
 const INTEGRITY = 0x55;
 const CHECKSUM = 0x99;
 
-export function isKnownType(type: number): boolean {
-  return PROFILES[type] !== undefined;
+/** The number by which messages name what {@link sign} makes with this key. */
+export function sumTypeOf({ type }: KerberosKey): number {
+  return SUM_TYPES[type] ?? 0;
 }
 
 export function nameOfType(type: number): string {
-  return isKnownType(type) ? "AES" : (NAMES[type] ?? "unknown");
+  return type in PROFILES ? "AES" : (NAMES[type] ?? "unknown");
 }
 
 function profileOf({ type, key }: KerberosKey): Profile {
@@ -112,19 +118,20 @@ function sumOf(key: KerberosKey, usage: number, purpose: number, parts: readonly
 
 /** Makes a checksum that only an owner of the key can make. */
 export function sign(key: KerberosKey, usage: number, ...parts: readonly Buffer[]): Buffer {
-  return sumOf(key, usage, CHECKSUM, parts);
+  return key.type === RC4 ? rc4Sign(key.key, usage, parts) : sumOf(key, usage, CHECKSUM, parts);
 }
 
 export function verify(key: KerberosKey, usage: number, sum: Buffer, ...parts: readonly Buffer[]): void {
   sameSum(sign(key, usage, ...parts), sum);
 }
 
-function sameSum(right: Buffer, given: Buffer): void {
+export function sameSum(right: Buffer, given: Buffer): void {
   if (right.length !== given.length || !timingSafeEqual(right, given))
     throw new SaslError("a Kerberos token was made with another key, or was changed on its way");
 }
 
 export function encrypt(key: KerberosKey, usage: number, text: Buffer): Buffer {
+  if (key.type === RC4) return encryptRc4(rc4KeyFor(key.key, usage), text);
   const profile = profileOf(key);
   const plain = Buffer.concat([randomBytes(BLOCK), text]);
   const padded = Buffer.concat([plain, Buffer.alloc((BLOCK - (plain.length % BLOCK)) % BLOCK)]);
@@ -145,6 +152,7 @@ export function encrypt(key: KerberosKey, usage: number, text: Buffer): Buffer {
 
 /** Throws {@link SaslError} for bytes that were not encrypted with this key for this usage. */
 export function decrypt(key: KerberosKey, usage: number, bytes: Buffer): Buffer {
+  if (key.type === RC4) return decryptRc4(rc4KeyFor(key.key, usage), bytes);
   const profile = profileOf(key);
   if (bytes.length < BLOCK + profile.sumBytes) throw new SaslError("a Kerberos token is too short");
   const sealed = bytes.subarray(0, -profile.sumBytes);
@@ -153,6 +161,19 @@ export function decrypt(key: KerberosKey, usage: number, bytes: Buffer): Buffer 
   const plain = unsteal(derive(key, profile, usage, ENCRYPTION), sealed);
   if (!profile.sha2) sameSum(sumOf(key, usage, INTEGRITY, [plain]), sum);
   return plain.subarray(BLOCK);
+}
+
+function encryptRc4(key: Buffer, text: Buffer): Buffer {
+  const plain = Buffer.concat([randomBytes(8), text]);
+  const sum = hmacMd5(key, plain);
+  return Buffer.concat([sum, rc4(hmacMd5(key, sum), plain)]);
+}
+
+function decryptRc4(key: Buffer, bytes: Buffer): Buffer {
+  const sum = bytes.subarray(0, 16);
+  const plain = rc4(hmacMd5(key, sum), bytes.subarray(16));
+  sameSum(hmacMd5(key, plain), sum);
+  return plain.subarray(8);
 }
 
 function unsteal(key: Buffer, sealed: Buffer): Buffer {

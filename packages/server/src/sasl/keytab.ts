@@ -1,7 +1,8 @@
 /** Reads keytabs as MIT's tools write them. A keytab has the keys with which a server reads the tickets that are made for it. */
 import { readFileSync, statSync } from "node:fs";
 import { SaslError } from "./exchange.ts";
-import { isKnownType, type KerberosKey, nameOfType } from "./kerberos-crypto.ts";
+import { decrypt, type KerberosKey, nameOfType, TYPES } from "./kerberos-crypto.ts";
+import type { Sealed } from "./kerberos-values.ts";
 
 export interface KeytabEntry extends KerberosKey {
   readonly principal: string;
@@ -53,42 +54,71 @@ function entryOf(bytes: Buffer): KeytabEntry {
 }
 
 const LOOKS_MS = 1000;
+/** How many keys are tried on one ticket. */
+const TRIES_MAX = 4;
 
 /** A keytab on the disk. The file is read again when a ticket needs a new key, so the server need not be restarted for new keys. */
 export class Keytab {
   readonly path: string;
+  /** Whose keys are used, with the realm. */
+  readonly principal: string;
   private entries: readonly KeytabEntry[] = [];
   private changed = "";
   private lookedMs = Number.NEGATIVE_INFINITY;
   private readonly monotonicMs: () => number;
 
-  /** Throws an `Error` for people when the file cannot be used, or has no AES key for `principal`. */
-  constructor(path: string, principal: string, monotonicMs: () => number = () => performance.now()) {
+  /**
+   * Throws an `Error` for people when the file cannot be used, or has no key of a known type for the principal.
+   * @param wanted - A principal. What is missing, the realm or all of it, comes from the first entry that fits.
+   */
+  constructor(path: string, wanted: string | undefined, monotonicMs: () => number = () => performance.now()) {
     this.path = path;
     this.monotonicMs = monotonicMs;
     this.read();
+    const fitting = this.entries.find((entry) => wanted === undefined || entry.principal.startsWith(`${wanted}@`));
+    const principal = fitting?.principal ?? wanted ?? "anybody";
+    this.principal = principal;
     const own = this.entries.filter((entry) => entry.principal === principal);
     if (own.length === 0) {
       const held = [...new Set(this.entries.map((entry) => entry.principal))].slice(0, 5).join(", ") || "nobody";
       throw new Error(`has no key for ${principal}, only for ${held}`);
     }
-    if (!own.some(({ type }) => isKnownType(type)))
+    if (!own.some(({ type }) => TYPES.includes(type)))
       throw new Error(`has no AES key for ${principal}, only ${own.map(({ type }) => nameOfType(type)).join(", ")}`);
   }
 
-  /** @param version - The version of the key that the ticket names; undefined if it names none. */
-  find(principal: string, type: number, version: number | undefined): KeytabEntry {
-    const search = () =>
-      this.entries.findLast(
-        (entry) =>
-          entry.principal === principal &&
-          entry.type === type &&
-          (version === undefined || entry.version === version || entry.version === (version & 0xff)),
-      );
-    const found = search() ?? (this.readAgain() ? search() : undefined);
-    if (found !== undefined) return found;
-    const which = `${principal}, encryption type ${type} (${nameOfType(type)}), version ${version ?? "unknown"}`;
+  /** The key with the highest version of each known type. Higher versions come first, and then better types. */
+  newest(): readonly KeytabEntry[] {
+    this.readAgain();
+    return TYPES.flatMap((type) => this.keysOf(type).slice(0, 1)).sort((a, b) => b.version - a.version);
+  }
+
+  /**
+   * Decrypts what the KDC has made for the principal. The version only says which key is tried first: `ktutil` and `ktpass` write whatever
+   * number they are told, and no signature covers the one in a ticket.
+   */
+  open(usage: number, sealed: Sealed): Buffer {
+    const { type, version, bytes } = sealed;
+    const isNamed = (entry: KeytabEntry) => version === undefined || [version, version & 0xff].includes(entry.version);
+    const keys = this.keysOf(type).sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)));
+    let failure: unknown;
+    for (const key of keys.slice(0, TRIES_MAX)) {
+      try {
+        return decrypt(key, usage, bytes);
+      } catch (error) {
+        failure ??= error;
+      }
+    }
+    if (this.readAgain()) return this.open(usage, sealed);
+    if (keys.some(isNamed)) throw failure;
+    const which = `${this.principal}, encryption type ${type} (${nameOfType(type)}), version ${version ?? "unknown"}`;
     throw new SaslError(`the keytab ${this.path} has no key for ${which}: write it anew from the KDC`);
+  }
+
+  /** The newest comes first. */
+  private keysOf(type: number): KeytabEntry[] {
+    const keys = this.entries.filter((entry) => entry.principal === this.principal && entry.type === type);
+    return keys.reverse().sort((a, b) => b.version - a.version);
   }
 
   private readAgain(): boolean {

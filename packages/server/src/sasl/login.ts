@@ -1,9 +1,12 @@
 /** SASL for clients, as one server offers it: its mechanisms, and the names of its users in ACLs. */
+
+import type { Logger } from "../logger.ts";
 import { CLIENT_PLACE, DigestMd5Server, type DigestPlace, hasMd5 } from "./digest-md5.ts";
 import { SaslError, type SaslExchange, type SaslStep } from "./exchange.ts";
 import { GssapiServer, type GssapiService, ReplayCache } from "./gssapi.ts";
 import { type KerberosNaming, kerberosNamer } from "./kerberos-name.ts";
 import { Keytab } from "./keytab.ts";
+import { RC4 } from "./rc4.ts";
 
 /** The passwords and keys with which logins are checked. */
 export interface SaslSecrets {
@@ -37,11 +40,12 @@ export class SaslSetupError extends Error {
  */
 export function exchanges(
   { users, kerberos }: SaslSecrets,
+  logger: Logger,
   place: DigestPlace = CLIENT_PLACE,
   mutual = false,
 ): (() => SaslExchange) | undefined {
   const digest = users === undefined || users.size === 0 ? undefined : digestOf(users, place);
-  const gssapi = kerberos === undefined ? undefined : gssapiOf(serviceOf(kerberos, mutual));
+  const gssapi = kerberos === undefined ? undefined : gssapiOf(serviceOf(kerberos, mutual, logger));
   if (digest === undefined || gssapi === undefined) return digest ?? gssapi;
   return () => new EitherExchange(digest, gssapi);
 }
@@ -60,16 +64,37 @@ function gssapiOf(service: GssapiService): () => SaslExchange {
   return () => new GssapiServer(service);
 }
 
-function serviceOf({ principal, keytab: path }: { principal: string; keytab: string }, mutual: boolean): GssapiService {
-  let keytab: Keytab;
+function serviceOf(
+  { principal, keytab: path }: { principal: string; keytab: string },
+  mutual: boolean,
+  logger: Logger,
+): GssapiService {
+  const keytab = openKeytab(path, principal);
+  const onWeak = watchForRc4(keytab, logger);
+  return { keytab, principal: keytab.principal, replays: new ReplayCache(), nowMs: Date.now, mutual, onWeak };
+}
+
+/** Warns once: now if the keytab has nothing better, or else when the returned function hears of a login with RC4. */
+export function watchForRc4(keytab: Keytab, logger: Logger): (user?: string) => void {
+  let told = false;
+  const tell = (user?: string) => {
+    const fields = { keytab: keytab.path, principal: keytab.principal, user };
+    if (!told) logger.warn(fields, "Kerberos uses RC4, which is weak: give the principal keys for AES");
+    told = true;
+  };
+  if (keytab.newest().every(({ type }) => type === RC4)) tell();
+  return tell;
+}
+
+/** Throws {@link SaslSetupError}. */
+export function openKeytab(path: string, principal: string | undefined): Keytab {
   try {
-    keytab = new Keytab(path, principal);
+    return new Keytab(path, principal);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = REASONS[code ?? ""] ?? (code === undefined ? message : `cannot be read (${code})`);
     throw new SaslSetupError(`the keytab ${path} ${reason}`);
   }
-  return { keytab, principal, replays: new ReplayCache(), nowMs: Date.now, mutual };
 }
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -102,8 +127,8 @@ export class SaslLogin {
   private readonly nameOf: (principal: string) => string;
   private readonly superUsers: readonly string[];
 
-  constructor(options: SaslOptions) {
-    this.begin = exchanges(options);
+  constructor(options: SaslOptions, logger: Logger) {
+    this.begin = exchanges(options, logger);
     this.admitFailed = options.admitFailed ?? false;
     this.superUsers = options.superUsers ?? [];
     const realm = options.kerberos?.principal.split("@")[1];

@@ -3,14 +3,17 @@
  * is TLS, the login goes over TLS.
  */
 import type { Socket } from "node:net";
-import { GssapiClient, type KerberosPackage } from "@rookery/protocol/client";
+import { GssapiClient } from "@rookery/protocol/client";
 import { encodePeerMessage } from "@rookery/protocol/peer";
+import { type Logger, SILENT } from "../logger.ts";
 import { DigestMd5Client, PEER_PLACE } from "./digest-md5.ts";
 import { SaslError, type SaslExchange } from "./exchange.ts";
+import { GssapiCaller } from "./gssapi-caller.ts";
 import { parseKerberosName } from "./kerberos-name.ts";
 import { loadKerberos } from "./kerberos-package.ts";
-import { exchanges, type SaslSecrets, SaslSetupError } from "./login.ts";
+import { exchanges, openKeytab, type SaslSecrets, SaslSetupError, watchForRc4 } from "./login.ts";
 import { frameOf, KIND, LoginWire } from "./login-wire.ts";
+import { fromKdc, Tickets } from "./tickets.ts";
 
 /** How this server logs in where it calls: with a password or with tickets. */
 export type PeerCredentials =
@@ -22,6 +25,10 @@ export type PeerCredentials =
       readonly keytab?: string;
       /** The principal of the other servers, such as `zkquorum/_HOST`. `_HOST` stands for the host in the server line. */
       readonly service: string;
+      /** The file in which `kinit` keeps tickets. The default is KRB5CCNAME, or else what krb5.conf says. */
+      readonly ticketCache?: string;
+      /** The file that names the KDCs. The default is KRB5_CONFIG, or else /etc/krb5.conf. */
+      readonly krb5Conf?: string;
     };
 
 export interface PeerSaslOptions {
@@ -36,16 +43,27 @@ export interface PeerSaslOptions {
 const STEPS_MAX = 8;
 const REFUSED_HERE = "a login failed: ";
 
+/** Begins logins with tickets at services, which are named as `service/host`. */
+interface Kerberos {
+  begin(service: string): Promise<GssapiCaller | GssapiClient>;
+  onFailed?(service: string): void;
+}
+
 export class PeerLogin {
   private readonly options: PeerSaslOptions;
   private hosts: readonly string[] = [];
   private readonly begin: (() => SaslExchange) | undefined;
-  private readonly kerberos: KerberosPackage | undefined;
+  private readonly kerberos: Kerberos | undefined;
 
-  private constructor(options: PeerSaslOptions, hosts: readonly string[], kerberos: KerberosPackage | undefined) {
+  private constructor(
+    options: PeerSaslOptions,
+    hosts: readonly string[],
+    kerberos: Kerberos | undefined,
+    logger: Logger,
+  ) {
     this.options = options;
     this.admit(hosts);
-    this.begin = exchanges(options.server, PEER_PLACE, true);
+    this.begin = exchanges(options.server, logger, PEER_PLACE, true);
     this.kerberos = kerberos;
   }
 
@@ -54,10 +72,10 @@ export class PeerLogin {
    *
    * @param hosts - The hosts of all members, as their server lines name them.
    */
-  static async open(options: PeerSaslOptions, hosts: readonly string[]): Promise<PeerLogin> {
+  static async open(options: PeerSaslOptions, hosts: readonly string[], logger: Logger = SILENT): Promise<PeerLogin> {
     const { learner } = options;
     const needsKerberos = learner !== undefined && !("password" in learner);
-    const login = new PeerLogin(options, hosts, needsKerberos ? await loadKerberos(learner.keytab) : undefined);
+    const login = new PeerLogin(options, hosts, needsKerberos ? await kerberosOf(learner, logger) : undefined, logger);
     if (login.begin === undefined) {
       throw new SaslSetupError(
         "logins among servers need passwords or a keytab to check them with: a section QuorumServer in the login file",
@@ -142,7 +160,7 @@ export class PeerLogin {
   private async logIn(wire: LoginWire, host: string, credentials: PeerCredentials): Promise<void> {
     wire.begin();
     if ("password" in credentials) await this.logInByPassword(wire, credentials.user, credentials.password);
-    else await this.logInByTicket(wire, host, credentials.service, credentials.principal);
+    else await this.logInByTicket(wire, host, credentials.service);
   }
 
   private async logInByPassword(wire: LoginWire, user: string, password: string): Promise<void> {
@@ -154,16 +172,11 @@ export class PeerLogin {
     client.verify(token);
   }
 
-  private async logInByTicket(
-    wire: LoginWire,
-    host: string,
-    service: string,
-    principal: string | undefined,
-  ): Promise<void> {
+  private async logInByTicket(wire: LoginWire, host: string, service: string): Promise<void> {
     const [name = "", place = host] = service.replace(/@.*/, "").split("/");
-    const asked = `${name}@${place === "_HOST" ? host.toLowerCase() : place}`;
+    const asked = `${name}/${place === "_HOST" ? host.toLowerCase() : place}`;
     try {
-      const client = await GssapiClient.begin(this.kerberos as KerberosPackage, asked, principal);
+      const client = await (this.kerberos as Kerberos).begin(asked);
       let token: Buffer = Buffer.alloc(0);
       for (let steps = 0; steps < STEPS_MAX; steps++) {
         wire.say(KIND.token, await client.answer(token));
@@ -173,8 +186,30 @@ export class PeerLogin {
         token = frame.token;
       }
     } catch (error) {
-      throw new Error(`no login at ${asked.replace("@", "/")}: ${(error as Error).message}`);
+      this.kerberos?.onFailed?.(asked);
+      throw new Error(`no login at ${asked}: ${(error as Error).message}`);
     }
     throw new Error("the login has no end");
   }
+}
+
+async function kerberosOf(
+  credentials: Extract<PeerCredentials, { service: string }>,
+  logger: Logger,
+): Promise<Kerberos> {
+  const { env } = process;
+  const { principal, keytab: path, ticketCache = env.KRB5CCNAME, krb5Conf = env.KRB5_CONFIG } = credentials;
+  // Without a cache of its own, tickets that somebody else has got would take precedence over the keytab.
+  const cache = path === undefined ? ticketCache : "MEMORY:rookery";
+  const system = await loadKerberos({ KRB5_CLIENT_KTNAME: path, KRB5CCNAME: cache, KRB5_CONFIG: krb5Conf });
+  if (system !== undefined)
+    return { begin: (service) => GssapiClient.begin(system, service.replace("/", "@"), principal) };
+  const keytab = path === undefined ? undefined : openKeytab(path, principal);
+  if (keytab !== undefined) watchForRc4(keytab, logger);
+  const source = { principal, keytab, ticketCache, krb5Conf: krb5Conf ?? "/etc/krb5.conf" };
+  const tickets = new Tickets(fromKdc(source, Date.now), Date.now);
+  return {
+    begin: async (service) => new GssapiCaller(await tickets.ticketFor(service), Date.now()),
+    onFailed: (service) => tickets.doubt(service),
+  };
 }

@@ -55,7 +55,7 @@ export function readDer(bytes: Buffer, at = 0, depth = 0): DerNode {
 }
 
 /** Reads one value of a definite length, and leaves its children unread. */
-function readFlat(bytes: Buffer, at: number): DerNode {
+export function readFlat(bytes: Buffer, at: number): DerNode {
   if (at + 2 > bytes.length) throw truncated();
   const tag = bytes[at] as number;
   // No format here has a tag of several bytes.
