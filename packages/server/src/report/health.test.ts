@@ -25,7 +25,7 @@ function readiness(
     nowMs: 60_000,
     servesFromMs: leads || hasLed ? 60_000 - forMs : Number.POSITIVE_INFINITY,
     leaderlessSinceMs: 60_000 - forMs,
-    replication: { core, isAbsent: (sid: number) => absent.includes(sid) },
+    replication: { core, unmet: missing, isAbsent: (sid: number) => absent.includes(sid) },
   };
   return checksOf(member as unknown as Member, asker).find(({ ok }) => !ok)?.why;
 }
