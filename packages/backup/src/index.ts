@@ -13,6 +13,7 @@ export { backUp, type Run, type RunOptions, type Source } from "./folder/back-up
 export { type Added, type AddOptions, BackupFolder, type Unusable } from "./folder/backup-folder.ts";
 export { Catalog, type History, type Range } from "./folder/catalog.ts";
 export type { Backup } from "./folder/facts.ts";
+export { compressed } from "./folder/packing.ts";
 export { restoreFolder } from "./folder/restore-folder.ts";
 export { type FolderReport, verifyFolder } from "./folder/verify-folder.ts";
 export { type Block, type End, endIn, type Head, readBlocks } from "./format.ts";

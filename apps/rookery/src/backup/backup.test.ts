@@ -1,12 +1,14 @@
 /** `rookery backup` of a running server, by the socket in its folder. */
-import { mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { PassThrough } from "node:stream";
+import { gunzipSync } from "node:zlib";
 import { type Client, connect } from "@rookery/client";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { backup } from "./backup.ts";
 import { Backed, type Control, openControl } from "./control.ts";
 import { restore, verify } from "./restore.ts";
@@ -43,7 +45,7 @@ afterEach(async () => {
   await rm(work, { recursive: true, force: true });
 });
 
-function run(more: { incremental?: boolean; target?: string; keep?: number } = {}) {
+function run(more: { incremental?: boolean; target?: string; keep?: number; compress?: boolean } = {}) {
   const signal = new AbortController().signal;
   return backup({ folder, target, incremental: false, compress: false, keep: undefined, signal, ...more });
 }
@@ -90,5 +92,25 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
       /No backup has the state of .* can be restored: 20/,
     );
     await expect(readdir(join(work, "later"))).rejects.toThrow("ENOENT");
+  });
+
+  it.each(["gs://bucket/rookery/", "S3://bucket/", "s3://bucket/one.backup"])(
+    "is not left on this machine in place of %s",
+    async (to) => {
+      await expect(run({ target: to })).rejects.toThrow("s3://BUCKET/PREFIX");
+    },
+  );
+
+  it.skipIf(process.platform === "win32")("replaces nothing but a file", async () => {
+    const socket = join(folder, "control");
+    await expect(run({ target: socket })).rejects.toThrow("is no ordinary file");
+    expect((await stat(socket)).isSocket()).toBe(true);
+  });
+
+  it("is compressed on request when it goes to standard output", async () => {
+    const output = new PassThrough();
+    const stdout = vi.spyOn(process, "stdout", "get").mockReturnValue(output as never);
+    await run({ target: "-", compress: true }).finally(() => stdout.mockRestore());
+    expect(gunzipSync(Buffer.concat(await output.end().toArray())).toString("latin1", 0, 7)).toBe("ROOKBAK");
   });
 });

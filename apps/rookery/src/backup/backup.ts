@@ -2,9 +2,9 @@
 import { statSync } from "node:fs";
 import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { BackupFolder, backUp, Check, checked, type Run, type Verified, zxidText } from "@rookery/backup";
+import { BackupFolder, backUp, Check, checked, compressed, type Run, type Verified, zxidText } from "@rookery/backup";
 import { writeNewFile } from "./new-file.ts";
-import { isBucket, isFolderName, partAt, storeAt } from "./place.ts";
+import { checkTarget, isBucket, isFolderName, partAt, storeAt } from "./place.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { openSource, type Source } from "./source.ts";
@@ -32,6 +32,7 @@ export interface Outcome {
 
 export async function backup(request: BackupRequest): Promise<Outcome> {
   const { folder, target, incremental, compress, keep, encryptTo = [], signal } = request;
+  checkTarget(target);
   const toFolder = isFolderName(target);
   if (!toFolder && (incremental || keep !== undefined)) {
     throw new Refusal("--incremental and --keep need a folder of backups as the target: they look at what is there.");
@@ -41,17 +42,17 @@ export async function backup(request: BackupRequest): Promise<Outcome> {
       "--encrypt-to needs a folder of backups or a bucket. For one file: rookery backup - | age -r KEY > FILE",
     );
   }
-  if (target === "-") return toStandardOutput(folder, signal);
+  if (target === "-") return toStandardOutput(folder, compress, signal);
   const progress = new Progress("backing up");
   if (!toFolder) return toFile(folder, compress && !target.endsWith(".gz") ? `${target}.gz` : target, progress, signal);
   const opened: Source[] = [];
   try {
     const run = await backUp(
-      new BackupFolder(await storeAt(target, { encryptTo })),
+      new BackupFolder(await storeAt(target, { encryptTo }, signal)),
       async (after) => {
         // A stopped server's folder can be opened once at a time.
         await opened.pop()?.close();
-        const source = await openSource(folder, after);
+        const source = await openSource(folder, after, signal);
         opened.push(source);
         return source.bytes;
       },
@@ -85,7 +86,7 @@ function outcomeOf(run: Run, target: string, progress: Progress, online: boolean
 }
 
 async function toFile(folder: string, path: string, progress: Progress, signal: AbortSignal): Promise<Outcome> {
-  const source = await openSource(folder, undefined);
+  const source = await openSource(folder, undefined, signal);
   const check = new Check("The backup");
   try {
     const bytes = checked(source.bytes, check);
@@ -104,11 +105,12 @@ async function readAgain(draft: string): Promise<void> {
   for await (const _ of checked(partAt(draft).open(), check));
 }
 
-async function toStandardOutput(folder: string, signal: AbortSignal): Promise<Outcome> {
-  const source = await openSource(folder, undefined);
+async function toStandardOutput(folder: string, compress: boolean, signal: AbortSignal): Promise<Outcome> {
+  const source = await openSource(folder, undefined, signal);
   const check = new Check("The backup");
   try {
-    await pipeline(checked(source.bytes, check), process.stdout, { signal, end: false });
+    const bytes = checked(source.bytes, check);
+    await pipeline(compress ? compressed(bytes) : bytes, process.stdout, { signal, end: false });
   } finally {
     await source.close();
   }

@@ -110,7 +110,9 @@ function addCopying(program: Command, done: (code: number) => void): void {
     .addHelpText("after", EXPORT_NOTES)
     .action(async (target: string, options: Place & { logDir?: string }) => {
       const { exportData } = await import("./export.ts");
-      await run(options, done, async (folder) => say(await exportData({ folder, logFolder: options.logDir, target })));
+      await run(options, done, async (folder, signal) =>
+        say(await exportData({ folder, logFolder: options.logDir, target, signal })),
+      );
     });
   program
     .command("verify")
@@ -287,7 +289,7 @@ A server goes on while it is backed up. The backup is the state at one moment, a
 acknowledged before. Every checksum is read back before the file gets its name.
 
 Examples:
-  rookery backup /backups/                       a full one, named after its zxid
+  rookery backup /backups/                       a full one, named after its time
   rookery backup /backups/ --incremental         what came since the newest one there
   rookery backup /backups/ --keep 7 --compress
   rookery backup - | ssh elsewhere 'cat > rookery.backup'

@@ -7,6 +7,7 @@ import { connect } from "@rookery/client";
 import { STATE_TABLES, startServer } from "@rookery/server";
 import { openMemoryEngine, StorageError } from "@rookery/storage";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { backup } from "./backup.ts";
 import { askForBackup, askForSnapshot, Backed, openControl } from "./control.ts";
 
 let folder: string;
@@ -90,6 +91,23 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
         for await (const _ of (await askForBackup(folder, end)) as Readable);
       })(),
     ).rejects.toThrow("The server could not give everything: the log is damaged");
+  });
+
+  it("ends when it is told to, also while it waits for the server", { timeout: 15_000 }, async () => {
+    const stop = new AbortController();
+    await serving(() => new Promise(() => stop.abort()));
+    const request = { folder, target: join(folder, "backups/"), incremental: false, compress: false, keep: undefined };
+    await expect(backup({ ...request, signal: stop.signal })).rejects.toThrow("aborted");
+  });
+
+  it("is given up when the server hangs in the middle", { timeout: 15_000 }, async () => {
+    const { engine, end } = await serving();
+    const read = engine.log.read.bind(engine.log);
+    const hung = new Promise<void>((resolve) => onTestFinished(() => resolve()));
+    let reads = 0;
+    engine.log.read = (...how) => (++reads > 2 ? hung.then(() => read(...how)) : read(...how));
+    const bytes = (await askForBackup(folder, end, 1500)) as Readable;
+    await expect(bytes.toArray()).rejects.toThrow("does not answer: it hangs");
   });
 
   it("is given up when the server hangs", async () => {

@@ -202,14 +202,15 @@ function refuse(answer: ServerResponse, status: number, code: string, message: s
 
 /**
  * Asks the running server for a backup. Undefined if no server has the folder open.
- * @param patienceMs - How long the server may take to begin.
+ * @param patienceMs - How long the server may say nothing.
  */
 export async function askForBackup(
   folder: string,
   after: LogPosition | undefined,
   patienceMs = ANSWER_MS,
+  signal?: AbortSignal,
 ): Promise<Readable | undefined> {
-  const answer = await ask(folder, after === undefined ? "/backup" : `/backup?${queryOf(after)}`, patienceMs);
+  const answer = await ask(folder, after === undefined ? "/backup" : `/backup?${queryOf(after)}`, patienceMs, signal);
   return answer === undefined ? undefined : wholeOf(answer);
 }
 
@@ -231,8 +232,8 @@ function wholeOf(answer: IncomingMessage): Readable {
 }
 
 /** Asks the running server for its state in ZooKeeper's format. Undefined if no server has the folder open. */
-export async function askForSnapshot(folder: string): Promise<ForZooKeeper | undefined> {
-  const answer = await ask(folder, "/snapshot");
+export async function askForSnapshot(folder: string, signal?: AbortSignal): Promise<ForZooKeeper | undefined> {
+  const answer = await ask(folder, "/snapshot", ANSWER_MS, signal);
   if (answer === undefined) return undefined;
   const { last_zxid: zxid, epoch } = answer.headers;
   const bytes = wholeOf(answer);
@@ -249,20 +250,28 @@ export async function isServed(folder: string): Promise<boolean> {
   return atSocket(folder, connected);
 }
 
-async function ask(folder: string, path: string, patienceMs = ANSWER_MS): Promise<IncomingMessage | undefined> {
+async function ask(
+  folder: string,
+  path: string,
+  patienceMs: number,
+  signal?: AbortSignal,
+): Promise<IncomingMessage | undefined> {
   let answer: IncomingMessage;
   try {
     answer = await atSocket(
       folder,
       (socketPath) =>
         new Promise<IncomingMessage>((resolve, reject) => {
-          const asked = request({ socketPath, path }, (begun) => {
-            asked.setTimeout(0);
+          let begun: IncomingMessage | undefined;
+          const asked = request({ socketPath, path, signal }, (message) => {
+            begun = message;
             resolve(begun);
           });
           asked.on("error", reject).end();
           asked.setTimeout(patienceMs, () =>
-            asked.destroy(new Refusal(`The server of ${folder} has the folder open, and does not answer: it hangs.`)),
+            (begun ?? asked).destroy(
+              new Refusal(`The server of ${folder} has the folder open, and does not answer: it hangs.`),
+            ),
           );
         }),
     );

@@ -18,10 +18,11 @@ export interface ExportRequest {
   readonly logFolder: string | undefined;
   /** The folder to make. */
   readonly target: string;
+  readonly signal?: AbortSignal;
 }
 
 /** Returns what was done, and before it a line for each snapshot of ZooKeeper's that was passed over. */
-export async function exportData({ folder, logFolder, target }: ExportRequest): Promise<string> {
+export async function exportData({ folder, logFolder, target, signal }: ExportRequest): Promise<string> {
   const version = join(target, "version-2");
   await mkdir(version, { recursive: true, mode: 0o750 });
   if ((await readdir(version)).length > 0) throw new Refusal(`${version} is not empty: choose another folder.`);
@@ -29,7 +30,7 @@ export async function exportData({ folder, logFolder, target }: ExportRequest): 
   const isZooKeepers = ownerOf(folder) === undefined && existsSync(join(folder, "version-2"));
   const { bytes, zxid, epoch, warnings, close }: Exported = isZooKeepers
     ? await fromZooKeeper(folder, logFolder)
-    : ((await askForSnapshot(folder)) ?? (await fromStopped(folder)));
+    : ((await askForSnapshot(folder, signal)) ?? (await fromStopped(folder)));
   // A server that runs alone goes on at the snapshot's zxid, which stands in its name. An ensemble opens the next epoch.
   const first = firstEpoch(Math.max(epoch, Number(zxid >> 32n)), Date.now());
   try {
@@ -38,6 +39,7 @@ export async function exportData({ folder, logFolder, target }: ExportRequest): 
       join(version, `snapshot.${(BigInt(first) << 32n).toString(16)}`),
       bytes,
       async (draft) => void (await readSnapshot(createReadStream(draft), draft, progress.add)),
+      signal,
     );
   } finally {
     await close();

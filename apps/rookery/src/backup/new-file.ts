@@ -1,9 +1,10 @@
 /** Writes a file that appears whole or not at all: it is written under another name, flushed, and renamed when it is complete. */
 import { randomBytes } from "node:crypto";
-import { open, readdir, rename, rm, stat } from "node:fs/promises";
+import { lstat, open, readdir, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
+import { Refusal } from "./refusal.ts";
 
 /** A draft that nobody has written to for so long belongs to a writer that is dead. */
 const DRAFT_LIVES_MS = 3_600_000;
@@ -18,6 +19,10 @@ export async function writeNewFile(
   check: (draft: string) => Promise<void>,
   signal?: AbortSignal,
 ): Promise<void> {
+  if (await isSpecial(path))
+    throw new Refusal(
+      `${path} is no ordinary file, and would be replaced by one. For a pipe or a device: rookery backup - > ${path}`,
+    );
   // Others may write a file of this name at the same time, also on another machine. The last one that is whole stays.
   const draft = `${path}.${randomBytes(8).toString("hex")}.part`;
   const handle = await open(draft, "wx", 0o640);
@@ -38,6 +43,12 @@ export async function writeNewFile(
   await syncFolder(dirname(path));
 }
 
+/** Whether this is a device, a pipe or a socket. /dev/stdout is a link, which may lead to an ordinary file. */
+async function isSpecial(path: string): Promise<boolean> {
+  const look = dirname(path) === "/dev" ? lstat : stat;
+  return (await look(path).catch(() => undefined))?.isFile() === false;
+}
+
 /** @param nowMs - The time on the clock of the file system. */
 async function removeDeadDrafts(path: string, nowMs: number): Promise<void> {
   const folder = dirname(path);
@@ -48,7 +59,8 @@ async function removeDeadDrafts(path: string, nowMs: number): Promise<void> {
     )
       continue;
     const { mtimeMs = nowMs } = (await stat(join(folder, name)).catch(() => undefined)) ?? {};
-    if (nowMs - mtimeMs > DRAFT_LIVES_MS) await rm(join(folder, name), { force: true });
+    // The draft of another user may have to stay.
+    if (nowMs - mtimeMs > DRAFT_LIVES_MS) await rm(join(folder, name)).catch(() => {});
   }
 }
 

@@ -14,8 +14,12 @@ export interface Keys {
 }
 
 /** The place that a user names. */
-export async function storeAt(target: string, { encryptTo, identity }: Keys = {}): Promise<ObjectStore> {
-  const store = isBucket(target) ? s3Bucket(await bucketAt(target)) : localFolder(target);
+export async function storeAt(
+  target: string,
+  { encryptTo, identity }: Keys = {},
+  signal?: AbortSignal,
+): Promise<ObjectStore> {
+  const store = isBucket(target) ? s3Bucket({ ...(await bucketAt(target)), signal }) : localFolder(target);
   return encryptedStore(store, {
     recipients: encryptTo ?? [],
     identities: identity === undefined ? [] : keysIn(identity),
@@ -26,6 +30,15 @@ export function isBucket(target: string): boolean {
   return target.startsWith("s3://");
 }
 
+/** Refuses an address that would be taken for a path: the backup would stay on this machine, and nobody would know. */
+export function checkTarget(target: string): void {
+  if (!/^[a-z][a-z0-9+.-]+:\/\//i.test(target) || (isBucket(target) && isFolderName(target))) return;
+  // The address may have a login, so it is not repeated.
+  throw new Refusal(
+    "A backup cannot go to this address. Name a file, a folder, s3://BUCKET/PREFIX/, or - for standard output.",
+  );
+}
+
 /** Whether the name is that of a folder or a bucket, or ends like one. */
 export function isFolderName(target: string): boolean {
   if (isBucket(target)) return !/\.backup(\.\w+)*$/.test(target);
@@ -33,11 +46,11 @@ export function isFolderName(target: string): boolean {
 }
 
 /** A file of a backup, compressed or not, encrypted or not. */
-export function partAt(path: string, keys: Keys = {}): Part {
+export function partAt(path: string, keys: Keys = {}, signal?: AbortSignal): Part {
   return {
     name: path,
     async *open() {
-      yield* new BackupFolder(await storeAt(dirname(path), keys)).part({ name: basename(path) }).open();
+      yield* new BackupFolder(await storeAt(dirname(path), keys, signal)).part({ name: basename(path) }).open();
     },
   };
 }

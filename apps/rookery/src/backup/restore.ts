@@ -54,8 +54,8 @@ export async function restore(request: RestoreRequest): Promise<string> {
   const isOneFolder = from.length === 1 && isFolderName(first);
   if (!isOneFolder && clusterId !== undefined) throw new Refusal("--ensemble chooses from a folder of backups.");
   const { position, rows, entries } = isOneFolder
-    ? await restoreFolder(new BackupFolder(await storeAt(first, keys)), fill, until, clusterId)
-    : await fill(from.map((path) => partAt(path, keys)));
+    ? await restoreFolder(new BackupFolder(await storeAt(first, keys, signal)), fill, until, clusterId)
+    : await fill(from.map((path) => partAt(path, keys, signal)));
   const changes = entries === 0 ? "" : ` and ${entries} ${entries === 1 ? "change" : "changes"}`;
   return `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${folder} (${progress.end()}).`;
 }

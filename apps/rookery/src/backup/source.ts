@@ -16,8 +16,12 @@ export interface Source {
 }
 
 /** @param after - Where an earlier backup ends. The source then gives only what came since. */
-export async function openSource(folder: string, after: LogPosition | undefined): Promise<Source> {
-  const bytes = await askForBackup(folder, after);
+export async function openSource(
+  folder: string,
+  after: LogPosition | undefined,
+  signal?: AbortSignal,
+): Promise<Source> {
+  const bytes = await askForBackup(folder, after, undefined, signal);
   if (bytes !== undefined) return { bytes, online: true, close: async () => void bytes.destroy() };
   const engine = await readStopped(folder);
   const now = Date.now();

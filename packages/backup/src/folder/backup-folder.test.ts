@@ -194,6 +194,27 @@ describe("a run into a folder", () => {
 });
 
 describe("a restore from a folder", () => {
+  it.each([true, false])("gives no older data when the newest file is empty (increment: %s)", async (incremental) => {
+    const { write, run, objects } = await stand();
+    await write("first", 0);
+    await run(1);
+    await write("second", 2);
+    const { name } = (await run(10, { incremental })).backup;
+    objects.set(name, Buffer.alloc(0));
+    const { restored, at } = await stand(LIFE, objects);
+    await expect(restored()).rejects.toThrow(new RegExp(`${name}.*--to-time`));
+    expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
+  });
+
+  it("does not mind an empty file whose entries others have", async () => {
+    const { write, run, objects } = await stand();
+    await write("first", 0);
+    objects.set((await run(1)).backup.name, Buffer.alloc(0));
+    await write("second", 2);
+    await run(10);
+    expect(await (await stand(LIFE, objects)).restored()).toEqual({ "/orders": "second" });
+  });
+
   it("does without a damaged file where another server's file has the same entries", async () => {
     const { write, run, restored, objects, folder } = await stand();
     await write("first", 0);
@@ -275,5 +296,12 @@ describe("a folder of the first version", () => {
     await write("today", 0);
     await run(1, { incremental: true, keep: 1 });
     expect(objects.size).toBe(1);
+  });
+
+  it("gives no older data when its newest file is cut off", async () => {
+    const objects = read();
+    const name = "rookery-0000000100000053-increment.backup.gz";
+    objects.set(name, readFileSync(new URL(name, golden)).subarray(0, 40));
+    await expect((await stand(LIFE, objects)).restored()).rejects.toThrow(new RegExp(`${name}.*--to-time`));
   });
 });

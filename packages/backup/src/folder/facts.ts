@@ -47,6 +47,12 @@ export function isOwnName(name: string): boolean {
   return /^rookery-[\w.-]+-(?:full|increment)\.backup(?:\.\w+)*$/.test(name);
 }
 
+/** The zxid at which a backup ends, if the first version gave it its name. */
+export function zxidIn(name: string): bigint | undefined {
+  const [, zxid] = /^rookery-([0-9a-f]{16})-(?:full|increment)\.backup/.exec(name) ?? [];
+  return zxid === undefined ? undefined : BigInt(`0x${zxid}`);
+}
+
 /** The facts that a name has. Undefined if it is not one of {@link nameOf}. */
 export function factsIn(name: string, bytes: number): Backup | undefined {
   const found = NAME.exec(name);

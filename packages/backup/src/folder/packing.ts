@@ -9,6 +9,7 @@ const LEVEL = 3;
 /** Most increments are smaller. In one piece they take 0.1 ms, and through a stream 2 ms. */
 const SMALL_BYTES = 64 * 1024;
 
+/** The bytes in the format of gzip. */
 export async function* compressed(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
   const source = new ByteSource(bytes);
   const begins = await source.peek(SMALL_BYTES);

@@ -1,9 +1,10 @@
 /** Restores from a folder. Where files overlap, one that is damaged or gone does no harm. */
 import { BackupError } from "../backup-error.ts";
+import { zxidOf } from "../positions.ts";
 import type { Part, Restored, Until } from "../restore.ts";
-import type { BackupFolder } from "./backup-folder.ts";
+import type { BackupFolder, Unusable } from "./backup-folder.ts";
 import { Catalog, timeText } from "./catalog.ts";
-import type { Backup } from "./facts.ts";
+import { type Backup, factsIn, zxidIn } from "./facts.ts";
 
 /** How many files may turn out to be of no use. */
 const ATTEMPTS = 20;
@@ -23,7 +24,7 @@ export async function restoreFolder<T = Restored>(
   const isNewest = until.timeMs === undefined && until.zxid === undefined;
   let wanted: Backup | undefined;
   for (;;) {
-    const { backups } = await folder.contents();
+    const { backups, unusable: unread } = await folder.contents();
     const usable = backups.filter((one) => !unusable.has(folder.part(one).name));
     let parts: readonly Part[];
     try {
@@ -32,6 +33,8 @@ export async function restoreFolder<T = Restored>(
       wanted ??= last;
       // Without the file that cannot be used, what was the newest data may be gone.
       if (isNewest && (last.clusterId !== wanted.clusterId || last.to.index < wanted.to.index)) throw onlyOlder(last);
+      const newer = isNewest ? unread.find((one) => isNewer(one, last, clusterId)) : undefined;
+      if (newer !== undefined) throw new BackupError("DAMAGED", `${newer.error.message} ${onlyOlder(last).message}`);
       parts = plan.map((one) => folder.part(one));
     } catch (error) {
       const [first] = unusable.values();
@@ -45,6 +48,14 @@ export async function restoreFolder<T = Restored>(
       unusable.set(error.part, error);
     }
   }
+}
+
+/** Whether a file that cannot be read had newer data than `last`, as far as its name tells. */
+function isNewer({ name }: Unusable, last: Backup, wantedId: string | undefined): boolean {
+  const facts = factsIn(name, 0);
+  if (facts === undefined) return (zxidIn(name) ?? 0n) > zxidOf(last.to);
+  if (facts.clusterId === last.clusterId) return facts.to.index > last.to.index;
+  return wantedId === undefined && facts.untilMs > last.untilMs;
 }
 
 function onlyOlder({ clusterId, untilMs }: Backup): BackupError {

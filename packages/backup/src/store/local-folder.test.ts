@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rm, utimes, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rm, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -36,6 +36,15 @@ it("removes what a dead writer has left behind, and leaves living ones and files
   expect((await store.list()).map(({ name }) => name)).toEqual(["a"]);
   await store.write("b", some());
   expect((await readdir(folder)).sort()).toEqual(["a", `alive.${ID}.part`, "b", "film.part"]);
+});
+
+it("goes on beside remains that it cannot remove", async () => {
+  const folder = await emptyFolder();
+  const remains = join(folder, `dead.${ID}.part`);
+  await mkdir(remains, { recursive: true });
+  await utimes(remains, 0, 0);
+  await localFolder(folder).write("a", some());
+  expect(await readdir(folder)).toContain("a");
 });
 
 async function* some(): AsyncGenerator<Uint8Array, void> {

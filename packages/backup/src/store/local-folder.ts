@@ -84,7 +84,8 @@ class LocalFolder implements ObjectStore {
       if (!IS_OWN_DRAFT.test(name)) continue;
       const path = join(this.name, name);
       const facts = await stat(path).catch(orIfMissing(undefined));
-      if (facts !== undefined && now - facts.mtimeMs > DRAFT_LIVES_MS) await unlink(path).catch(orIfMissing(undefined));
+      // The draft of another user may have to stay. That is no reason to go without a backup.
+      if (facts !== undefined && now - facts.mtimeMs > DRAFT_LIVES_MS) await unlink(path).catch(() => {});
     }
   }
 }

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/world.ts";
 import type { ObjectStore } from "./object-store.ts";
-import { s3Bucket } from "./s3.ts";
+import { type S3Options, s3Bucket } from "./s3.ts";
 
 type Answer = (asked: IncomingMessage, answer: ServerResponse, body: Buffer) => void;
 
@@ -16,7 +16,10 @@ afterEach(() => {
 });
 
 /** A bucket on a server that answers as `answer` says. `asked` has the requests in order. */
-async function bucket(answer: Answer): Promise<{ readonly store: ObjectStore; readonly asked: string[] }> {
+async function bucket(
+  answer: Answer,
+  more: Partial<S3Options> = {},
+): Promise<{ readonly store: ObjectStore; readonly asked: string[] }> {
   const asked: string[] = [];
   server = createServer(async (request, response) => {
     asked.push(`${request.method} ${request.url}`);
@@ -25,7 +28,7 @@ async function bucket(answer: Answer): Promise<{ readonly store: ObjectStore; re
   await new Promise<void>((resolve) => server?.listen(0, "127.0.0.1", resolve));
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const credentials = () => ({ accessKeyId: "the-key", secretAccessKey: "the-secret" });
-  return { store: s3Bucket({ bucket: "b", prefix: "at/", endpoint, credentials }), asked };
+  return { store: s3Bucket({ bucket: "b", prefix: "at/", endpoint, credentials, ...more }), asked };
 }
 
 async function* one(text: string): AsyncGenerator<Buffer, void> {
@@ -79,10 +82,10 @@ describe("a bucket of S3", { timeout: 30_000 }, () => {
     expect((await bytesOf(store.read("a", 3))).toString()).toBe("3456789");
   });
 
-  it("removes what writers left that are dead, and no upload of a living one", async () => {
+  it("removes what writers left that are dead, and no upload of a living one or of another program", async () => {
     const now = Date.now();
     const time = (agoMs: number) => new Date(now - agoMs).toISOString();
-    const uploads = { dead: 90, slow: 90, young: 5 };
+    const uploads = { "rookery-dead": 90, "rookery-slow": 90, "rookery-young": 5, film: 90, "rookery-x/film": 90 };
     const { store, asked } = await bucket(({ method, url = "" }, answer, body) => {
       const xml = (text: string) => answer.end(text);
       if (method === "HEAD") answer.writeHead(404).end();
@@ -100,6 +103,46 @@ describe("a bucket of S3", { timeout: 30_000 }, () => {
       else answer.writeHead(200, { etag: `"${body.length}"` }).end();
     });
     await store.write("a", one("x".repeat(40 << 20)));
-    expect(asked.filter((line) => line.startsWith("DELETE"))).toEqual(["DELETE /b/at/dead?uploadId=dead"]);
+    expect(asked.filter((line) => line.startsWith("DELETE"))).toEqual([
+      "DELETE /b/at/rookery-dead?uploadId=rookery-dead",
+    ]);
+  });
+
+  it("takes a large object from somebody who may not list unfinished uploads", async () => {
+    const { store, asked } = await bucket(
+      ({ method }, answer) => {
+        if (method === "GET") answer.writeHead(403).end(error("AccessDenied", ""));
+        else if (method === "HEAD") answer.writeHead(404).end();
+        else answer.end("<R><UploadId>own</UploadId></R>");
+      },
+      { partBytes: 4 },
+    );
+    await store.write("a", one("two parts"));
+    expect(asked.at(-1)).toBe("POST /b/at/a?uploadId=own");
+  });
+
+  it("asks again when a listing breaks off", async () => {
+    const listing = "<ListBucketResult><Contents><Key>at/a</Key><Size>3</Size></Contents></ListBucketResult>";
+    let tries = 0;
+    const { store } = await bucket((_asked, answer) => {
+      if (tries++ > 0) answer.end(listing);
+      else answer.write(listing.slice(0, 20), () => answer.destroy());
+    });
+    expect(await store.list()).toEqual([{ name: "a", bytes: 3 }]);
+  });
+
+  it.each([
+    "<html>Please log in</html>",
+    "<ListBucketResult><IsTruncated>true</IsTruncated><NextMarker>a</NextMarker></ListBucketResult>",
+  ])("takes this for no listing of all that is there: %s", async (text) => {
+    const { store } = await bucket((_asked, answer) => answer.end(text));
+    await expect(store.list()).rejects.toThrow("gives no whole listing");
+  });
+
+  it("stops waiting for a silent server when it is told to", { timeout: 5000 }, async () => {
+    const stop = new AbortController();
+    const { store } = await bucket(() => stop.abort(new Error("enough")), { signal: stop.signal });
+    await expect(store.list()).rejects.toThrow("enough");
+    await expect(bytesOf(store.read("a"))).rejects.toThrow("enough");
   });
 });

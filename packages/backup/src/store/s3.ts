@@ -3,6 +3,7 @@
  * server compares. So an object that it has taken holds the bytes that were given.
  */
 import { createHash, randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { AwsClient } from "aws4fetch";
 import { BackupError } from "../backup-error.ts";
 import type { ObjectStore, StoredObject } from "./object-store.ts";
@@ -31,6 +32,8 @@ export interface S3Options {
   readonly listedAtOnce?: number;
   /** Called before the first request, and again when the credentials end. */
   readonly credentials: () => S3Credentials | Promise<S3Credentials>;
+  /** Ends every request, also those that list, read and remove. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Some servers want all parts but the last to have the same size. */
@@ -44,6 +47,10 @@ const FIRST_PAUSE_MS = 200;
 const RENEW_MS = 300_000;
 /** An unfinished upload that has got nothing for so long belongs to a writer that is dead. */
 const UPLOAD_LIVES_MS = 3_600_000;
+/** What backups are called. A listing of uploads also has those of other programs, and those in folders below. */
+const IS_OWN_UPLOAD = /^rookery-[^/]*$/;
+/** How long a write that has failed tries to take its parts away. A later write removes what is left. */
+const TAKE_BACK_MS = 5000;
 /** Marks an object with the write that made it. */
 const WRITER = "x-amz-meta-writer";
 
@@ -59,6 +66,8 @@ interface Asked {
   readonly body?: Uint8Array | string;
   /** Answers other than success that the caller knows what to do with. */
   readonly expected?: readonly number[];
+  /** The caller reads the body piece by piece. Any other answer is whole when the caller gets it. */
+  readonly isStreamed?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -92,7 +101,14 @@ class S3Bucket implements ObjectStore {
         const name = (element(object, "Key") ?? "").slice(this.#prefix.length);
         if (name !== "") found.push({ name, bytes: Number(element(object, "Size")) });
       }
-      next = element(text, "IsTruncated") === "true" ? element(text, "NextContinuationToken") : undefined;
+      const hasMore = element(text, "IsTruncated") === "true";
+      next = hasMore ? element(text, "NextContinuationToken") : undefined;
+      // The newest backups stand last. With a part of the listing, a restore would give older data.
+      if (!/<\/ListBucket\w*>/.test(text) || (hasMore && !next))
+        throw new BackupError(
+          "REFUSED",
+          `${this.name}: ${new URL(this.#base).origin} gives no whole listing. It must be a server of S3 that knows ListObjectsV2.`,
+        );
     } while (next !== undefined);
     return found;
   }
@@ -101,7 +117,7 @@ class S3Bucket implements ObjectStore {
     let at = from;
     for (let failures = 0; ; failures++) {
       const headers = at === 0 ? {} : { range: `bytes=${at}-` };
-      const answer = await this.#ask({ method: "GET", key: name, headers, expected: [404, 416] });
+      const answer = await this.#ask({ method: "GET", key: name, headers, expected: [404, 416], isStreamed: true });
       if (answer.status === 404) throw new BackupError("MISSING", `${this.name}/${name} does not exist.`);
       // Nothing is left behind this offset.
       if (answer.status === 416) return;
@@ -116,7 +132,7 @@ class S3Bucket implements ObjectStore {
         // The connection has ended in the middle. An object never changes, so the rest of it can follow.
         if (at > before) failures = 0;
         if (failures >= TRIES) throw this.#unreachable(error);
-        await pause(failures);
+        await pause(failures, this.#options.signal);
       }
     }
   }
@@ -133,7 +149,10 @@ class S3Bucket implements ObjectStore {
       await this.#make(name, writer, { method: "PUT", key: name, headers, body, signal });
       return;
     }
-    await this.#removeDeadUploads();
+    // This needs rights of its own, and a backup must not fail for want of them.
+    await this.#removeDeadUploads().catch((error: BackupError) => {
+      if (error.code !== "REFUSED") throw error;
+    });
     const begun = await this.#ask({
       method: "POST",
       key: name,
@@ -165,7 +184,10 @@ class S3Bucket implements ObjectStore {
         signal,
       });
     } catch (error) {
-      await this.#ask({ method: "DELETE", key: name, query: { uploadId }, expected: [404] }).catch(() => {});
+      const late = AbortSignal.timeout(TAKE_BACK_MS);
+      await this.#send({ method: "DELETE", key: name, query: { uploadId }, expected: [404], signal: late }).catch(
+        () => {},
+      );
       throw error;
     }
   }
@@ -201,6 +223,7 @@ class S3Bucket implements ObjectStore {
     for (const upload of elements(await answer.text(), "Upload")) {
       const key = (element(upload, "Key") ?? "").slice(this.#prefix.length);
       const uploadId = element(upload, "UploadId") ?? "";
+      if (!IS_OWN_UPLOAD.test(key)) continue;
       if (nowMs - timeOf(element(upload, "Initiated"), nowMs) < UPLOAD_LIVES_MS) continue;
       if (nowMs - (await this.#lastPartMs(key, uploadId)) < UPLOAD_LIVES_MS) continue;
       await this.#ask({ method: "DELETE", key, query: { uploadId }, expected: [404] });
@@ -221,8 +244,14 @@ class S3Bucket implements ObjectStore {
     return lastMs;
   }
 
+  #ask(asked: Asked): Promise<Response> {
+    const signals = [asked.signal, this.#options.signal].filter((signal) => signal !== undefined);
+    return this.#send({ ...asked, signal: signals.length > 1 ? AbortSignal.any(signals) : signals[0] });
+  }
+
   /** Sends a request, and again after an answer that says that another try may help. */
-  async #ask({ method, key, query = {}, headers = {}, body, expected = [], signal }: Asked): Promise<Response> {
+  async #send(asked: Asked): Promise<Response> {
+    const { method, key, query = {}, headers = {}, body, expected = [], isStreamed = false, signal } = asked;
     const url = new URL(key === undefined ? `${this.#base}/` : `${this.#base}/${encodeKey(this.#prefix + key)}`);
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
     const sha256 = createHash("sha256")
@@ -243,6 +272,7 @@ class S3Bucket implements ObjectStore {
           redirect: "manual",
           signal: signal === undefined ? late : AbortSignal.any([signal, late]),
         });
+        if (!isStreamed && answer.body !== null) answer = new Response(await answer.arrayBuffer(), answer);
       } catch (error) {
         signal?.throwIfAborted();
         if (failures + 1 >= TRIES) throw this.#unreachable(error);
@@ -337,11 +367,6 @@ function timeOf(text: string | null | undefined, otherwise: number): number {
 
 /** Waits before the next try, longer each time. */
 function pause(failures: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(resolve, FIRST_PAUSE_MS * 2 ** failures * (0.5 + Math.random() / 2));
-    signal?.addEventListener("abort", () => {
-      clearTimeout(timer);
-      reject(signal.reason as Error);
-    });
-  });
+  const ms = FIRST_PAUSE_MS * 2 ** failures * (0.5 + Math.random() / 2);
+  return sleep(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
 }

@@ -4,16 +4,17 @@ export async function* untilAborted(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void> {
   const pieces = bytes[Symbol.asyncIterator]();
-  let onAbort = () => {};
-  const aborted = new Promise<never>((_resolve, reject) => {
-    onAbort = () => reject(signal.reason as Error);
-  });
-  aborted.catch(() => {});
+  let endWait = (_reason: unknown) => {};
+  const onAbort = () => endWait(signal.reason);
   signal.addEventListener("abort", onAbort, { once: true });
   try {
     for (;;) {
       signal.throwIfAborted();
-      const next = await Promise.race([pieces.next(), aborted]);
+      // A race with one promise for the abort would keep every piece in memory for as long as that promise waits.
+      const next = await new Promise<IteratorResult<Uint8Array>>((resolve, reject) => {
+        endWait = reject;
+        pieces.next().then(resolve, reject);
+      });
       if (next.done === true) return;
       yield next.value;
     }

@@ -1,0 +1,20 @@
+import { setImmediate as turn } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { expect, it } from "vitest";
+import { untilAborted } from "./until-aborted.ts";
+
+it("a stream that can be aborted holds none of the pieces that have passed", async () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc") as () => void;
+  async function* endless(): AsyncGenerator<Uint8Array> {
+    for (;;) yield new Uint8Array(1024);
+  }
+  const pieces = untilAborted(endless(), new AbortController().signal);
+  const passed: WeakRef<Uint8Array>[] = [];
+  while (passed.length < 100) passed.push(new WeakRef((await pieces.next()).value as Uint8Array));
+  await turn();
+  collect();
+  expect(passed.filter((piece) => piece.deref() !== undefined).length).toBeLessThan(5);
+  await pieces.return();
+});
