@@ -21,7 +21,6 @@ import type { LossPolicy } from "../support/lease.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { deleteQuietly } from "../support/protected-create.ts";
 import { warn } from "../support/tell.ts";
-import { abortable, follow } from "../support/waiting.ts";
 import { failedName, REASON, reasonOf } from "./failed.ts";
 import type { QueueHost } from "./host.ts";
 import { prefixOf } from "./layout.ts";
@@ -39,7 +38,7 @@ export interface ItemContext {
   readonly token: Zxid;
   /**
    * 1 for the first attempt at this item. An attempt counts if it failed and the item was left in its place (`retry`). A process that died
-   * in the middle of one does not count.
+   * in the middle of one does not count, and neither does one that the ACL does not allow to write to the item.
    */
   readonly attempt: number;
 }
@@ -121,6 +120,8 @@ export class Consumer<T> {
   private readonly handling = new Set<Promise<unknown>>();
   /** The items that rest between two attempts. This consumer keeps their locks. */
   private readonly resting = new Set<Promise<unknown>>();
+  /** Rings when one of the places may have become free. */
+  private readonly freed = new Bell();
   private readonly held = new Set<Lock>();
   /** True if an item was locked and not begun. The next item to lock must then be looked for anew. */
   private hasPutBack = false;
@@ -175,6 +176,13 @@ export class Consumer<T> {
     let names: string[] = [];
     while (!signal.aborted) {
       if (running.size >= this.places()) {
+        // Without a place no call is made that would tell.
+        const { state } = this.client;
+        if (state === "closed" || state === "auth-failed")
+          throw new CoordinationError(
+            SESSION_ENDS.get(state) ?? "CLOSED",
+            `consuming ${host.path}: the client has ended`,
+          );
         await this.placeFree(signal);
         continue;
       }
@@ -202,20 +210,10 @@ export class Consumer<T> {
   }
 
   /** Resolves when an item is done with, or when a `concurrency` that can change is to be looked at again. */
-  private async placeFree(signal: AbortSignal): Promise<void> {
-    const { running } = this;
-    if (typeof this.options.concurrency !== "function") {
-      await abortable(Promise.race(running), signal);
-      return;
-    }
-    const woken = new AbortController();
-    const unfollow = follow(woken, [signal]);
-    try {
-      await Promise.race([...running, pause(PLACES_LOOK_MS, woken.signal)]);
-    } finally {
-      unfollow();
-      woken.abort();
-    }
+  private placeFree(signal: AbortSignal): Promise<void> {
+    // A race of the items in work would leave something at a slow one for each item that passes it.
+    this.freed.silence();
+    return this.freed.wait(signal, typeof this.options.concurrency === "function" ? PLACES_LOOK_MS : undefined);
   }
 
   /** Takes one of the `concurrency` places until `work` has ended. */
@@ -229,7 +227,10 @@ export class Consumer<T> {
   private track(all: Set<Promise<unknown>>, work: Promise<unknown>): void {
     const ended = work.catch(() => {});
     all.add(ended);
-    void ended.then(() => all.delete(ended));
+    void ended.then(() => {
+      all.delete(ended);
+      if (all === this.running) this.freed.ring();
+    });
   }
 
   private fail(error: unknown): void {
@@ -324,10 +325,12 @@ export class Consumer<T> {
       try {
         await this.client.set(this.itemPath(lock.name), data, { version });
       } catch (error) {
+        // A consumer needs no right to write, unless it relies on the count.
+        if (isCoordinationError(error, "NO_AUTH") && this.attemptsMax === Number.POSITIVE_INFINITY) return;
         // An earlier try was applied, or somebody took the item in spite of the lock.
         if (!isCoordinationError(error, "BAD_VERSION", "NO_NODE")) throw error;
       }
-    });
+    }).catch((error) => this.giveUp(lock, error));
     const ms = Math.min(this.failurePauseMs * 2 ** Math.min(version, 30), this.failurePauseMsMax);
     const rest = async () => {
       await pause(ms, this.stop.signal).catch(() => {});
@@ -344,7 +347,9 @@ export class Consumer<T> {
     const { failedPath, acl } = this.host;
     const path = `${failedPath}/${failedName(lock.name, lock.token)}`;
     const reason = reasonOf(error, item.version + 1);
-    await persist(undefined, () => this.client.ensurePath(failedPath, { acl }));
+    await persist(undefined, () => this.client.ensurePath(failedPath, { acl })).catch((failure) =>
+      this.giveUp(lock, failure),
+    );
     try {
       await this.finish(lock, (transaction) =>
         transaction.create(path, item.data, { acl }).create(`${path}/${REASON}`, reason, { acl }),
@@ -354,6 +359,12 @@ export class Consumer<T> {
       if (!isCoordinationError(failure, "REQUEST_TOO_LARGE")) throw failure;
       await this.retry(lock, item);
     }
+  }
+
+  /** The session may outlive this consumer, and the item must not stay locked for so long. */
+  private async giveUp(lock: Lock, error: unknown): Promise<never> {
+    await this.release(lock);
+    throw error;
   }
 
   private read(name: string): Promise<Item | undefined> {
@@ -437,8 +448,15 @@ export class Consumer<T> {
     act().catch(() => {});
   }
 
-  private async release({ path, session }: Lock): Promise<void> {
+  private async release({ path, session, token }: Lock): Promise<void> {
+    let wasTried = false;
     await persist(undefined, async () => {
+      if (wasTried) {
+        // The earlier try may have been applied, and the lock of the next consumer has the same path.
+        await this.client.sync(path);
+        if ((await this.client.exists(path))?.czxid !== token) return;
+      }
+      wasTried = true;
       // In another session, the lock belongs to another consumer.
       if (this.client.sessionId === session) await deleteQuietly(this.client, path);
     });

@@ -1,7 +1,7 @@
 /** What becomes of items whose handler throws. */
-import { type Client, isCoordinationError } from "@rookery/client";
+import { type Client, isCoordinationError, Permission } from "@rookery/client";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { worldOfTest } from "../../test/world.ts";
+import { OPCODE, worldOfTest } from "../../test/world.ts";
 import { textCodec } from "../support/codec.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type ConsumeOptions, DelayQueue, type ItemContext, PriorityQueue, Queue } from "./index.ts";
@@ -11,6 +11,53 @@ afterEach(() => {
 });
 
 describe("an item whose handler throws", () => {
+  it("stays locked by the next consumer when the reply to its release was lost", async () => {
+    const { client, server } = await worldOfTest();
+    const [zk, other] = [await client(), await client()];
+    const queue = new Queue(zk, "/queue");
+    await queue.offer("bad");
+    const stop = new AbortController();
+    const lost = server.loseNextReply({ opcode: OPCODE.delete });
+    server.refuseConnections(true);
+    const consuming = queue.consume(() => Promise.reject(new Error("no")), {
+      signal: stop.signal,
+      failurePauseMs: 0,
+      onFailure: () => "release",
+    });
+    await lost;
+    const { path } = await other.create("/queue-locks/qn-0000000000", "other", { mode: "ephemeral" });
+    server.heal();
+    await zk.sync("/").catch(() => zk.sync("/"));
+    stop.abort();
+    await consuming;
+    expect((await other.get(path)).data.toString()).toBe("other");
+  });
+
+  it.each([1, 2])("is free for others when an ACL ends its consumer (attemptsMax: %i)", async (attemptsMax) => {
+    const zk = await (await worldOfTest()).client();
+    const acl = [{ scheme: "world", id: "anyone", perms: Permission.READ }];
+    await zk.create("/queue");
+    await zk.create("/queue/qn-", "bad", { sequential: true, acl });
+    await zk.create("/closed", "", { acl });
+    const queue = new Queue(zk, "/queue", { failedPath: "/closed/failed" });
+    const consuming = queue.consume(() => Promise.reject(new Error("no")), { attemptsMax, onFailure: () => "retry" });
+    await expect(consuming).rejects.toMatchObject({ code: "NO_AUTH" });
+    expect(await zk.exists("/queue-locks/qn-0000000000")).toBeUndefined();
+  });
+
+  it("is tried again by a consumer that may not write to it", async () => {
+    const { client } = await worldOfTest();
+    const acl = [{ scheme: "world", id: "anyone", perms: Permission.READ }];
+    const zk = await client();
+    await zk.create("/queue");
+    await zk.create("/queue/qn-", "bad", { sequential: true, acl });
+    const stop = new AbortController();
+    let times = 0;
+    const work = () => (++times < 3 ? Promise.reject(new Error("no")) : stop.abort());
+    await new Queue(zk, "/queue").consume(work, { signal: stop.signal, failurePauseMs: 1, onFailure: () => "retry" });
+    expect(times).toBe(3);
+  });
+
   it("stays in its place, is counted, and rests for longer each time, whoever works on it", async () => {
     const { client } = await worldOfTest();
     const queue = new Queue(await client(), "/queue", { codec: textCodec });
@@ -172,3 +219,10 @@ async function filled(zk: Client, kind: string) {
   await queue.offer("job", { delayMs: 0 });
   return queue;
 }
+
+it("a consumer without places ends with its client", async () => {
+  const zk = await (await worldOfTest()).client();
+  const ended = new Queue(zk, "/queue").consume(() => {}, { concurrency: () => 0 }).catch((error) => error);
+  await zk.close();
+  expect(await ended).toMatchObject({ code: "CLOSED" });
+});
