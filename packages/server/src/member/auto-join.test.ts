@@ -32,6 +32,28 @@ describe("a server that the ensemble does not name", () => {
     await cluster.until(() => sidsOf(cluster)?.length === 5);
   });
 
+  it("stays out when a client has removed it", async () => {
+    const cluster = await withFourth();
+    await cluster.ask(await cluster.open(cluster.leader), requests.reconfig(1, { leaving: "4" }));
+    await cluster.advance(5000);
+    await cluster.add(5, [1, 2, 3]);
+    await cluster.advance(10_000);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 5]);
+  });
+
+  it("has time to start when a client adds it again", async () => {
+    const cluster = await withFourth();
+    cluster.crash(4);
+    await cluster.until(() => sidsOf(cluster)?.length === 3);
+    await cluster.advance(5000);
+    await cluster.ask(
+      await cluster.open(cluster.leader),
+      requests.reconfig(1, { joining: "server.4=four:2888:3888;2181" }),
+    );
+    await cluster.advance(AWAY_MS / 2);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4]);
+  });
+
   it("has no vote unless a setting allows that", async () => {
     const cluster = await Cluster.start({ options: { reconfigEnabled: true } });
     await cluster.add(4, [1, 2, 3]);
@@ -39,4 +61,24 @@ describe("a server that the ensemble does not name", () => {
     await cluster.advance(10_000);
     expect(sidsOf(cluster)).toEqual([1, 2, 3]);
   });
+
+  it("comes back although the time away seemed short to it, as after a pause", async () => {
+    const cluster = await withFourth();
+    Object.assign(cluster.member(4).options, { autoLeaveMs: 100 * AWAY_MS });
+    cluster.isolate(4);
+    await cluster.until(() => sidsOf(cluster)?.length === 3);
+    cluster.heal();
+    await cluster.untilAllServe();
+    await cluster.advance(5000);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4]);
+  });
 });
+
+/** Three servers, and one that knows that it has joined them. */
+async function withFourth(): Promise<Cluster> {
+  const cluster = await Cluster.start({ options: { ...SETTINGS.options, reconfigEnabled: true, skipAcl: true } });
+  await cluster.add(4, [1, 2, 3]);
+  await cluster.until(() => sidsOf(cluster)?.length === 4);
+  await cluster.advance(5000);
+  return cluster;
+}

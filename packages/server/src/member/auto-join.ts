@@ -31,8 +31,10 @@ export interface AutoJoinHost {
 export class AutoJoin {
   private readonly host: AutoJoinHost;
   private lookedMs = 0;
-  /** The leader has said that this server is a member. It is asked again only after a time in which it may have taken this server out. */
+  /** The leader has said that this server is a member. It is asked again only when it may have taken this server out. */
   private isMember = false;
+  /** Whether the members included this server at the last look. */
+  private wasNamed = true;
   /** Since when this leader has not heard the servers that may be taken out. */
   private readonly awaySince = new Map<number, number>();
 
@@ -49,6 +51,7 @@ export class AutoJoin {
     const { options, leading, forwarding, isBehind, leaderlessSinceMs, nowMs } = this.host;
     if (options.autoJoin !== true || options.ensemble === undefined || nowMs - this.lookedMs < LOOK_MS) return;
     this.lookedMs = nowMs;
+    this.noteRemoval(options.ensemble.sid);
     if (leading !== undefined) {
       this.removeAbsent(leading);
       return;
@@ -56,6 +59,14 @@ export class AutoJoin {
     this.awaySince.clear();
     if (forwarding === undefined) this.isMember &&= nowMs - leaderlessSinceMs < this.leaveMs;
     else if (!this.isMember && !isBehind) this.ask(forwarding);
+  }
+
+  /** A server that was paused has not seen the time pass, and learns from the log that it is out. Whom a client has removed stays out. */
+  private noteRemoval(self: number): void {
+    const { membership } = this.host;
+    const isNamed = membership.ensemble?.members.some(({ sid }) => sid === self) === true;
+    if (this.wasNamed && !isNamed && !membership.isChangedByClient) this.isMember = false;
+    this.wasNamed = isNamed;
   }
 
   private ask(forwarding: Forwarding): void {
@@ -77,7 +88,11 @@ export class AutoJoin {
   private removeAbsent(leading: Leading): void {
     const { options, membership, replication, logger, nowMs } = this.host;
     const { learners } = replication.core;
-    for (const { sid } of membership.ensemble?.members ?? []) {
+    const members = membership.ensemble?.members ?? [];
+    // Who is added again has the whole time again.
+    for (const sid of this.awaySince.keys())
+      if (!members.some((member) => member.sid === sid)) this.awaySince.delete(sid);
+    for (const { sid } of members) {
       const stays = options.ensemble?.members.some((member) => member.sid === sid) ?? true;
       if (stays || learners.get(sid)?.active === true) {
         this.awaySince.delete(sid);

@@ -71,7 +71,8 @@ export function withMembersTold(epochs: readonly EpochRow[], tree: Tree, { sid, 
   return [...epochs.slice(0, -1), { ...last, members: encodeConfigurations([told.configuration]) }];
 }
 
-function toldBy(tree: Tree): { readonly epoch: number; readonly configuration: Configuration } | undefined {
+/** The members as a leader has last told them to clients. */
+export function toldBy(tree: Tree): { readonly epoch: number; readonly configuration: Configuration } | undefined {
   const node = tree.find(CONFIG_PATH);
   const text = node?.data()?.toString("utf8") ?? "";
   const lines = text.split("\n").filter((line) => /^(server|group|weight)\./.test(line));

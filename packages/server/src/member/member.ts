@@ -53,6 +53,7 @@ import { SpaceReports } from "./space-reports.ts";
 import { StateCommits } from "./state-commits.ts";
 import { Stats } from "./stats.ts";
 import { Syncs } from "./syncs.ts";
+import { Voteless } from "./voteless.ts";
 import { Writes } from "./writes.ts";
 
 /** The pause before a write that found no room is tried again, in milliseconds. */
@@ -146,6 +147,7 @@ export class Member implements StateMachine {
   readonly fitness: Fitness;
   private readonly leaderless: Leaderless;
   private readonly autoJoin = new AutoJoin(this);
+  private readonly voteless = new Voteless(this);
   private readonly registry: Sessions;
   private readonly snapshots: Snapshots;
   private failed: Error | undefined;
@@ -384,6 +386,7 @@ export class Member implements StateMachine {
     lookAtFitness(this, this.commits.committingMs);
     this.leaderless.look();
     this.autoJoin.look();
+    this.voteless.look();
     this.commits.commitWhenDue();
     this.endTurn();
   };

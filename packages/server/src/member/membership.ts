@@ -49,6 +49,14 @@ export class Membership {
     return members !== undefined && isChange(readMembers(members));
   }
 
+  /** Whether a client has asked for the last change of the members, and not a server by itself. */
+  get isChangedByClient(): boolean {
+    const { members } = this.host.tree;
+    if (members === undefined) return false;
+    const { sessionHigh, sessionLow } = tellingOf(readMembers(members));
+    return sessionHigh !== 0 || sessionLow !== 0;
+  }
+
   /** Must be called before the connections are made. */
   begin(configurations: readonly Configuration[]): void {
     const { ensemble } = this.host.options;

@@ -6,6 +6,7 @@
  */
 import { Membership } from "@rookery/consensus";
 import type { Member } from "../member/member.ts";
+import { whyNoVote } from "../member/voteless.ts";
 import { whyNoLeader } from "./no-leader.ts";
 
 /** One thing that must be true. `why` says what is wrong; it is not part of a longer sentence. */
@@ -29,9 +30,10 @@ const BEGINNING_MS = 10_000;
 export function checksOf(member: Member, asker: Asker = "clients"): readonly Check[] {
   const { fitness, options, failure } = member;
   const waits = asker === "members" && waitsForOthers(member);
+  const voteless = asker === "members" ? whyNoVote(member) : undefined;
   return [
     check("process", failure === undefined ? undefined : `the server has failed: ${failure.message}`),
-    check("leader", waits ? undefined : (unserved(member) ?? unacquainted(member))),
+    check("leader", waits ? undefined : (unserved(member) ?? unacquainted(member) ?? voteless)),
     // If a server stands alone, no other server could take its clients.
     check("fit", fitness.why === undefined || options.ensemble === undefined ? undefined : `not fit: ${fitness.why}`),
   ];

@@ -34,4 +34,10 @@ describe("a server without a leader", () => {
     const text = whyNoLeader({ ...WHOLE, missing: [3], lostDisks: [{ sid: 2 }] });
     expect(text).toMatch(/server 2 is gone.* no connection to server 3\..*majority of the old disks is there\.$/);
   });
+
+  it("says every step of a new beginning, also where it knows of no old disk", () => {
+    const lost = (...sids: number[]) => whyNoLeader({ ...WHOLE, lostDisks: sids.map((sid) => ({ sid })) });
+    expect(lost(1, 2)).toMatch(/NEW-FOLDER --myid 3".* each other one with a new folder .* initialize/);
+    expect(lost(1, 2, 3)).toMatch(/data of a server that has any: .* --myid ITS-ID/);
+  });
 });
