@@ -214,6 +214,12 @@ export const MENDS: readonly Mend[] = [
     file: `${CONSENSUS}/leader.test.ts`,
     test: "needs no snapshot for entries that cannot be read any more and that the learner has meanwhile",
   },
+  {
+    name: "a server that was taken out during a pause never asks to join again",
+    edits: [edit(`${MEMBER}/auto-join.ts`, "this.noteRemoval(options.ensemble.sid);", "")],
+    file: `${MEMBER}/auto-join.test.ts`,
+    test: "comes back although the time away seemed short to it",
+  },
 ];
 
 function edit(file: string, find: string, replace: string): Edit {
