@@ -1,0 +1,106 @@
+"""What ClickHouse does with Rookery as its Keeper."""
+import atexit
+import os
+import subprocess
+import unittest
+
+from stand import Stand, srvr, until
+from tap import Tap
+
+ON = "clickhouseExtensions=true"
+MAP = "CREATE TABLE d.m (k UInt64, v String) ENGINE = KeeperMap('/m') PRIMARY KEY k"
+
+
+def replica(table, name):
+    return f"CREATE TABLE d.{table} (x UInt64) ENGINE = ReplicatedMergeTree('/tables/1/t', '{name}') ORDER BY x"
+
+
+def shell(port, *words):
+    command = ["node", os.environ["ROOKERY_MAIN"], "shell", "-q", "-server", f"127.0.0.1:{port}", *words]
+    return subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
+
+
+def with_mode(ports, mode):
+    return next(port for port in ports if srvr(port)["Mode"] == mode)
+
+
+class ClickHouse(unittest.TestCase):
+    def setUp(self):
+        self.stand = Stand()
+        self.addCleanup(self.stand.close)
+        # unittest cleans nothing up when it is interrupted.
+        atexit.register(self.stand.close)
+
+    def use_tables(self, query, dropped="abm"):
+        query(MAP)
+        query("INSERT INTO d.m SELECT number, 'old' FROM numbers(1500)")
+        query("INSERT INTO d.m SELECT number, 'new' FROM numbers(1000, 1000)")
+        query("ALTER TABLE d.m DELETE WHERE k < 10")
+        self.assertEqual(query("SELECT count(), countIf(v = 'new') FROM d.m"), "1990\t1000")
+        self.assertEqual(query("SELECT k FROM d.m WHERE k IN (5, 50, 5000)"), "50")
+        for name in "ab":
+            query(replica(name, name))
+        self.assertEqual(query("SELECT total_replicas FROM system.replicas"), "2\n2")
+        for name in dropped:
+            query(f"DROP TABLE d.{name} SYNC")
+
+    def test_keeps_to_zookeepers_operations_without_the_setting(self):
+        tap = Tap(self.stand, *self.stand.keepers(""))
+        self.use_tables(self.stand.engine([tap.port]))
+        self.assertEqual(tap.seen, set())
+
+    def test_makes_and_drops_tables_with_a_login_and_a_root(self):
+        [port] = self.stand.keepers(ON)
+        shell(port, "create", "/root")
+        tap = Tap(self.stand, port)
+        self.use_tables(self.stand.engine([tap.port], "<root>/root</root><identity>click:house</identity>"))
+        self.assertEqual({"multiRead", "createIfNotExists within", "removeRecursive"} - tap.seen, set())
+        self.assertEqual(shell(port, "ls", "/"), "[root, zookeeper]")
+
+    def test_lists_as_release_25_8_does(self):
+        tap = Tap(self.stand, *self.stand.keepers(ON))
+        # This engine never ends a DROP TABLE with SYNC, also without a Keeper.
+        self.use_tables(self.stand.engine([tap.port], release="25.8"), dropped="")
+        self.assertEqual({"filteredList", "filteredList within"} - tap.seen, set())
+
+    def test_takes_each_file_of_a_queue_once_through_a_follower(self):
+        port = with_mode(self.stand.keepers(ON, ON, ON), "follower")
+        tap = Tap(self.stand, port)
+        url = self.stand.bucket({f"{n}.csv": f"{n}\n" for n in range(50)})
+        query = self.stand.engine([tap.port])
+        query(f"CREATE TABLE d.q (x UInt64) ENGINE = S3Queue('{url}/*.csv', NOSIGN, 'CSV') SETTINGS mode = 'unordered', keeper_path = '/queues/q'")
+        query("CREATE TABLE d.taken (x UInt64) ENGINE = Memory")
+        query("CREATE MATERIALIZED VIEW d.v TO d.taken AS SELECT x FROM d.q")
+        until(lambda: shell(port, "getAllChildrenNumber", "/queues/q/processed") == "50")
+        query("DROP TABLE d.q SYNC")
+        self.assertEqual(query("SELECT count(), uniqExact(x) FROM d.taken"), "50\t50")
+        self.assertEqual({"checkNotExists within", "removeRecursive within"} - tap.seen, set())
+        self.assertEqual(shell(port, "ls", "/queues"), "[]")
+
+    def test_goes_on_at_a_server_without_the_setting(self):
+        ports = self.stand.keepers(ON, "", "")
+        query = self.stand.engine(ports, "<zookeeper_load_balancing>in_order</zookeeper_load_balancing>")
+        self.use_tables(query)
+        self.assertNotEqual(query("SELECT value FROM system.events WHERE event = 'ZooKeeperMultiRead'"), "")
+        query(MAP)
+        query("INSERT INTO d.m SELECT number, '' FROM numbers(100)")
+        self.stand.processes[ports[0]].kill()
+        until(lambda: query("INSERT INTO d.m SELECT number, '' FROM numbers(200)") == "")
+        self.assertEqual(query("SELECT count() FROM d.m"), "200")
+
+    def test_replicates_between_two_servers_while_the_leader_is_lost(self):
+        ports = self.stand.keepers(ON, ON, ON)
+        servers = [self.stand.server(ports) for _ in range(2)]
+        for name, query in enumerate(servers):
+            query(replica("t", name))
+        for n in range(20):
+            if n == 10:
+                self.stand.processes[with_mode(ports, "leader")].kill()
+            # The second insert is a duplicate, which ClickHouse must find in its Keeper.
+            for query in servers:
+                until(lambda: query(f"INSERT INTO d.t VALUES ({n})") == "")
+        for query in servers:
+            until(lambda: query("SELECT count(), sum(x) FROM d.t") == "20\t190")
+
+
+unittest.main()
