@@ -259,9 +259,9 @@ describe("setData", () => {
     expect(made.stat("/")).toMatchObject({ mzxid: zxid, version: 1, dataLength: 1 });
   });
 
-  it("S6: leaves the configuration alone, whoever asks", () => {
+  it("S6: lets only the super user write the configuration", () => {
     expect(codeOf({ op: "setData", path: "/zookeeper/config" })).toBe(-102);
-    expect(codeOf({ op: "setData", path: "/zookeeper/config" }, member(), SUPER)).toBe(-102);
+    expect(codeOf({ op: "setData", path: "/zookeeper/config" }, member(), SUPER)).toBe(0);
   });
 
   it.each([

@@ -187,10 +187,15 @@ export class Preparer {
     return { sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change: { type: "delete", path } };
   }
 
-  /** Whether the client may change the ensemble's members. They are the data of a znode that nobody else may write. */
+  /** Whether the client may change the ensemble's members. That takes the right to write the znode that shows them. */
   mayReconfigure(who: Requester): boolean {
     const node = this.tree.peek(CONFIG);
     return node !== undefined && permits(this.seen(node).acl, Permission.WRITE, who.identities, this.config, CONFIG);
+  }
+
+  /** The version that a znode will have when everything proposed has been applied. */
+  versionOf(node: Znode): number {
+    return this.seen(node).version;
   }
 
   /** The answer of a server that stands alone. In an ensemble the server decides this request by itself. */
@@ -319,8 +324,7 @@ export class Preparer {
     if (node === undefined || seen === undefined || !seen.exists || path === "") {
       return pathProblem(path) === undefined ? ErrorCode.NONODE : ErrorCode.BADARGUMENTS;
     }
-    if (!permits(seen.acl, Permission.WRITE, who.identities, this.config, path) || path === CONFIG)
-      return ErrorCode.NOAUTH;
+    if (!permits(seen.acl, Permission.WRITE, who.identities, this.config, path)) return ErrorCode.NOAUTH;
     if (this.config.enforceQuota) {
       const quota = this.quota(path, 0, (data === null ? 0 : data.length) - (node.exists ? node.dataLength : 0));
       if (quota !== ErrorCode.OK) return quota;

@@ -191,7 +191,6 @@ export class Model {
         const path = valid(ask.path);
         const node = this.node(path);
         this.mayDo(node, 2, who);
-        if (path === "/zookeeper/config") throw new Refused(-102);
         const version = nextOf(node.version, ask.version ?? -1);
         this.change(path, { data: ask.data ?? null, version, mzxid: zxid, mtime: BigInt(timeMs) });
         return undefined;

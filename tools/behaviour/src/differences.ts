@@ -60,13 +60,6 @@ export const DIFFERENCES = {
     rookery: "answers BADARGUMENTS",
     why: "one request of one client must not end the service",
   },
-  S6: {
-    subject: "znodes",
-    title: "Writing to /zookeeper/config",
-    zookeeper: "lets super overwrite /zookeeper/config on a standalone server",
-    rookery: "refuses",
-    why: "the znode tells the ensemble's members; only a reconfiguration changes them",
-  },
   R4: {
     subject: "znodes",
     title: "The empty path",

@@ -168,14 +168,14 @@ describe("setData", () => {
     expect((await c.ok(getAcl("/zookeeper/config"))).acl).toEqual(["1:world:anyone"]);
   });
 
-  test("S6 what super may do to /zookeeper/config", async ({ throwaway }) => {
+  test("S6 super may write /zookeeper/config", async ({ throwaway }) => {
     const server = await throwaway();
     const client = await Client.open(server.port);
     await client.authenticate(SUPER);
-    const outcome = await client.err(setData("/zookeeper/config", "junk"));
+    const { version } = await client.ok(setData("/zookeeper/config", "junk"));
+    const { data } = await client.ok(getData("/zookeeper/config"));
     client.abandon();
-    expect(["OK", "NOAUTH", "BADARGUMENTS"]).toContain(outcome);
-    expect(outcome !== "OK").toBe(differs("S6", { zookeeper: false, rookery: true }));
+    expect([data, version]).toEqual(["junk", 1]);
   });
 
   test("moves mzxid, mtime, version and dataLength, and nothing else", async ({ c, root }) => {

@@ -115,6 +115,8 @@ export class Leading {
   private decidedMs = 0;
   /** {@link resume} will be called in the next turn. */
   private resumesNext = false;
+  /** {@link tellConfiguration} has done its work. */
+  private hasTold = false;
 
   constructor(host: LeadingHost, checkMs: number) {
     this.host = host;
@@ -584,22 +586,24 @@ export class Leading {
   }
 
   /**
-   * Writes the members that the settings name to /zookeeper/config, where clients read them. They are replicated like any other data. A
-   * change of the ensemble writes its members there by itself.
+   * Writes the members to /zookeeper/config, where clients read them, unless they stand there. They are replicated like any other data. A
+   * leader does so once: a change of the ensemble writes its members by itself, and what a super user writes stays until the next leader.
    */
   tellConfiguration(): void {
     const { host } = this;
-    const { ensemble } = host.options;
-    if (ensemble === undefined || host.membership.isLogged || host.replication.core.configurations.length > 1) return;
-    const data = Buffer.from(configText(ensemble.members), "utf8");
+    const { ensemble, version } = host.membership;
+    if (this.hasTold || ensemble === undefined || host.replication.core.configurations.length > 1) return;
+    if (!this.canPropose()) return;
+    this.hasTold = true;
+    const data = Buffer.from(configText(ensemble.members, version), "utf8");
     const node = host.tree.find(CONFIG_PATH);
-    if (node === undefined || node.data()?.equals(data) === true || !this.canPropose()) return;
+    if (node === undefined || node.data()?.equals(data) === true) return;
     const transaction: Transaction = {
       sessionHigh: 0,
       sessionLow: 0,
       xid: 0,
       timeMs: host.runtime.wallMs(),
-      change: { type: "setData", path: CONFIG_PATH, data, version: node.version },
+      change: { type: "setData", path: CONFIG_PATH, data, version: this.preparer.versionOf(node) },
     };
     this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.setData, host.nowMs), 1);
   }
