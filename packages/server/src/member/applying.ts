@@ -95,6 +95,8 @@ export class Applying {
   private runBegunMs = 0;
   /** The last run ended before everything committed was applied, so that other work gets a turn. The next run is scheduled. */
   private isRunDue = false;
+  /** The next entry waits for a long read of its client. The next run looks again. */
+  private waitsForRead = false;
 
   constructor(host: ApplyingHost, { replies, handshakes, sessions, commits, throttle, audit }: ApplyingParts) {
     this.host = host;
@@ -137,18 +139,34 @@ export class Applying {
 
   mayApply(): boolean {
     if (this.host.tree.busy || this.commits.overfull || this.host.failure !== undefined) return false;
+    if (this.waitsForRead) return false;
     if (this.operationsInRun < this.operationsAllowed) return true;
     if (this.operationsAllowed < OPERATIONS_PER_RUN && this.host.runtime.monotonicMs() - this.runBegunMs < RUN_MS) {
       this.operationsAllowed += OPERATIONS_PER_LOOK;
       return true;
     }
+    this.scheduleRun();
+    return false;
+  }
+
+  /** Answers what the entry's client has asked before it. False if that takes more turns. */
+  makeWayFor({ index }: Entry): boolean {
+    const first = this.host.inFlight.peek();
+    if (first?.index !== index || first.client === undefined || first.client.state === "closed") return true;
+    if (this.replies.answerAhead(first.client, first)) return true;
+    this.waitsForRead = true;
+    this.scheduleRun();
+    return false;
+  }
+
+  private scheduleRun(): void {
     if (!this.isRunDue) this.host.runtime.defer(this.nextRun);
     this.isRunDue = true;
-    return false;
   }
 
   private readonly nextRun = () => {
     this.isRunDue = false;
+    this.waitsForRead = false;
     this.host.replication.resume();
   };
 
@@ -201,7 +219,6 @@ export class Applying {
   private applyOwn(entry: Entry, proposal: Proposal, transaction: Transaction): void {
     const { client } = proposal;
     if (this.audit !== undefined) this.auditEnd(this.audit, transaction);
-    if (client !== undefined && client.state !== "closed") this.replies.answerAhead(client, proposal);
     const isMulti = transaction.change.type === "multi";
     const results: OperationResult[] | undefined = isMulti && client !== undefined ? [] : undefined;
     const rest = applyInTurns(this.host.tree, entry, transaction, results);

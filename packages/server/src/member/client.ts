@@ -110,6 +110,8 @@ export class Client implements KeeperReader {
   keeperFeatures = 0;
   readonly out = new JuteWriter();
   readonly waiting: Fifo<Proposal | Held> = new Fifo();
+  /** The steps of the first of them, while that is a read which is answered over several turns. */
+  longRead: Iterator<undefined, unknown> | undefined = undefined;
   /** Bytes of the frames in `waiting`. */
   heldBytes = 0;
   /** A reply that is sent in pieces: the bytes that the transport has not been given yet, and everything that must follow them. */

@@ -251,6 +251,8 @@ export class Connections {
 
   private canTake(client: Client): boolean {
     if (this.turnSpent || this.host.overfull()) return false;
+    // A write behind a long read could not be applied before the read is answered, and all later writes would wait with it.
+    if (client.longRead !== undefined) return false;
     const { waitingMax, heldBytesMax, allHeldBytesMax } = this.host.bounds;
     const queued = client.waiting.length;
     if (queued >= waitingMax || client.heldBytes > heldBytesMax) return false;

@@ -63,7 +63,7 @@ describe("long work", () => {
     const again = await rig({}, made.engine.crash(), { bounds: { step: 1 } });
     const [reader, other] = [await again.connect(), await again.connect()];
     for (const one of [client, reader, other]) one.take();
-    again.send(reader, ask.children(1, "/p"), ask.ping(), ask.get(2, "/p"));
+    for (const request of [ask.children(1, "/p"), ask.ping(), ask.get(2, "/p")]) again.send(reader, request);
     again.send(other, ask.create(1, "/p/new"));
     expect(reader.take()).toEqual([]);
     await again.runtime.settle();
@@ -97,7 +97,7 @@ describe("long work", () => {
       out.bool(true);
       out.int(-1);
     });
-    again.send(reader, both, ask.get(2, "/p"));
+    for (const request of [both, ask.get(2, "/p")]) again.send(reader, request);
     expect(reader.take()).toEqual([]);
     // Each comes while one of the lists is being read.
     let written = 0;
@@ -130,7 +130,7 @@ describe("long work", () => {
     });
     for (const behind of [[], [ask.create(2, "/absent7")]]) {
       client.take();
-      made.send(client, watches, ...behind);
+      for (const request of [watches, ...behind]) made.send(client, request);
       expect(client.take().length).toBeLessThan(many.length);
       made.send(other, ask.create(1, `/x${behind.length}`));
       await made.runtime.settle();

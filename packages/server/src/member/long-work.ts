@@ -71,6 +71,16 @@ export class LongWork {
     return new Promise((resolve, reject) => this.start(lane, steps, resolve, always, reject));
   }
 
+  /** Puts the task with these steps before all others of its lane. */
+  hurry(lane: Lane, steps: Iterator<undefined, unknown>): void {
+    const tasks = this.lanes[lane];
+    if (tasks.peek()?.steps === steps) return;
+    for (const task of tasks.drain()) {
+      if (task.steps === steps) tasks.unshift(task);
+      else tasks.push(task);
+    }
+  }
+
   /** Finishes within this turn what is being applied, because the tree or the member is about to go. */
   finishApplying(): void {
     const { apply } = this.lanes;

@@ -541,6 +541,10 @@ export class Member implements StateMachine {
     return this.applying.mayApply();
   }
 
+  makeWayFor(entry: Entry): boolean {
+    return this.applying.makeWayFor(entry);
+  }
+
   /** The log has room for proposals again. */
   onRoom(): void {
     this.beginTurn();

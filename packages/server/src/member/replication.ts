@@ -39,6 +39,8 @@ export interface StateMachine {
   endRun(): void;
   /** Whether more entries may be applied now. If not, the state machine calls {@link Replication.resume} as soon as they may. */
   mayApply(): boolean;
+  /** Called before each entry is applied. After a false, the entry waits, and {@link mayApply} says no. */
+  makeWayFor?(entry: Entry): boolean;
   /** Resolves when no write to the state is under way. No other write begins before {@link replaced}. */
   beforeReplace(): Promise<void>;
   /** The engine now holds another state. */
@@ -442,7 +444,7 @@ export class Replication {
     while (this.delivered < this.deliverTo && machine.mayApply()) {
       const entry = core.entry(this.delivered + 1);
       inMemory = entry !== undefined;
-      if (entry === undefined) break;
+      if (entry === undefined || machine.makeWayFor?.(entry) === false) break;
       machine.apply(entry);
       this.delivered = entry.index;
     }
@@ -485,7 +487,7 @@ export class Replication {
     machine.beginRun();
     for (const entry of entries) {
       if (entry.index !== this.delivered + 1) continue;
-      if (!machine.mayApply()) break;
+      if (!machine.mayApply() || machine.makeWayFor?.(entry) === false) break;
       machine.apply(entry);
       this.delivered = entry.index;
     }

@@ -53,8 +53,6 @@ export class Replies {
   private readonly host: RepliesHost;
   private readonly input = new JuteReader();
   private readonly scratch = new JuteWriter();
-  /** Requests to set watches that are being answered over several turns. Some of their events have been sent and must not be sent again. */
-  private readonly begun = new WeakMap<Held, Iterator<undefined, LongAnswer>>();
   /** The records of Keeper's writes that are on their way. Their transactions do not say which operations were asked for. */
   private readonly records = new WeakMap<Proposal, Buffer>();
   /** Clients with reads that wait until a long transaction has been applied, or until this member knows whether it still leads. */
@@ -70,7 +68,7 @@ export class Replies {
   take(client: Client, xid: number, opcode: number, buffer: Buffer, start: number, end: number): void {
     const { tree, overslept } = this.host;
     if (client.waiting.length === 0 && !overslept && (!tree.busy || opcode === OpCode.ping)) {
-      this.answer(client, xid, opcode, buffer, start, end, this.arrivalOf(client), true);
+      this.answer(client, xid, opcode, buffer, start, end, this.arrivalOf(client));
       return;
     }
     this.hold(client, xid, opcode, buffer.subarray(start, end), true);
@@ -84,7 +82,7 @@ export class Replies {
     for (const client of clients) if (client.state !== "closed") this.answerWaiting(client);
   }
 
-  /** @param mayWait - Whether an answer that takes more than a turn may come in a later one. */
+  /** Answers a read now, or begins to if that takes more than a turn. */
   answer(
     client: Client,
     xid: number,
@@ -93,7 +91,6 @@ export class Replies {
     start: number,
     end: number,
     receivedMs: number,
-    mayWait: boolean,
   ): void {
     const { out } = client;
     const { epoch, counter } = this.host.tree.applied;
@@ -101,7 +98,7 @@ export class Replies {
       client.replyHeader(Xid.ping, epoch, counter, ErrorCode.OK);
     } else if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
       // The events come before the reply, which has no body.
-      const code = this.read(client, opcode, buffer, start, end, out, mayWait);
+      const code = this.read(client, opcode, buffer, start, end, out);
       if (code === LATER) {
         this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
         return;
@@ -109,7 +106,7 @@ export class Replies {
       client.replyHeader(xid, epoch, counter, code);
     } else if (opcode === OpCode.multiRead) {
       this.scratch.reset();
-      const code = this.read(client, opcode, buffer, start, end, this.scratch, mayWait);
+      const code = this.read(client, opcode, buffer, start, end, this.scratch);
       if (code === LATER) {
         this.scratch.reset();
         this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
@@ -126,7 +123,7 @@ export class Replies {
       }
     } else {
       const frame = this.beginReply(out, xid, epoch, counter, ErrorCode.OK);
-      const code = this.read(client, opcode, buffer, start, end, out, mayWait);
+      const code = this.read(client, opcode, buffer, start, end, out);
       if (code === LATER) {
         out.position = frame;
         this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
@@ -184,11 +181,12 @@ export class Replies {
     client.waiting.unshift(held);
     const answering = isKeeperRead(opcode) ? answerKeeperInTurns : answerInTurns;
     const steps = answering(opcode, frame.subarray(8), tree, client, options);
-    if (setsWatches(opcode)) this.begun.set(held, steps);
+    client.longRead = steps;
     longWork.start(
       "read",
       steps,
       (answer) => {
+        client.longRead = undefined;
         client.waiting.shift();
         this.host.connections.held(client, -frame.length);
         this.replyInPieces(client, xid, answer);
@@ -196,8 +194,7 @@ export class Replies {
         this.answered(client, xid, opcode, receivedMs, frame, 0);
         this.answerWaiting(client);
       },
-      // If a write behind this request was applied meanwhile, the request was answered at that moment.
-      () => client.state !== "closed" && client.waiting.peek() === held,
+      () => client.state !== "closed",
     );
   }
 
@@ -229,20 +226,12 @@ export class Replies {
     return frame;
   }
 
-  private read(
-    client: Client,
-    opcode: number,
-    buffer: Buffer,
-    start: number,
-    end: number,
-    out: JuteWriter,
-    mayWait: boolean,
-  ): number {
+  private read(client: Client, opcode: number, buffer: Buffer, start: number, end: number, out: JuteWriter): number {
     this.input.reset(buffer, start + 8, end);
     try {
       if (isKeeperRead(opcode))
-        return answerKeeperRead(opcode, this.input, out, this.host.tree, client, this.host.options, mayWait);
-      return answerRead(opcode, this.input, out, this.host.tree, client, this.host.options, mayWait);
+        return answerKeeperRead(opcode, this.input, out, this.host.tree, client, this.host.options);
+      return answerRead(opcode, this.input, out, this.host.tree, client, this.host.options, true);
     } catch (error) {
       if (error instanceof ProtocolError) return ErrorCode.MARSHALLINGERROR;
       throw error;
@@ -266,18 +255,10 @@ export class Replies {
     else client.waiting.push(held);
   }
 
-  answerHeld(client: Client, held: Held, mayWait = true): void {
+  answerHeld(client: Client, held: Held): void {
     if (held.frame !== undefined) {
       this.host.connections.held(client, -held.frame.length);
-      const begun = setsWatches(held.opcode) ? this.begun.get(held) : undefined;
-      if (begun !== undefined) {
-        let step = begun.next();
-        while (step.done !== true) step = begun.next();
-        this.replyInPieces(client, held.xid, step.value);
-        this.answered(client, held.xid, held.opcode, held.receivedMs, held.frame, 0);
-        return;
-      }
-      this.answer(client, held.xid, held.opcode, held.frame, 0, held.frame.length, held.receivedMs, mayWait);
+      this.answer(client, held.xid, held.opcode, held.frame, 0, held.frame.length, held.receivedMs);
       return;
     }
     const { epoch, counter } = this.host.tree.applied;
@@ -292,15 +273,21 @@ export class Replies {
    * A client may ask for a sync and write right after it. The sync is answered when the write is about to be applied, if not before. The
    * write was proposed after the sync was asked for, so everything committed before that is applied now. Reads between the two must not see
    * the write.
+   * @returns False while one of those reads is answered over several turns. The write must wait, and so that read goes before others.
    */
-  answerAhead(client: Client, proposal: Proposal): void {
+  answerAhead(client: Client, proposal: Proposal): boolean {
     const { waiting } = client;
     for (let next = waiting.peek(); next !== undefined && next !== proposal && !next.isWrite; next = waiting.peek()) {
+      if (client.longRead !== undefined) {
+        this.host.longWork.hurry("read", client.longRead);
+        return false;
+      }
       waiting.shift();
       next.ready = true;
-      this.answerHeld(client, next, false);
-      if (client.state === "closed") return;
+      this.answerHeld(client, next);
+      if (client.state === "closed") break;
     }
+    return true;
   }
 
   /** Answers the reads behind a write that has been applied, up to the next write. */
@@ -368,10 +355,6 @@ export class Replies {
     if (node === undefined) throw new Error(`${path} is gone right after it was written`);
     return node;
   }
-}
-
-function setsWatches(opcode: number): boolean {
-  return opcode === OpCode.setWatches || opcode === OpCode.setWatches2;
 }
 
 /** A reply with more bytes than this takes long enough that it is timed by itself. */

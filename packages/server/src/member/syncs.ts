@@ -46,7 +46,7 @@ export class Syncs {
   take(client: Client, xid: number, opcode: number, buffer: Buffer, start: number, end: number): void {
     const { host } = this;
     if (host.options.ensemble === undefined && client.waiting.length === 0 && host.inFlight.length === 0) {
-      this.replies.answer(client, xid, opcode, buffer, start, end, host.nowMs, false);
+      this.replies.answer(client, xid, opcode, buffer, start, end, host.nowMs);
       return;
     }
     const held = this.replies.hold(client, xid, opcode, buffer.subarray(start, end), false);

@@ -37,7 +37,7 @@ export interface KeeperReader extends Reader {
   readonly keeperFeatures: number;
 }
 
-/** Like `answerRead`. */
+/** Like `answerRead`, for a caller that can wait. */
 export function answerKeeperRead(
   opcode: number,
   input: JuteReader,
@@ -45,7 +45,6 @@ export function answerKeeperRead(
   tree: Tree,
   reader: KeeperReader,
   config: AuthConfig,
-  mayWait: boolean,
 ): number {
   if (opcode === KeeperOpCode.features) {
     const isFlags = input.text() === KEEPER_PATHS.featureFlags;
@@ -53,13 +52,7 @@ export function answerKeeperRead(
     return ErrorCode.OK;
   }
   const request = new Request(opcode, input, tree, reader, config);
-  if (!request.isLong) return request.answer(out);
-  if (mayWait) return LATER;
-  const steps = request.answering();
-  let step = steps.next();
-  while (step.done !== true) step = steps.next();
-  for (const piece of step.value.pieces) out.raw(piece);
-  return step.value.code;
+  return request.isLong ? LATER : request.answer(out);
 }
 
 /** Like `answerInTurns`. */
