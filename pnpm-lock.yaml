@@ -276,6 +276,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@rookery/credentials':
+        specifier: workspace:^
+        version: link:../../packages/credentials
       '@rookery/server':
         specifier: workspace:^
         version: link:../../packages/server
@@ -338,6 +341,9 @@ importers:
       '@arethetypeswrong/cli':
         specifier: 'catalog:'
         version: 0.18.5
+      '@rookery/credentials':
+        specifier: workspace:^
+        version: link:../credentials
       '@rookery/storage':
         specifier: workspace:^
         version: link:../storage
@@ -462,6 +468,27 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
 
+  packages/credentials:
+    devDependencies:
+      '@arethetypeswrong/cli':
+        specifier: 'catalog:'
+        version: 0.18.5
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      publint:
+        specifier: 'catalog:'
+        version: 0.3.25
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.60.1(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 6.0.3
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/protocol:
     devDependencies:
       '@arethetypeswrong/cli':
@@ -531,6 +558,9 @@ importers:
       '@rookery/consensus':
         specifier: workspace:^
         version: link:../consensus
+      '@rookery/credentials':
+        specifier: workspace:^
+        version: link:../credentials
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../protocol

@@ -6,7 +6,7 @@
 import { createPrivateKey, randomBytes, X509Certificate } from "node:crypto";
 import { chmod, mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import type { Credential, Wanted } from "@rookery/server/internal";
+import type { Credential, Wanted } from "@rookery/credentials";
 import picocolors from "picocolors";
 
 export interface CertsRequest {
@@ -25,7 +25,7 @@ const DAY_MS = 86_400_000;
 const OWN_HOSTS = ["localhost", "127.0.0.1", "::1"];
 const INVALID_INVOCATION = 2;
 
-type Maker = typeof import("@rookery/server/internal");
+type Maker = typeof import("@rookery/credentials");
 
 /** One certificate, and the files that hold it. */
 interface Made {
@@ -67,7 +67,7 @@ async function make(
   { hosts, clients, days }: CertsRequest,
   members: readonly Member[],
 ): Promise<readonly Made[]> {
-  const maker = await import("@rookery/server/internal");
+  const maker = await import("@rookery/credentials");
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const authority = await authorityIn(folder, maker);
   const password = await passwordIn(folder);

@@ -1,5 +1,6 @@
 /** One Rookery member: its client listener, request pipeline, sessions and reports. It takes its storage engine through a port. */
 
+export { JaasError, type JaasModule, type KerberosNaming, objectionToRules, readJaas } from "@rookery/credentials";
 export { STATE_TABLES } from "@rookery/tree";
 export { SERVER_USER } from "./audit/audit.ts";
 export type { AuditEvent, AuditedOperation, AuditLog } from "./audit/event.ts";
@@ -37,8 +38,6 @@ export type { Counted, Metric, Quantiles } from "./report/metrics.ts";
 export { type Told, told, valuesOf } from "./report/mntr.ts";
 export type { Permit } from "./report/permit.ts";
 export { FOUR_LETTER_WORDS } from "./report/word-names.ts";
-export { JaasError, type JaasModule, readJaas } from "./sasl/jaas.ts";
-export { type KerberosNaming, objectionToRules } from "./sasl/kerberos-name.ts";
 export { type SaslOptions, type SaslSecrets, SaslSetupError } from "./sasl/login.ts";
 export type { PeerCredentials, PeerSaslOptions } from "./sasl/peer-login.ts";
 export {

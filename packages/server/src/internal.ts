@@ -1,7 +1,6 @@
 /**
  * For other packages of Rookery only; it promises nothing to anybody else. It has a member without its sockets, for simulators that run
- * whole ensembles on a clock, network and disk of their own. It also has the functions that make certificates and open key stores, and
- * ports for tests that start programs.
+ * whole ensembles on a clock, network and disk of their own. It also has ports for tests that start programs.
  */
 
 export { addressesOf } from "./ensemble/addresses.ts";
@@ -18,9 +17,4 @@ export type { Runtime, Timer, Transport } from "./member/ports.ts";
 export { ConsensusError } from "./member/replication.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
-export { type Credential, createAuthority, issue, pemPair, type Wanted } from "./secure/certificates.ts";
-export { opensslCiphers, usableSuites } from "./secure/cipher-suites.ts";
-export { identityOptions, readKeyStore } from "./secure/key-store.ts";
-export { toPem } from "./secure/pem.ts";
-export { keyPkcs12, trustPkcs12 } from "./secure/pkcs12-writer.ts";
 export { type ReservedPorts, reservePorts } from "./testing/reserved-ports.ts";

@@ -1,6 +1,7 @@
 /** A member on real sockets and clocks. */
 import { randomInt } from "node:crypto";
 import type { AddressInfo } from "node:net";
+import { StoreError } from "@rookery/credentials";
 import { type StorageEngine, StorageError } from "@rookery/storage";
 import type { AuditLog } from "./audit/event.ts";
 import { hostsOf } from "./ensemble/addresses.ts";
@@ -21,7 +22,6 @@ import { Report } from "./report/report.ts";
 import { answerWord } from "./report/words.ts";
 import { RUNTIME } from "./runtime.ts";
 import { PeerLogin } from "./sasl/peer-login.ts";
-import { StoreError } from "./secure/der.ts";
 import { TlsIdentity } from "./secure/tls-identity.ts";
 
 export interface RunningServer extends AsyncDisposable {

@@ -2,8 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Credential, createAuthority, issue, pemPair, type Wanted } from "../src/secure/certificates.ts";
-import { toPem } from "../src/secure/pem.ts";
+import { type Credential, createAuthority, issue, pemPair, toPem, type Wanted } from "@rookery/credentials";
 
 const DAY_MS = 86_400_000;
 

@@ -2,13 +2,12 @@
 import { once } from "node:events";
 import { type AddressInfo, connect as connectPlain, createServer, type Server, type Socket } from "node:net";
 import { type ConnectionOptions, connect, createServer as createTlsServer, type TLSSocket } from "node:tls";
+import { type Credential, pemPair, toPem } from "@rookery/credentials";
 import { openMemoryEngine } from "@rookery/storage";
 import { onTestFinished } from "vitest";
 import { type Logger, openSecurePort, SILENT, STATE_TABLES, startServer, type TlsOptions } from "../src/index.ts";
 import { PeerSecurity } from "../src/peer/peer-security.ts";
 import { RUNTIME } from "../src/runtime.ts";
-import { type Credential, pemPair } from "../src/secure/certificates.ts";
-import { toPem } from "../src/secure/pem.ts";
 import { TlsIdentity } from "../src/secure/tls-identity.ts";
 
 const HOST = "127.0.0.1";

@@ -1,9 +1,20 @@
 /** Certificates, lists and OCSP answers of any shape, also wrong ones. None has key identifiers, so only signatures tell namesakes apart. */
 import { createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
-import type { Credential } from "../src/secure/certificates.ts";
-import { bits, der, integer, NULL, octets, oid, sequence, set, Tag, tagged } from "../src/secure/der.ts";
-import { pemOf } from "../src/secure/pem.ts";
-import { Extension } from "../src/secure/x509.ts";
+import type { Credential } from "@rookery/credentials";
+import {
+  bits,
+  der,
+  Extension,
+  integer,
+  NULL,
+  octets,
+  oid,
+  pemOf,
+  sequence,
+  set,
+  Tag,
+  tagged,
+} from "@rookery/credentials/internal";
 
 export interface Forged extends Credential {
   readonly name: Buffer;

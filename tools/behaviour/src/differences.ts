@@ -317,7 +317,7 @@ export const DIFFERENCES = {
       "lets a client in by whatever name it wishes for, when no rule of security.auth_to_local fits its principal",
     rookery: "refuses the login",
     why: "anybody of another realm that is trusted could be anybody here",
-    untested: "packages/server/src/sasl/kerberos-name.test.ts has the rules",
+    untested: "packages/credentials/src/kerberos/kerberos-name.test.ts has the rules",
   },
   "peer-principals": {
     subject: "configuration",

@@ -77,7 +77,7 @@ describe("import direction", () => {
   it("refuses an import that points up or sideways", () => {
     const server = member("packages/server", { "src/a.ts": `\nimport { x } from "@rookery/storage-lmdb";` });
     expect(importDirection([storage, lmdb, server])).toEqual([
-      "packages/server/src/a.ts:2: server may use consensus, tree, storage, protocol, not storage-lmdb",
+      "packages/server/src/a.ts:2: server may use consensus, credentials, tree, storage, protocol, not storage-lmdb",
     ]);
   });
 

@@ -5,8 +5,8 @@
 import { readFile } from "node:fs/promises";
 import type { ConnectionOptions, SecureVersion } from "node:tls";
 import type { ConnectOptions } from "@rookery/client";
+import { identityOptions, opensslCiphers, readKeyStore, toPem, usableSuites } from "@rookery/credentials";
 import { JaasError, type JaasModule, readJaas } from "@rookery/server";
-import { identityOptions, opensslCiphers, readKeyStore, toPem, usableSuites } from "@rookery/server/internal";
 import { loginFilePath, systemProperties } from "../jvm-flags.ts";
 import { parseProperties } from "../properties.ts";
 import { decodeText } from "../text-file.ts";

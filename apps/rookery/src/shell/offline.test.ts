@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createAuthority, issue, keyPkcs12, trustPkcs12 } from "@rookery/server/internal";
+import { createAuthority, issue, keyPkcs12, trustPkcs12 } from "@rookery/credentials";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { parseArguments } from "./arguments.ts";

@@ -1,8 +1,8 @@
+import { CLIENT_PLACE, DigestMd5Client } from "@rookery/credentials/internal";
 import { OpCode } from "@rookery/protocol/client";
 import { describe, expect, it, vi } from "vitest";
 import { ask, frame, type HandTransport, type Rig, rig } from "../../test/harness.ts";
 import type { ServerOptions } from "../options.ts";
-import { CLIENT_PLACE, DigestMd5Client } from "../sasl/digest-md5.ts";
 import type { AuthenticationProvider } from "../sasl/provider.ts";
 
 const users = new Map([

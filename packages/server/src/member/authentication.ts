@@ -1,9 +1,11 @@
 /** Knows who a client is: which identities it proves, and whether the operator lets it speak without any. */
+
+import { SaslError } from "@rookery/credentials";
+import type { SaslExchange } from "@rookery/credentials/internal";
 import { ErrorCode, JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import { addIdentities, authenticate, type Identity } from "@rookery/tree";
 import type { Logger } from "../logger.ts";
 import { Refusals } from "../refusals.ts";
-import { SaslError, type SaslExchange } from "../sasl/exchange.ts";
 import { SaslLogin } from "../sasl/login.ts";
 import type { AuthenticationProvider } from "../sasl/provider.ts";
 import type { Client } from "./client.ts";

@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { connect } from "node:net";
+import { type Credential, createAuthority } from "@rookery/credentials";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { TestCertificates, validity } from "../../test/certificates.ts";
 import { freePorts, HASTY, member, PATIENCE_MS, runtimeOf, type Station, station } from "../../test/stations.ts";
 import { SILENT } from "../logger.ts";
 import type { EnsembleMember } from "../options.ts";
-import { type Credential, createAuthority } from "../secure/certificates.ts";
 import { TlsIdentity } from "../secure/tls-identity.ts";
 import type { TlsOptions } from "../secure/tls-options.ts";
 import type { PeerMeshOptions } from "./peer-mesh.ts";

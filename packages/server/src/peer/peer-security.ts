@@ -1,9 +1,9 @@
 /** TLS between members. Each member shows the other a certificate, which must be for the name or address in its server line. */
 import { isIP, type Socket } from "node:net";
 import { connect, createSecureContext, type SecureContext } from "node:tls";
+import { isFor } from "@rookery/credentials/internal";
 import type { Runtime } from "../member/ports.ts";
 import { type Proof, TlsAcceptor } from "../secure/acceptor.ts";
-import { isFor } from "../secure/host-names.ts";
 import type { Material } from "../secure/material.ts";
 import { handshakeObjection } from "../secure/objections.ts";
 import type { TlsIdentity } from "../secure/tls-identity.ts";

@@ -1,8 +1,9 @@
 /** What ACLs can name in addition to world, auth, digest and ip: `sasl`, `x509`, and the schemes that operators add. */
+
+import { parseKerberosName } from "@rookery/credentials/internal";
 import type { AclScheme } from "@rookery/tree";
 import type { ServerOptions } from "../options.ts";
 import { X509_SCHEME } from "../secure/x509-scheme.ts";
-import { parseKerberosName } from "./kerberos-name.ts";
 import type { AuthenticationProvider } from "./provider.ts";
 
 /** How long a provider may take while requests wait, in milliseconds. A provider that takes longer is reported. */

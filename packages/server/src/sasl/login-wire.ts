@@ -3,7 +3,7 @@
  * two sides send tokens in turn. A byte for its kind and its length (u32, big-endian) precede each token.
  */
 import type { Socket } from "node:net";
-import { SaslError } from "./exchange.ts";
+import { SaslError } from "@rookery/credentials";
 
 /** If these bytes are read as the length of a message, it is longer than a handshake may be. */
 const MAGIC = Buffer.from("RKSASL01");

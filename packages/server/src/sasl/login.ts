@@ -1,12 +1,20 @@
 /** SASL for clients, as one server offers it: its mechanisms, and the names of its users in ACLs. */
 
+import { type KerberosNaming, kerberosNamer, SaslError } from "@rookery/credentials";
+import {
+  CLIENT_PLACE,
+  DigestMd5Server,
+  type DigestPlace,
+  GssapiServer,
+  type GssapiService,
+  hasMd5,
+  Keytab,
+  RC4,
+  ReplayCache,
+  type SaslExchange,
+  type SaslStep,
+} from "@rookery/credentials/internal";
 import type { Logger } from "../logger.ts";
-import { CLIENT_PLACE, DigestMd5Server, type DigestPlace, hasMd5 } from "./digest-md5.ts";
-import { SaslError, type SaslExchange, type SaslStep } from "./exchange.ts";
-import { GssapiServer, type GssapiService, ReplayCache } from "./gssapi.ts";
-import { type KerberosNaming, kerberosNamer } from "./kerberos-name.ts";
-import { Keytab } from "./keytab.ts";
-import { RC4 } from "./rc4.ts";
 
 /** The passwords and keys with which logins are checked. */
 export interface SaslSecrets {

@@ -3,17 +3,22 @@
  * is TLS, the login goes over TLS.
  */
 import type { Socket } from "node:net";
+import { SaslError } from "@rookery/credentials";
+import {
+  DigestMd5Client,
+  fromKdc,
+  GssapiCaller,
+  PEER_PLACE,
+  parseKerberosName,
+  type SaslExchange,
+  Tickets,
+} from "@rookery/credentials/internal";
 import { GssapiClient } from "@rookery/protocol/client";
 import { encodePeerMessage } from "@rookery/protocol/peer";
 import { type Logger, SILENT } from "../logger.ts";
-import { DigestMd5Client, PEER_PLACE } from "./digest-md5.ts";
-import { SaslError, type SaslExchange } from "./exchange.ts";
-import { GssapiCaller } from "./gssapi-caller.ts";
-import { parseKerberosName } from "./kerberos-name.ts";
 import { loadKerberos } from "./kerberos-package.ts";
 import { exchanges, openKeytab, type SaslSecrets, SaslSetupError, watchForRc4 } from "./login.ts";
 import { frameOf, KIND, LoginWire } from "./login-wire.ts";
-import { fromKdc, Tickets } from "./tickets.ts";
 
 /** How this server logs in where it calls: with a password or with tickets. */
 export type PeerCredentials =

@@ -10,11 +10,11 @@
 import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
+import { subjectName } from "@rookery/credentials";
+import { isFor } from "@rookery/credentials/internal";
 import type { Runtime, Timer } from "../member/ports.ts";
 import { plainAddress } from "../net/connection.ts";
-import { isFor } from "./host-names.ts";
 import { handshakeObjection } from "./objections.ts";
-import { subjectName } from "./subject-name.ts";
 import type { TlsIdentity } from "./tls-identity.ts";
 
 const HANDSHAKES_AT_ONCE = 4;

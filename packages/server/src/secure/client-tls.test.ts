@@ -2,12 +2,11 @@ import { once } from "node:events";
 import { renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { connect as connectPlain, type Socket } from "node:net";
 import { type ConnectionOptions, connect } from "node:tls";
+import { type Credential, createAuthority, pemPair, revocationList, toPem } from "@rookery/credentials";
 import { openMemoryEngine } from "@rookery/storage";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { TestCertificates, validity } from "../../test/certificates.ts";
 import { type ServerOptions, SILENT, STATE_TABLES, startServer, type TlsOptions } from "../index.ts";
-import { type Credential, createAuthority, pemPair, revocationList } from "./certificates.ts";
-import { toPem } from "./pem.ts";
 
 const certificates = new TestCertificates();
 afterAll(() => certificates[Symbol.dispose]());

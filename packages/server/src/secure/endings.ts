@@ -1,7 +1,8 @@
 /** Warns of certificates and lists that end soon. Each kind gets one line, since a trust store may hold hundreds. */
+
+import { comparable } from "@rookery/credentials/internal";
 import type { Logger } from "../logger.ts";
 import type { Material } from "./material.ts";
-import { comparable } from "./x509.ts";
 
 const DAY_MS = 86_400_000;
 const ENDING_DAYS = 14;

@@ -1,5 +1,19 @@
 import { createServer, type ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
+import { toPem } from "@rookery/credentials";
+import {
+  child,
+  der,
+  Extension,
+  integer,
+  NULL,
+  oid,
+  Purpose,
+  readDer,
+  sequence,
+  tagged,
+  Usage,
+} from "@rookery/credentials/internal";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
 import { TestCertificates } from "../../test/certificates.ts";
 import { type Chain, CLIENT_PORT, DOORS, listen, SERVED } from "../../test/doors.ts";
@@ -18,11 +32,8 @@ import {
 } from "../../test/forge.ts";
 import { SILENT } from "../logger.ts";
 import { RUNTIME } from "../runtime.ts";
-import { child, der, integer, NULL, oid, readDer, sequence, tagged } from "./der.ts";
-import { toPem } from "./pem.ts";
 import { TlsIdentity } from "./tls-identity.ts";
 import type { TlsOptions } from "./tls-options.ts";
-import { Extension, Purpose, Usage } from "./x509.ts";
 
 const files = new TestCertificates();
 afterAll(() => files[Symbol.dispose]());
@@ -371,6 +382,17 @@ describe("a server with TLS", () => {
     await expect(warningsOf(trusting([root], listOf(root) + listOf(twin).slice(0, 99)))).rejects.toThrow(
       /crl is no list/,
     );
+  });
+
+  it("takes a changed list into use also for sessions from before", async () => {
+    const dave = forge("dave", issuing);
+    const tls = { ...trusting([root], listOf(root) + listOf(issuing)), reload: true };
+    const knock = await CLIENT_PORT.open(tls);
+    const [hers, his] = [await knock([alice, issuing]), await knock([dave, issuing])];
+    files.file(`${count}.crl`, listOf(root) + listOf(issuing, [dave]));
+    const again = async () => (await knock([dave, issuing], { session: his.session })).verdict;
+    await expect.poll(again, { timeout: 20_000, interval: 200 }).toContain("been revoked");
+    expect((await knock([alice, issuing], { session: hers.session })).verdict).toBe(SERVED);
   });
 
   it("gives up on authorities that all sign each other", async () => {

@@ -4,12 +4,11 @@
  */
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
+import { Certificate, CHAIN_LENGTH_MAX, type Occasion } from "@rookery/credentials/internal";
 import type { Runtime } from "../member/ports.ts";
 import type { Material } from "./material.ts";
 import { Responders } from "./responders.ts";
 import type { SettledTlsOptions } from "./tls-options.ts";
-import { CHAIN_LENGTH_MAX, type Occasion } from "./trust.ts";
-import { Certificate } from "./x509.ts";
 
 export class Examiner {
   private readonly material: () => Material;

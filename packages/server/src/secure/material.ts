@@ -2,17 +2,25 @@
 import { constants, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createSecureContext, type SecureContextOptions, type SecureVersion } from "node:tls";
-import { announced } from "./announced.ts";
-import { chainOf } from "./chain.ts";
-import { opensslCiphers, usableSuites } from "./cipher-suites.ts";
-import { StoreError } from "./der.ts";
-import { chosenEntries, identityOptions, readKeyStore } from "./key-store.ts";
-import { Revocation } from "./revocation.ts";
-import { type RevocationList, readRevocationLists } from "./revocation-list.ts";
-import type { KeyStore } from "./store-content.ts";
+import {
+  identityOptions,
+  type KeyStore,
+  opensslCiphers,
+  readKeyStore,
+  StoreError,
+  usableSuites,
+} from "@rookery/credentials";
+import {
+  announced,
+  Certificate,
+  chainOf,
+  chosenEntries,
+  Revocation,
+  type RevocationList,
+  readRevocationLists,
+  Trust,
+} from "@rookery/credentials/internal";
 import type { SettledTlsOptions, TlsVersion } from "./tls-options.ts";
-import { Trust } from "./trust.ts";
-import { Certificate } from "./x509.ts";
 
 export interface Material {
   readonly context: SecureContextOptions;

@@ -3,10 +3,14 @@
  * cannot make the server call an address. Redirections are not followed.
  */
 import type { ClientRequest, IncomingMessage } from "node:http";
+import {
+  type Certificate,
+  ocspRequest,
+  readOcspAnswer,
+  responderOf,
+  type Standing,
+} from "@rookery/credentials/internal";
 import type { Runtime } from "../member/ports.ts";
-import { ocspRequest, readOcspAnswer, responderOf } from "./ocsp.ts";
-import type { Standing } from "./revocation.ts";
-import type { Certificate } from "./x509.ts";
 
 const ANSWER_MS_MAX = 3000;
 const ANSWER_BYTES_MAX = 1 << 16;

@@ -3,12 +3,12 @@
  * decides which connections it gets. Certificates are read as for the other ports, and read again if the options say so.
  */
 import type { Socket } from "node:net";
+import { StoreError } from "@rookery/credentials";
 import type { Logger } from "../logger.ts";
 import { plainAddress } from "../net/connection.ts";
 import { Refusals } from "../refusals.ts";
 import { RUNTIME } from "../runtime.ts";
 import { TlsAcceptor } from "./acceptor.ts";
-import { StoreError } from "./der.ts";
 import { TlsIdentity } from "./tls-identity.ts";
 import type { TlsOptions } from "./tls-options.ts";
 

@@ -4,9 +4,9 @@
  * on a network disk. Bad files change nothing; the server only logs a warning.
  */
 import { stat } from "node:fs/promises";
+import { usableSuites } from "@rookery/credentials";
 import type { Logger } from "../logger.ts";
 import type { Runtime, Timer } from "../member/ports.ts";
-import { usableSuites } from "./cipher-suites.ts";
 import { warnOfEnds } from "./endings.ts";
 import { Examiner } from "./examiner.ts";
 import { filesOf, loadMaterial, type Material } from "./material.ts";

@@ -1,0 +1,22 @@
+/**
+ * The trust store as OpenSSL gets it: the names without the keys. A server announces these names, and clients choose their certificate by
+ * them. `trust.ts` judges certificates, and OpenSSL must not find an authority of its own, for two reasons:
+ *
+ * - It tries the first authority of a name. A signature that fails leaves an error behind, for which Node may end the connection.
+ * - Node 24 drops the authorities that a client has shown, once OpenSSL has passed them.
+ */
+import { getDiffieHellman } from "node:crypto";
+import { bits, child, integer, oid, readDer, sequence } from "../der.ts";
+import { toPem } from "../stores/pem.ts";
+import type { Certificate } from "./x509.ts";
+
+export function announced(anchors: readonly Certificate[]): string[] {
+  // A key for Diffie-Hellman fits no signature, and FIPS allows its kind.
+  const group = sequence(integer(getDiffieHellman("modp14").getPrime()), integer(2));
+  const noSigner = sequence(sequence(oid("1.2.840.113549.1.3.1"), group), bits(integer(4)));
+  return anchors.map(({ x509, publicKey }) => {
+    const whole = readDer(x509.raw);
+    const fields = child(whole, 0).children.map(({ raw }) => (raw.equals(publicKey.raw) ? noSigner : raw));
+    return toPem(sequence(sequence(...fields), child(whole, 1).raw, child(whole, 2).raw));
+  });
+}

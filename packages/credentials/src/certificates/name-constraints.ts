@@ -1,0 +1,68 @@
+/** Whether an authority may sign the names of a certificate. Source: RFC 5280, section 4.2.1.10. */
+import { child, type DerNode, der, oidOf, readDer } from "../der.ts";
+import { type Certificate, comparable, Extension, partOf, textOf } from "./x509.ts";
+
+const Form = { mail: 0x81, host: 0x82, directory: 0xa4, uri: 0x86, address: 0x87 } as const;
+const COMMON_NAME = "2.5.4.3";
+const MAIL = "1.2.840.113549.1.9.1";
+const COMPARISONS_MAX = 1 << 14;
+
+/** A name that cannot be compared with a constraint of its form is refused. */
+export function permitsNames(authority: Certificate, certificate: Certificate, isLeaf: boolean): boolean {
+  const constraints = authority.extensions.find(Extension.nameConstraints);
+  if (constraints === undefined) return true;
+  const bases = (tag: number) => partOf(constraints, tag)?.children.map((tree) => child(tree, 0)) ?? [];
+  const [permitted, excluded] = [bases(0xa0), bases(0xa1)];
+  const names = namesOf(certificate, isLeaf);
+  if (names.length * (permitted.length + excluded.length) > COMPARISONS_MAX) return false;
+  return names.every((name) => {
+    // BER can write a string in pieces. That sets another bit of the tag, and the form stays the same.
+    const against = (all: readonly DerNode[]) =>
+      all.filter(({ tag }) => (tag & 31) === (name.tag & 31)).map((base) => isWithin(name, base));
+    const inside = against(permitted);
+    return (inside.length === 0 || inside.includes(true)) && against(excluded).every((within) => within === false);
+  });
+}
+
+function namesOf({ subject, extensions }: Certificate, isLeaf: boolean): readonly DerNode[] {
+  const names = [...(extensions.find(Extension.hosts)?.children ?? [])];
+  const add = (form: number, value: Buffer) => names.push(readDer(der(form, value)));
+  // The common name stands for the host where no other name does.
+  const namesHost = isLeaf && !names.some(({ tag }) => tag === Form.host);
+  if (subject.children.length > 0) add(Form.directory, subject.raw);
+  for (const attribute of subject.children.flatMap(({ children }) => children)) {
+    const [type, text] = [oidOf(child(attribute, 0)), textOf(child(attribute, 1))];
+    if (type === MAIL) add(Form.mail, Buffer.from(text));
+    if (type === COMMON_NAME && namesHost && /^[\w*-]+(\.[\w-]+)+$/.test(text)) add(Form.host, Buffer.from(text));
+  }
+  return names;
+}
+
+/** Undefined if the two cannot be compared. */
+function isWithin(name: DerNode, base: DerNode): boolean | undefined {
+  if (name.tag !== base.tag) return undefined;
+  const text = name.body.toString("latin1").toLowerCase();
+  const limit = base.body.toString("latin1").toLowerCase();
+  const fits = (host: string) => (limit.startsWith(".") ? host.endsWith(limit) : host === limit);
+  switch (name.tag) {
+    case Form.host:
+      return limit === "" || fits(text) || text.endsWith(`.${limit}`);
+    case Form.mail:
+      if (!text.includes("@")) return undefined;
+      return limit.includes("@") ? text === limit : fits(text.slice(text.lastIndexOf("@") + 1));
+    case Form.uri: {
+      const host = URL.canParse(text) ? new URL(text).hostname : "";
+      return host === "" ? undefined : fits(host);
+    }
+    case Form.directory:
+      return comparable(child(name, 0)).startsWith(comparable(child(base, 0)));
+    case Form.address: {
+      const { length } = name.body;
+      const same = (byte: number, at: number) =>
+        ((byte ^ base.body.readUInt8(at)) & base.body.readUInt8(length + at)) === 0;
+      return base.body.length === 2 * length && name.body.every(same);
+    }
+    default:
+      return undefined;
+  }
+}

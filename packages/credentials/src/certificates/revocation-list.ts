@@ -1,0 +1,105 @@
+/** Reads lists of revoked certificates. `revocation.ts` decides which of them count. Source: RFC 5280, section 5. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type DerNode, readDer, StoreError, Tag, valuesIn } from "../der.ts";
+import { hasSigned, type Signed } from "./signatures.ts";
+import { type Certificate, comparable, Extension, Extensions, isTrue, momentOf, partOf, Usage } from "./x509.ts";
+
+const ENTRIES_A_TURN = 1000;
+const SIGNERS_MAX = 64;
+/** The reason by which a list takes a revocation back. */
+const REMOVED = 8;
+const Scope = { place: 0xa0, users: 0x81, authorities: 0x82, reasons: 0x83, indirect: 0x84, attributes: 0x85 } as const;
+const UNDERSTOOD: readonly string[] = [Extension.listScope, Extension.issuerKey, Extension.listNumber];
+
+/** Reads all lists of a file in PEM or DER. Rejects with a {@link StoreError}. */
+export async function readRevocationLists(bytes: Buffer): Promise<readonly RevocationList[]> {
+  const blocks = bytes.toString("latin1").split("-----BEGIN X509 CRL-----").slice(1);
+  if (blocks.length === 0 && bytes[0] !== Tag.sequence) throw new StoreError("it has no list in PEM or DER");
+  const encoded = blocks.map((block) => Buffer.from(block.split("-", 1)[0] ?? "", "base64"));
+  const lists: RevocationList[] = [];
+  for (const one of blocks.length === 0 ? [bytes] : encoded) {
+    if (one.length === 0) throw damaged();
+    for (const value of valuesIn(one)) lists.push(await RevocationList.read(value));
+  }
+  return lists;
+}
+
+export class RevocationList {
+  /** The `comparable` name of the authority. */
+  readonly issuer: string;
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Lists of one signer that have the same text here are editions of one list. */
+  readonly series: string;
+  private readonly signed: Signed;
+  private readonly scope: DerNode | undefined;
+  /** Whether the list has all that is revoked in its scope. A delta has not, for example. */
+  private readonly isWhole: boolean;
+  private readonly serials = new Set<string>();
+  private readonly signers = new Map<string, boolean>();
+
+  private constructor(signed: Signed, [, issuer, from, ...rest]: readonly DerNode[]) {
+    if (issuer === undefined || from === undefined) throw damaged();
+    const to = rest.find(({ tag }) => tag === Tag.utcTime || tag === Tag.generalizedTime);
+    const more = rest.find(({ tag }) => tag === 0xa0);
+    this.fromMs = momentOf(from);
+    this.toMs = to === undefined ? Number.POSITIVE_INFINITY : momentOf(to);
+    const extensions = new Extensions(more && readDer(more.body));
+    this.signed = signed;
+    this.issuer = comparable(readDer(issuer.raw));
+    this.scope = extensions.find(Extension.listScope);
+    this.isWhole =
+      extensions.find(Extension.delta) === undefined &&
+      extensions.critical.every((name) => UNDERSTOOD.includes(name)) &&
+      ![Scope.reasons, Scope.indirect, Scope.attributes].some((tag) => partOf(this.scope, tag));
+    const marks = [this.scope, extensions.find(Extension.issuerKey)].map((mark) => mark?.raw.toString("hex"));
+    this.series = [this.issuer, this.isWhole, ...marks].join(" ");
+  }
+
+  /** A list may have megabytes, so its entries are read in short turns. */
+  static async read({ body }: DerNode): Promise<RevocationList> {
+    const [content, algorithm, signature] = valuesIn(body);
+    if (content === undefined || algorithm === undefined || signature === undefined) throw damaged();
+    const fields = [...valuesIn(content.body)].filter(({ tag }) => tag !== Tag.integer);
+    const list = new RevocationList({ content: content.raw, algorithm: readDer(algorithm.raw), signature }, fields);
+    const entries = fields.slice(3).find(({ tag }) => tag === Tag.sequence);
+    let count = 0;
+    for (const entry of entries === undefined ? [] : valuesIn(entries.body)) {
+      const [serial, , more] = readDer(entry.raw).children;
+      if (serial === undefined) throw damaged();
+      const reason = more && new Extensions(more).find(Extension.reason)?.body[0];
+      if (reason !== REMOVED) list.serials.add(serial.body.toString("hex"));
+      if (++count % ENTRIES_A_TURN === 0) await nextTurn();
+    }
+    return list;
+  }
+
+  isSignedBy(authority: Certificate): boolean {
+    const verdict =
+      this.signers.get(authority.id) ??
+      (authority.extensions.allows(Extension.keyUsage, Usage.signsLists) && hasSigned(authority, this.signed));
+    if (this.signers.size < SIGNERS_MAX) this.signers.set(authority.id, verdict);
+    return verdict;
+  }
+
+  names({ serial }: Certificate): boolean {
+    return this.serials.has(serial.body.toString("hex"));
+  }
+
+  /** Whether this list would name the certificate if its authority had revoked it. */
+  covers({ authoritiesBelowMax = -1, extensions }: Certificate): boolean {
+    const others = authoritiesBelowMax < 0 ? Scope.authorities : Scope.users;
+    if (!this.isWhole || isTrue(partOf(this.scope, others))) return false;
+    const own = placesOf(this.scope);
+    const named = extensions.find(Extension.listPlaces)?.children.flatMap(placesOf) ?? [];
+    return own.length === 0 || named.some((place) => own.includes(place));
+  }
+}
+
+function placesOf(point: DerNode | undefined): readonly string[] {
+  return partOf(point, Scope.place)?.children[0]?.children.map(({ raw }) => raw.toString("hex")) ?? [];
+}
+
+function damaged(): StoreError {
+  return new StoreError("it is cut off or damaged");
+}

@@ -1,0 +1,32 @@
+/**
+ * For other packages of Rookery only; it promises nothing to anybody else. It has the rules of trust and revocation, the mechanisms of
+ * SASL, and the parts of which tests make certificates and tickets.
+ */
+
+export { announced } from "./certificates/announced.ts";
+export { isFor } from "./certificates/host-names.ts";
+export { ocspRequest, readOcspAnswer, responderOf } from "./certificates/ocsp.ts";
+export { Revocation, type Standing } from "./certificates/revocation.ts";
+export { RevocationList, readRevocationLists } from "./certificates/revocation-list.ts";
+export { CHAIN_LENGTH_MAX, type Occasion, Trust } from "./certificates/trust.ts";
+export { Certificate, comparable, Extension, Purpose, Usage } from "./certificates/x509.ts";
+export { bits, child, der, integer, NULL, octets, oid, readDer, sequence, set, Tag, tagged } from "./der.ts";
+export { GssapiServer, type GssapiService, ReplayCache } from "./kerberos/gssapi.ts";
+export { GssapiCaller } from "./kerberos/gssapi-caller.ts";
+export { parseKerberosName } from "./kerberos/kerberos-name.ts";
+export { Keytab } from "./kerberos/keytab.ts";
+export { RC4 } from "./kerberos/rc4.ts";
+export { clientWith, keytabOf, newKey } from "./kerberos/staged.ts";
+export { fromKdc, Tickets } from "./kerberos/tickets.ts";
+export {
+  CLIENT_PLACE,
+  DigestMd5Client,
+  DigestMd5Server,
+  type DigestPlace,
+  hasMd5,
+  PEER_PLACE,
+} from "./logins/digest-md5.ts";
+export type { SaslExchange, SaslStep } from "./logins/exchange.ts";
+export { chainOf } from "./stores/chain.ts";
+export { chosenEntries } from "./stores/key-store.ts";
+export { pemOf } from "./stores/pem.ts";

@@ -1,0 +1,90 @@
+/** The caller's side of SASL GSSAPI with Kerberos 5 (RFC 4752, 4121). The other side must prove that it can read the ticket. */
+import { randomInt } from "node:crypto";
+import { SaslError } from "../logins/exchange.ts";
+import { Fields, makeDer, makeInteger, numberOf, readDer, timeOf, within } from "./fields.ts";
+import { framed, NO_LAYER, TOKEN, unframed, unwrap, wrap } from "./gss-tokens.ts";
+import { decrypt, type KerberosKey } from "./kerberos-crypto.ts";
+import {
+  makeFields,
+  makeFlags,
+  makeName,
+  makeRealm,
+  makeSealed,
+  makeTime,
+  sealedOf,
+  USAGE,
+} from "./kerberos-values.ts";
+
+export interface Ticket {
+  readonly client: string;
+  readonly service: string;
+  /** What the service gets, in DER. */
+  readonly bytes: Buffer;
+  readonly session: KerberosKey;
+  readonly endsMs: number;
+}
+
+const MUTUAL = 0x20;
+/** GSS-API puts its wishes in the place of a checksum: no channel binding, a proof of the other side, and signed messages. */
+const WISHES = { type: 0x8003, bytes: Buffer.from(`10000000${"00".repeat(16)}22000000`, "hex") };
+
+/** A ticket with the proof that the sender has its key. */
+export function apRequest(
+  ticket: Ticket,
+  usage: number,
+  sum: { type: number; bytes: Buffer },
+  nowMs: number,
+): { bytes: Buffer; micros: number; sequence: number } {
+  // The microseconds only make the proof unique.
+  const micros = randomInt(1_000_000);
+  const sequence = randomInt(2 ** 30);
+  const authenticator = makeFields({
+    0: makeInteger(5),
+    1: makeRealm(ticket.client),
+    2: makeName(ticket.client),
+    3: makeFields({ 0: makeInteger(sum.type), 1: makeDer(4, sum.bytes) }),
+    4: makeInteger(micros),
+    5: makeTime(nowMs),
+    7: makeInteger(sequence),
+  });
+  const request = makeFields({
+    0: makeInteger(5),
+    1: makeInteger(14),
+    2: makeFlags(usage === USAGE.authenticator ? MUTUAL : 0),
+    3: ticket.bytes,
+    4: makeSealed(ticket.session, usage, makeDer(0x62, authenticator)),
+  });
+  return { bytes: makeDer(0x6e, request), micros, sequence };
+}
+
+/** One login. */
+export class GssapiCaller {
+  /** Whether the other side has proved itself, and the last token has been made. */
+  isComplete = false;
+  private readonly steps: Generator<Buffer, void, Buffer>;
+
+  constructor(ticket: Ticket, nowMs: number) {
+    this.steps = this.converse(ticket, nowMs);
+  }
+
+  /** The first token that is handed in is empty. Throws {@link SaslError}. */
+  answer(token: Buffer): Buffer {
+    const step = this.steps.next(token);
+    if (step.done) throw new SaslError("the Kerberos login is over");
+    return step.value;
+  }
+
+  private *converse(ticket: Ticket, nowMs: number): Generator<Buffer, void, Buffer> {
+    const { bytes, micros, sequence } = apRequest(ticket, USAGE.authenticator, WISHES, nowMs);
+    const reply = unframed(TOKEN.reply, yield framed(TOKEN.request, bytes));
+    if (reply === undefined) throw new SaslError("the other side does not prove who it is");
+    const sealed = sealedOf(new Fields(within(readDer(reply), 0x6f)).get(2));
+    const proof = new Fields(within(readDer(decrypt(ticket.session, USAGE.apReply, sealed.bytes)), 0x7b));
+    if (timeOf(proof.get(0)) !== nowMs - (nowMs % 1000) || numberOf(proof.get(1)) !== micros)
+      throw new SaslError("the other side shows the proof of another login");
+    const [layers = 0] = unwrap(ticket.session, "acceptor", yield Buffer.alloc(0));
+    if ((layers & 1) === 0) throw new SaslError("the other side demands a security layer");
+    this.isComplete = true;
+    yield wrap(ticket.session, "initiator", sequence, NO_LAYER);
+  }
+}

@@ -1,0 +1,158 @@
+/**
+ * The server's side of SASL GSSAPI with Kerberos 5 (RFC 4752, 4121, 4120). It reads tickets with a keytab and never talks to a KDC. Like
+ * ZooKeeper, it offers no integrity or privacy layer.
+ */
+import { createHash, randomInt } from "node:crypto";
+import { SaslError, type SaslExchange, type SaslStep } from "../logins/exchange.ts";
+import { Fields, makeDer, makeInteger, numberOf, readDer, timeOf, within } from "./fields.ts";
+import { framed, NO_LAYER, TOKEN, unframed, unwrap, wrap } from "./gss-tokens.ts";
+import { decrypt, type KerberosKey } from "./kerberos-crypto.ts";
+import { keyOf, makeFields, makeSealed, principalOf, sealedOf, USAGE } from "./kerberos-values.ts";
+import type { Keytab } from "./keytab.ts";
+import { RC4 } from "./rc4.ts";
+
+const SKEW_MS = 300_000;
+const TOKEN_BYTES_MAX = 1 << 16;
+
+/**
+ * Remembers the authenticators of the last minutes. A second use of one is a replay. All logins that use the same keytab share one cache.
+ */
+export class ReplayCache {
+  private readonly seen = new Map<string, number>();
+  private readonly max: number;
+
+  constructor(max = 200_000) {
+    this.max = max;
+  }
+
+  check(authenticator: Buffer, nowMs: number): void {
+    for (const [known, atMs] of this.seen) {
+      if (atMs > nowMs - 2 * SKEW_MS) break;
+      this.seen.delete(known);
+    }
+    const once = createHash("sha256").update(authenticator).digest("base64");
+    if (this.seen.has(once)) throw new SaslError("this Kerberos token has been used before");
+    if (this.seen.size >= this.max) throw new SaslError(`more than ${this.max} Kerberos logins within ten minutes`);
+    this.seen.set(once, nowMs);
+  }
+}
+
+export interface GssapiService {
+  readonly keytab: Keytab;
+  /** The principal for which clients must ask, as `service/host@REALM`. */
+  readonly principal: string;
+  readonly replays: ReplayCache;
+  /** By the wall clock. */
+  readonly nowMs: () => number;
+  /** Whether the other side must ask for a proof that this side has the key. */
+  readonly mutual?: boolean;
+  /** Called with the owner of a good ticket that uses RC4. */
+  readonly onWeak?: (user: string) => void;
+}
+
+type Stage = "ticket" | "agreed" | "layers" | "over";
+
+/** One login. */
+export class GssapiServer implements SaslExchange {
+  private readonly service: GssapiService;
+  private stage: Stage = "ticket";
+  private key: KerberosKey | undefined;
+  private user = "";
+  private sequence = randomInt(2 ** 30);
+
+  constructor(service: GssapiService) {
+    this.service = service;
+  }
+
+  step(token: Buffer): SaslStep {
+    if (token.length > TOKEN_BYTES_MAX) throw new SaslError("the Kerberos token is too long");
+    const { stage } = this;
+    // If anything below throws, the login is over.
+    this.stage = "over";
+    switch (stage) {
+      case "ticket":
+        return this.takeTicket(token);
+      case "agreed":
+        this.stage = "layers";
+        return { token: this.offer() };
+      case "layers": {
+        const wish = unwrap(this.key as KerberosKey, "initiator", token);
+        if (wish[0] !== 1) throw new SaslError("the client wants a security layer, which ZooKeeper does not have");
+        // An identity that the client asks for follows. The ticket's identity counts instead.
+        return { token: null, user: this.user };
+      }
+      default:
+        throw new SaslError("the Kerberos login is over");
+    }
+  }
+
+  private takeTicket(token: Buffer): SaslStep {
+    const content = unframed(TOKEN.request, token);
+    if (content === undefined) throw new SaslError("the client does not begin with a Kerberos ticket");
+    const request = new Fields(within(readDer(content), 0x6e));
+    const options = request.get(2).body;
+    const ticket = new Fields(within(request.get(3), 0x61));
+    const asked = principalOf(ticket, 1);
+    const { principal, keytab } = this.service;
+    if (asked !== principal) throw new SaslError(`the ticket is for ${asked}, and this server is ${principal}`);
+    const sealed = sealedOf(ticket.get(3));
+    const granted = new Fields(within(readDer(keytab.open(USAGE.ticket, sealed)), 0x63));
+    const session = keyOf(granted.get(1));
+    const proof = new Fields(request.get(4)).get(2).body;
+    const authenticator = new Fields(within(readDer(decrypt(session, USAGE.authenticator, proof)), 0x62));
+    this.judge(granted, authenticator);
+    this.service.replays.check(proof, this.service.nowMs());
+
+    const subkey = authenticator.find(6);
+    this.key = subkey === undefined ? session : keyOf(subkey);
+    if ([sealed, session, this.key].some(({ type }) => type === RC4)) this.service.onWeak?.(this.user);
+    const isMutual = ((options[1] ?? 0) & 0x20) !== 0;
+    if (isMutual) {
+      this.stage = "agreed";
+      return { token: this.reply(authenticator, session) };
+    }
+    if (this.service.mutual === true) throw new SaslError("the other side does not want to know who this one is");
+    // Java's client does this. Both sides then count from the client's number.
+    const theirs = authenticator.find(7);
+    this.sequence = theirs === undefined ? 0 : numberOf(theirs) >>> 0;
+    this.stage = "layers";
+    return { token: this.offer() };
+  }
+
+  private judge(granted: Fields, authenticator: Fields): void {
+    const nowMs = this.service.nowMs();
+    const owner = principalOf(granted, 2);
+    if (principalOf(authenticator, 1) !== owner) throw new SaslError("the Kerberos ticket is another's");
+    const skewMs = Math.abs(timeOf(authenticator.get(5)) - nowMs);
+    if (skewMs > SKEW_MS)
+      throw new SaslError(
+        `the clocks of ${owner} and this server are ${Math.round(skewMs / 1000)} s apart, more than 300 s`,
+      );
+    const begin = granted.find(6);
+    const isEarly = begin !== undefined && timeOf(begin) > nowMs + SKEW_MS;
+    const flags = granted.get(0).body;
+    // Bit 7 says that the ticket is not yet validated.
+    if (timeOf(granted.get(7)) < nowMs - SKEW_MS || isEarly || ((flags[1] ?? 0) & 1) !== 0)
+      throw new SaslError(`the Kerberos ticket of ${owner} is not valid now`);
+    // Bit 12 says that the KDC has checked the realms between the client's and this one.
+    const isChecked = ((flags[2] ?? 0) & 0x08) !== 0;
+    if (!isChecked && new Fields(granted.get(4)).get(1).body.length > 0)
+      throw new SaslError(`the Kerberos ticket of ${owner} came through other realms that no KDC has checked`);
+    this.user = owner;
+  }
+
+  /** Proves that this server can read the ticket. */
+  private reply(authenticator: Fields, session: KerberosKey): Buffer {
+    const part = makeFields({
+      0: authenticator.get(5).raw,
+      1: authenticator.get(4).raw,
+      3: makeInteger(this.sequence),
+    });
+    const sealed = makeSealed(session, USAGE.apReply, makeDer(0x7b, part));
+    return framed(TOKEN.reply, makeDer(0x6f, makeFields({ 0: makeInteger(5), 1: makeInteger(15), 2: sealed })));
+  }
+
+  private offer(): Buffer {
+    return wrap(this.key as KerberosKey, "acceptor", this.sequence, NO_LAYER);
+  }
+}

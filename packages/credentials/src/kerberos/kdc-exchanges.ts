@@ -1,0 +1,145 @@
+/** The two conversations with a KDC: a keytab gets the first ticket, and that gets tickets for services. Source: RFC 4120, 3.1 and 3.3. */
+import { randomInt } from "node:crypto";
+import { SaslError } from "../logins/exchange.ts";
+import { Fields, itemsOf, makeDer, makeInteger, numberOf, readDer, timeOf, within } from "./fields.ts";
+import { apRequest, type Ticket } from "./gssapi-caller.ts";
+import { decrypt, sign, sumTypeOf, TYPES } from "./kerberos-crypto.ts";
+import {
+  keyOf,
+  makeFields,
+  makeFlags,
+  makeName,
+  makeRealm,
+  makeSealed,
+  makeTime,
+  principalOf,
+  realmOf,
+  type Sealed,
+  sealedOf,
+  USAGE,
+} from "./kerberos-values.ts";
+import type { Keytab } from "./keytab.ts";
+
+export interface KdcPorts {
+  /** Sends a message to a KDC of the realm, and resolves with its answer. */
+  readonly ask: (realm: string, message: Buffer) => Promise<Buffer>;
+  /** By the wall clock. */
+  readonly nowMs: () => number;
+}
+
+const Message = { first: 10, service: 12, error: 30 } as const;
+const Proof = { ticket: 1, timestamp: 2, types: 19 } as const;
+const PROOF_NEEDED = 25;
+/** The life that is asked for. The KDC shortens it. */
+const LIFE_MS = 86_400_000;
+const ERRORS: Readonly<Record<number, string>> = {
+  6: "it does not know the caller's principal",
+  7: "it does not know the service: see quorum.auth.kerberos.servicePrincipal, and the host in the server line",
+  12: "its policy forbids that",
+  14: "it allows no encryption type of the keys",
+  18: "the caller's principal is locked",
+  23: "the caller's key has expired",
+  24: "the key in the keytab is not the KDC's: write the keytab anew",
+  32: "the ticket in the cache has expired: run kinit",
+  37: "its clock and this one are too far apart",
+};
+
+export function granterOf(client: string): string {
+  return `krbtgt/${realmOf(client)}@${realmOf(client)}`;
+}
+
+export async function firstTicket(keytab: Keytab, { ask, nowMs }: KdcPorts): Promise<Ticket> {
+  const client = keytab.principal;
+  const keys = keytab.newest();
+  const own = keys.map(({ type }) => type);
+  // The KDC takes the first type of which it has a key. The types behind the keytab's may serve for the session.
+  const wish = wishFor(client, granterOf(client), [...new Set([...own, ...TYPES])], nowMs());
+  let answer = await ask(realmOf(client), request(Message.first, wish));
+  const error = errorOf(answer);
+  if (error !== undefined && numberOf(error.get(6)) === PROOF_NEEDED) {
+    const wanted = typesIn(error) ?? own;
+    const key = keys.find(({ type }) => wanted.includes(type));
+    if (key === undefined)
+      throw new SaslError(
+        `the keytab ${keytab.path} has no key for ${client} of the KDC's types (${wanted.join(", ")})`,
+      );
+    const stamp = makeSealed(
+      key,
+      USAGE.timestamp,
+      makeFields({ 0: makeTime(nowMs()), 1: makeInteger(randomInt(1e6)) }),
+    );
+    answer = await ask(realmOf(client), request(Message.first, wish, proof(Proof.timestamp, stamp)));
+  }
+  return granted(answer, Message.first, wish, (sealed) => keytab.open(USAGE.firstReply, sealed));
+}
+
+export async function serviceTicket(first: Ticket, service: string, { ask, nowMs }: KdcPorts): Promise<Ticket> {
+  const { client, session } = first;
+  const wish = wishFor(client, service, TYPES, nowMs());
+  const sum = { type: sumTypeOf(session), bytes: sign(session, USAGE.requestSum, wish.body) };
+  const { bytes } = apRequest(first, USAGE.kdcAuthenticator, sum, nowMs());
+  const answer = await ask(realmOf(service), request(Message.service, wish, proof(Proof.ticket, bytes)));
+  return granted(answer, Message.service, wish, (sealed) => decrypt(session, USAGE.serviceReply, sealed.bytes));
+}
+
+/** The code of a KDC's error; undefined for a reply. Throws for bytes that are neither. */
+export function errorCodeOf(answer: Buffer): number | undefined {
+  if ([Message.first, Message.service].some((type) => readDer(answer).tag === 0x61 + type)) return undefined;
+  return numberOf(new Fields(within(readDer(answer), 0x60 + Message.error)).get(6));
+}
+
+type Wish = ReturnType<typeof wishFor>;
+
+function wishFor(client: string, service: string, types: readonly number[], nowMs: number) {
+  const nonce = randomInt(2 ** 31);
+  const body = makeFields({
+    0: makeFlags(0),
+    1: service === granterOf(client) ? makeName(client) : undefined,
+    2: makeRealm(service),
+    3: makeName(service),
+    5: makeTime(nowMs + LIFE_MS),
+    7: makeInteger(nonce),
+    8: makeDer(0x30, ...types.map(makeInteger)),
+  });
+  return { client, service, nonce, body };
+}
+
+function request(type: number, { body }: Wish, proofs?: Buffer): Buffer {
+  return makeDer(0x60 + type, makeFields({ 1: makeInteger(5), 2: makeInteger(type), 3: proofs, 4: body }));
+}
+
+function proof(type: number, value: Buffer): Buffer {
+  return makeDer(0x30, makeFields({ 1: makeInteger(type), 2: makeDer(4, value) }));
+}
+
+function errorOf(answer: Buffer): Fields | undefined {
+  const { tag, body } = readDer(answer);
+  return tag === 0x60 + Message.error ? new Fields(readDer(body)) : undefined;
+}
+
+/** The types of keys with which the KDC takes a proof. Undefined if it does not say. */
+function typesIn(error: Fields): readonly number[] | undefined {
+  const listIn = (bytes: Buffer | undefined) => bytes && itemsOf(readDer(bytes)).map((item) => new Fields(item));
+  const hint = listIn(error.find(12)?.body)?.find((one) => numberOf(one.get(1)) === Proof.types);
+  return listIn(hint?.get(2).body)?.map((entry) => numberOf(entry.get(0)));
+}
+
+function granted(
+  answer: Buffer,
+  type: number,
+  { client, service, nonce }: Wish,
+  open: (sealed: Sealed) => Buffer,
+): Ticket {
+  const code = errorCodeOf(answer);
+  if (code !== undefined)
+    throw new SaslError(
+      `the KDC gives ${client} no ticket for ${service}: ${ERRORS[code] ?? "see its log"} (error ${code})`,
+    );
+  const reply = new Fields(within(readDer(answer), 0x61 + type));
+  // The outer tag of the encrypted part differs from KDC to KDC. Only what this part says can be believed.
+  const part = new Fields(readDer(readDer(open(sealedOf(reply.get(6)))).body));
+  if (numberOf(part.get(2)) !== nonce) throw new SaslError("the KDC's answer belongs to another question");
+  const named = principalOf(part, 9);
+  if (named !== service) throw new SaslError(`the KDC gives a ticket for ${named}, and not for ${service}`);
+  return { client, service, bytes: reply.get(5).raw, session: keyOf(part.get(0)), endsMs: timeOf(part.get(7)) };
+}

@@ -1,0 +1,59 @@
+import { describe, expect, it } from "vitest";
+import { SaslError } from "../logins/exchange.ts";
+import { kerberosNamer, parseKerberosName } from "./kerberos-name.ts";
+
+describe("what a principal is called in ACLs", () => {
+  const realm = { defaultRealm: "EXAMPLE.COM" };
+
+  it.each([
+    ["bob", {}, "bob"],
+    ["bob@EXAMPLE.COM", {}, "bob@EXAMPLE.COM"],
+    ["kafka/h1.example.com@EXAMPLE.COM", {}, "kafka/h1.example.com@EXAMPLE.COM"],
+    ["kafka/h1@EXAMPLE.COM", { removeHost: true }, "kafka@EXAMPLE.COM"],
+    ["kafka/h1@EXAMPLE.COM", { removeRealm: true }, "kafka/h1"],
+    ["kafka/h1@EXAMPLE.COM", { removeHost: true, removeRealm: true }, "kafka"],
+    ["bob@OTHER.ORG", { authToLocal: "RULE:[1:$1_$0](.*_OTHER\\.ORG)s/_OTHER\\.ORG//", removeRealm: true }, "bob"],
+    [
+      "nn/h1@EXAMPLE.COM",
+      { authToLocal: "RULE:[2:$1@$0](nn@.*)s/.*/hdfs/\nDEFAULT", removeHost: true, removeRealm: true },
+      "hdfs",
+    ],
+    ["a.b.c@EXAMPLE.COM", { authToLocal: "RULE:[1:$1]s/\\./-/g", removeRealm: true }, "a-b-c"],
+    ["a.b.c@EXAMPLE.COM", { authToLocal: "RULE:[1:$1]s/\\./-/", removeRealm: true }, "a-b.c"],
+    [
+      "x/y@EXAMPLE.COM",
+      { authToLocal: "RULE:[1:one] RULE:[2:$2-$1] DEFAULT", removeHost: true, removeRealm: true },
+      "y-x",
+    ],
+  ])("%s with %j is %s", (principal, naming, id) => {
+    expect(kerberosNamer({ ...realm, ...naming })(principal)).toBe(id);
+  });
+
+  it.each([
+    ["another realm, without a rule for it", "eve@OTHER.ORG", {}],
+    ["a name that no rule makes short", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1@$0]" }],
+    ["three parts", "a/b/c@EXAMPLE.COM", {}],
+    ["two realms", "a@b@c", {}],
+  ])("is nothing for %s", (_, principal, naming) => {
+    expect(() => kerberosNamer({ ...realm, ...naming })(principal)).toThrow(SaslError);
+  });
+
+  it.each([
+    ["RULE:[1:$1]s/a/b", "no rule begins with"],
+    ["RULE:[1:$2]", "names more than $0, the realm, and $1 to $1"],
+    ["DEFAULT RULE:[1:$1](*)", "a regular expression that JavaScript does not understand"],
+    ["default", 'no rule begins with "default"'],
+  ])("cannot be decided by the rule %s", (authToLocal, message) => {
+    expect(() => kerberosNamer({ authToLocal })).toThrow(message);
+  });
+
+  it("is malformed where ZooKeeper says so", () => {
+    expect(["a", "", "a/b@C", "a/b"].map((text) => parseKerberosName(text) !== undefined)).toEqual([
+      true,
+      true,
+      true,
+      true,
+    ]);
+    expect(["a@b@c", "a/b/c@D"].map(parseKerberosName)).toEqual([undefined, undefined]);
+  });
+});

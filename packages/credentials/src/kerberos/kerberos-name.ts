@@ -1,0 +1,110 @@
+/** Kerberos principals, and the shorter names that an operator gives them. */
+import { SaslError } from "../logins/exchange.ts";
+
+/** `service/host@REALM`. A plain user has only a service. */
+export interface KerberosName {
+  readonly service: string;
+  readonly host: string | undefined;
+  readonly realm: string | undefined;
+}
+
+/** Returns undefined for names that ZooKeeper calls malformed: those with more than two components, or with several `@`. */
+export function parseKerberosName(text: string): KerberosName | undefined {
+  const match = /^([^/@]*)(?:\/([^/@]*))?@([^/@]*)$/.exec(text);
+  if (match === null) return text.includes("@") ? undefined : { service: text, host: undefined, realm: undefined };
+  const [, service = "", host, realm] = match;
+  return { service, host, realm };
+}
+
+/** How a principal becomes the id that stands in ACLs and in the list of super users. */
+export interface KerberosNaming {
+  /** The rules `DEFAULT` and `RULE:[n:format](regex)s/from/to/g`, separated by blanks. zookeeper.security.auth_to_local */
+  readonly authToLocal?: string;
+  /** The realm whose principals match `DEFAULT`. */
+  readonly defaultRealm?: string | undefined;
+  /** zookeeper.kerberos.removeHostFromPrincipal, removeRealmFromPrincipal */
+  readonly removeHost?: boolean;
+  readonly removeRealm?: boolean;
+}
+
+/** Says what is wrong with rules of `auth_to_local`; undefined when nothing is. */
+export function objectionToRules(rules: string): string | undefined {
+  try {
+    parseRules(rules, undefined);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+type Rule = (parts: readonly string[]) => string | undefined;
+
+const RULE = /\s*(?:(DEFAULT)|RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?)/y;
+
+/** Throws an `Error` for people. It says which rule is wrong, and what a rule looks like. */
+export function kerberosNamer(naming: KerberosNaming): (principal: string) => string {
+  const { authToLocal = "DEFAULT", defaultRealm, removeHost = false, removeRealm = false } = naming;
+  const rules = parseRules(authToLocal, defaultRealm);
+  return (principal) => {
+    const name = parseKerberosName(principal);
+    if (name === undefined) throw new SaslError(`malformed Kerberos name ${JSON.stringify(principal.slice(0, 200))}`);
+    const { service, host, realm } = name;
+    const short = realm === undefined ? service : shortened([realm, service, ...(host === undefined ? [] : [host])]);
+    const withHost = removeHost || host === undefined ? short : `${short}/${host}`;
+    return removeRealm || realm === undefined ? withHost : `${withHost}@${realm}`;
+  };
+
+  function shortened(parts: readonly string[]): string {
+    for (const rule of rules) {
+      const result = rule(parts);
+      if (result === undefined) continue;
+      if (/[/@]/.test(result)) break;
+      return result;
+    }
+    throw new SaslError(
+      `no rule of security.auth_to_local makes a short name of ${parts.slice(1).join("/")}@${parts[0]}`,
+    );
+  }
+}
+
+function parseRules(text: string, defaultRealm: string | undefined): readonly Rule[] {
+  const rules: Rule[] = [];
+  const trimmed = text.trim();
+  RULE.lastIndex = 0;
+  while (RULE.lastIndex < trimmed.length) {
+    const from = RULE.lastIndex;
+    const match = RULE.exec(trimmed);
+    if (match === null) {
+      const rest = trimmed.slice(from).trim();
+      throw new Error(
+        `no rule begins with ${JSON.stringify(rest.slice(0, 60))}: DEFAULT, or as RULE:[1:$1@$0](.*@EXAMPLE\\.COM)s/@.*//`,
+      );
+    }
+    const [whole, isDefault, count = "", format = "", fits, pattern, replacement = "", global] = match;
+    if (isDefault !== undefined) {
+      rules.push(([realm, service]) => (realm === defaultRealm ? service : undefined));
+      continue;
+    }
+    const components = Number(count);
+    const beyond = [...format.matchAll(/\$(\d*)/g)].find(([, n = ""]) => n === "" || Number(n) > components);
+    if (beyond !== undefined || /\$(?!\d)/.test(replacement))
+      throw new Error(`${whole.trim()} names more than $0, the realm, and $1 to $${components}`);
+    const wanted = fits === undefined ? undefined : regexOf(`^(?:${fits})$`, whole);
+    const replaced = pattern === undefined ? undefined : regexOf(pattern, whole, global);
+    rules.push((parts) => {
+      if (parts.length - 1 !== components) return undefined;
+      const base = format.replace(/\$(\d+)/g, (_, n: string) => parts[Number(n)] as string);
+      if (wanted !== undefined && !wanted.test(base)) return undefined;
+      return replaced === undefined ? base : base.replace(replaced, replacement);
+    });
+  }
+  return rules;
+}
+
+function regexOf(source: string, rule: string, flags = ""): RegExp {
+  try {
+    return new RegExp(source, flags);
+  } catch {
+    throw new Error(`${rule.trim()} has a regular expression that JavaScript does not understand`);
+  }
+}

@@ -1,0 +1,54 @@
+/** Reads krb5.conf with the files that it includes. */
+import { readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { SaslError } from "../logins/exchange.ts";
+
+const FILES_MAX = 256;
+
+/** The values in the order of the files, by their place, such as `realms EXAMPLE.COM kdc`. */
+export type Krb5Conf = ReadonlyMap<string, readonly string[]>;
+
+/** @param paths - Files with colons between, as in KRB5_CONFIG. Those that do not exist are passed over. */
+export async function readKrb5Conf(paths: string): Promise<Krb5Conf> {
+  const values = new Map<string, string[]>();
+  let files = 0;
+  const take = async (path: string): Promise<void> => {
+    if (++files > FILES_MAX) throw new SaslError(`${paths} includes itself, or more than ${FILES_MAX} files`);
+    let place: string[] = [];
+    const text = await readFile(path, "utf8").catch(unlessAbsent(path, ""));
+    for (const line of text
+      .replace(/=\s+\{/g, "= {")
+      .split("\n")
+      .map((one) => one.trim())) {
+      const [, folder, included] = /^include(dir)?\s+([^=].*)$/.exec(line) ?? [];
+      const [, section] = /^\[(.+?)\]/.exec(line) ?? [];
+      const [, key, value = ""] = /^([^#;=\s]+?)\*?\s*=\s*(.*)$/.exec(line) ?? [];
+      if (included !== undefined) for (const one of folder ? await filesIn(included) : [included]) await take(one);
+      else if (section !== undefined) place = [section];
+      else if (line.startsWith("}")) place.pop();
+      else if (key !== undefined && value.startsWith("{")) place.push(key);
+      else if (key !== undefined) {
+        const name = [...place, key].join(" ");
+        values.set(name, [...(values.get(name) ?? []), value.replace(/\s+[#;].*/, "").replace(/^"(.*)"$/, "$1")]);
+      }
+    }
+  };
+  for (const path of paths.split(":")) await take(path);
+  return values;
+}
+
+/** The copies that editors and package managers leave behind do not count. */
+async function filesIn(folder: string): Promise<readonly string[]> {
+  const names = await readdir(folder).catch(unlessAbsent<string[]>(folder, []));
+  return names
+    .filter((name) => /^([\w-]+|[^.].*\.conf)$/.test(name))
+    .sort()
+    .map((name) => join(folder, name));
+}
+
+function unlessAbsent<T>(path: string, nothing: T): (error: NodeJS.ErrnoException) => T {
+  return ({ code }) => {
+    if (code === "ENOENT") return nothing;
+    throw new SaslError(`${path} cannot be read (${code})`);
+  };
+}
