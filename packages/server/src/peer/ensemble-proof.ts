@@ -22,6 +22,28 @@ export function ensembleProof(socket: Socket, founders: readonly Founder[], call
   return createHmac("sha256", secret).update(`${caller}\n`).update(binding).digest();
 }
 
-export function isEqual(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
-  return a !== undefined && b !== undefined && a.length === b.length && timingSafeEqual(a, b);
+/** How long a caller whose proof was wrong waits until its next one counts, and how many callers can wait. */
+const PAUSE_MS = 60_000;
+const CALLERS_MAX = 1024;
+
+/**
+ * Compares proofs, and keeps callers from guessing. The ensemble's id is a checksum of the same secret, and it stands in the names of
+ * backups. With one founder it leaves some two million secrets, which take years at one a minute.
+ */
+export class ProofCheck {
+  /** When each caller was last wrong, the earliest first. */
+  private readonly wrongMs = new Map<string, number>();
+
+  /** @param caller - The subject of its certificate. */
+  accepts(caller: string, shown: Uint8Array | undefined, right: Uint8Array | undefined, nowMs: number): boolean {
+    if (shown === undefined || right === undefined || shown.length !== right.length) return false;
+    for (const [one, atMs] of this.wrongMs) {
+      if (nowMs < atMs + PAUSE_MS) break;
+      this.wrongMs.delete(one);
+    }
+    if (this.wrongMs.has(caller) || this.wrongMs.size >= CALLERS_MAX) return false;
+    if (timingSafeEqual(shown, right)) return true;
+    this.wrongMs.set(caller, nowMs);
+    return false;
+  }
 }

@@ -29,7 +29,7 @@ import { OtherPorts } from "../net/other-ports.ts";
 import type { EnsembleMember } from "../options.ts";
 import type { Proof } from "../secure/acceptor.ts";
 import { Dialler } from "./dialler.ts";
-import { type Founder, isEqual } from "./ensemble-proof.ts";
+import { type Founder, ProofCheck } from "./ensemble-proof.ts";
 import { publicAddresses } from "./exposure.ts";
 import { type FindAddresses, Names } from "./names.ts";
 import type { PeerBounds } from "./peer-bounds.ts";
@@ -108,6 +108,7 @@ const CALLS_ITSELF = ", not the other way round: the lower id opens the ";
 
 export class PeerMesh implements PeerNetwork {
   handlers: PeerHandlers = NO_HANDLERS;
+  private readonly proofs = new ProofCheck();
   private readonly options: PeerMeshOptions;
   private readonly owner: ConnectionOwner;
   private readonly names: Names;
@@ -488,7 +489,10 @@ export class PeerMesh implements PeerNetwork {
    * names another host.
    */
   private isOfEnsemble(connection: PeerConnection, { fromSid, proof }: Hello): boolean {
-    return this.isOpen && isEqual(proof, connection.proofOf(fromSid, this.options.founders?.() ?? []));
+    const { founders, runtime } = this.options;
+    const caller = connection.proof?.certificate?.subject ?? "";
+    const right = connection.proofOf(fromSid, founders?.() ?? []);
+    return this.isOpen && this.proofs.accepts(caller, proof, right, runtime.monotonicMs());
   }
 
   /** Why a caller cannot be the server that it says it is, or no server at all, for people. */
