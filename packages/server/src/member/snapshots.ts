@@ -129,12 +129,11 @@ export class Snapshots {
     );
   }
 
-  /** Closes snapshots that nobody wants at the moment, to make room for one that somebody wants. */
+  /** Makes room for a snapshot that somebody waits for. Those that were called off go first, and then those that were sent whole. */
   private makeRoom(): void {
-    for (const sending of this.sendings.values()) {
-      if (this.sendings.size < KEPT_MAX) return;
-      if (!sending.wanted) this.close(sending);
-    }
+    const all = [...this.sendings.values()];
+    const spare = all.find(({ wanted }) => !wanted) ?? all.find(({ finished }) => finished);
+    if (spare !== undefined && all.length >= KEPT_MAX) this.close(spare);
   }
 
   private offer(to: number): void {

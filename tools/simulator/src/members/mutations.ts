@@ -53,6 +53,12 @@ export const MEMBERS_MUTATIONS: readonly MembersHunt[] = [
     seeds: 1,
     edits: [edit("sessions", "if (number >=", "if (given >> 56n === this.nextId >> 56n && number >=")],
   },
+  {
+    name: "snapshots that were sent whole keep their places",
+    from: 8120032,
+    seeds: 1,
+    edits: [edit("snapshots", " ?? all.find(({ finished }) => finished)", "")],
+  },
 ];
 
 function edit(file: string, find: string, replace: string): Edit {

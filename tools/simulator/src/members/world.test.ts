@@ -68,6 +68,10 @@ describe("members and their clients under faults", () => {
     expect(violation).toBeUndefined();
   });
 
+  it("give the state to a fifth server just after four others: seed 8120032", { timeout: RUN_MS }, async () => {
+    expect((await runMembers(8120032)).violation).toBeUndefined();
+  });
+
   it(
     "do the same in two runs of one plan",
     async () => {
