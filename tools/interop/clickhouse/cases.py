@@ -88,6 +88,22 @@ class ClickHouse(unittest.TestCase):
         until(lambda: query("INSERT INTO d.m SELECT number, '' FROM numbers(200)") == "")
         self.assertEqual(query("SELECT count() FROM d.m"), "200")
 
+    def test_inserts_merges_mutates_and_drops_replicas_with_the_operations(self):
+        [port] = self.stand.keepers(ON)
+        tap = Tap(self.stand, port)
+        one, two = servers = [self.stand.server([tap.port]) for _ in range(2)]
+        for name, query in enumerate(servers):
+            query(replica("t", name))
+        for n in [*range(10), *range(10)]:
+            one(f"INSERT INTO d.t VALUES ({n})")
+        one("OPTIMIZE TABLE d.t FINAL SETTINGS alter_sync = 2")
+        one("ALTER TABLE d.t DELETE WHERE x = 9 SETTINGS mutations_sync = 2")
+        self.assertEqual(two("SELECT count(), sum(x), uniq(_part) FROM d.t"), "9\t36\t1")
+        for query in servers:
+            query("DROP TABLE d.t SYNC")
+        self.assertEqual(shell(port, "ls", "/tables/1"), "[]")
+        self.assertLessEqual({"multiRead", "filteredList", "checkNotExists within"}, tap.seen)
+
     def test_replicates_between_two_servers_while_the_leader_is_lost(self):
         ports = self.stand.keepers(ON, ON, ON)
         servers = [self.stand.server(ports) for _ in range(2)]

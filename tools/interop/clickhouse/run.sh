@@ -4,11 +4,6 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 [ "$TARGET" = rookery ] || not_run "TARGET=rookery: ZooKeeper has none of Keeper's operations"
 need_target
 need python3 python3
-if [ -z "${CLICKHOUSE_SERVER:-}" ]; then
-  PATH=$PATH:/usr/sbin
-  need clickhouse-server clickhouse-server
-  export CLICKHOUSE_SERVER=clickhouse-server
-fi
 
 # fetch_engine <release of ClickHouse> <package>: without its dependencies, which are for data frames.
 export ENGINES=$cache/chdb
@@ -25,6 +20,7 @@ fetch_engine() {
   : >"$venv/.whole"
 }
 fetch_engine 26.9 chdb-core==26.9.0
+fetch_engine 25.8 chdb==3.7.2
 
 FIRST_PORT=$(free_ports 50)
 # ClickHouse's client of S3 would ask the cloud's metadata service who it is.
@@ -33,7 +29,6 @@ if [ "${1:-}" = measure ]; then
   TARGET=zookeeper need_target
   exec python3 "$interop/clickhouse/measure.py" "${@:2}"
 fi
-fetch_engine 25.8 chdb==3.7.2
 fetch_seaweedfs
 heading "ClickHouse"
 WEED=$weed exec python3 "$interop/clickhouse/cases.py" -v "$@"

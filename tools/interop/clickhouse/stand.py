@@ -111,15 +111,17 @@ class Stand(contextlib.ExitStack):
     def server(self, keepers):
         """A whole server of ClickHouse's. Returns a function that runs a query in it."""
         folder, port = self.folder(), next(self.ports)
-        (folder / "config.xml").write_text(f"""<yandex>{zookeeper_xml(keepers, "")}
+        (folder / "config.xml").write_text(f"""<clickhouse>{zookeeper_xml(keepers, "")}
             <logger><level>warning</level><console>1</console></logger><path>{folder}/data/</path><mark_cache_size>5368709120</mark_cache_size>
             <listen_host>127.0.0.1</listen_host><http_port>{port}</http_port><tcp_port>{next(self.ports)}</tcp_port>
             <interserver_http_host>127.0.0.1</interserver_http_host><interserver_http_port>{next(self.ports)}</interserver_http_port>
             <merge_tree><parts_to_delay_insert>3000</parts_to_delay_insert><parts_to_throw_insert>3000</parts_to_throw_insert></merge_tree>
             <profiles><default/></profiles><quotas><default/></quotas>
             <users><default><password/><profile>default</profile><quota>default</quota><networks><ip>127.0.0.1</ip></networks></default></users>
-            </yandex>""")
-        command = [os.environ["CLICKHOUSE_SERVER"], f"--config-file={folder}/config.xml"]
+            </clickhouse>""")
+        other = os.environ.get("CLICKHOUSE_SERVER")
+        program = [other] if other else [f"{os.environ['ENGINES']}/25.8/bin/python", HERE / "server.py"]
+        command = [*program, f"--config-file={folder}/config.xml"]
         self.start(folder, command, env={**os.environ, "CLICKHOUSE_WATCHDOG_ENABLE": "0"})
 
         def query(sql):
