@@ -67,6 +67,7 @@ others() {
   suite recipes 16 "$interop/recipes/run.sh"
   suite backup 12 "$interop/backup/run.sh"
   suite places 12 "$interop/places/run.sh"
+  suite surroundings 12 "$interop/surroundings/run.sh"
   suite console 12 "$interop/console/run.sh"
   if [ "${ENSEMBLE:-1}" = 1 ]; then
     suite java-3 20 env SERVERS=3 "$interop/java/run.sh"

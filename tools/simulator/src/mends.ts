@@ -151,8 +151,8 @@ export const MENDS: readonly Mend[] = [
     edits: [
       edit(
         `${PEER}/peer-mesh.ts`,
-        "security?.couldBeServer(proof, this.peers.members) !== false) return undefined;",
-        "security !== null) return undefined;",
+        "security?.couldBeServer(proof, this.peers.members.flatMap(addressesOf)) !== false",
+        "security !== null",
       ),
     ],
     file: `${PEER}/peer-security.test.ts`,
