@@ -34,7 +34,7 @@ eventually() {
 # chart <image> [flag of helm]...: the chart's objects.
 chart() {
   ${HELM:-helm} template rookery "$repo/packaging/helm/rookery" --namespace "$namespace" \
-    --set-string "image.repository=${1%:*},image.tag=${1##*:}" --set persistence.size=1Gi "${@:2}" 2> >(grep -v "symbolic link" >&2)
+    --set-string "image.repository=${1%:*},image.tag=${1##*:}" --set persistence.size=1Gi "${@:2}" 2> >(sed "/symbolic link/d" >&2)
 }
 
 rolled_out() { k rollout status "statefulset/$1" --timeout 10m >/dev/null; }
