@@ -64,7 +64,11 @@ export class Core {
   constructor(config: CoreConfig, boot: BootState, now: number) {
     this.context = new Context(config, boot, now);
     this.reads = new Reads(this.context);
-    this.election = new Election(this.context, (leader) => this.decided(leader));
+    this.election = new Election(
+      this.context,
+      () => this.bootstrap.lost,
+      (leader) => this.decided(leader),
+    );
     this.bootstrap = new Bootstrap(
       this.context,
       () => this.look("founded"),

@@ -15,6 +15,7 @@ const HEARD_WITHIN = 4;
 export class Election {
   private readonly context: Context;
   private readonly decide: (leader: number) => void;
+  private readonly lost: () => readonly number[];
   active = false;
   round = 0;
   /** The candidate of this member. {@link NOBODY} while there is none that it can vote for. */
@@ -34,8 +35,12 @@ export class Election {
   /** When a round without a decision gives way to a new one. The new round drops votes for a server that hears nobody (E1). */
   private anewAt = Number.POSITIVE_INFINITY;
 
-  /** @param decide - Called with the outcome of the vote. This member then follows `leader`, or leads if it is `leader` itself. */
-  constructor(context: Context, decide: (leader: number) => void) {
+  /**
+   * @param lost - Gives the voters that are there with another disk than the one that has their vote.
+   * @param decide - Called with the outcome of the vote. This member then follows `leader`, or leads if it is `leader` itself.
+   */
+  constructor(context: Context, lost: () => readonly number[], decide: (leader: number) => void) {
+    this.lost = lost;
     this.context = context;
     this.decide = decide;
   }
@@ -133,9 +138,21 @@ export class Election {
       this.broadcast();
     }
     this.votes.set(from, notify.vote);
+    if (!this.standsByChance && this.blocks(notify.vote)) this.standsByChance = true;
     // An unfit member stands as soon as no fit one is left.
     if (this.vote.sid !== context.sid) this.standUp();
     this.check();
+  }
+
+  /**
+   * Whether the candidate cannot win: its log is older than this one, and the other disks are no quorum. Then it helps nobody that this
+   * member stays out of the round (E5).
+   */
+  private blocks(vote: Vote): boolean {
+    const { log, membership, sid: self } = this.context;
+    if (vote.sid === 0 || compareZxid(vote, log.last) >= 0) return false;
+    const lost = this.lost();
+    return !membership.isQuorum((sid) => sid !== self && !lost.includes(sid));
   }
 
   /** Whether `sid` has a say in elections by this log, or by its own, which may know of a newer configuration (E4). */

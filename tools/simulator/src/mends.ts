@@ -220,6 +220,12 @@ export const MENDS: readonly Mend[] = [
     file: `${MEMBER}/auto-join.test.ts`,
     test: "comes back although the time away seemed short to it",
   },
+  {
+    name: "the only server that can be elected stays out of a round by chance",
+    edits: [edit(`${CONSENSUS}/election.ts`, "!this.standsByChance && this.blocks(notify.vote)", "false")],
+    file: "tools/simulator/src/members/world.test.ts",
+    test: "elect the newest log at once beside a lost disk",
+  },
 ];
 
 function edit(file: string, find: string, replace: string): Edit {

@@ -72,6 +72,10 @@ describe("members and their clients under faults", () => {
     expect((await runMembers(8120032)).violation).toBeUndefined();
   });
 
+  it("elect the newest log at once beside a lost disk: seed 8120054", { timeout: RUN_MS }, async () => {
+    expect((await runMembers(8120054)).violation).toBeUndefined();
+  });
+
   it(
     "do the same in two runs of one plan",
     async () => {
