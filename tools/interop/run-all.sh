@@ -48,6 +48,7 @@ lane() {
 kazoo() {
   suite kazoo 30 "$interop/kazoo/run.sh"
   [ "${ENSEMBLE:-1}" != 1 ] || suite kazoo-3 40 env KAZOO_CLUSTER=3 "$interop/kazoo/run.sh"
+  suite trust 12 "$interop/trust/run.sh"
 }
 
 others() {
@@ -64,6 +65,7 @@ others() {
   suite admin 12 "$interop/admin/run.sh"
   suite client 12 "$interop/client/run.sh"
   suite sasl 16 "$interop/sasl/run.sh"
+  suite kerberos 12 "$interop/kerberos/run.sh"
   suite recipes 16 "$interop/recipes/run.sh"
   suite backup 12 "$interop/backup/run.sh"
   suite places 12 "$interop/places/run.sh"
