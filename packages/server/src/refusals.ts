@@ -3,7 +3,7 @@
  * with the number of refusals since the last.
  */
 import type { Logger } from "./logger.ts";
-import type { Runtime } from "./member/ports.ts";
+import type { Runtime } from "./member/base/ports.ts";
 
 const REPEAT_MS = 60_000;
 

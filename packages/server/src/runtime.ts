@@ -1,5 +1,5 @@
 /** The time and the turns of this process. */
-import type { Runtime } from "./member/ports.ts";
+import type { Runtime } from "./member/base/ports.ts";
 
 export const RUNTIME: Runtime = {
   wallMs: () => Date.now(),

@@ -7,10 +7,10 @@ import { decodePeerMessage, encodePeerMessage, FORMAT, isBulk, type PeerMessage 
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Survivors } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { type Logger, SILENT } from "../src/logger.ts";
-import type { Client } from "../src/member/client.ts";
+import { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "../src/member/base/peers.ts";
+import type { Runtime, Transport } from "../src/member/base/ports.ts";
+import type { Client } from "../src/member/clients/client.ts";
 import { Member, type MemberPorts } from "../src/member/member.ts";
-import { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "../src/member/peers.ts";
-import type { Runtime, Transport } from "../src/member/ports.ts";
 import { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "../src/options.ts";
 import { ask, frame, HandRuntime } from "./harness.ts";
 

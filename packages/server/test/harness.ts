@@ -3,9 +3,9 @@ import { type Codec, connectRequest, JuteReader, JuteWriter, OpCode, type Sessio
 import { MemoryDisk, type MemoryEngine, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { SILENT } from "../src/logger.ts";
-import type { Client } from "../src/member/client.ts";
+import type { Runtime, Transport } from "../src/member/base/ports.ts";
+import type { Client } from "../src/member/clients/client.ts";
 import { Member, type MemberPorts } from "../src/member/member.ts";
-import type { Runtime, Transport } from "../src/member/ports.ts";
 import { DEFAULT_OPTIONS, type ServerOptions } from "../src/options.ts";
 
 export class HandRuntime implements Runtime {

@@ -2,7 +2,7 @@
 import { EventEmitter, once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { afterEach } from "vitest";
-import type { Runtime } from "../src/member/ports.ts";
+import type { Runtime } from "../src/member/base/ports.ts";
 import type { EnsembleMember } from "../src/options.ts";
 import { PeerMesh, type PeerMeshOptions } from "../src/peer/peer-mesh.ts";
 import { reservePorts } from "../src/testing/reserved-ports.ts";

@@ -35,27 +35,27 @@ export const MENDS: readonly Mend[] = [
   },
   {
     name: "what a follower holds for its leader is never sent",
-    edits: [edit(`${MEMBER}/forwarding.ts`, "    this.sayHeld();\n    return true;", "    return true;")],
+    edits: [edit(`${MEMBER}/roles/forwarding.ts`, "    this.sayHeld();\n    return true;", "    return true;")],
     file: `${MEMBER}/ensemble.test.ts`,
     test: "sends the leader no more at a time than the connection has room for, however many clients write",
   },
   {
     name: "a follower whose data is old goes on serving",
-    edits: [edit(`${MEMBER}/fitness.ts`, "return this.state.ms <= this.limits.syncMs;", "return true;")],
-    file: `${MEMBER}/fitness.test.ts`,
+    edits: [edit(`${MEMBER}/state/fitness.ts`, "return this.state.ms <= this.limits.syncMs;", "return true;")],
+    file: `${MEMBER}/state/fitness.test.ts`,
     test: "sends the clients of a follower elsewhere while its data is old, and serves them there again when it is not",
   },
   {
     name: "a follower refuses writes for want of room on its own disk",
     edits: [edit(`${MEMBER}/writes.ts`, 'space === "ok" || this.host.leading === undefined', 'space === "ok"')],
-    file: `${MEMBER}/fitness.test.ts`,
+    file: `${MEMBER}/state/fitness.test.ts`,
     test: "takes writes at a follower with little room, which the others have",
   },
   {
     name: "the room for a proposal is asked for without its bytes",
     edits: [
       edit(
-        `${MEMBER}/leading.ts`,
+        `${MEMBER}/roles/leading.ts`,
         "const room = replication.mayPropose(bytes);",
         "const room = replication.mayPropose(1);",
       ),
@@ -72,7 +72,11 @@ export const MENDS: readonly Mend[] = [
   {
     name: "a leader that was paused answers before it knows whether it still leads",
     edits: [
-      edit(`${MEMBER}/replication.ts`, "return nowMs - this.timerAt > this.timeouts.electionMs;", "return false;"),
+      edit(
+        `${MEMBER}/state/replication.ts`,
+        "return nowMs - this.timerAt > this.timeouts.electionMs;",
+        "return false;",
+      ),
     ],
     file: `${MEMBER}/ensemble.test.ts`,
     test: "a leader that was paused answers nobody before it knows whether it still leads",
@@ -80,16 +84,16 @@ export const MENDS: readonly Mend[] = [
   {
     name: "long work is done in one turn",
     edits: [
-      edit(`${MEMBER}/long-work.ts`, "const SLICE_STEPS = 16;", "const SLICE_STEPS = 1e9;"),
-      edit(`${MEMBER}/long-work.ts`, "const SLICE_MS = 5;", "const SLICE_MS = 1e9;"),
+      edit(`${MEMBER}/base/long-work.ts`, "const SLICE_STEPS = 16;", "const SLICE_STEPS = 1e9;"),
+      edit(`${MEMBER}/base/long-work.ts`, "const SLICE_MS = 5;", "const SLICE_MS = 1e9;"),
     ],
-    file: `${MEMBER}/long-work.test.ts`,
+    file: `${MEMBER}/base/long-work.test.ts`,
     test: "a turn of long work",
   },
   {
     name: "reads see half of a long transaction",
-    edits: [edit(`${MEMBER}/replies.ts`, "(!tree.busy || opcode === OpCode.ping)", "true")],
-    file: `${MEMBER}/long-work.test.ts`,
+    edits: [edit(`${MEMBER}/clients/replies.ts`, "(!tree.busy || opcode === OpCode.ping)", "true")],
+    file: `${MEMBER}/base/long-work.test.ts`,
     test: "ends a session with many ephemerals over many turns, and every read sees all of them or none",
   },
   {
@@ -118,17 +122,17 @@ export const MENDS: readonly Mend[] = [
     name: "a session that was heard after a pause gets the pause once more",
     edits: [
       edit(
-        `${MEMBER}/session-clock.ts`,
+        `${MEMBER}/base/session-clock.ts`,
         "session.heardMs = Math.min(session.heardMs + lateMs, Math.max(session.heardMs, nowMs));",
         "session.heardMs += lateMs;",
       ),
     ],
-    file: `${MEMBER}/session-clock.test.ts`,
+    file: `${MEMBER}/base/session-clock.test.ts`,
     test: "gives a session that was heard after the pause its timeout from then and no more",
   },
   {
     name: "a session that its server may still be answering is ended",
-    edits: [edit(`${MEMBER}/leading.ts`, "if (this.mayBeHeard(session)) {", "if (false) {")],
+    edits: [edit(`${MEMBER}/roles/leading.ts`, "if (this.mayBeHeard(session)) {", "if (false) {")],
     file: `${MEMBER}/ensemble.test.ts`,
     test: "does not expire a session while its follower, which it does not hear, may still answer the client",
   },
@@ -216,8 +220,8 @@ export const MENDS: readonly Mend[] = [
   },
   {
     name: "a server that was taken out during a pause never asks to join again",
-    edits: [edit(`${MEMBER}/auto-join.ts`, "this.noteRemoval(options.ensemble.sid);", "")],
-    file: `${MEMBER}/auto-join.test.ts`,
+    edits: [edit(`${MEMBER}/roles/auto-join.ts`, "this.noteRemoval(options.ensemble.sid);", "")],
+    file: `${MEMBER}/roles/auto-join.test.ts`,
     test: "comes back although the time away seemed short to it",
   },
   {

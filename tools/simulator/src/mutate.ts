@@ -255,11 +255,11 @@ async function bundle(
       {
         name: "mutate",
         setup(bundler) {
-          const filter = new RegExp(`packages[\\\\/]${folder}[\\\\/][\\w-]+\\.ts$`);
+          const filter = new RegExp(`packages[\\\\/]${folder}[\\\\/].+\\.ts$`);
           bundler.onLoad({ filter }, ({ path }) => {
             let contents = readFileSync(path, "utf8");
             for (const edit of edits) {
-              if (edit.file !== basename(path) || contents.split(edit.find).length !== 2) continue;
+              if (basename(edit.file) !== basename(path) || contents.split(edit.find).length !== 2) continue;
               contents = contents.replace(edit.find, () => edit.replace);
               left.delete(edit);
             }

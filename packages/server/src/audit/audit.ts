@@ -5,8 +5,8 @@
 import { userInfo } from "node:os";
 import { JuteReader } from "@rookery/protocol/client";
 import { shownUser, type Transaction } from "@rookery/tree";
-import type { Client, Proposal } from "../member/client.ts";
-import type { LongWork } from "../member/long-work.ts";
+import type { LongWork } from "../member/base/long-work.ts";
+import type { Client, Proposal } from "../member/clients/client.ts";
 import type { AuditEvent, AuditLog } from "./event.ts";
 import { type AskedRequest, askedIn } from "./requests.ts";
 

@@ -16,23 +16,23 @@ import {
   type Tree,
 } from "@rookery/tree";
 import type { Audit } from "../audit/audit.ts";
-import { writeEpochMembers, writeEpochs } from "./boot.ts";
-import type { Client, Proposal, ServerSession } from "./client.ts";
-import type { Connections } from "./connections.ts";
-import type { Formats } from "./formats.ts";
+import type { LongWork } from "./base/long-work.ts";
+import type { Runtime } from "./base/ports.ts";
+import type { Stats } from "./base/stats.ts";
+import type { Client, Proposal, ServerSession } from "./clients/client.ts";
+import type { Connections } from "./clients/connections.ts";
+import type { Insight } from "./clients/insight.ts";
+import type { Replies } from "./clients/replies.ts";
+import type { RequestThrottle } from "./clients/request-throttle.ts";
 import type { Handshakes } from "./handshakes.ts";
-import type { Insight } from "./insight.ts";
-import type { Leading } from "./leading.ts";
-import type { LongWork } from "./long-work.ts";
-import type { Membership } from "./membership.ts";
-import type { Runtime } from "./ports.ts";
-import type { Replication } from "./replication.ts";
-import type { Replies } from "./replies.ts";
-import type { RequestThrottle } from "./request-throttle.ts";
+import type { Leading } from "./roles/leading.ts";
+import type { Syncs } from "./roles/syncs.ts";
 import type { Sessions } from "./sessions.ts";
+import { writeEpochMembers, writeEpochs } from "./state/boot.ts";
+import type { Formats } from "./state/formats.ts";
+import type { Membership } from "./state/membership.ts";
+import type { Replication } from "./state/replication.ts";
 import type { StateCommits } from "./state-commits.ts";
-import type { Stats } from "./stats.ts";
-import type { Syncs } from "./syncs.ts";
 
 /**
  * How many operations are applied in a turn, and for how long, in milliseconds. Most take microseconds. A new session takes more, and a

@@ -7,13 +7,13 @@ import { JuteReader, OpCode, ProtocolError, sessionPassword } from "@rookery/pro
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { StorageEngine } from "@rookery/storage";
 import { DEFAULT_OPTIONS, type ServerOptions } from "../options.ts";
-import { type Client, type ClientState, proposalOf, ServerSession } from "./client.ts";
-import { ConnectionThrottle } from "./connection-throttle.ts";
-import type { Forwarding } from "./forwarding.ts";
-import type { Leading } from "./leading.ts";
-import type { Replication } from "./replication.ts";
+import { type Client, type ClientState, proposalOf, ServerSession } from "./clients/client.ts";
+import { ConnectionThrottle } from "./clients/connection-throttle.ts";
+import type { Forwarding } from "./roles/forwarding.ts";
+import type { Leading } from "./roles/leading.ts";
+import type { Syncs } from "./roles/syncs.ts";
 import type { Sessions, SessionsHost } from "./sessions.ts";
-import type { Syncs } from "./syncs.ts";
+import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
 
 type Revalidate = Extract<PeerMessage, { type: "revalidate" }>;

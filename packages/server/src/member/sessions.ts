@@ -1,11 +1,11 @@
 /** The sessions that this member knows: the global ones, of which the log tells, and those that live on this member alone. */
 import { firstSessionId } from "@rookery/protocol/client";
 import type { Tree } from "@rookery/tree";
-import { type Client, ServerSession } from "./client.ts";
-import type { Connections } from "./connections.ts";
-import type { Leading } from "./leading.ts";
-import type { SessionClock } from "./session-clock.ts";
-import type { Stats } from "./stats.ts";
+import type { SessionClock } from "./base/session-clock.ts";
+import type { Stats } from "./base/stats.ts";
+import { type Client, ServerSession } from "./clients/client.ts";
+import type { Connections } from "./clients/connections.ts";
+import type { Leading } from "./roles/leading.ts";
 
 /** What sessions need of their member. */
 export interface SessionsHost {

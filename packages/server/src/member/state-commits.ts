@@ -5,13 +5,13 @@
 import { type StorageEngine, StorageError } from "@rookery/storage";
 import type { Tree, TreeCommit } from "@rookery/tree";
 import type { ServerOptions } from "../options.ts";
-import type { Bounds } from "./bounds.ts";
-import type { Connections } from "./connections.ts";
-import type { LongWork } from "./long-work.ts";
-import type { Runtime, Timer } from "./ports.ts";
-import type { Replication } from "./replication.ts";
-import type { Stats } from "./stats.ts";
-import type { Syncs } from "./syncs.ts";
+import type { Bounds } from "./base/bounds.ts";
+import type { LongWork } from "./base/long-work.ts";
+import type { Runtime, Timer } from "./base/ports.ts";
+import type { Stats } from "./base/stats.ts";
+import type { Connections } from "./clients/connections.ts";
+import type { Syncs } from "./roles/syncs.ts";
+import type { Replication } from "./state/replication.ts";
 
 /** How long a change waits for a state commit at most, in milliseconds. */
 const COMMIT_DELAY_MS = 5000;

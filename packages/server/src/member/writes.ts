@@ -6,16 +6,16 @@ import { ErrorCode, isKeeperWrite, JuteReader, OpCode } from "@rookery/protocol/
 import type { StorageEngine } from "@rookery/storage";
 import type { Audit } from "../audit/audit.ts";
 import type { ServerOptions } from "../options.ts";
-import { type Client, type Proposal, proposalOf, type ServerSession } from "./client.ts";
-import type { Connections } from "./connections.ts";
-import type { Forwarding } from "./forwarding.ts";
-import type { Leading } from "./leading.ts";
-import { createsEphemeral } from "./local-sessions.ts";
-import type { Replies } from "./replies.ts";
-import type { RequestThrottle } from "./request-throttle.ts";
-import { makesRoom } from "./room-making.ts";
+import type { Stats } from "./base/stats.ts";
+import { type Client, type Proposal, proposalOf, type ServerSession } from "./clients/client.ts";
+import type { Connections } from "./clients/connections.ts";
+import { createsEphemeral } from "./clients/local-sessions.ts";
+import type { Replies } from "./clients/replies.ts";
+import type { RequestThrottle } from "./clients/request-throttle.ts";
+import type { Forwarding } from "./roles/forwarding.ts";
+import type { Leading } from "./roles/leading.ts";
+import { makesRoom } from "./roles/room-making.ts";
 import type { Sessions } from "./sessions.ts";
-import type { Stats } from "./stats.ts";
 
 /** What writes need of their member. */
 export interface WritesHost {

@@ -1,8 +1,8 @@
 /** The client ports, plain and with TLS. They accept connections within the limits, and close connections that never open a session. */
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import type { Logger } from "../logger.ts";
+import type { Runtime, Timer } from "../member/base/ports.ts";
 import type { Member } from "../member/member.ts";
-import type { Runtime, Timer } from "../member/ports.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 import { Refusals } from "../refusals.ts";
 import { THIS_HOST } from "../report/host.ts";

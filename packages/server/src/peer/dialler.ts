@@ -1,5 +1,5 @@
 /** Decides when to call another member: at once, then again at growing intervals, and seldom after that member has refused. */
-import type { Runtime, Timer } from "../member/ports.ts";
+import type { Runtime, Timer } from "../member/base/ports.ts";
 import type { PeerConnection } from "./peer-connection.ts";
 
 /**

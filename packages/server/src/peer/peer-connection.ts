@@ -13,7 +13,7 @@ import {
   ProtocolError,
   type WireMessage,
 } from "@rookery/protocol/peer";
-import type { Runtime, Timer } from "../member/ports.ts";
+import type { Runtime, Timer } from "../member/base/ports.ts";
 import { plainAddress } from "../net/connection.ts";
 import type { Proof } from "../secure/acceptor.ts";
 import { ensembleProof, type Founder } from "./ensemble-proof.ts";

@@ -21,8 +21,8 @@ import {
 } from "@rookery/protocol/peer";
 import { addressesOf, hasSeveralAddresses, hostsOf } from "../ensemble/addresses.ts";
 import type { Logger } from "../logger.ts";
-import { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "../member/peers.ts";
-import type { Runtime, Timer } from "../member/ports.ts";
+import { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "../member/base/peers.ts";
+import type { Runtime, Timer } from "../member/base/ports.ts";
 import { type ListenPlace, listen } from "../net/listen.ts";
 import { MovedPort } from "../net/moved-port.ts";
 import { OtherPorts } from "../net/other-ports.ts";

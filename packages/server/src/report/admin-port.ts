@@ -4,8 +4,8 @@
  */
 import { type EpochRow, zxidAt } from "@rookery/consensus";
 import type { Watcher } from "@rookery/tree";
-import type { Client } from "../member/client.ts";
-import type { PathLoad } from "../member/insight.ts";
+import type { Client } from "../member/clients/client.ts";
+import type { PathLoad } from "../member/clients/insight.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleOptions } from "../options.ts";
 import { letters } from "./connections.ts";

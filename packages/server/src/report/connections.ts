@@ -3,8 +3,8 @@
  * specification §10.4.
  */
 import { kinOf, OPERATION_CODES } from "@rookery/protocol/client";
-import type { Client } from "../member/client.ts";
-import type { Transport } from "../member/ports.ts";
+import type { Transport } from "../member/base/ports.ts";
+import type { Client } from "../member/clients/client.ts";
 import type { Report } from "./report.ts";
 import { hex64 } from "./text.ts";
 

@@ -5,8 +5,8 @@
 import { kindOf, OpCode } from "@rookery/protocol/client";
 import type { Identity, PageStart, Registration, Size, Weight, Znode } from "@rookery/tree";
 import { addIdentities, authenticate, KIND, permits } from "@rookery/tree";
-import type { Client } from "../member/client.ts";
-import type { LatencyCounts } from "../member/latency-counts.ts";
+import type { LatencyCounts } from "../member/base/latency-counts.ts";
+import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { isEveryAddress } from "../net/listen.ts";
 import type { Report } from "./report.ts";

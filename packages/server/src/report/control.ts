@@ -1,6 +1,6 @@
 /** What an operator may do to clients of this server: end a session, close a connection, or send some of the clients elsewhere. */
 import { OpCode } from "@rookery/protocol/client";
-import { type Client, proposalOf } from "../member/client.ts";
+import { type Client, proposalOf } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 
 /** `elsewhere` means that another server holds the session. The operator must ask that server or the leader. */

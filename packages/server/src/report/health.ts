@@ -6,7 +6,7 @@
  */
 import { Membership } from "@rookery/consensus";
 import type { Member } from "../member/member.ts";
-import { whyNoVote } from "../member/voteless.ts";
+import { whyNoVote } from "../member/state/voteless.ts";
 import { whyNoLeader } from "./no-leader.ts";
 
 /** One thing that must be true. `why` says what is wrong; it is not part of a longer sentence. */

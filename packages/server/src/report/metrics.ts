@@ -1,6 +1,6 @@
 /** Everything that is measured, under ZooKeeper's names and our own. `mntr`, the admin port and Prometheus all show the same. */
 import { OPERATION_CODES } from "@rookery/protocol/client";
-import { Latency, type Stats, Summary } from "../member/stats.ts";
+import { Latency, type Stats, Summary } from "../member/base/stats.ts";
 import { COUNTERS, LATENCIES, SUMMARIES } from "./metric-names.ts";
 import type { Report } from "./report.ts";
 import { nodeCount, proposalSizes } from "./srvr.ts";

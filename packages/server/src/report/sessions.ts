@@ -5,7 +5,7 @@
  * Each part knows at once whom it will tell of, since its first line has their number. Its other lines are made one by one.
  */
 import type { TreeSession } from "@rookery/tree";
-import type { Client } from "../member/client.ts";
+import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { addressOf } from "./connections.ts";
 import { inPieces, type Text } from "./pieces.ts";

@@ -1,5 +1,5 @@
 /** The four-letter words `srvr` and `stat`. Source: ZooKeeper 3.9, StatCommand and ServerStats; specification §10.2. */
-import type { Client } from "../member/client.ts";
+import type { Client } from "../member/clients/client.ts";
 import { clientLines } from "./connections.ts";
 import type { Report } from "./report.ts";
 import { hex64, javaAverage } from "./text.ts";

@@ -2,7 +2,7 @@
  * The four-letter words `wchs`, `wchc` and `wchp`. They show data watches only, as in ZooKeeper. Source: WatchManager; specification §10.1.
  */
 import type { Watcher } from "@rookery/tree";
-import type { Client } from "../member/client.ts";
+import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { inPieces, type Text } from "./pieces.ts";
 import type { Report } from "./report.ts";

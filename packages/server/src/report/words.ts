@@ -1,6 +1,6 @@
 /** The four-letter words: which words there are, who may ask them, and which report answers. Source: specification §2.7 and §10.1. */
 import type { RecordedDigest } from "@rookery/tree";
-import type { Client } from "../member/client.ts";
+import type { Client } from "../member/clients/client.ts";
 import type { ServerOptions } from "../options.ts";
 import { conf, dirs } from "./conf.ts";
 import { cons } from "./connections.ts";

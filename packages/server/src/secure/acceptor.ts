@@ -12,7 +12,7 @@ import type { Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
 import { subjectName } from "@rookery/credentials";
 import { isFor } from "@rookery/credentials/internal";
-import type { Runtime, Timer } from "../member/ports.ts";
+import type { Runtime, Timer } from "../member/base/ports.ts";
 import { plainAddress } from "../net/connection.ts";
 import { handshakeObjection } from "./objections.ts";
 import type { TlsIdentity } from "./tls-identity.ts";

@@ -5,7 +5,7 @@
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { Certificate, CHAIN_LENGTH_MAX, type Occasion } from "@rookery/credentials/internal";
-import type { Runtime } from "../member/ports.ts";
+import type { Runtime } from "../member/base/ports.ts";
 import type { Material } from "./material.ts";
 import { Responders } from "./responders.ts";
 import type { SettledTlsOptions } from "./tls-options.ts";

@@ -10,7 +10,7 @@ import {
   responderOf,
   type Standing,
 } from "@rookery/credentials/internal";
-import type { Runtime } from "../member/ports.ts";
+import type { Runtime } from "../member/base/ports.ts";
 
 const ANSWER_MS_MAX = 3000;
 const ANSWER_BYTES_MAX = 1 << 16;

@@ -21,7 +21,7 @@ export const MEMBERS_MUTATIONS: readonly MembersHunt[] = [
     seeds: 10,
     edits: [
       edit(
-        "replies",
+        "clients/replies",
         "next !== undefined && !next.isWrite && next.ready; next",
         "next !== undefined && !next.isWrite; next",
       ),
@@ -44,7 +44,11 @@ export const MEMBERS_MUTATIONS: readonly MembersHunt[] = [
     from: 1,
     seeds: 10,
     edits: [
-      edit("connections", 'if (client.state !== "closed" && this.hasRoom(client)) client.transport.resume();', ""),
+      edit(
+        "clients/connections",
+        'if (client.state !== "closed" && this.hasRoom(client)) client.transport.resume();',
+        "",
+      ),
     ],
   },
   {
@@ -57,7 +61,7 @@ export const MEMBERS_MUTATIONS: readonly MembersHunt[] = [
     name: "snapshots that were sent whole keep their places",
     from: 8120032,
     seeds: 1,
-    edits: [edit("snapshots", " ?? all.find(({ finished }) => finished)", "")],
+    edits: [edit("state/snapshots", " ?? all.find(({ finished }) => finished)", "")],
   },
 ];
 

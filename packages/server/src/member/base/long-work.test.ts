@@ -1,0 +1,240 @@
+import { OpCode } from "@rookery/protocol/client";
+import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
+import { STATE_TABLES } from "@rookery/tree";
+import { describe, expect, it } from "vitest";
+import { ask, frame, type HandTransport, type Rig, rig } from "../../../test/harness.ts";
+import { LongWork, type LongWorkHost } from "./long-work.ts";
+
+const EPHEMERAL = 1;
+const many = Array.from({ length: 300 }, (_, n) => n);
+const small = () =>
+  rig({}, openMemoryEngine({ tables: STATE_TABLES, disk: new MemoryDisk() }), { bounds: { step: 1 } });
+
+async function createAll({ send, runtime }: Rig, client: HandTransport, flags = 0): Promise<void> {
+  send(
+    client,
+    ask.create(1, "/p"),
+    ...many.map((n) => ask.create(n + 2, `/p${flags === 0 ? "/" : ""}${n}`, "", flags)),
+  );
+  await runtime.settle();
+  client.take();
+}
+
+/** Asks the same in every turn until the member has nothing left to do; the answers, each once. */
+async function askMeanwhile({ send, runtime }: Rig, client: HandTransport, request: Buffer): Promise<string[]> {
+  let turns = 0;
+  const again = () => {
+    send(client, request);
+    if (++turns < 60) runtime.defer(again);
+  };
+  runtime.defer(again);
+  await runtime.settle();
+  const lines = client.take();
+  expect(lines).toHaveLength(turns);
+  return [...new Set(lines.map((line) => line.replace(/zxid \d+ /, "")))];
+}
+
+describe("long work", () => {
+  it("ends a session with many ephemerals over many turns, and every read sees all of them or none", async () => {
+    const made = await small();
+    const [holder, other, writer] = [await made.connect(), await made.connect(), await made.connect()];
+    await createAll(made, holder, EPHEMERAL);
+    for (const client of [holder, other, writer]) client.take();
+    made.send(holder, ask.close(999));
+    made.send(writer, ask.create(1, "/p7"), ask.create(2, "/new"));
+    const seen = await askMeanwhile(made, other, ask.children(5, "/"));
+    const names = many.reduce((sum, n) => sum + 4 + `p${n}`.length, 0);
+    const rest = 4 + "p".length + 4 + "zookeeper".length + 4;
+    // Before, after, and after what was written behind it: nothing was decided or read in between.
+    const written = 4 + "p7".length + 4 + "new".length;
+    expect(seen).toEqual([names + rest, rest, rest + written].map((bytes) => `5: err 0 +${bytes}`));
+    expect(holder.take()).toEqual([expect.stringMatching(/^999: .*err 0$/)]);
+    expect(writer.take()).toEqual([expect.stringMatching(/^1: .*err 0/), expect.stringMatching(/^2: .*err 0/)]);
+    expect(made.failures).toEqual([]);
+  });
+
+  it("lists many children in their turn, whatever is written meanwhile", async () => {
+    const made = await small();
+    const [client, writer] = [await made.connect(), await made.connect()];
+    await createAll(made, writer);
+    await made.runtime.advance(6000);
+    // What is in memory is listed at once: a restart leaves it in the store alone.
+    await made.member.stop();
+    const again = await rig({}, made.engine.crash(), { bounds: { step: 1 } });
+    const [reader, other] = [await again.connect(), await again.connect()];
+    for (const one of [client, reader, other]) one.take();
+    for (const request of [ask.children(1, "/p"), ask.ping(), ask.get(2, "/p")]) again.send(reader, request);
+    again.send(other, ask.create(1, "/p/new"));
+    expect(reader.take()).toEqual([]);
+    await again.runtime.settle();
+    const names = [...many, "new"].reduce<number>((sum, n) => sum + 4 + `${n}`.length, 4);
+    expect(reader.take().map((line) => line.replace(/zxid \d+ /, ""))).toEqual([
+      `1: err 0 +${names}`,
+      "-2: err 0",
+      "2: err 0 +72",
+    ]);
+  });
+
+  it("reads several long lists for one multiRead as of one moment, whatever is written meanwhile", async () => {
+    const made = await small();
+    const writer = await made.connect();
+    await createAll(made, writer);
+    made.send(writer, ask.create(1, "/q"), ...many.map((n) => ask.create(n + 2, `/q/${n}`)));
+    await made.runtime.advance(6000);
+    await made.member.stop();
+    const again = await rig({}, made.engine.crash(), { bounds: { step: 1 } });
+    const [reader, other] = [await again.connect(), await again.connect()];
+    for (const one of [reader, other]) one.take();
+    const both = frame(1, OpCode.multiRead, (out) => {
+      for (const path of ["/p", "/q", "/p"]) {
+        out.int(OpCode.getChildren);
+        out.bool(false);
+        out.int(-1);
+        out.string(path);
+        out.bool(false);
+      }
+      out.int(-1);
+      out.bool(true);
+      out.int(-1);
+    });
+    for (const request of [both, ask.get(2, "/p")]) again.send(reader, request);
+    expect(reader.take()).toEqual([]);
+    // Each comes while one of the lists is being read.
+    let written = 0;
+    const write = () => {
+      again.send(other, ask.create(written, `/p/new${written}`), ask.create(written, `/q/new${written}`));
+      if (++written < 9) again.runtime.defer(write);
+    };
+    write();
+    await again.runtime.settle();
+    const old = many.reduce((sum, n) => sum + 4 + `${n}`.length, 4);
+    const seen = (count: number) => 3 * (9 + old + count * (4 + "new0".length)) + 9;
+    const [first, second] = reader.take().map((line) => line.replace(/zxid \d+ /, ""));
+    expect(Array.from({ length: 10 }, (_, count) => `1: err 0 +${seen(count)}`)).toContain(first);
+    expect(second).toBe("2: err 0 +72");
+    expect(again.failures).toEqual([]);
+  });
+
+  it("sets many watches over many turns, and tells what has changed once, also when a write comes behind them", async () => {
+    const made = await small();
+    const [client, other] = [await made.connect(), await made.connect()];
+    await createAll(made, other);
+    const watches = frame(1, OpCode.setWatches, (out) => {
+      out.long(0n);
+      // Data that has changed since zxid 0, then znodes that are absent still.
+      out.int(many.length);
+      for (const n of many) out.string(`/p/${n}`);
+      out.int(many.length);
+      for (const n of many) out.string(`/absent${n}`);
+      out.int(0);
+    });
+    for (const behind of [[], [ask.create(2, "/absent7")]]) {
+      client.take();
+      for (const request of [watches, ...behind]) made.send(client, request);
+      expect(client.take().length).toBeLessThan(many.length);
+      made.send(other, ask.create(1, `/x${behind.length}`));
+      await made.runtime.settle();
+    }
+    const lines = client.lines.length > 0 ? client.take() : [];
+    expect(lines.filter((line) => line.startsWith("event 3 "))).toHaveLength(many.length);
+    expect(lines.filter((line) => line === "event 1 /absent7")).toHaveLength(1);
+    expect(lines.findIndex((line) => line.startsWith("1: "))).toBeGreaterThanOrEqual(many.length - 1);
+    expect(lines.at(-1)).toMatch(/^2: .*err 0/);
+    expect(made.member.tree.watches.count).toBe(many.length - 1);
+    expect(made.failures).toEqual([]);
+  });
+
+  it("sends a long reply as fast as its client reads, however much that is", async () => {
+    const made = await small();
+    const client = await made.connect();
+    const { connections } = made.member;
+    client.take();
+    const piece = Buffer.alloc(1 << 20);
+    const header = Buffer.alloc(20);
+    header.writeInt32BE(16 + 100 * piece.length);
+    header.writeInt32BE(7, 4);
+    client.reads = false;
+    connections.sendPieces(client.client, [header, ...Array.from({ length: 100 }, () => piece)]);
+    made.send(client, ask.ping());
+    expect(client.unread).toBeLessThan(3 << 20);
+    expect(client.closed).toBe("");
+    client.reads = true;
+    client.unread = 0;
+    expect(connections.hasRoomForPieces(500 << 20)).toBe(false);
+  });
+
+  it("forgets the watches of a client that leaves, and tells the others what they wait for", async () => {
+    const made = await small();
+    const [leaver, other, writer] = [await made.connect(), await made.connect(), await made.connect()];
+    made.send(leaver, ...many.map((n) => ask.exists(n, `/a${n}`, true)));
+    made.send(other, ask.exists(1, "/a299", true));
+    for (const client of [other, writer]) client.take();
+    made.member.closed(leaver.client);
+    made.send(writer, ask.create(1, "/a299"));
+    await made.runtime.settle();
+    expect(other.take()).toEqual(["event 1 /a299"]);
+    expect(made.member.tree.watches.count).toBe(0);
+  });
+
+  it("counts a subtree over many turns", async () => {
+    const made = await small();
+    const client = await made.connect();
+    await createAll(made, client);
+    made.send(
+      client,
+      frame(1, OpCode.getAllChildrenNumber, (out) => out.string("/p")),
+    );
+    expect(client.take()).toEqual([]);
+    await made.runtime.settle();
+    expect(client.take()).toEqual([expect.stringMatching(/^1: .*err 0 \+4$/)]);
+  });
+});
+
+describe("a turn of long work", () => {
+  it.each([
+    ["some steps", 0, 16],
+    ["some milliseconds", 3, 2],
+  ])("ends after %s", (_, stepMs, stepsMax) => {
+    const turns: (() => void)[] = [];
+    let nowMs = 0;
+    let steps = 0;
+    const runtime: LongWorkHost["runtime"] = {
+      wallMs: () => nowMs,
+      monotonicMs: () => nowMs,
+      defer: (task) => turns.push(task),
+      after: () => ({ stop() {} }),
+      every: () => ({ stop() {} }),
+    };
+    const work = new LongWork({ runtime, beginTurn() {}, endTurn() {}, fail() {} });
+    function* walk(): Generator<undefined, void> {
+      for (; steps < 100; steps++) {
+        nowMs += stepMs;
+        yield;
+      }
+    }
+    work.start("keep", walk(), () => {});
+    for (let turn = turns.shift(); turn !== undefined; turn = turns.shift()) {
+      const before = steps;
+      turn();
+      expect(steps - before).toBeLessThanOrEqual(stepsMax);
+    }
+    expect(steps).toBe(100);
+  });
+});
+
+describe("requests that wait for their client's turn", () => {
+  it("are counted over all clients, and clients go on when there is room again", async () => {
+    const engine = openMemoryEngine({ tables: STATE_TABLES, disk: new MemoryDisk() });
+    const { connect, send, runtime } = await rig({}, engine, { bounds: { allHeldBytesMax: 100 } });
+    const [one, other, third] = [await connect(), await connect(), await connect()];
+    engine.hold();
+    send(one, ask.create(1, "/a"));
+    expect(send(one, ask.get(2, `/${"x".repeat(200)}`))).toBe(false);
+    expect(send(other, ask.create(1, "/b"))).toBe(false);
+    expect(send(third, ask.get(1, "/"))).toBe(true);
+    engine.release();
+    await runtime.settle();
+    expect([one.resumed, other.resumed].every((times) => times > 1)).toBe(true);
+    expect(send(other, ask.create(2, "/c"))).toBe(true);
+  });
+});

@@ -1,0 +1,18 @@
+import { expect, it } from "vitest";
+import { type Logger, SILENT } from "../../logger.ts";
+import { DEFAULT_OPTIONS } from "../../options.ts";
+import { Pauses } from "./pauses.ts";
+import type { Runtime } from "./ports.ts";
+import { Stats } from "./stats.ts";
+
+it("warns of a slow disk when clients have waited for it, and counts it in any case", () => {
+  const warned: object[] = [];
+  const logger: Logger = { ...SILENT, warn: (fields: object) => void warned.push(fields) };
+  const runtime = { monotonicMs: () => 1e6 } as Runtime;
+  const stats = new Stats();
+  const pauses = new Pauses({ ...DEFAULT_OPTIONS, pauseMonitor: false, slowFlushMs: 100 }, runtime, logger, stats);
+  pauses.flushed(500, false);
+  expect([stats.slowFlushes, warned.length]).toEqual([1, 0]);
+  pauses.flushed(500, true);
+  expect([stats.slowFlushes, warned]).toEqual([2, [{ flushMs: 500, limit: 100 }]]);
+});

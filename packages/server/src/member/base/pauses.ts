@@ -1,0 +1,73 @@
+/**
+ * Notices what makes every client wait: an event loop that stands still, and a disk that takes long for a flush. Both are counted, and
+ * logged at most once in a while. Source: ZooKeeper 3.9, JvmPauseMonitor and FileTxnLog.
+ */
+import type { Logger } from "../../logger.ts";
+import type { SettledOptions } from "../../options.ts";
+import type { Runtime, Timer } from "./ports.ts";
+import type { Stats } from "./stats.ts";
+
+type Limits = Pick<SettledOptions, "pauseMonitor" | "pauseLookMs" | "pauseInfoMs" | "pauseWarnMs" | "slowFlushMs">;
+
+/** Slow flushes come in rows. One is logged, and then no other for this many milliseconds. */
+const REPEAT_MS = 10_000;
+
+export class Pauses {
+  private readonly limits: Limits;
+  private readonly runtime: Runtime;
+  private readonly logger: Logger;
+  private readonly stats: Stats;
+  private readonly timer: Timer | undefined;
+  private dueMs: number;
+  private toldMs = Number.NEGATIVE_INFINITY;
+  private unsaid = 0;
+
+  constructor(limits: Limits, runtime: Runtime, logger: Logger, stats: Stats) {
+    this.limits = limits;
+    this.runtime = runtime;
+    this.logger = logger;
+    this.stats = stats;
+    this.dueMs = runtime.monotonicMs() + limits.pauseLookMs;
+    this.timer = !limits.pauseMonitor ? undefined : runtime.every(limits.pauseLookMs, () => this.look());
+  }
+
+  stop(): void {
+    this.timer?.stop();
+  }
+
+  private look(): void {
+    const nowMs = this.runtime.monotonicMs();
+    const pauseMs = nowMs - this.dueMs;
+    this.dueMs = nowMs + this.limits.pauseLookMs;
+    if (pauseMs < LEAST_MS) return;
+    this.stats.pauseTime.add(pauseMs);
+    const { pauseInfoMs, pauseWarnMs } = this.limits;
+    if (pauseMs < pauseInfoMs) return;
+    const fields = { pauseMs: Math.round(pauseMs) };
+    const message = "the process stood still: no client was answered meanwhile";
+    if (pauseMs < pauseWarnMs) this.logger.info(fields, message);
+    else this.logger.warn(fields, `${message}; look for swapping, a paused machine, or too little CPU time`);
+  }
+
+  /** @param isAsked - Whether clients have waited for it. If nobody has, it is counted, and is no reason for a warning. */
+  flushed(ms: number, isAsked: boolean): void {
+    if (ms < this.limits.slowFlushMs) return;
+    this.stats.slowFlushes++;
+    if (!isAsked) return;
+    const nowMs = this.runtime.monotonicMs();
+    if (nowMs - this.toldMs < REPEAT_MS) {
+      this.unsaid++;
+      return;
+    }
+    const more = this.unsaid === 0 ? {} : { moreSinceLastWarning: this.unsaid };
+    this.toldMs = nowMs;
+    this.unsaid = 0;
+    this.logger.warn(
+      { flushMs: Math.round(ms), limit: this.limits.slowFlushMs, ...more },
+      "the disk took long to make writes durable, and clients waited for it (fsync.warningthresholdms)",
+    );
+  }
+}
+
+/** A shorter delay, in milliseconds, is no pause. It comes from the timer's own inaccuracy. */
+const LEAST_MS = 20;

@@ -1,0 +1,59 @@
+/** The connections to the other members: messages to and from each, and whether it is connected. */
+import type { PeerMessage } from "@rookery/protocol/peer";
+import type { EnsembleMember } from "../../options.ts";
+
+export interface PeerNetwork {
+  /**
+   * Sends the message, or drops it: nothing is kept for a member without a connection. Messages about snapshots, except the offer, go over
+   * a connection of their own, which is opened when it is first used. Messages to one member on one connection arrive in order. Once the
+   * connection breaks, those that are still on their way do not arrive at all.
+   */
+  send(to: number, message: PeerMessage): void;
+  /** Whether so much waits to be sent that further appends to this member should wait. */
+  congested(to: number): boolean;
+  /**
+   * Whether the newest call found nobody where that member should be: its name or its port is not known there. A member that does not answer,
+   * or refuses this one, is not absent.
+   */
+  isAbsent?(sid: number): boolean;
+  /** The newest format that a connected member knows (`formats.ts` of the peer protocol). Undefined while it is not connected. */
+  formatOf?(sid: number): number | undefined;
+  /** From now on there are connections to these members, where they say that they are. This member may be among them. */
+  connectTo?(members: readonly EnsembleMember[]): void;
+  /** Why one of these members, as its connection has shown it, would be refused under its new line; for people. */
+  objectionToMembers?(members: readonly EnsembleMember[]): string | undefined;
+  /** Must be set before {@link start}. */
+  handlers: PeerHandlers;
+  /** Resolves when this member can be reached; rejects with the system's error when it cannot listen. */
+  start(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface PeerHandlers {
+  /** The control connection is open, and both sides have agreed on a version. */
+  onLinkUp(sid: number): void;
+  onLinkDown(sid: number): void;
+  onMessage(sid: number, message: PeerMessage): void;
+  /** All messages that were read at once have been handed over. */
+  onTurnEnd(): void;
+  /** The connection is not congested any more. */
+  onDrained(sid: number): void;
+  /** The bulk connection has broken. */
+  onBulkDown(sid: number): void;
+  /**
+   * The other side cannot be a peer, and `reason` says why: it belongs to another ensemble, or it has another version or another
+   * configuration.
+   */
+  onRefused(sid: number, reason: string): void;
+}
+
+/** Handlers for the time before the real ones are set, and for the time after the end. */
+export const NO_HANDLERS: PeerHandlers = {
+  onLinkUp() {},
+  onLinkDown() {},
+  onMessage() {},
+  onTurnEnd() {},
+  onDrained() {},
+  onBulkDown() {},
+  onRefused() {},
+};

@@ -1,0 +1,193 @@
+import { CLIENT_PLACE, DigestMd5Client } from "@rookery/credentials/internal";
+import { OpCode } from "@rookery/protocol/client";
+import { describe, expect, it, vi } from "vitest";
+import { ask, frame, type HandTransport, type Rig, rig } from "../../../test/harness.ts";
+import type { ServerOptions } from "../../options.ts";
+import type { AuthenticationProvider } from "../../sasl/provider.ts";
+
+const users = new Map([
+  ["bob", "bobsecret"],
+  ["super", "adminsecret"],
+]);
+
+function saslFrame(xid: number, token: Uint8Array | null): Buffer {
+  return frame(xid, OpCode.sasl, (out) => out.buffer(token));
+}
+
+const create = (xid: number, path: string, scheme: string, id: string) =>
+  frame(xid, OpCode.create, (out) => {
+    out.string(path);
+    out.buffer(null);
+    out.int(1);
+    out.int(31);
+    out.string(scheme);
+    out.string(id);
+    out.int(0);
+  });
+
+/** Both steps of a login, and what the client was told. */
+async function login({ send, runtime }: Rig, client: HandTransport, user: string, password: string): Promise<string[]> {
+  client.take();
+  let last = Buffer.alloc(0);
+  const { write } = client;
+  client.write = (bytes) => {
+    last = Buffer.from(bytes);
+    return write.call(client, bytes);
+  };
+  send(client, saslFrame(1, Buffer.alloc(0)));
+  const one = new DigestMd5Client(CLIENT_PLACE, user, password);
+  if (last.readInt32BE(20) >= 0) send(client, saslFrame(2, one.answer(last.subarray(24))));
+  await runtime.settle();
+  return client.take();
+}
+
+async function told(client: HandTransport, { send, runtime }: Rig, ...frames: Buffer[]): Promise<string[]> {
+  client.take();
+  send(client, ...frames);
+  await runtime.settle();
+  return client.take();
+}
+
+describe("SASL", () => {
+  it("gives znodes to who has logged in, and to nobody else", async () => {
+    const server = await rig({ sasl: { users } });
+    const [bob, eve] = [await server.connect(), await server.connect()];
+    expect(await login(server, bob, "bob", "bobsecret")).toEqual(["1: zxid 0 err 0 +105", "2: zxid 0 err 0 +44"]);
+    const made = await told(bob, server, create(3, "/mine", "auth", ""), ask.get(4, "/mine"));
+    expect(made).toEqual(["3: zxid 3 err 0 +9", "4: zxid 3 err 0 +72"]);
+    expect(await told(eve, server, ask.get(1, "/mine"))).toEqual(["1: zxid 3 err -102"]);
+    expect(await told(eve, server, create(2, "/hers", "sasl", "a@b@c"))).toEqual(["2: zxid 4 err -114"]);
+  });
+
+  it("is not there without users: a null token says so, and no ACL can name it", async () => {
+    const server = await rig();
+    const client = await server.connect();
+    expect(await login(server, client, "bob", "bobsecret")).toEqual(["1: zxid 0 err 0 +4"]);
+    expect(await told(client, server, create(2, "/a", "sasl", "bob"))).toEqual(["2: zxid 2 err -114"]);
+    expect(client.closed).toBe("");
+  });
+
+  it("refuses with the code, the null token and the end that ZooKeeper has", async () => {
+    const cases: readonly (readonly [Partial<ServerOptions>, string, string])[] = [
+      [{}, "2: zxid 0 err -115 +4", "ended"],
+      [{ enforceAuthSchemes: ["sasl"] }, "2: zxid 0 err -124 +4", "ended"],
+      [{ sasl: { users, admitFailed: true } }, "2: zxid 0 err 0 +4", ""],
+      [{ sasl: { users, admitFailed: true }, enforceAuthSchemes: ["sasl"] }, "2: zxid 0 err -124 +4", "ended"],
+    ];
+    for (const [options, reply, closed] of cases) {
+      const server = await rig({ sasl: { users }, ...options });
+      const client = await server.connect();
+      expect((await login(server, client, "bob", "wrong")).at(-1)).toBe(reply);
+      expect(client.closed).toBe(closed);
+    }
+  });
+
+  it("can be demanded before anything else", async () => {
+    const server = await rig({ sasl: { users }, enforceAuthSchemes: ["sasl"] });
+    const [bob, eve] = [await server.connect(), await server.connect()];
+    await login(server, bob, "bob", "bobsecret");
+    expect(await told(bob, server, ask.exists(3, "/no"))).toEqual(["3: zxid 2 err -101"]);
+    expect(await told(eve, server, ask.exists(3, "/no"))).toEqual(["3: zxid 0 err -124"]);
+    expect(eve.closed).toBe("ended");
+  });
+
+  it("knows super users, and an id that stands for everybody who has logged in", async () => {
+    const server = await rig({ sasl: { users, superUsers: ["super"], anyUserId: "everybody" } });
+    const [bob, admin, eve] = [await server.connect(), await server.connect(), await server.connect()];
+    await login(server, bob, "bob", "bobsecret");
+    await login(server, admin, "super", "adminsecret");
+    await told(admin, server, create(3, "/a", "sasl", "alice"), create(4, "/b", "sasl", "everybody"));
+    const both = [ask.get(5, "/a"), ask.get(6, "/b")];
+    expect((await told(admin, server, ...both)).map((line) => line.slice(0, -4))).toEqual([
+      "5: zxid 5 err 0",
+      "6: zxid 5 err 0",
+    ]);
+    expect(await told(bob, server, ...both)).toEqual(["5: zxid 5 err -102", "6: zxid 5 err 0 +72"]);
+    expect(await told(eve, server, ...both)).toEqual(["5: zxid 5 err -102", "6: zxid 5 err -102"]);
+  });
+});
+
+describe("a scheme that people bring", () => {
+  const team: AuthenticationProvider = {
+    scheme: "team",
+    identify: (credentials) => (Buffer.from(credentials).toString() === "s3cret" ? "ann" : undefined),
+    permits: (identity, aclId, { path }) => aclId === "home" && path.startsWith(`/${identity}`),
+  };
+  const withProvider = (provider: Partial<AuthenticationProvider>, extra: Partial<ServerOptions> = {}, logger = {}) =>
+    rig({ authenticationProviders: [{ ...team, ...provider }], ...extra }, undefined, logger);
+
+  it("decides who a client is, and what it may do where", async () => {
+    const server = await withProvider({});
+    const ann = await server.connect();
+    expect(await told(ann, server, ask.auth(-4, "team", "s3cret"))).toEqual(["-4: zxid 0 err 0"]);
+    await told(ann, server, create(1, "/ann", "team", "home"), create(2, "/bob", "team", "home"));
+    expect(await told(ann, server, ask.get(3, "/ann"), ask.get(4, "/bob"))).toEqual([
+      "3: zxid 3 err 0 +72",
+      "4: zxid 3 err -102",
+    ]);
+    const eve = await server.connect();
+    expect(await told(eve, server, ask.auth(-4, "team", "guess"))).toEqual(["-4: zxid 0 err -115"]);
+    expect(eve.closed).toBe("ended");
+  });
+
+  it("may take its time: what the client asks next waits for it", async () => {
+    let say: (id: string | undefined) => void = () => {};
+    const identify = () =>
+      new Promise<string | undefined>((resolve) => {
+        say = resolve;
+      });
+    const server = await withProvider({ identify });
+    const ann = await server.connect();
+    const before = ann.resumed;
+    ann.take();
+    expect(server.send(ann, ask.auth(-4, "team", "s3cret"), ask.get(1, "/"))).toBe(false);
+    await server.runtime.settle();
+    expect([ann.take(), ann.resumed - before]).toEqual([[], 0]);
+    say("ann");
+    await server.runtime.settle();
+    expect([ann.take(), ann.resumed - before]).toEqual([["-4: zxid 0 err 0"], 1]);
+  });
+
+  it("that takes too long, throws or rejects refuses the client, and the log does not hold what the client sent", async () => {
+    const said: string[] = [];
+    const tell = (fields: object, message: string) => void said.push(JSON.stringify(fields) + message);
+    const logger = { debug: tell, info: tell, warn: tell, error: tell };
+    const failing: readonly AuthenticationProvider["identify"][] = [
+      () => new Promise(() => {}),
+      (credentials) => {
+        throw new Error(`cannot parse ${Buffer.from(credentials)}`);
+      },
+      (credentials) => Promise.reject(new Error(`no such token: ${Buffer.from(credentials)}`)),
+      () => 7 as never,
+    ];
+    for (const identify of failing) {
+      const server = await withProvider({ identify }, {}, { logger });
+      const ann = await server.connect();
+      ann.take();
+      server.send(ann, ask.auth(-4, "team", "s3cret"));
+      await server.runtime.advance(5000);
+      expect(ann.take()).toEqual(["-4: zxid 0 err -115"]);
+      expect(ann.closed).toBe("ended");
+    }
+    const told = said.filter((line) => line.includes("provider has failed"));
+    expect(told).toHaveLength(3);
+    expect(told.join()).toContain("no such token: (hidden)");
+    expect(said.join()).not.toContain("s3cret");
+  });
+
+  it("that throws where ACLs are judged permits nothing, and the log says so", async () => {
+    const warn = vi.fn();
+    const permits = () => {
+      throw new Error("oops");
+    };
+    const server = await withProvider({ permits }, {}, { logger: { debug() {}, info() {}, warn, error() {} } });
+    const ann = await server.connect();
+    await told(ann, server, ask.auth(-4, "team", "s3cret"), create(1, "/a", "auth", ""));
+    expect(await told(ann, server, ask.get(2, "/a"))).toEqual(["2: zxid 2 err -102"]);
+    expect(server.failures).toEqual([]);
+    expect(warn).toHaveBeenCalledExactlyOnceWith(
+      expect.objectContaining({ scheme: "team", reason: "it throws where ACLs are judged: oops" }),
+      "an authentication provider has failed",
+    );
+  });
+});

@@ -1,0 +1,254 @@
+/** Knows who a client is: which identities it proves, and whether the operator lets it speak without any. */
+
+import { SaslError } from "@rookery/credentials";
+import type { SaslExchange } from "@rookery/credentials/internal";
+import { ErrorCode, JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
+import { addIdentities, authenticate, type Identity } from "@rookery/tree";
+import type { Logger } from "../../logger.ts";
+import { Refusals } from "../../refusals.ts";
+import { SaslLogin } from "../../sasl/login.ts";
+import type { AuthenticationProvider } from "../../sasl/provider.ts";
+import { isShortEnough } from "../base/identities.ts";
+import type { Runtime, Timer } from "../base/ports.ts";
+import type { Client } from "./client.ts";
+import type { Replies, RepliesHost } from "./replies.ts";
+
+/** How many characters of a name that a client made up are logged. */
+const NAME_LENGTH_SHOWN = 100;
+/** How many identities a connection may have. An auth that would add more fails. */
+const IDENTITIES_MAX = 256;
+/** How long a provider may take, in milliseconds, and as a share of the session's timeout. The client cannot be heard meanwhile. */
+const PROVIDER_MS_MAX = 5000;
+const PROVIDER_SHARE_OF_TIMEOUT = 0.5;
+
+export interface AuthenticationHost extends RepliesHost {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  beginTurn(): void;
+  endTurn(): void;
+}
+
+export class Authentication {
+  private readonly host: AuthenticationHost;
+  private readonly replies: Replies;
+  private readonly refusals: Refusals;
+  private readonly input = new JuteReader();
+  private readonly login: SaslLogin | undefined;
+  private readonly logins = new WeakMap<Client, SaslExchange>();
+  private readonly providers: ReadonlyMap<string, AuthenticationProvider>;
+
+  /** Throws `SaslSetupError` when the options ask for something that this server cannot offer. */
+  constructor(host: AuthenticationHost, replies: Replies) {
+    this.host = host;
+    this.replies = replies;
+    this.refusals = new Refusals(host.logger, host.runtime);
+    const { sasl, authenticationProviders = [] } = host.options;
+    this.login = sasl === undefined ? undefined : new SaslLogin(sasl, host.logger);
+    this.providers = new Map(authenticationProviders.map((provider) => [provider.scheme, provider]));
+  }
+
+  /** Whether the connection has authenticated as the operator demands. If not, the client is told so, and the connection is closed. */
+  maySpeak(client: Client, xid: number): boolean {
+    const schemes = this.host.options.enforceAuthSchemes;
+    if (schemes === undefined || client.identities.some(({ scheme }) => schemes.includes(scheme))) return true;
+    this.replies.answerLater(client, xid, 0, ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH, "zero", true);
+    return false;
+  }
+
+  /**
+   * The new identities count at once, but the answer waits for its turn. ZooKeeper lets this answer overtake others, which confuses clients
+   * that rely on the order (specification §13).
+   */
+  auth(client: Client, xid: number, buffer: Buffer, start: number, end: number): boolean {
+    const { input } = this;
+    input.reset(buffer, start + 8, end);
+    let added: ReturnType<typeof authenticate>;
+    try {
+      input.int();
+      const scheme = input.string();
+      const credentials = input.buffer();
+      const provider = this.providers.get(scheme ?? "");
+      if (scheme === "ensemble" && this.host.options.ensembleNames !== undefined) {
+        return this.ensemble(client, xid, credentials ?? Buffer.alloc(0), this.host.options.ensembleNames);
+      }
+      if (provider !== undefined) return this.askProvider(client, xid, provider, credentials ?? Buffer.alloc(0));
+      added = authenticate(scheme, credentials, client.transport.address, this.host.options);
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      this.host.connections.drop(client, "undecodable auth");
+      return false;
+    }
+    return this.answer(client, xid, added);
+  }
+
+  /**
+   * The client names the ensemble that it means to speak to. A client that was sent to another ensemble must not read or write here. The
+   * name proves nothing about the client. Source: ZooKeeper 3.9, EnsembleAuthenticationProvider.
+   */
+  private ensemble(client: Client, xid: number, meant: Uint8Array, names: readonly string[]): boolean {
+    const name = Buffer.from(meant).toString("utf8");
+    const { stats } = this.host;
+    if (name !== "" && names.length > 0 && !names.includes(name)) {
+      stats.ensembleAuthFailures++;
+      const { address } = client.transport;
+      const fields = { address, meant: name.slice(0, NAME_LENGTH_SHOWN), names };
+      this.refusals.tell("ensembleAuthName", fields, "a client means another ensemble: its connection was closed");
+      this.host.connections.drop(client, "the client means another ensemble");
+      return false;
+    }
+    if (name === "" || names.length === 0) stats.ensembleAuthSkips++;
+    else stats.ensembleAuthSuccesses++;
+    return this.answer(client, xid, []);
+  }
+
+  /** @param added - Undefined if the client has proved nothing. The client is then told so, and the connection is closed. */
+  private answer(client: Client, xid: number, added: readonly Identity[] | undefined): boolean {
+    if (added === undefined || !this.add(client, added)) {
+      this.host.stats.authFailures++;
+      this.replies.answerLater(client, xid, OpCode.auth, ErrorCode.AUTHFAILED, "zero", true);
+      return false;
+    }
+    this.replies.answerLater(client, xid, OpCode.auth, ErrorCode.OK, "zero", false);
+    return this.host.connections.hasRoom(client);
+  }
+
+  private add(client: Client, added: readonly Identity[]): boolean {
+    const fits = added.every(({ scheme, id }) => isShortEnough(scheme) && isShortEnough(id));
+    if (!fits || client.identities.length >= IDENTITIES_MAX) return false;
+    client.identities = addIdentities(client.identities, added);
+    return true;
+  }
+
+  // ── Schemes that people bring ──────────────────────────────────────────────────────────────────────────────
+
+  private askProvider(client: Client, xid: number, provider: AuthenticationProvider, bytes: Uint8Array): boolean {
+    // The frame's memory may be used again while the provider thinks, so the credentials are copied.
+    const credentials = Buffer.from(bytes);
+    const { scheme } = provider;
+    let said: ReturnType<AuthenticationProvider["identify"]>;
+    try {
+      said = provider.identify(credentials, { address: client.transport.address });
+    } catch (error) {
+      this.providerFailed(scheme, error, credentials);
+      said = undefined;
+    }
+    if (said instanceof Promise) {
+      this.awaitProvider(client, xid, scheme, said, credentials);
+      return false;
+    }
+    return this.answer(client, xid, identityOf(scheme, said));
+  }
+
+  /** Nothing more is read from the client until the provider has said who it is, or has taken too long. */
+  private awaitProvider(
+    client: Client,
+    xid: number,
+    scheme: string,
+    said: Promise<string | undefined>,
+    credentials: Buffer,
+  ): void {
+    const { host } = this;
+    const patienceMs = Math.min(PROVIDER_MS_MAX, (client.session?.timeoutMs ?? 0) * PROVIDER_SHARE_OF_TIMEOUT);
+    let timer: Timer | undefined;
+    const settle = (id: string | undefined) => {
+      if (timer === undefined) return;
+      timer.stop();
+      timer = undefined;
+      if (client.state !== "open") return;
+      host.beginTurn();
+      if (client.session !== undefined) client.session.heardMs = host.nowMs;
+      if (this.answer(client, xid, identityOf(scheme, id))) client.transport.resume();
+      host.endTurn();
+    };
+    timer = host.runtime.after(patienceMs, () => {
+      this.providerFailed(scheme, new Error(`no answer within ${patienceMs} ms`), credentials);
+      settle(undefined);
+    });
+    said.then(settle, (error: unknown) => {
+      if (timer !== undefined) this.providerFailed(scheme, error, credentials);
+      settle(undefined);
+    });
+  }
+
+  /** A provider's message may contain the credentials that the client sent. They are hidden here. */
+  private providerFailed(scheme: string, error: unknown, credentials: Buffer): void {
+    const text = error instanceof Error ? error.message : String(error);
+    const secret = credentials.toString("utf8");
+    const reason = secret === "" ? text : text.replaceAll(secret, "(hidden)");
+    this.tellOfProvider(scheme, reason);
+  }
+
+  tellOfProvider(scheme: string, reason: string): void {
+    this.refusals.tell(`authProvider ${scheme}`, { scheme, reason }, "an authentication provider has failed");
+  }
+
+  // ── SASL ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /**
+   * Takes one step of a login. The answer goes out at once, because Java's client takes whatever comes next for the answer. If there is no
+   * mechanism, a null token says so, and the connection goes on (specification §11.2).
+   */
+  sasl(client: Client, xid: number, buffer: Buffer, start: number, end: number): boolean {
+    const { input } = this;
+    input.reset(buffer, start + 8, end);
+    let token: Uint8Array | null = null;
+    try {
+      token = input.buffer();
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+    }
+    if (token === null) {
+      this.host.connections.drop(client, "undecodable SASL token");
+      return false;
+    }
+    let answer: Buffer | null = null;
+    let code: number = ErrorCode.OK;
+    try {
+      answer = this.step(client, Buffer.from(token.buffer, token.byteOffset, token.length));
+    } catch (error) {
+      if (!(error instanceof SaslError)) throw error;
+      code = this.refused(client, error.message);
+    }
+    const { out } = client;
+    const frame = this.replies.beginReply(out, xid, 0, 0, code);
+    out.buffer(answer);
+    out.endFrame(frame);
+    client.wrote();
+    if (code === ErrorCode.OK) return this.host.connections.hasRoom(client);
+    this.host.connections.finish(client);
+    return false;
+  }
+
+  private step(client: Client, token: Buffer): Buffer | null {
+    const { login } = this;
+    if (login?.begin === undefined) return null;
+    let exchange = this.logins.get(client);
+    if (exchange === undefined) {
+      exchange = login.begin();
+      this.logins.set(client, exchange);
+    }
+    const { token: answer, user } = exchange.step(token);
+    if (user === undefined) return answer;
+    const identities = login.identitiesOf(user);
+    if (!this.add(client, identities)) throw new SaslError("too many identities, or too long ones");
+    const [{ id } = { id: user }] = identities;
+    this.host.logger.debug({ address: client.transport.address, user: id }, "logged in by SASL");
+    return answer;
+  }
+
+  /** Returns the error code for the client, or OK if the client may go on without having logged in. */
+  private refused(client: Client, reason: string): number {
+    const { options, stats, logger } = this.host;
+    const { address } = client.transport;
+    const isRequired = options.enforceAuthSchemes?.includes("sasl") ?? false;
+    stats.authFailures++;
+    logger.debug({ address, reason }, "a SASL login failed");
+    this.refusals.tell("sasl", { address, reason }, "a SASL login failed");
+    if (this.login?.admitFailed === true && !isRequired) return ErrorCode.OK;
+    return isRequired ? ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH : ErrorCode.AUTHFAILED;
+  }
+}
+
+function identityOf(scheme: string, id: unknown): readonly Identity[] | undefined {
+  return typeof id === "string" && id !== "" ? [{ scheme, id }] : undefined;
+}

@@ -1,0 +1,272 @@
+/**
+ * One connection as the member sees it: its identities, its session, its waiting requests and its replies. Connection and session refer to
+ * each other, so both are in this file.
+ *
+ * **Invariant**: `waiting` holds every request that is not yet answered, in the order received. While it is not empty, nothing is answered
+ * out of that order.
+ */
+import { ErrorCode, JuteWriter, KeeperState, Permission, Xid } from "@rookery/protocol/client";
+import { Fifo } from "@rookery/protocol/internal";
+import type { AclList, AuthConfig, Identity, KeeperReader, Transaction, TreeSession } from "@rookery/tree";
+import { permits } from "@rookery/tree";
+import type { Transport } from "../base/ports.ts";
+import type { Timed } from "../base/session-clock.ts";
+import type { Stats } from "../base/stats.ts";
+
+/** A write on its way through the log. The member that answers the client has one, and so has the leader that proposed the write. */
+export interface Proposal {
+  readonly isWrite: true;
+  /** The index of the write's log entry; 0 until the leader has given it one. */
+  index: number;
+  /** What the leader decided. On other members it is undefined until the entry is applied. */
+  transaction: Transaction | undefined;
+  /** Undefined when no client of this member waits for the answer. */
+  readonly client: Client | undefined;
+  readonly session: ServerSession | undefined;
+  readonly xid: number;
+  readonly opcode: number;
+  readonly receivedMs: number;
+}
+
+/** Makes every proposal, so that all have one shape. The hot path reads them. */
+export function proposalOf(
+  client: Client | undefined,
+  session: ServerSession | undefined,
+  xid: number,
+  opcode: number,
+  receivedMs: number,
+): Proposal {
+  return { isWrite: true, index: 0, transaction: undefined, client, session, xid, opcode, receivedMs };
+}
+
+/** A request that waits behind writes of its session. It is a read with its frame, or an answer that is already known. */
+export interface Held {
+  readonly isWrite: false;
+  readonly xid: number;
+  readonly opcode: number;
+  readonly receivedMs: number;
+  /** The frame of a read; undefined for an answer that is already known. */
+  readonly frame: Buffer | undefined;
+  /** The code of the known answer, and the zxid in its header. */
+  readonly code: number;
+  readonly zxid: "applied" | "zero" | "none";
+  readonly closes: boolean;
+  /** False while a sync waits until everything is applied that the leader had committed. */
+  ready: boolean;
+}
+
+/** A session on the member that holds it. It adds the timing and the connection to what the tree knows of the session. */
+export class ServerSession implements Timed {
+  readonly id: bigint;
+  /** The id in halves, unsigned 32 bits each. */
+  readonly high: number;
+  readonly low: number;
+  timeoutMs: number;
+  heardMs: number;
+  dueMs = 0;
+  /** The connection that holds the session now. */
+  client: Client | undefined;
+  /** A close is on its way. Requests of the session are dropped. */
+  closing = false;
+  /** This member has forgotten the session. */
+  gone = false;
+  /** How many of the session's proposals are not applied yet. */
+  inFlight = 0;
+  /** What the tree knows of the session; undefined until its creation has been applied. */
+  tree: TreeSession | undefined;
+  /** On the leader: the server by which the client last came. Only that server may write for the session. 0 while it is unknown. */
+  owner = 0;
+  /** The session lives on this member alone. */
+  local = false;
+  /** The session is local and on its way to become global. */
+  upgrading = false;
+
+  constructor(id: bigint, timeoutMs: number, heardMs: number) {
+    this.id = id;
+    this.high = Number(BigInt.asUintN(32, id >> 32n));
+    this.low = Number(BigInt.asUintN(32, id));
+    this.timeoutMs = timeoutMs;
+    this.heardMs = heardMs;
+  }
+}
+
+export type ClientState = "new" | "opening" | "open" | "closed";
+
+export class Client implements KeeperReader {
+  readonly transport: Transport;
+  /** When the connection was accepted: `openedMs` by the wall clock, for reports, and `acceptedMs` by the monotonic clock. */
+  readonly openedMs: number;
+  readonly acceptedMs: number;
+  identities: readonly Identity[];
+  session: ServerSession | undefined = undefined;
+  state: ClientState = "new";
+  /** The connect request had the readOnly byte, so the response must have it, too. */
+  speaksReadOnly = false;
+  /** The client accepts a server without a quorum. */
+  acceptsReadOnly = false;
+  /** Whose protocol the client speaks. Where Keeper's is offered, the first request tells (`keeper.ts`). */
+  dialect: "unknown" | "zookeeper" | "keeper";
+  /** The bits of `KeeperFeature` that it was offered. */
+  keeperFeatures = 0;
+  readonly out = new JuteWriter();
+  readonly waiting: Fifo<Proposal | Held> = new Fifo();
+  /** The steps of the first of them, while that is a read which is answered over several turns. */
+  longRead: Iterator<undefined, unknown> | undefined = undefined;
+  /** Bytes of the frames in `waiting`. */
+  heldBytes = 0;
+  /** A reply that is sent in pieces: the bytes that the transport has not been given yet, and everything that must follow them. */
+  readonly pieces = new Fifo<Buffer>();
+  pieceBytes = 0;
+  /** How many of these bytes may wait on top of what every client may leave unread. */
+  pieceBytesAllowed = 0;
+  /** How many bytes the client had not read when that was last noted. Long replies do not count. */
+  unreadBytes = 0;
+  /** A frame of the client was refused, and the client waits for room. */
+  stalled = false;
+  /** `out` has replies that no flush has taken yet. */
+  unflushed = false;
+
+  /** When the data that is read now arrived, and its round. `Arrivals` writes both; `arrivedMs` is 0 where nothing writes it. */
+  arrivedMs = 0;
+  round = 0;
+  received = 0;
+  sent = 0;
+  lastXid = -1;
+  lastZxidHigh = -1;
+  lastZxidLow = -1;
+  lastOpcode = 0;
+  lastResponseMs = 0;
+  lastLatencyMs = 0;
+  minLatencyMs = 0;
+  maxLatencyMs = 0;
+  latencies = 0;
+  latencySumMs = 0;
+
+  private readonly config: AuthConfig;
+  private readonly stats: Stats;
+  /** How many bytes of output may collect within a turn before they are handed on. */
+  private readonly outputBytesHeld: number;
+  private readonly onOutput: (client: Client) => void;
+
+  constructor(
+    transport: Transport,
+    openedMs: number,
+    acceptedMs: number,
+    config: AuthConfig & { readonly outputBytesPause: number; readonly clickhouseExtensions?: boolean },
+    stats: Stats,
+    onOutput: (client: Client) => void,
+  ) {
+    this.transport = transport;
+    this.openedMs = openedMs;
+    this.acceptedMs = acceptedMs;
+    this.identities = [{ scheme: "ip", id: transport.address }, ...(transport.identities ?? [])];
+    this.config = config;
+    this.dialect = config.clickhouseExtensions === true ? "unknown" : "zookeeper";
+    this.outputBytesHeld = config.outputBytesPause;
+    this.stats = stats;
+    this.onOutput = onOutput;
+  }
+
+  get sessionHigh(): number {
+    return this.session === undefined ? 0 : this.session.high;
+  }
+
+  get sessionLow(): number {
+    return this.session === undefined ? 0 : this.session.low;
+  }
+
+  get treeSession(): TreeSession | undefined {
+    return this.session?.tree;
+  }
+
+  /** Writes a reply that has a header and no body. */
+  replyHeader(xid: number, zxidHigh: number, zxidLow: number, code: number): void {
+    const { out } = this;
+    out.int(16);
+    out.int(xid);
+    out.longParts(zxidHigh, zxidLow);
+    out.int(code);
+    this.stats.responded(20);
+    this.wrote();
+  }
+
+  notify(type: number, path: string, epoch: number, counter: number, acl: AclList): void {
+    if (this.state !== "open" || !permits(acl, Permission.READ, this.identities, this.config, path)) return;
+    this.event(type, path, epoch, counter);
+  }
+
+  notifyNow(type: number, path: string): void {
+    if (this.state !== "open") return;
+    this.event(type, path, -1, -1);
+  }
+
+  /** Counts a frame and asks for a flush. It asks once per turn, and again when much output has collected within the turn. */
+  wrote(): void {
+    this.sent++;
+    this.stats.packetsSent++;
+    if (this.unflushed && this.out.position <= this.outputBytesHeld) return;
+    this.unflushed = true;
+    this.onOutput(this);
+  }
+
+  flush(): void {
+    this.unflushed = false;
+    if (this.state === "closed") this.out.reset();
+    else if (this.out.position === 0) return;
+    else if (this.pieces.length > 0) this.queue(this.out.take());
+    else if (this.transport.write(this.out.take())) this.out.reuse();
+  }
+
+  /** Queues bytes that must be sent behind the waiting pieces. */
+  queue(bytes: Buffer): void {
+    this.pieces.push(bytes);
+    this.pieceBytes += bytes.length;
+  }
+
+  /** How many requests are not yet answered. */
+  get queued(): number {
+    return this.waiting.length;
+  }
+
+  answered(opcode: number, xid: number, zxidHigh: number, zxidLow: number, nowMs: number, latencyMs: number): void {
+    this.lastOpcode = opcode;
+    if (xid >= 0) this.lastXid = xid;
+    this.lastZxidHigh = zxidHigh;
+    this.lastZxidLow = zxidLow;
+    this.lastResponseMs = nowMs;
+    this.lastLatencyMs = latencyMs;
+    if (this.latencies === 0 || latencyMs < this.minLatencyMs) this.minLatencyMs = latencyMs;
+    if (latencyMs > this.maxLatencyMs) this.maxLatencyMs = latencyMs;
+    this.latencies++;
+    this.latencySumMs += latencyMs;
+  }
+
+  resetCounters(): void {
+    this.received = 0;
+    this.sent = 0;
+    this.lastXid = -1;
+    this.lastZxidHigh = -1;
+    this.lastZxidLow = -1;
+    this.lastOpcode = 0;
+    this.lastResponseMs = 0;
+    this.lastLatencyMs = 0;
+    this.minLatencyMs = 0;
+    this.maxLatencyMs = 0;
+    this.latencies = 0;
+    this.latencySumMs = 0;
+  }
+
+  private event(type: number, path: string, high: number, low: number): void {
+    const { out } = this;
+    const frame = out.beginFrame();
+    out.int(Xid.notification);
+    out.longParts(high, low);
+    out.int(ErrorCode.OK);
+    out.int(type);
+    out.int(KeeperState.SyncConnected);
+    out.string(path);
+    out.endFrame(frame);
+    this.stats.notified(out.position - frame);
+    this.wrote();
+  }
+}

@@ -1,0 +1,310 @@
+/**
+ * The connections of clients, and when each client may send more. **Invariant**: a client whose frame was refused is in `stalled` until its
+ * transport has been resumed. {@link Connections.unstall} must be called whenever something that held clients back has ended.
+ */
+import type { Tree } from "@rookery/tree";
+import type { Logger } from "../../logger.ts";
+import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
+import type { Bounds } from "../base/bounds.ts";
+import type { LongWork } from "../base/long-work.ts";
+import type { Runtime, Transport } from "../base/ports.ts";
+import type { Stats } from "../base/stats.ts";
+import { Client, type ServerSession } from "./client.ts";
+import { Unread, unreadOf } from "./unread.ts";
+
+/** How long a turn may take, in milliseconds. After that, each client may send one more request before the others have theirs. */
+const TURN_MS = 10;
+/** How many bytes of a reply in pieces a transport is given in one turn, however much it takes. */
+const PIECES_PER_TURN = 8 << 20;
+/** How many steps' worth of watches are forgotten in a turn. The watches of the next clients that leave are forgotten over several turns. */
+const FORGOTTEN_AT_ONCE_STEPS = 10;
+/** How many connections are destroyed in one turn. Each takes the system some 30 µs. */
+const DESTROYED_AT_ONCE = 200;
+
+/** What connections need of their member. */
+export interface ConnectionsHost {
+  readonly options: ServerOptions;
+  readonly bounds: Bounds;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly stats: Stats;
+  readonly tree: Tree;
+  readonly longWork: LongWork;
+  /** When the turn began, by the monotonic clock. */
+  readonly nowMs: number;
+  beginTurn(): void;
+  endTurn(): void;
+  /** More requests are on their way through the log than this member wants. Clients with a request on its way must wait. */
+  crowded(): boolean;
+  /** More has changed than the state commits keep up with. Every client must wait. */
+  overfull(): boolean;
+  /** The connection that held this session has ended. */
+  sessionLeft(session: ServerSession): void;
+}
+
+export class Connections {
+  readonly clients = new Set<Client>();
+  private readonly host: ConnectionsHost;
+  private readonly unflushed: Client[] = [];
+  private stalled: Client[] = [];
+  private unstallDeferred = false;
+  /** `turnRequests` counts requests, so that the clock is read only now and then. `turnSpent` says that this turn's time is used up. */
+  private turnRequests = 0;
+  private turnSpent = false;
+  /** Bytes of all clients' frames that wait. */
+  private heldBytes = 0;
+  private readonly unreadByAll: Unread;
+  /** Clients with pieces that wait to be sent. */
+  private readonly sending = new Set<Client>();
+  /** How many watches were forgotten in this turn. */
+  private forgotten = 0;
+
+  constructor(host: ConnectionsHost) {
+    this.host = host;
+    this.unreadByAll = new Unread(host);
+  }
+
+  accept(transport: Transport): Client {
+    const { runtime, options, stats } = this.host;
+    const client = new Client(transport, runtime.wallMs(), runtime.monotonicMs(), options, stats, this.onOutput);
+    this.clients.add(client);
+    return client;
+  }
+
+  /** The connection has ended, whoever closed it. The session lives on. */
+  closed(client: Client): void {
+    if (client.state === "closed") return;
+    client.state = "closed";
+    this.clients.delete(client);
+    this.forgetWatches(client);
+    client.pieces.clear();
+    client.pieceBytes = 0;
+    this.unreadByAll.note(client, 0);
+    this.sending.delete(client);
+    client.waiting.clear();
+    this.held(client, -client.heldBytes);
+    const { session } = client;
+    if (session?.client !== client) return;
+    session.client = undefined;
+    this.host.sessionLeft(session);
+  }
+
+  private forgetWatches(client: Client): void {
+    const { longWork, bounds, tree } = this.host;
+    const count = tree.watches.countOf(client);
+    if (count === 0) return;
+    this.forgotten += count;
+    if (this.forgotten <= FORGOTTEN_AT_ONCE_STEPS * bounds.step) tree.watches.forget(client);
+    else longWork.start("keep", tree.watches.forgetting(client), () => {});
+  }
+
+  drop(client: Client, reason: string): void {
+    this.leave(client, reason);
+    client.transport.destroy();
+  }
+
+  /** Drops every client that has asked for a session. From now on none of them is answered. */
+  dropAll(reason: string): void {
+    const clients = [...this.clients].filter(({ state }) => state !== "new");
+    for (const client of clients) this.leave(client, reason);
+    this.destroyAll(clients);
+  }
+
+  private destroyAll(clients: readonly Client[]): void {
+    for (const { transport } of clients.slice(0, DESTROYED_AT_ONCE)) transport.destroy();
+    const rest = clients.slice(DESTROYED_AT_ONCE);
+    if (rest.length > 0) this.host.runtime.defer(() => this.destroyAll(rest));
+  }
+
+  private leave(client: Client, reason: string): void {
+    this.host.stats.connectionsDropped++;
+    this.host.logger.debug(
+      { address: client.transport.address, session: client.session?.id.toString(16), reason },
+      "connection closed",
+    );
+    this.closed(client);
+  }
+
+  /** Sends what is queued and then closes, so that the client gets its last reply. */
+  finish(client: Client): void {
+    if (client.state === "closed") return;
+    client.flush();
+    for (let piece = client.pieces.shift(); piece !== undefined; piece = client.pieces.shift())
+      client.transport.write(piece);
+    this.closed(client);
+    client.transport.end();
+  }
+
+  // ── Turns ──────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Begins the member's turn. Each client has its time again. */
+  beginTurn(): void {
+    this.turnSpent = false;
+    this.forgotten = 0;
+    this.clockMs = this.host.nowMs;
+  }
+
+  /** Sends every reply written since the last turn. */
+  endTurn(): void {
+    const { unflushed } = this;
+    for (let at = 0; at < unflushed.length; at++) {
+      this.flush(unflushed[at] as Client);
+    }
+    unflushed.length = 0;
+    this.turnSpent = false;
+    // A flush that the kernel takes whole makes room for stalled clients, and so does the end of a long turn. No event tells of either, so
+    // both are noticed here.
+    if (!this.unstallDeferred && this.stalled.some((client) => client.state === "closed" || this.canTake(client))) {
+      this.unstallDeferred = true;
+      this.host.runtime.defer(this.unstallInTurn);
+    }
+  }
+
+  flush(client: Client): void {
+    client.flush();
+    if (client.state === "closed") return;
+    const bytes = unreadOf(client);
+    if (bytes === client.unreadBytes || !this.unreadByAll.note(client, bytes)) return;
+    const culprit = this.unreadByAll.culprit(client, this.clients);
+    if (culprit !== undefined) this.drop(culprit, "does not read its replies");
+  }
+
+  // ── Replies in pieces ──────────────────────────────────────────────────────────────────────────────────────
+
+  /** Whether so many more bytes may wait to be sent in pieces, over all clients. */
+  hasRoomForPieces(bytes: number): boolean {
+    let waiting = bytes;
+    for (const { pieceBytes } of this.sending) waiting += pieceBytes;
+    return waiting <= (this.host.options.longReplyBytesMax ?? DEFAULT_OPTIONS.longReplyBytesMax);
+  }
+
+  /** Sends a reply that may be larger than what a client may leave unread. It goes out as fast as the client reads. */
+  sendPieces(client: Client, pieces: readonly Buffer[]): void {
+    client.flush();
+    const before = client.pieceBytes;
+    for (const piece of pieces) client.queue(piece);
+    client.pieceBytesAllowed += client.pieceBytes - before;
+    this.sending.add(client);
+    this.pump(client);
+  }
+
+  private pump(client: Client): void {
+    const { transport, pieces } = client;
+    const { outputBytesPause } = this.host.options;
+    let given = 0;
+    while (client.state !== "closed" && transport.pendingBytes() <= outputBytesPause && given < PIECES_PER_TURN) {
+      const piece = pieces.shift();
+      if (piece === undefined) break;
+      client.pieceBytes -= piece.length;
+      given += piece.length;
+      transport.write(piece);
+    }
+    if (pieces.length === 0) {
+      client.pieceBytesAllowed = 0;
+      this.sending.delete(client);
+      return;
+    }
+    // When the kernel has taken everything at once, no event says so. The rest goes on in a later turn.
+    if (transport.pendingBytes() <= outputBytesPause) this.host.runtime.defer(() => this.drained(client));
+  }
+
+  private readonly onOutput = (client: Client) => {
+    if (client.out.position > this.host.options.outputBytesPause) this.flush(client);
+    else this.unflushed.push(client);
+  };
+
+  /** Notes that the waiting frames of a client have so many more bytes. */
+  held(client: Client, bytes: number): void {
+    client.heldBytes += bytes;
+    this.heldBytes += bytes;
+  }
+
+  // ── Back-pressure ──────────────────────────────────────────────────────────────────────────────────────────
+
+  /** The monotonic time, as it was a few requests ago at most. */
+  clockMs = 0;
+
+  readClock(): number {
+    this.clockMs = this.host.runtime.monotonicMs();
+    return this.clockMs;
+  }
+
+  /** The last request may have taken long. The next {@link hasRoom} reads the clock. */
+  mayBeLate(): void {
+    this.turnRequests |= 3;
+  }
+
+  /** Whether more frames of this client may come. If not, the client is resumed when there is room. */
+  hasRoom(client: Client): boolean {
+    if (client.state === "closed") return false;
+    // The clock is read only every few requests. Some requests cost milliseconds, but most cost less than reading the clock.
+    if ((++this.turnRequests & 3) === 0) {
+      this.turnSpent = this.readClock() - this.host.nowMs > TURN_MS;
+    }
+    if (this.canTake(client)) return true;
+    if (!client.stalled) {
+      client.stalled = true;
+      this.stalled.push(client);
+    }
+    return false;
+  }
+
+  private canTake(client: Client): boolean {
+    if (this.turnSpent || this.host.overfull()) return false;
+    // A write behind a long read could not be applied before the read is answered, and all later writes would wait with it.
+    if (client.longRead !== undefined) return false;
+    const { waitingMax, heldBytesMax, allHeldBytesMax } = this.host.bounds;
+    const queued = client.waiting.length;
+    if (queued >= waitingMax || client.heldBytes > heldBytesMax) return false;
+    // A client with a request on its way waits for that request. The other clients must be able to begin.
+    if (queued > 0 && (this.heldBytes > allHeldBytesMax || this.host.crowded())) return false;
+    if (this.unreadByAll.isMuch && unreadOf(client) > 0) return false;
+    return this.unread(client) <= this.host.options.outputBytesPause;
+  }
+
+  /** How many bytes of replies the client has not taken. */
+  private unread(client: Client): number {
+    return client.out.position + client.pieceBytes + client.transport.pendingBytes();
+  }
+
+  /** The transport has sent its pending bytes. */
+  drained(client: Client): void {
+    this.unreadByAll.note(client, unreadOf(client));
+    if (client.pieces.length > 0) {
+      // A client that takes bytes is alive, though nothing that it sends is read meanwhile.
+      if (client.session !== undefined) client.session.heardMs = this.host.runtime.monotonicMs();
+      this.pump(client);
+    }
+    if (client.stalled) this.unstallInTurn();
+  }
+
+  /** Lets clients go on that were stalled by their own replies. The kernel has taken these in the meantime. */
+  private readonly unstallInTurn = () => {
+    this.unstallDeferred = false;
+    this.host.beginTurn();
+    this.unstall();
+    this.host.endTurn();
+  };
+
+  unstall(): void {
+    if (this.stalled.length === 0) return;
+    const { stalled } = this;
+    this.stalled = [];
+    let at = 0;
+    for (; at < stalled.length && !this.turnSpent; at++) {
+      const client = stalled[at] as Client;
+      client.stalled = false;
+      if (client.state !== "closed" && this.hasRoom(client)) client.transport.resume();
+    }
+    // Clients that had no time in this turn go before those that had some.
+    if (at < stalled.length) this.stalled = [...stalled.slice(at), ...this.stalled];
+  }
+
+  /** Counts stalled clients as heard. This member does not read them because of its own load, so their sessions must go on. */
+  hearStalled(): void {
+    for (const client of this.stalled) {
+      if (client.session !== undefined && this.unread(client) <= this.host.options.outputBytesPause)
+        client.session.heardMs = this.host.nowMs;
+    }
+  }
+}

@@ -1,0 +1,24 @@
+import { expect, it } from "vitest";
+import { ask, rig } from "../../../test/harness.ts";
+
+it("closes a client that means another ensemble, and no other", async () => {
+  const { connect, send, member } = await rig({ ensembleNames: ["orders", "orders-old"] });
+  const right = await connect();
+  right.take();
+  send(right, ask.auth(1, "ensemble", "orders-old"), ask.auth(2, "ensemble", ""));
+  expect(right.take()).toEqual([expect.stringMatching(/^1: .*err 0$/), expect.stringMatching(/^2: .*err 0$/)]);
+  const wrong = await connect();
+  wrong.take();
+  send(wrong, ask.auth(1, "ensemble", "payments"));
+  expect([wrong.closed, wrong.take()]).toEqual(["destroyed", []]);
+  const { ensembleAuthSuccesses, ensembleAuthFailures, ensembleAuthSkips } = member.stats;
+  expect([ensembleAuthSuccesses, ensembleAuthFailures, ensembleAuthSkips]).toEqual([1, 1, 1]);
+});
+
+it("is no scheme where the ensemble has no name", async () => {
+  const { connect, send } = await rig();
+  const client = await connect();
+  client.take();
+  send(client, ask.auth(1, "ensemble", "orders"));
+  expect(client.take()).toEqual([expect.stringMatching(/^1: .*err -115$/)]);
+});

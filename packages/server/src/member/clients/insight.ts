@@ -1,0 +1,182 @@
+/**
+ * Shows where the load comes from: which paths are read and written most, how many bytes are read and written below each top-level znode,
+ * and which requests took longest.
+ *
+ * **Invariant**: on the path of requests this costs a counter and a comparison. Of many requests, one in {@link ONE_IN} is looked at and
+ * counts for all of them. Of few requests, each is looked at.
+ */
+import { OpCode } from "@rookery/protocol/client";
+import type { Transaction } from "@rookery/tree";
+import { Summary } from "../base/stats.ts";
+
+const ONE_IN = 64;
+/** How many requests are all looked at after each call of {@link Insight.pass}. */
+const EXACT = 64;
+/** How many paths, top-level znodes and slow requests are kept. */
+const PATHS_MAX = 512;
+const NAMESPACES_MAX = 256;
+const SLOW_MAX = 32;
+/** A request that took less than this many milliseconds is never listed as slow. */
+const SLOW_MIN_MS = 1;
+/** How long a slow request is remembered at least, in milliseconds. The counts of all paths are halved after the same time. */
+const WINDOW_MS = 600_000;
+
+export interface PathLoad {
+  readonly path: string;
+  reads: number;
+  writes: number;
+}
+
+export interface SlowRequest {
+  /** When the request was answered, by the monotonic clock. */
+  readonly atMs: number;
+  readonly latencyMs: number;
+  readonly opcode: number;
+  readonly path: string | undefined;
+  readonly sessionHigh: number;
+  readonly sessionLow: number;
+}
+
+export class Insight {
+  /** By the first name in the path: the bytes of paths, data and Stats, as ZooKeeper counts them. */
+  readonly reads = new Map<string, Summary>();
+  readonly writes = new Map<string, Summary>();
+  /** A request that took at least this many milliseconds must be told to {@link slow}. */
+  slowMs = SLOW_MIN_MS;
+  /** How many requests the one that is looked at now stands for. */
+  private weight = 1;
+  private exact = EXACT;
+  private passed = 0;
+  private readonly paths = new Map<string, PathLoad>();
+  private slowest: SlowRequest[] = [];
+  private halvedMs = 0;
+
+  /** Whether to look at the request that is answered now. */
+  get looks(): boolean {
+    if (this.exact > 0) {
+      this.exact--;
+      this.weight = 1;
+      return true;
+    }
+    this.weight = ONE_IN;
+    return (++this.passed & (ONE_IN - 1)) === 0;
+  }
+
+  /** @param frame - The request's frame; @param replyBytes - The length of the reply's body. */
+  read(opcode: number, frame: Buffer, start: number, replyBytes: number): void {
+    const overhead = READ_OVERHEAD[opcode];
+    const path = overhead === undefined ? undefined : pathIn(frame, start);
+    if (path === undefined) return;
+    this.sum(this.reads, path, path.length + replyBytes + (overhead as number));
+    this.load(path).reads += this.weight;
+  }
+
+  wrote({ change }: Transaction): void {
+    if (change.type === "multi") for (const operation of change.operations) this.changed(operation);
+    else if (change.type === "closeSession") for (const path of change.paths) this.changed({ type: "delete", path });
+    else this.changed(change);
+  }
+
+  private changed(change: { readonly type: string; readonly path?: string; readonly data?: Uint8Array | null }): void {
+    const { path, type, data } = change;
+    if (path === undefined || (type !== "create" && type !== "delete" && type !== "setData")) return;
+    this.sum(this.writes, path, path.length + (data?.length ?? 0));
+    this.load(path).writes += this.weight;
+  }
+
+  private sum(sums: Map<string, Summary>, path: string, bytes: number): void {
+    const end = path.indexOf("/", 1);
+    const namespace = end < 0 ? path.slice(1) : path.slice(1, end);
+    if (namespace === "") return;
+    let summary = sums.get(namespace);
+    if (summary === undefined) {
+      if (sums.size >= NAMESPACES_MAX) return;
+      summary = new Summary();
+      sums.set(namespace, summary);
+    }
+    summary.add(bytes, this.weight);
+  }
+
+  /** A new path takes the place of the path with the lowest count, and begins with that count. So no hot path is missed. */
+  private load(path: string): PathLoad {
+    const known = this.paths.get(path);
+    if (known !== undefined) return known;
+    const fresh: PathLoad = { path, reads: 0, writes: 0 };
+    if (this.paths.size >= PATHS_MAX) {
+      let least: PathLoad | undefined;
+      for (const one of this.paths.values())
+        if (least === undefined || one.reads + one.writes < least.reads + least.writes) least = one;
+      if (least !== undefined) {
+        this.paths.delete(least.path);
+        fresh.reads = least.reads;
+        fresh.writes = least.writes;
+      }
+    }
+    this.paths.set(path, fresh);
+    return fresh;
+  }
+
+  /** Notes a request that took {@link slowMs} or longer. */
+  slow(request: SlowRequest): void {
+    this.slowest.push(request);
+    if (this.slowest.length <= SLOW_MAX) return;
+    this.slowest.sort((a, b) => b.latencyMs - a.latencyMs);
+    this.slowest.length = SLOW_MAX;
+    this.slowMs = Math.max(SLOW_MIN_MS, (this.slowest.at(-1) as SlowRequest).latencyMs);
+  }
+
+  /** Must be called now and then, because old requests and old counts lose their weight with time. */
+  pass(nowMs: number): void {
+    this.exact = EXACT;
+    if (nowMs - this.halvedMs < WINDOW_MS) return;
+    this.halvedMs = nowMs;
+    this.slowest = this.slowest.filter(({ atMs }) => nowMs - atMs < WINDOW_MS);
+    this.slowMs = SLOW_MIN_MS;
+    for (const load of this.paths.values()) {
+      load.reads = Math.floor(load.reads / 2);
+      load.writes = Math.floor(load.writes / 2);
+      if (load.reads + load.writes === 0) this.paths.delete(load.path);
+    }
+  }
+
+  /** The busiest paths first. */
+  hottest(): readonly PathLoad[] {
+    return [...this.paths.values()].sort((a, b) => b.reads + b.writes - a.reads - a.writes);
+  }
+
+  /** The slowest requests first. */
+  slowestRequests(): readonly SlowRequest[] {
+    return [...this.slowest].sort((a, b) => b.latencyMs - a.latencyMs);
+  }
+
+  /** The names of top-level znodes stay, as in ZooKeeper, so that no metric disappears. */
+  reset(): void {
+    for (const sums of [this.reads, this.writes]) for (const summary of sums.values()) summary.reset();
+    this.paths.clear();
+    this.slowest = [];
+    this.slowMs = SLOW_MIN_MS;
+  }
+}
+
+/**
+ * Reads that begin with a path, and how many bytes to add to the reply's body to get ZooKeeper's count. ZooKeeper leaves out the length in
+ * front of data or of a list, and counts a Stat for every read. Source: ZooKeeper 3.9, DataTree.updateReadStat.
+ */
+const READ_OVERHEAD: Readonly<Record<number, number>> = {
+  [OpCode.getData]: -4,
+  [OpCode.exists]: 0,
+  [OpCode.getChildren2]: -4,
+  [OpCode.getChildren]: 64,
+};
+
+/** Reads the path from a request's frame, where it stands behind xid and opcode. */
+export function pathIn(frame: Buffer, start: number): string | undefined {
+  if (frame.length < start + 12) return undefined;
+  const length = frame.readInt32BE(start + 8);
+  if (length <= 0 || start + 12 + length > frame.length) return undefined;
+  const path = frame.toString("utf8", start + 12, start + 12 + Math.min(length, PATH_BYTES_MAX));
+  return path.startsWith("/") ? path : undefined;
+}
+
+/** How many bytes of a longer path are kept, from its beginning. */
+const PATH_BYTES_MAX = 1024;

@@ -1,0 +1,85 @@
+/**
+ * Tells ClickHouse from other clients, where `clickhouseExtensions` is set. ClickHouse begins each connection by reading what its Keeper
+ * offers. A connection that begins in any other way speaks ZooKeeper's protocol to its end: the two differ in the answer to a multiRead.
+ *
+ * **Invariant**: what was offered to a connection holds as long as it lives, since connections end when another member leads.
+ */
+import {
+  isKeeperWrite,
+  JuteReader,
+  KEEPER_PATHS,
+  KeeperFeature,
+  KeeperOpCode,
+  keeperReadsOf,
+  keeperWritesOf,
+  kindOf,
+  kinOf,
+  OpCode,
+  ProtocolError,
+} from "@rookery/protocol/client";
+import type { PeerNetwork } from "../base/peers.ts";
+import type { Client } from "./client.ts";
+
+const READS = KeeperFeature.filteredList | KeeperFeature.multiRead;
+const WRITES = KeeperFeature.checkNotExists | KeeperFeature.createIfNotExists | KeeperFeature.removeRecursive;
+/** A release that knows this format can decide Keeper's writes. The ensemble need not use it: their entries are of the first format. */
+const WRITES_SINCE_FORMAT = 4;
+
+export interface KeeperHost {
+  readonly forwarding: { readonly leader: number } | undefined;
+}
+
+export class Keeper {
+  private readonly host: KeeperHost;
+  private readonly peers: PeerNetwork | undefined;
+  private readonly input = new JuteReader();
+
+  constructor(host: KeeperHost, peers: PeerNetwork | undefined) {
+    this.host = host;
+    this.peers = peers;
+  }
+
+  /** The opcode under which a request goes on. It is `OpCode.error` for an operation of Keeper's that this client may not use. */
+  opcodeOf(client: Client, sent: number, buffer: Buffer, start: number, end: number): number {
+    if (sent === OpCode.ping || kindOf(sent) === "identity") return sent;
+    const meant = meantBy(sent, this.input.reset(buffer, start + 8, end));
+    if (client.dialect === "unknown") {
+      client.dialect = meant === KeeperOpCode.features ? "keeper" : "zookeeper";
+      if (client.dialect === "keeper") client.keeperFeatures = this.leaderDecidesWrites ? READS | WRITES : READS;
+    }
+    if (client.dialect === "zookeeper" || sent < 0) return kinOf(sent) === sent ? sent : OpCode.error;
+    return isKeeperWrite(meant) && (client.keeperFeatures & WRITES) === 0 ? OpCode.error : meant;
+  }
+
+  private get leaderDecidesWrites(): boolean {
+    const { forwarding } = this.host;
+    if (forwarding === undefined || this.peers?.formatOf === undefined) return true;
+    return (this.peers.formatOf(forwarding.leader) ?? 0) >= WRITES_SINCE_FORMAT;
+  }
+}
+
+/** What ClickHouse means by a request. What ZooKeeper can say, too, goes ZooKeeper's way. */
+function meantBy(sent: number, input: JuteReader): number {
+  try {
+    switch (sent) {
+      case OpCode.getData: {
+        const path = input.string();
+        return path === KEEPER_PATHS.featureFlags || path === KEEPER_PATHS.apiVersion ? KeeperOpCode.features : sent;
+      }
+      case KeeperOpCode.filteredList:
+        return keeperReadsOf(sent, input)[0]?.children === "all" ? OpCode.getChildren2 : sent;
+      case OpCode.multi: {
+        const writes = keeperWritesOf(KeeperOpCode.multi, input);
+        return writes.some(({ opcode }) => isKeeperWrite(opcode)) ? KeeperOpCode.multi : sent;
+      }
+      case OpCode.multiRead:
+        return KeeperOpCode.multiRead;
+      default:
+        return sent;
+    }
+  } catch (error) {
+    // Whoever decodes the request next refuses it, in the client's turn.
+    if (error instanceof ProtocolError) return sent;
+    throw error;
+  }
+}

@@ -1,0 +1,390 @@
+/**
+ * Answers clients' requests, each in its turn: reads from the tree, writes from what was applied. **Invariant**: while a client waits for
+ * an answer, its later requests wait behind that one in `Client.waiting`.
+ */
+import type { Entry } from "@rookery/consensus";
+import {
+  ErrorCode,
+  isKeeperRead,
+  isKeeperWrite,
+  JuteReader,
+  JuteWriter,
+  KeeperOpCode,
+  kinOf,
+  OpCode,
+  ProtocolError,
+  Xid,
+} from "@rookery/protocol/client";
+import {
+  answerInTurns,
+  answerKeeperInTurns,
+  answerKeeperRead,
+  answerRead,
+  keeperResults,
+  LATER,
+  type LongAnswer,
+  type OperationResult,
+  type Transaction,
+  type Tree,
+  writeMultiHeader,
+  writeStat,
+} from "@rookery/tree";
+import type { ServerOptions } from "../../options.ts";
+import type { LongWork } from "../base/long-work.ts";
+import type { Stats } from "../base/stats.ts";
+import type { Client, Held, Proposal } from "./client.ts";
+import type { Connections } from "./connections.ts";
+import { type Insight, pathIn } from "./insight.ts";
+
+/** What replies need of their member. */
+export interface RepliesHost {
+  readonly options: ServerOptions;
+  readonly stats: Stats;
+  readonly tree: Tree;
+  readonly connections: Connections;
+  readonly longWork: LongWork;
+  readonly insight: Insight;
+  readonly nowMs: number;
+  /** Nobody may be answered yet. */
+  readonly overslept: boolean;
+}
+
+export class Replies {
+  private readonly host: RepliesHost;
+  private readonly input = new JuteReader();
+  private readonly scratch = new JuteWriter();
+  /** The records of Keeper's writes that are on their way. Their transactions do not say which operations were asked for. */
+  private readonly records = new WeakMap<Proposal, Buffer>();
+  /** Clients with reads that wait until a long transaction has been applied, or until this member knows whether it still leads. */
+  private readonly delayed = new Set<Client>();
+
+  constructor(host: RepliesHost) {
+    this.host = host;
+  }
+
+  // ── Reads ──────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Takes a read that has just come. Answers it now, or behind what its client waits for. */
+  take(client: Client, xid: number, opcode: number, buffer: Buffer, start: number, end: number): void {
+    const { tree, overslept } = this.host;
+    if (client.waiting.length === 0 && !overslept && (!tree.busy || opcode === OpCode.ping)) {
+      this.answer(client, xid, opcode, buffer, start, end, this.arrivalOf(client));
+      return;
+    }
+    this.hold(client, xid, opcode, buffer.subarray(start, end), true);
+    if (tree.busy || overslept) this.delayed.add(client);
+  }
+
+  /** Answers the reads that came while nobody could be answered. */
+  resume(): void {
+    const clients = [...this.delayed];
+    this.delayed.clear();
+    for (const client of clients) if (client.state !== "closed") this.answerWaiting(client);
+  }
+
+  /** Answers a read now, or begins to if that takes more than a turn. */
+  answer(
+    client: Client,
+    xid: number,
+    opcode: number,
+    buffer: Buffer,
+    start: number,
+    end: number,
+    receivedMs: number,
+  ): void {
+    const { out } = client;
+    const { epoch, counter } = this.host.tree.applied;
+    if (opcode === OpCode.ping) {
+      client.replyHeader(Xid.ping, epoch, counter, ErrorCode.OK);
+    } else if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
+      // The events come before the reply, which has no body.
+      const code = this.read(client, opcode, buffer, start, end, out);
+      if (code === LATER) {
+        this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
+        return;
+      }
+      client.replyHeader(xid, epoch, counter, code);
+    } else if (opcode === OpCode.multiRead) {
+      this.scratch.reset();
+      const code = this.read(client, opcode, buffer, start, end, this.scratch);
+      if (code === LATER) {
+        this.scratch.reset();
+        this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
+        return;
+      }
+      if (code !== ErrorCode.OK && this.scratch.position === 0) {
+        client.replyHeader(xid, epoch, counter, code);
+      } else {
+        const frame = this.beginReply(out, xid, epoch, counter, code);
+        out.raw(this.scratch.take());
+        out.endFrame(frame);
+        this.host.stats.responded(out.position - frame);
+        client.wrote();
+      }
+    } else {
+      const frame = this.beginReply(out, xid, epoch, counter, ErrorCode.OK);
+      const code = this.read(client, opcode, buffer, start, end, out);
+      if (code === LATER) {
+        out.position = frame;
+        this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
+        return;
+      }
+      if (code === ErrorCode.OK) {
+        out.endFrame(frame);
+        const bytes = out.position - frame;
+        this.host.stats.responded(bytes);
+        // This call may flush, and then the bytes are no longer in `out`.
+        client.wrote();
+        if (this.host.insight.looks) this.host.insight.read(opcode, buffer, start, bytes - 4 - HEADER_BYTES);
+        // A long reply took long to make. The latencies of the other clients would not show that without a new look at the clock.
+        if (bytes > LONG_BYTES) this.host.connections.readClock();
+      } else {
+        out.position = frame;
+        client.replyHeader(xid, epoch, counter, code);
+      }
+    }
+    this.answered(client, xid, opcode, receivedMs, buffer, start);
+  }
+
+  /** When a request that has just come could first have been read. */
+  private arrivalOf({ arrivedMs }: Client): number {
+    return arrivedMs === 0 ? this.host.nowMs : arrivedMs;
+  }
+
+  private answered(
+    client: Client,
+    xid: number,
+    opcode: number,
+    receivedMs: number,
+    frame: Buffer,
+    start: number,
+  ): void {
+    const { stats, nowMs, tree, insight, connections } = this.host;
+    const { epoch, counter } = tree.applied;
+    const latencyMs = connections.clockMs - receivedMs;
+    stats.latency.add(latencyMs);
+    if (latencyMs >= insight.slowMs && opcode !== OpCode.ping) {
+      const { sessionHigh, sessionLow } = client;
+      const kin = kinOf(opcode);
+      const path = kin === OpCode.multiRead || kin >= OpCode.setWatches ? undefined : pathIn(frame, start);
+      insight.slow({ atMs: nowMs, latencyMs, opcode, path, sessionHigh, sessionLow });
+    }
+    if (opcode !== OpCode.ping) stats.readLatency.add(latencyMs);
+    client.answered(opcode, xid, epoch, counter, nowMs, latencyMs);
+  }
+
+  /** Answers a request over several turns. The client's later requests wait behind it. */
+  private answerOverTurns(client: Client, xid: number, opcode: number, frame: Buffer, receivedMs: number): void {
+    const { tree, options, longWork } = this.host;
+    const held = heldOf(xid, opcode, receivedMs, frame, ErrorCode.OK, "applied", false, false);
+    this.host.connections.held(client, frame.length);
+    client.waiting.unshift(held);
+    const answering = isKeeperRead(opcode) ? answerKeeperInTurns : answerInTurns;
+    const steps = answering(opcode, frame.subarray(8), tree, client, options);
+    client.longRead = steps;
+    longWork.start(
+      "read",
+      steps,
+      (answer) => {
+        client.longRead = undefined;
+        client.waiting.shift();
+        this.host.connections.held(client, -frame.length);
+        this.replyInPieces(client, xid, answer);
+        this.host.connections.readClock();
+        this.answered(client, xid, opcode, receivedMs, frame, 0);
+        this.answerWaiting(client);
+      },
+      () => client.state !== "closed",
+    );
+  }
+
+  private replyInPieces(client: Client, xid: number, { code, pieces }: LongAnswer): void {
+    const { tree, connections, stats } = this.host;
+    const { epoch, counter } = tree.applied;
+    let bytes = HEADER_BYTES;
+    for (const { length } of pieces) bytes += length;
+    const isBare = code !== ErrorCode.OK && pieces.length === 0;
+    if (isBare || bytes > FRAME_BYTES_MAX || !connections.hasRoomForPieces(bytes)) {
+      client.replyHeader(xid, epoch, counter, code === ErrorCode.OK ? ErrorCode.THROTTLEDOP : code);
+      return;
+    }
+    const { out } = client;
+    out.int(bytes);
+    out.int(xid);
+    out.longParts(epoch, counter);
+    out.int(code);
+    connections.sendPieces(client, pieces);
+    stats.responded(bytes + 4);
+    client.wrote();
+  }
+
+  beginReply(out: JuteWriter, xid: number, epoch: number, counter: number, code: number): number {
+    const frame = out.beginFrame();
+    out.int(xid);
+    out.longParts(epoch, counter);
+    out.int(code);
+    return frame;
+  }
+
+  private read(client: Client, opcode: number, buffer: Buffer, start: number, end: number, out: JuteWriter): number {
+    this.input.reset(buffer, start + 8, end);
+    try {
+      if (isKeeperRead(opcode))
+        return answerKeeperRead(opcode, this.input, out, this.host.tree, client, this.host.options);
+      return answerRead(opcode, this.input, out, this.host.tree, client, this.host.options, true);
+    } catch (error) {
+      if (error instanceof ProtocolError) return ErrorCode.MARSHALLINGERROR;
+      throw error;
+    }
+  }
+
+  // ── What waits its turn ────────────────────────────────────────────────────────────────────────────────────
+
+  /** Queues a read or a sync that must wait for its turn. */
+  hold(client: Client, xid: number, opcode: number, frame: Buffer, ready: boolean): Held {
+    const held = heldOf(xid, opcode, this.arrivalOf(client), frame, ErrorCode.OK, "applied", false, ready);
+    this.host.connections.held(client, frame.length);
+    client.waiting.push(held);
+    return held;
+  }
+
+  /** Answers with a header alone, now or behind what is waiting. Then closes the connection if `closes` is set. */
+  answerLater(client: Client, xid: number, opcode: number, code: number, zxid: Held["zxid"], closes: boolean): void {
+    const held = heldOf(xid, opcode, this.host.nowMs, undefined, code, zxid, closes, true);
+    if (client.waiting.length === 0) this.answerHeld(client, held);
+    else client.waiting.push(held);
+  }
+
+  answerHeld(client: Client, held: Held): void {
+    if (held.frame !== undefined) {
+      this.host.connections.held(client, -held.frame.length);
+      this.answer(client, held.xid, held.opcode, held.frame, 0, held.frame.length, held.receivedMs);
+      return;
+    }
+    const { epoch, counter } = this.host.tree.applied;
+    if (held.zxid === "applied") client.replyHeader(held.xid, epoch, counter, held.code);
+    else if (held.zxid === "zero") client.replyHeader(held.xid, 0, 0, held.code);
+    else client.replyHeader(held.xid, -1, -1, held.code);
+    client.answered(held.opcode, held.xid, epoch, counter, this.host.nowMs, this.host.nowMs - held.receivedMs);
+    if (held.closes) this.host.connections.finish(client);
+  }
+
+  /**
+   * A client may ask for a sync and write right after it. The sync is answered when the write is about to be applied, if not before. The
+   * write was proposed after the sync was asked for, so everything committed before that is applied now. Reads between the two must not see
+   * the write.
+   * @returns False while one of those reads is answered over several turns. The write must wait, and so that read goes before others.
+   */
+  answerAhead(client: Client, proposal: Proposal): boolean {
+    const { waiting } = client;
+    for (let next = waiting.peek(); next !== undefined && next !== proposal && !next.isWrite; next = waiting.peek()) {
+      if (client.longRead !== undefined) {
+        this.host.longWork.hurry("read", client.longRead);
+        return false;
+      }
+      waiting.shift();
+      next.ready = true;
+      this.answerHeld(client, next);
+      if (client.state === "closed") break;
+    }
+    return true;
+  }
+
+  /** Answers the reads behind a write that has been applied, up to the next write. */
+  answerWaiting(client: Client): void {
+    if (this.host.tree.busy || this.host.overslept) {
+      this.delayed.add(client);
+      return;
+    }
+    const { waiting } = client;
+    for (let next = waiting.peek(); next !== undefined && !next.isWrite && next.ready; next = waiting.peek()) {
+      waiting.shift();
+      this.answerHeld(client, next);
+      // Reads that waited are answered together. Their replies must not pass the bound before the turn ends.
+      if (client.out.position > this.host.options.outputBytesPause) this.host.connections.flush(client);
+      if (client.state === "closed") return;
+    }
+  }
+
+  // ── Writes ─────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Must be called when one of Keeper's writes sets out. */
+  remember(proposal: Proposal, record: Buffer): void {
+    this.records.set(proposal, record);
+  }
+
+  reply(
+    client: Client,
+    { epoch, counter }: Entry,
+    proposal: Proposal,
+    { change }: Transaction,
+    results: OperationResult[] | undefined,
+  ): void {
+    const { xid, opcode } = proposal;
+    if (change.type === "failure") {
+      client.replyHeader(xid, epoch, counter, change.code);
+      return;
+    }
+    if (change.type === "delete" || change.type === "closeSession") {
+      client.replyHeader(xid, epoch, counter, ErrorCode.OK);
+      return;
+    }
+    const { out } = client;
+    const frame = this.beginReply(out, xid, epoch, counter, ErrorCode.OK);
+    if (change.type === "create") {
+      out.string(change.path);
+      if (opcode !== OpCode.create) writeStat(out, this.existing(change.path));
+    } else if (opcode === OpCode.reconfig && change.type === "setData") {
+      out.raw(this.existing(change.path).wire);
+    } else if (change.type === "setData" || change.type === "setAcl") {
+      writeStat(out, this.existing(change.path));
+    } else if (results !== undefined && isKeeperWrite(opcode)) {
+      const asked = keeperResults(opcode, this.records.get(proposal) as Buffer, results);
+      if (opcode === KeeperOpCode.multi) writeResults(out, asked);
+      else if (asked[0]?.path !== undefined) out.string(asked[0].path);
+    } else if (results !== undefined) {
+      writeResults(out, results);
+    }
+    out.endFrame(frame);
+    this.host.stats.responded(out.position - frame);
+    client.wrote();
+  }
+
+  private existing(path: string) {
+    const node = this.host.tree.find(path);
+    if (node === undefined) throw new Error(`${path} is gone right after it was written`);
+    return node;
+  }
+}
+
+/** A reply with more bytes than this takes long enough that it is timed by itself. */
+const LONG_BYTES = 16 << 10;
+/** The length of a reply's header: xid, zxid and code. */
+const HEADER_BYTES = 16;
+/** The largest number that the length field of a frame can hold. */
+const FRAME_BYTES_MAX = 2 ** 31 - 1;
+
+/** Makes everything that is held, so that all have one shape. */
+function heldOf(
+  xid: number,
+  opcode: number,
+  receivedMs: number,
+  frame: Buffer | undefined,
+  code: number,
+  zxid: Held["zxid"],
+  closes: boolean,
+  ready: boolean,
+): Held {
+  return { isWrite: false, xid, opcode, receivedMs, frame, code, zxid, closes, ready };
+}
+
+/** Source: specification §5.3. */
+function writeResults(out: JuteWriter, results: readonly OperationResult[]): void {
+  for (const { type, code, path, stat } of results) {
+    writeMultiHeader(out, type, false, code);
+    if (type === -1) out.int(code);
+    if (path !== undefined) out.string(path);
+    if (stat !== undefined) out.raw(stat);
+  }
+  writeMultiHeader(out, -1, true, -1);
+}

@@ -1,0 +1,90 @@
+import { OpCode } from "@rookery/protocol/client";
+import { describe, expect, it } from "vitest";
+import { ask, frame, type HandTransport, rig } from "../../../test/harness.ts";
+import type { ServerOptions } from "../../options.ts";
+
+const close = (xid: number) => frame(xid, OpCode.closeSession);
+
+/** One write is on its way and its flush does not end, so that everything else waits for its turn. */
+async function busy(options: Partial<ServerOptions>) {
+  const made = await rig({ throttledRequestsMax: 1, ...options });
+  const [writer, other] = [await made.connect(), await made.connect()];
+  made.engine.hold();
+  made.send(writer, ask.create(1, "/a"));
+  await made.runtime.settle();
+  for (const client of [writer, other]) client.take();
+  const { stats } = made.member;
+  return { ...made, writer, other, stats };
+}
+
+describe("a request that waits for its turn", () => {
+  it("is refused with THROTTLEDOP when it has waited longer than throttled_op_wait_time; a ping is not", async () => {
+    const { send, runtime, engine, other, stats } = await busy({ throttledOpWaitMs: 500 });
+    send(other, ask.get(1, "/"), ask.ping());
+    await runtime.advance(400);
+    send(other, ask.get(2, "/"));
+    await runtime.advance(200);
+    expect(other.take()).toEqual([]);
+    engine.release();
+    await runtime.advance(100);
+    expect(other.take().map(outcome)).toEqual(["1 -127", "-2 0", "2 0"]);
+    expect(stats).toMatchObject({ throttled: 1, throttleWaits: 3 });
+  });
+
+  it("is dropped with its connection when it has waited longer than its session lives", async () => {
+    const { send, runtime, engine, other, stats } = await busy({ staleByLatency: true });
+    send(other, ask.get(1, "/"));
+    await alive(runtime, send, other, 11_000);
+    expect([other.closed, other.take(), stats.staleDropped]).toEqual(["destroyed", [], 11]);
+    engine.release();
+    await runtime.settle();
+    expect(stats.stale).toBe(0);
+  });
+
+  it("is answered all the same, and counted, if request_throttle_drop_stale is off", async () => {
+    const { send, runtime, engine, other, stats } = await busy({ staleByLatency: true, dropStaleRequests: false });
+    send(other, ask.get(1, "/"));
+    await alive(runtime, send, other, 11_000);
+    engine.release();
+    await runtime.advance(1000);
+    expect([other.closed, other.take()[0]].join()).toMatch(/^,1: zxid \d+ err 0/);
+    expect(stats.staleDropped).toBe(0);
+    expect(stats.stale).toBeGreaterThan(0);
+  });
+
+  it("is never stale when it ends its session", async () => {
+    const { send, runtime, engine, other, stats } = await busy({ staleByLatency: true });
+    send(other, close(1));
+    // A session lives on to the end of the tick in which it expires.
+    await runtime.advance(10_100);
+    expect([other.closed, stats.staleDropped]).toEqual(["", 0]);
+    engine.release();
+    await runtime.settle();
+    expect(other.take().map(outcome)).toEqual(["1 0"]);
+  });
+
+  it("goes when its connection does, before it has its turn", async () => {
+    const { send, runtime, member, other, stats } = await busy({});
+    send(other, ask.get(1, "/"), ask.get(2, "/"));
+    member.closed(other.client);
+    await runtime.advance(1000);
+    expect(stats.staleDropped).toBe(2);
+  });
+});
+
+/** The client is heard meanwhile, so that its session does not end. */
+async function alive(
+  runtime: { advance(ms: number): Promise<void> },
+  send: (to: HandTransport, ...frames: Buffer[]) => boolean,
+  client: HandTransport,
+  ms: number,
+): Promise<void> {
+  for (let passed = 0; passed < ms; passed += 1000) {
+    await runtime.advance(1000);
+    if (client.closed === "") send(client, ask.ping());
+  }
+}
+
+function outcome(line: string): string {
+  return line.replace(/: zxid \d+ err (-?\d+).*/, " $1");
+}

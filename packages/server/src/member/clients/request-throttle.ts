@@ -1,0 +1,159 @@
+/**
+ * Holds requests back while too many are on their way, refuses requests that have waited too long, and closes connections whose large
+ * requests would take too much memory. A member has a throttle only if one of its settings is set. Source: ZooKeeper 3.9, RequestThrottler
+ * and ZooKeeperServer.
+ *
+ * **Invariant**: a client's requests keep their order. While one of them waits here, all later ones do.
+ */
+import { ErrorCode, OpCode } from "@rookery/protocol/client";
+import { Fifo } from "@rookery/protocol/internal";
+import type { SettledOptions } from "../../options.ts";
+import type { Stats } from "../base/stats.ts";
+import type { Client, Proposal } from "./client.ts";
+import type { Connections } from "./connections.ts";
+import type { Replies } from "./replies.ts";
+
+export type RequestThrottleOptions = Pick<
+  SettledOptions,
+  | "throttledRequestsMax"
+  | "dropStaleRequests"
+  | "staleByLatency"
+  | "staleByConnection"
+  | "throttledOpWaitMs"
+  | "largeRequestBytes"
+  | "largeRequestBytesMax"
+>;
+
+/** What the throttle needs of its member. */
+export interface RequestThrottleHost {
+  readonly stats: Stats;
+  readonly connections: Connections;
+  readonly nowMs: number;
+  /** How many requests of clients are on their way through the log. */
+  readonly inProcess: number;
+  /** Handles a request that the throttle has let pass. */
+  handle(client: Client, frame: Buffer, start: number, end: number): boolean;
+}
+
+interface Waiting {
+  readonly client: Client;
+  readonly frame: Buffer;
+  readonly sinceMs: number;
+}
+
+export class RequestThrottle {
+  private readonly options: RequestThrottleOptions;
+  private readonly host: RequestThrottleHost;
+  private readonly replies: Replies;
+  private readonly waiting = new Fifo<Waiting>();
+  /** How many requests of each client wait. */
+  private readonly held = new Map<Client, number>();
+  private readonly large = new Map<Proposal, number>();
+  private largeBytes = 0;
+
+  constructor(options: RequestThrottleOptions, host: RequestThrottleHost, replies: Replies) {
+    this.options = options;
+    this.host = host;
+    this.replies = replies;
+  }
+
+  static isWanted(options: RequestThrottleOptions): boolean {
+    return options.throttledRequestsMax > 0 || options.throttledOpWaitMs > 0 || options.largeRequestBytes > 0;
+  }
+
+  /** Like `Member.receive`, for a request of an open session. */
+  receive(client: Client, buffer: Buffer, start: number, end: number): boolean {
+    const { stats, connections, nowMs } = this.host;
+    const bytes = end - start;
+    const { largeRequestBytes, largeRequestBytesMax } = this.options;
+    if (largeRequestBytes > 0 && bytes > largeRequestBytes && this.largeBytes + bytes > largeRequestBytesMax) {
+      stats.largeRejected++;
+      connections.drop(client, "large requests hold more than largeRequestMaxBytes");
+      return false;
+    }
+    if (!this.isFull && !this.held.has(client)) return this.pass(client, buffer, start, end, client.arrivedMs || nowMs);
+    stats.throttleWaits++;
+    this.held.set(client, (this.held.get(client) ?? 0) + 1);
+    this.waiting.push({ client, frame: buffer.subarray(start, end), sinceMs: nowMs });
+    connections.held(client, bytes);
+    return connections.hasRoom(client);
+  }
+
+  private get isFull(): boolean {
+    const { throttledRequestsMax } = this.options;
+    return throttledRequestsMax > 0 && this.host.inProcess >= throttledRequestsMax;
+  }
+
+  /** Lets waiting requests pass. Must be called when requests have been answered, and when time has gone on. */
+  release(): void {
+    for (let next = this.waiting.peek(); next !== undefined; next = this.waiting.peek()) {
+      const { client, frame, sinceMs } = next;
+      const isStale = this.isStale(next);
+      if (!isStale && this.isFull) return;
+      this.waiting.shift();
+      const left = (this.held.get(client) ?? 1) - 1;
+      if (left === 0) this.held.delete(client);
+      else this.held.set(client, left);
+      if (client.state === "closed") {
+        this.host.stats.staleDropped++;
+        continue;
+      }
+      this.host.connections.held(client, -frame.length);
+      this.host.stats.throttleQueueTime.add(this.host.nowMs - sinceMs);
+      if (isStale && this.options.dropStaleRequests) {
+        this.host.stats.staleDropped++;
+        this.host.connections.drop(client, "its request has waited longer than its session lives");
+        continue;
+      }
+      if (isStale) this.host.stats.stale++;
+      this.pass(client, frame, 0, frame.length, sinceMs);
+    }
+  }
+
+  /** Whether the client is gone, or will have given up before its request is answered. The end of a session is never too late. */
+  private isStale({ client, frame, sinceMs }: Waiting): boolean {
+    if (client.state === "closed") return this.options.staleByConnection;
+    if (frame.length >= 8 && frame.readInt32BE(4) === OpCode.closeSession) return false;
+    return this.options.staleByLatency && this.host.nowMs - sinceMs > (client.session?.timeoutMs ?? 0);
+  }
+
+  private pass(client: Client, frame: Buffer, start: number, end: number, sinceMs: number): boolean {
+    const { throttledOpWaitMs } = this.options;
+    const { connections, stats } = this.host;
+    if (throttledOpWaitMs > 0 && connections.clockMs - sinceMs > throttledOpWaitMs && end - start >= 8) {
+      const opcode = frame.readInt32BE(start + 4);
+      if (
+        opcode !== OpCode.ping &&
+        opcode !== OpCode.closeSession &&
+        opcode !== OpCode.auth &&
+        opcode !== OpCode.sasl
+      ) {
+        stats.throttled++;
+        this.replies.answerLater(client, frame.readInt32BE(start), opcode, ErrorCode.THROTTLEDOP, "applied", false);
+        return connections.hasRoom(client);
+      }
+    }
+    return this.host.handle(client, frame, start, end);
+  }
+
+  /** A write has begun its way through the log. */
+  began(proposal: Proposal, bytes: number): void {
+    const { largeRequestBytes } = this.options;
+    if (largeRequestBytes <= 0 || bytes <= largeRequestBytes) return;
+    this.large.set(proposal, bytes);
+    this.largeBytes += bytes;
+  }
+
+  ended(proposal: Proposal): void {
+    const bytes = this.large.size === 0 ? undefined : this.large.get(proposal);
+    if (bytes === undefined) return;
+    this.large.delete(proposal);
+    this.largeBytes -= bytes;
+  }
+
+  /** Nothing is on its way any more. */
+  clear(): void {
+    this.large.clear();
+    this.largeBytes = 0;
+  }
+}

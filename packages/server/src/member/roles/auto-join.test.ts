@@ -1,0 +1,84 @@
+import { describe, expect, it } from "vitest";
+import { Cluster, requests } from "../../../test/cluster.ts";
+
+const AWAY_MS = 20_000;
+const SETTINGS = { options: { autoJoin: true, autoLeaveMs: AWAY_MS } };
+
+const sidsOf = (cluster: Cluster) => cluster.member(cluster.leader).membership.ensemble?.members.map(({ sid }) => sid);
+
+describe("a server that the ensemble does not name", () => {
+  it("joins by itself as a voter, leaves when it is away for long, and comes back", async () => {
+    const cluster = await Cluster.start(SETTINGS);
+    const client = await cluster.open(cluster.leader);
+    for (const sid of [4, 5]) {
+      await cluster.add(sid, [1, 2, 3]);
+      await cluster.until(() => sidsOf(cluster)?.includes(sid) === true);
+    }
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4, 5]);
+    // They vote: two of five may go.
+    const members = cluster.member(5).options.ensemble?.members ?? [];
+    const [one = 0] = cluster.followers.filter((sid) => sid < 4);
+    cluster.crash(one);
+    cluster.crash(5);
+    const [answer] = await cluster.ask(client, requests.create(1, "/n"));
+    expect(answer).toBe("1: /n");
+    await cluster.advance(AWAY_MS / 2);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4, 5]);
+    await cluster.until(() => sidsOf(cluster)?.length === 4);
+    await cluster.advance(2 * AWAY_MS);
+    // Those that the settings name stay.
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4]);
+    await cluster.restart(5, { members });
+    await cluster.until(() => sidsOf(cluster)?.length === 5);
+  });
+
+  it("stays out when a client has removed it", async () => {
+    const cluster = await withFourth();
+    await cluster.ask(await cluster.open(cluster.leader), requests.reconfig(1, { leaving: "4" }));
+    await cluster.advance(5000);
+    await cluster.add(5, [1, 2, 3]);
+    await cluster.advance(10_000);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 5]);
+  });
+
+  it("has time to start when a client adds it again", async () => {
+    const cluster = await withFourth();
+    cluster.crash(4);
+    await cluster.until(() => sidsOf(cluster)?.length === 3);
+    await cluster.advance(5000);
+    await cluster.ask(
+      await cluster.open(cluster.leader),
+      requests.reconfig(1, { joining: "server.4=four:2888:3888;2181" }),
+    );
+    await cluster.advance(AWAY_MS / 2);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4]);
+  });
+
+  it("has no vote unless a setting allows that", async () => {
+    const cluster = await Cluster.start({ options: { reconfigEnabled: true } });
+    await cluster.add(4, [1, 2, 3]);
+    await cluster.until(() => cluster.serves(4));
+    await cluster.advance(10_000);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3]);
+  });
+
+  it("comes back although the time away seemed short to it, as after a pause", async () => {
+    const cluster = await withFourth();
+    Object.assign(cluster.member(4).options, { autoLeaveMs: 100 * AWAY_MS });
+    cluster.isolate(4);
+    await cluster.until(() => sidsOf(cluster)?.length === 3);
+    cluster.heal();
+    await cluster.untilAllServe();
+    await cluster.advance(5000);
+    expect(sidsOf(cluster)).toEqual([1, 2, 3, 4]);
+  });
+});
+
+/** Three servers, and one that knows that it has joined them. */
+async function withFourth(): Promise<Cluster> {
+  const cluster = await Cluster.start({ options: { ...SETTINGS.options, reconfigEnabled: true, skipAcl: true } });
+  await cluster.add(4, [1, 2, 3]);
+  await cluster.until(() => sidsOf(cluster)?.length === 4);
+  await cluster.advance(5000);
+  return cluster;
+}

@@ -1,0 +1,115 @@
+/**
+ * Servers that come and go by themselves, if `autoJoin` is set. A server that the ensemble does not name follows the leader, and then asks it to
+ * be added. The leader takes it out again when it has been away for long. The servers that the leader's own settings name always stay: an
+ * ensemble that lost most of its servers for an hour must find them again.
+ */
+import { ErrorCode, JuteWriter, OpCode, reconfigRequest } from "@rookery/protocol/client";
+import { linesOf } from "../../ensemble/ensemble-text.ts";
+import type { Logger } from "../../logger.ts";
+import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
+import { proposalOf } from "../clients/client.ts";
+import type { Membership } from "../state/membership.ts";
+import type { Replication } from "../state/replication.ts";
+import type { Forwarding } from "./forwarding.ts";
+import type { Leading } from "./leading.ts";
+
+/** How long until a request or a look is repeated, in milliseconds. */
+const LOOK_MS = 1000;
+
+export interface AutoJoinHost {
+  readonly options: ServerOptions;
+  readonly logger: Logger;
+  readonly membership: Membership;
+  readonly replication: Replication;
+  readonly leading: Leading | undefined;
+  readonly forwarding: Forwarding | undefined;
+  readonly isBehind: boolean;
+  readonly leaderlessSinceMs: number;
+  readonly nowMs: number;
+}
+
+export class AutoJoin {
+  private readonly host: AutoJoinHost;
+  private lookedMs = 0;
+  /** The leader has said that this server is a member. It is asked again only when it may have taken this server out. */
+  private isMember = false;
+  /** Whether the members included this server at the last look. */
+  private wasNamed = true;
+  /** Since when this leader has not heard the servers that may be taken out. */
+  private readonly awaySince = new Map<number, number>();
+
+  constructor(host: AutoJoinHost) {
+    this.host = host;
+  }
+
+  private get leaveMs(): number {
+    return this.host.options.autoLeaveMs ?? DEFAULT_OPTIONS.autoLeaveMs;
+  }
+
+  /** Must be called now and then. */
+  look(): void {
+    const { options, leading, forwarding, isBehind, leaderlessSinceMs, nowMs } = this.host;
+    if (options.autoJoin !== true || options.ensemble === undefined || nowMs - this.lookedMs < LOOK_MS) return;
+    this.lookedMs = nowMs;
+    this.noteRemoval(options.ensemble.sid);
+    if (leading !== undefined) {
+      this.removeAbsent(leading);
+      return;
+    }
+    this.awaySince.clear();
+    if (forwarding === undefined) this.isMember &&= nowMs - leaderlessSinceMs < this.leaveMs;
+    else if (!this.isMember && !isBehind) this.ask(forwarding);
+  }
+
+  /** A server that was paused has not seen the time pass, and learns from the log that it is out. Whom a client has removed stays out. */
+  private noteRemoval(self: number): void {
+    const { membership } = this.host;
+    const isNamed = membership.ensemble?.members.some(({ sid }) => sid === self) === true;
+    if (this.wasNamed && !isNamed && !membership.isChangedByClient) this.isMember = false;
+    this.wasNamed = isNamed;
+  }
+
+  private ask(forwarding: Forwarding): void {
+    const { ensemble, clientPort } = this.host.options;
+    const own = ensemble?.members.find(({ sid }) => sid === ensemble.sid);
+    if (own === undefined) return;
+    const [line = ""] = linesOf([{ ...own, clientPort: own.clientPort ?? clientPort }]).split("\n");
+    const out = new JuteWriter();
+    reconfigRequest.encode(out, { joiningServers: line, leavingServers: null, newMembers: null, curConfigId: -1n });
+    const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, this.host.nowMs);
+    forwarding.write(proposal, NO_SESSION, [], Buffer.from(out.take()));
+  }
+
+  /** The leader has answered the request. */
+  answered(code: number): void {
+    this.isMember = code === ErrorCode.NODEEXISTS;
+  }
+
+  private removeAbsent(leading: Leading): void {
+    const { options, membership, replication, logger, nowMs } = this.host;
+    const { learners } = replication.core;
+    const members = membership.ensemble?.members ?? [];
+    // Who is added again has the whole time again.
+    for (const sid of this.awaySince.keys())
+      if (!members.some((member) => member.sid === sid)) this.awaySince.delete(sid);
+    for (const { sid } of members) {
+      const stays = options.ensemble?.members.some((member) => member.sid === sid) ?? true;
+      if (stays || learners.get(sid)?.active === true) {
+        this.awaySince.delete(sid);
+        continue;
+      }
+      const sinceMs = this.awaySince.get(sid) ?? nowMs;
+      this.awaySince.set(sid, sinceMs);
+      if (nowMs - sinceMs < this.leaveMs || leading.changeMembers({ leavingServers: `${sid}` }) !== ErrorCode.OK)
+        continue;
+      logger.info(
+        { server: sid, awayMs: nowMs - sinceMs },
+        "a server is taken out that has been away for long (autoLeave)",
+      );
+      return;
+    }
+  }
+}
+
+/** A server that asks by itself has no session. */
+const NO_SESSION = { high: 0, low: 0 };

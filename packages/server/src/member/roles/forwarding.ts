@@ -1,0 +1,207 @@
+/**
+ * The work of every member but the leader with requests that only the leader can decide. The member forwards these requests in batches,
+ * asks the leader about sessions that come back, and tells it which sessions it has heard.
+ */
+
+import { Fifo } from "@rookery/protocol/internal";
+import type { ForwardedRequest, PeerMessage } from "@rookery/protocol/peer";
+import type { Identity } from "@rookery/tree";
+import type { Bounds } from "../base/bounds.ts";
+import { encodeIdentities } from "../base/identities.ts";
+import type { Client, Proposal, ServerSession } from "../clients/client.ts";
+
+export interface ForwardingHost {
+  readonly inFlight: Fifo<Proposal>;
+  readonly clients: ReadonlySet<Client>;
+  /** Sessions whose connection has ended since the last {@link Forwarding.touch}. */
+  readonly left: ServerSession[];
+  readonly nowMs: number;
+  readonly bounds: Pick<Bounds, "forwardedBytesMax">;
+  send(to: number, message: PeerMessage): void;
+  /** A number for a question. No number is given twice in the life of the process. */
+  nextQuestion(): number;
+  /** The leader does not take the request; `code` says why. */
+  refused(proposal: Proposal, code: number): void;
+}
+
+/** How many requests, and how many bytes of them, go into one message. */
+const BATCH_MAX = 1024;
+const BATCH_BYTES_MAX = 1 << 20;
+
+/** How long an answer to a question is awaited, in milliseconds. After that, the client will ask anew. */
+const ANSWER_MS = 2000;
+
+/** Gets whether a session lives, or undefined if the leader does not say. */
+type Answer = (valid: boolean | undefined) => void;
+
+export class Forwarding {
+  readonly leader: number;
+  private readonly host: ForwardingHost;
+  private requests: ForwardedRequest[] = [];
+  private identities: Uint8Array[] = [];
+  private bytes = 0;
+  /**
+   * The number of the first request in `requests`, and the number of the first request without an answer. Numbers go on from one leader to
+   * the next.
+   */
+  private first: number;
+  private answered: number;
+  /** Requests that were sent, or are about to be, and have no log index yet. */
+  private readonly waiting = new Fifo<Proposal>();
+  private readonly waitingSizes = new Fifo<number>();
+  pendingBytes = 0;
+  /** The part of them that was sent. */
+  private sentBytes = 0;
+  /** Messages that wait until the leader has answered more of what was sent, each with the bytes of its requests. */
+  private readonly held = new Fifo<{ readonly message: PeerMessage; readonly bytes: number }>();
+  /** Questions without an answer, in the order in which they were asked. */
+  private readonly questions = new Map<number, { readonly done: Answer; readonly askedMs: number }>();
+  private touchedMs: number;
+
+  constructor(host: ForwardingHost, leader: number, first: number) {
+    this.host = host;
+    this.leader = leader;
+    this.first = first;
+    this.answered = first;
+    this.touchedMs = host.nowMs;
+  }
+
+  /** @param body - The request's record, without xid and opcode. */
+  write(
+    proposal: Proposal,
+    session: Pick<ServerSession, "high" | "low">,
+    identities: readonly Identity[],
+    body: Uint8Array,
+  ): void {
+    if (this.requests.length >= BATCH_MAX || this.bytes + body.length > BATCH_BYTES_MAX) this.flush();
+    const encoded = encodeIdentities(identities);
+    let identity = this.identities.indexOf(encoded);
+    if (identity < 0) identity = this.identities.push(encoded) - 1;
+    const { xid, opcode } = proposal;
+    this.requests.push({ sessionHigh: session.high, sessionLow: session.low, xid, opcode, identity, body });
+    this.bytes += body.length;
+    this.waiting.push(proposal);
+    this.waitingSizes.push(body.length);
+    this.pendingBytes += body.length;
+  }
+
+  /** Sends the requests that this turn has brought. */
+  flush(): void {
+    if (this.requests.length === 0) return;
+    const { first, requests, identities, bytes } = this;
+    this.first += requests.length;
+    this.requests = [];
+    this.identities = [];
+    this.bytes = 0;
+    this.say({ type: "forward", first, requests, identities }, bytes);
+  }
+
+  /**
+   * Sends a message behind all earlier ones, or holds it. The connection to the leader may be slower than the clients' connections are. If
+   * too much waited in it, it would be given up.
+   */
+  private say(message: PeerMessage, bytes: number): void {
+    if (this.held.length > 0 || this.isFull) {
+      this.held.push({ message, bytes });
+      return;
+    }
+    this.sentBytes += bytes;
+    this.host.send(this.leader, message);
+  }
+
+  private get isFull(): boolean {
+    return this.sentBytes > this.host.bounds.forwardedBytesMax;
+  }
+
+  private sayHeld(): void {
+    while (!this.isFull) {
+      const next = this.held.shift();
+      if (next === undefined) return;
+      const { message, bytes } = next;
+      // Nobody waits for the answer any more. The client may have taken its session to another server, which the question would undo.
+      if (message.type === "revalidate" && !this.questions.has(message.id)) continue;
+      this.sentBytes += bytes;
+      this.host.send(this.leader, message);
+    }
+  }
+
+  /** The number of the next request. No request has had it. */
+  get next(): number {
+    return this.first + this.requests.length;
+  }
+
+  /** How many requests the leader has not given a log index yet. */
+  get pending(): number {
+    return this.waiting.length;
+  }
+
+  /**
+   * The leader has given the requests their log indexes, in order. Returns false when answers before these are missing, because those are
+   * lost.
+   */
+  replied(first: number, indexes: readonly number[], codes: readonly number[]): boolean {
+    // The answer is to requests from an earlier time as a follower. Their clients are gone.
+    if (first < this.answered) return true;
+    if (first > this.answered || indexes.length > this.waiting.length) return false;
+    this.answered += indexes.length;
+    let refusals = 0;
+    for (const index of indexes) {
+      const proposal = this.waiting.shift() as Proposal;
+      const bytes = this.waitingSizes.shift() as number;
+      this.pendingBytes -= bytes;
+      this.sentBytes -= bytes;
+      if (index > 0) {
+        proposal.index = index;
+        this.host.inFlight.push(proposal);
+      } else {
+        this.host.refused(proposal, codes[refusals++] ?? 0);
+      }
+    }
+    this.sayHeld();
+    return true;
+  }
+
+  /** Asks whether the session lives. If so, this member may write for it from now on. `done` is not called if the leader goes. */
+  revalidate(session: Pick<ServerSession, "high" | "low">, timeoutMs: number, done: Answer): void {
+    const id = this.host.nextQuestion();
+    this.questions.set(id, { done, askedMs: this.host.nowMs });
+    // The question must come behind the session's own earlier requests, if it had any here.
+    this.flush();
+    this.say({ type: "revalidate", id, sessionHigh: session.high, sessionLow: session.low, timeoutMs }, 0);
+  }
+
+  revalidated(id: number, valid: boolean): void {
+    const question = this.questions.get(id);
+    this.questions.delete(id);
+    question?.done(valid);
+  }
+
+  /** Gives up questions that were asked too long ago. */
+  giveUp(): void {
+    for (const [id, { done, askedMs }] of this.questions) {
+      if (this.host.nowMs - askedMs < ANSWER_MS) return;
+      this.questions.delete(id);
+      done(undefined);
+    }
+  }
+
+  /** Tells the leader which sessions this member has heard since the last time. */
+  touch(): void {
+    const since = this.touchedMs;
+    this.touchedMs = this.host.nowMs;
+    const heard: ServerSession[] = [];
+    for (const { state, session } of this.host.clients) {
+      if (state === "open" && session !== undefined && !session.local && session.heardMs >= since) heard.push(session);
+    }
+    for (const session of this.host.left.splice(0)) if (session.heardMs >= since) heard.push(session);
+    for (let at = 0; at < heard.length; at += TOUCHES_MAX) {
+      const some = heard.slice(at, at + TOUCHES_MAX);
+      const sessions = Buffer.allocUnsafe(8 * some.length);
+      for (const [i, { id }] of some.entries()) sessions.writeBigInt64BE(id, 8 * i);
+      this.host.send(this.leader, { type: "touch", sessions });
+    }
+  }
+}
+
+/** How many sessions go into one message. */
+const TOUCHES_MAX = 16_384;

@@ -1,0 +1,616 @@
+/**
+ * The work that only the leader does. It decides requests, both those of its own clients and those that other members forward, and proposes
+ * the results. It owns the expiry of sessions, and decides which server may write for each session (§12 of the consensus design).
+ */
+import {
+  ErrorCode,
+  isKeeperWrite,
+  type JuteReader,
+  OpCode,
+  JuteReader as Reader,
+  type ReconfigRequest,
+} from "@rookery/protocol/client";
+import { Fifo } from "@rookery/protocol/internal";
+import type { ForwardedRequest } from "@rookery/protocol/peer";
+import type { Space } from "@rookery/storage";
+import {
+  encodeTransaction,
+  type Identity,
+  KIND,
+  Preparer,
+  type Requester,
+  type Transaction,
+  type Tree,
+} from "@rookery/tree";
+import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
+import { configText } from "../../ensemble/ensemble-text.ts";
+import type { Logger } from "../../logger.ts";
+import type { ServerOptions } from "../../options.ts";
+import type { Bounds } from "../base/bounds.ts";
+import { IdentityReader } from "../base/identities.ts";
+import type { Runtime, Timer } from "../base/ports.ts";
+import { SessionClock } from "../base/session-clock.ts";
+import type { Stats } from "../base/stats.ts";
+import { type Client, type Proposal, proposalOf, ServerSession } from "../clients/client.ts";
+import type { Connections } from "../clients/connections.ts";
+import type { Formats } from "../state/formats.ts";
+import type { Membership } from "../state/membership.ts";
+import type { Replication } from "../state/replication.ts";
+import { Reconfiguring, requestIn } from "./reconfiguring.ts";
+import { makesRoom } from "./room-making.ts";
+
+/** The parts of the member that the leader needs. */
+export interface LeadingHost {
+  readonly sid: number;
+  readonly tree: Tree;
+  readonly sessions: Map<bigint, ServerSession>;
+  readonly options: ServerOptions;
+  readonly bounds: Bounds;
+  readonly stats: Stats;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly replication: Replication;
+  readonly membership: Membership;
+  readonly formats: Formats;
+  /** Proposals that are not applied yet, in the order of their indexes. */
+  readonly inFlight: Fifo<Proposal>;
+  readonly nowMs: number;
+  beginTurn(): void;
+  endTurn(): void;
+  readonly space: Space;
+  readonly connections: Connections;
+  /** Another server holds the session now. If this server has a connection for it, that connection is of no more use. */
+  moved(session: ServerSession): void;
+}
+
+/** Requests of a forwarded batch that are not decided yet. */
+interface HeldBatch {
+  readonly from: number;
+  readonly first: number;
+  readonly requests: readonly ForwardedRequest[];
+  readonly identities: readonly Uint8Array[];
+}
+
+interface HeldWrite {
+  readonly proposal: Proposal;
+  readonly frame: Buffer;
+  readonly client: Client | undefined;
+}
+
+/** How many nodes are proposed for deletion at a time, and the pause between, in milliseconds. The pauses let clients' writes go first. */
+const COLLECT_AT_ONCE = 100;
+const COLLECT_PAUSE_MS = 100;
+/** How long a turn may take in which held requests are decided, in milliseconds. The others are decided in the next turns. */
+const TURN_MS = 10;
+/** How many sessions may end in one turn. */
+const EXPIRED_AT_ONCE = 256;
+const NOBODY: readonly Identity[] = [];
+
+/** How often a leader looks whether the ensemble may use another format. Servers that are upgraded in turn are left alone meanwhile. */
+const FORMAT_LOOK_MS = 60_000;
+
+export class Leading {
+  readonly clock: SessionClock<ServerSession>;
+  private readonly host: LeadingHost;
+  private readonly preparer: Preparer;
+  private readonly reconfiguring: Reconfiguring;
+  /**
+   * The log must be applied up to this index before this leader decides anything. Earlier leaders proposed these entries, so the preparer
+   * here has not taken them into account.
+   */
+  private readonly appliedMin: number;
+  private readonly input: JuteReader = new Reader();
+  private readonly identityReader = new IdentityReader();
+  /** Requests that came while nothing could be proposed: while an epoch was opened in place, or too much was uncommitted. */
+  private readonly heldWrites = new Fifo<HeldWrite>();
+  private readonly heldBatches = new Fifo<HeldBatch>();
+  /** The rest of a batch whose first requests have been decided. */
+  private partial: HeldBatch | undefined;
+  /** The session of the last request from each server. Pipelined requests of a session come in a row, so this saves most look-ups. */
+  private readonly lastOf = new Map<number, ServerSession>();
+  private timers: Timer[];
+  private collecting: string[] = [];
+  /** How many held and forwarded requests were decided in the turn that began at `decidedMs`. */
+  private decided = 0;
+  private decidedMs = 0;
+  /** {@link resume} will be called in the next turn. */
+  private resumesNext = false;
+  /** {@link tellConfiguration} has done its work. */
+  private hasTold = false;
+
+  constructor(host: LeadingHost, checkMs: number) {
+    this.host = host;
+    const { tree, options, runtime, stats, logger } = host;
+    const config = { ...options, closesInBulk: true, inFlight: () => this.transactionsInFlight() };
+    this.preparer = new Preparer(tree, config, (path, what, limit, hard) => {
+      if (hard) stats.quotaRefused(path);
+      logger.warn({ path, what, limit, hard }, hard ? "a write was refused by a quota" : "a soft quota is exceeded");
+    });
+    this.reconfiguring = new Reconfiguring(host);
+    this.appliedMin = host.replication.core.last.index;
+    this.clock = new SessionClock(options.tickTimeMs, checkMs, host.nowMs);
+    // Every session gets its full timeout from now. While there was no leader, nobody could hear the clients.
+    for (const session of host.sessions.values()) {
+      session.owner = 0;
+      session.closing = false;
+      session.heardMs = host.nowMs;
+      if (session.tree !== undefined) this.clock.add(session);
+    }
+    this.timers = [
+      runtime.every(checkMs, () => this.expire()),
+      runtime.every(options.containerCheckIntervalMs, () => this.collect()),
+      runtime.every(COLLECT_PAUSE_MS, () => this.collectSome()),
+      runtime.every(FORMAT_LOOK_MS, () => this.tellFormat()),
+    ];
+  }
+
+  stop(): void {
+    for (const timer of this.timers) timer.stop();
+    this.timers = [];
+  }
+
+  // ── Requests ───────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Takes a request from a client of this member. The proposal gets its index now, or as soon as the log can take it. */
+  write(client: Client, proposal: Proposal, buffer: Buffer, start: number, end: number): void {
+    if (!this.mayDecide(end - start)) {
+      this.heldWrites.push({ proposal, frame: buffer.subarray(start, end), client });
+      return;
+    }
+    this.decide(proposal, client, buffer, start, end);
+  }
+
+  /** Takes a request of the member itself: to create or to close a session. */
+  command(proposal: Proposal): void {
+    if (this.canPropose()) this.decideCommand(proposal, 0);
+    else this.heldWrites.push({ proposal, frame: NO_FRAME, client: undefined });
+  }
+
+  private decide(proposal: Proposal, client: Client, buffer: Buffer, start: number, end: number): void {
+    this.input.reset(buffer, start + 8, end);
+    this.decideRequest(proposal, client, end - start);
+  }
+
+  /** @param bytes - The length of the request in `input`. */
+  private decideRequest(proposal: Proposal, who: Requester, bytes: number): void {
+    const { host, input } = this;
+    const { replication } = host;
+    const timeMs = host.runtime.wallMs();
+    const { opcode, xid } = proposal;
+    let code = this.refusalOf(proposal, bytes);
+    if (code === ErrorCode.OK && opcode === OpCode.reconfig) {
+      code = this.reconfiguring.begin(proposal, input, who, this.preparer, timeMs);
+      if (code === ErrorCode.OK) {
+        this.begun(proposal);
+        return;
+      }
+    } else if (code === ErrorCode.OK) {
+      this.propose(this.preparer.prepare(opcode, input, who, xid, replication.nextIndex, timeMs), proposal, bytes);
+      if (isKeeperWrite(opcode)) this.mayBeLate();
+      return;
+    }
+    const { sessionHigh, sessionLow } = who;
+    this.propose({ sessionHigh, sessionLow, xid, timeMs, change: { type: "failure", code } }, proposal, 1);
+  }
+
+  /** A recursive remove is short and may have taken long, so the clock is read before the next request is decided. */
+  private mayBeLate(): void {
+    this.decided |= 15;
+    this.host.connections.mayBeLate();
+  }
+
+  /** Says why the log cannot take the request in `input`. Returns OK if it can. */
+  private refusalOf({ opcode, session }: Proposal, bytes: number): number {
+    const { replication, space, logger } = this.host;
+    if (replication.mayPropose(bytes) === "never") {
+      logger.warn({ session: session?.id.toString(16), bytes }, "a request is too long for the log and is refused");
+      return ErrorCode.BADARGUMENTS;
+    }
+    if (space !== "low" && !replication.core.lacksRoom) return ErrorCode.OK;
+    const { input } = this;
+    const { position } = input;
+    const makes = makesRoom(opcode, input);
+    input.position = position;
+    return makes ? ErrorCode.OK : ErrorCode.SYSTEMERROR;
+  }
+
+  /** Changes who belongs without a client. Returns the code of an error if that cannot be now. */
+  changeMembers(change: Partial<Pick<ReconfigRequest, "joiningServers" | "leavingServers">>): number {
+    const { nowMs, runtime } = this.host;
+    if (!this.canPropose()) return ErrorCode.RECONFIGINPROGRESS;
+    const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, nowMs);
+    const request = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n, ...change };
+    const nobody = { sessionHigh: 0, sessionLow: 0 };
+    const code = this.reconfiguring.change(proposal, request, nobody, () => true, runtime.wallMs());
+    if (code === ErrorCode.OK) this.begun(proposal);
+    return code;
+  }
+
+  /** Server `from` asks to be added (`auto-join.ts`). It can add nobody but itself. Returns the code of its answer. */
+  private joins(from: number, body: Uint8Array): number {
+    const { options, membership, logger } = this.host;
+    if (options.autoJoin !== true) return ErrorCode.RECONFIGDISABLED;
+    if (membership.ensemble?.members.some(({ sid }) => sid === from)) return ErrorCode.NODEEXISTS;
+    const request = requestIn(new Reader(Buffer.from(body.buffer, body.byteOffset, body.length)));
+    const line = request?.joiningServers ?? "";
+    if (!line.startsWith(`server.${from}=`) || line.includes(",")) return ErrorCode.BADARGUMENTS;
+    const code = this.changeMembers({ joiningServers: line });
+    if (code === ErrorCode.OK) logger.info({ server: from, line }, "a server joins by itself (autoJoin)");
+    return code === ErrorCode.OK ? ErrorCode.RECONFIGINPROGRESS : code;
+  }
+
+  private decideCommand(proposal: Proposal, timeoutMs: number): void {
+    const session = proposal.session as ServerSession;
+    const transaction =
+      proposal.opcode === OpCode.createSession
+        ? this.creation(session, timeoutMs === 0 ? session.timeoutMs : timeoutMs, proposal.xid)
+        : this.close(session, proposal.xid);
+    this.propose(transaction, proposal, 1);
+  }
+
+  private creation(session: ServerSession, timeoutMs: number, xid: number): Transaction {
+    const { host } = this;
+    const who = { sessionHigh: session.high, sessionLow: session.low, identities: NOBODY };
+    const { nextIndex } = host.replication;
+    if (session.owner === 0) session.owner = host.sid;
+    return this.preparer.prepareSession(session.id, who, timeoutMs, xid, nextIndex, host.runtime.wallMs());
+  }
+
+  private close(session: ServerSession, xid: number): Transaction {
+    const { host } = this;
+    session.closing = true;
+    return this.preparer.prepareClose(
+      session.id,
+      { sessionHigh: session.high, sessionLow: session.low, identities: NOBODY },
+      // Most sessions end with nothing in flight, and then no look at the others is needed. Otherwise each of a thousand sessions that end
+      // at once would look through all the other closes.
+      session.inFlight === 0 ? [] : this.transactionsInFlight(),
+      xid,
+      host.replication.nextIndex,
+      host.runtime.wallMs(),
+    );
+  }
+
+  private *transactionsInFlight(): IterableIterator<Transaction> {
+    for (const { transaction } of this.host.inFlight) if (transaction !== undefined) yield transaction;
+  }
+
+  /** @param asked - The number of bytes that {@link mayDecide} was asked for. The transaction may be longer than its request. */
+  private propose(transaction: Transaction, proposal: Proposal, asked: number): void {
+    const { host } = this;
+    const payload = encodeTransaction(transaction);
+    const proposed = host.replication.propose(payload, asked);
+    // {@link mayDecide} has said yes. The preparer has speculated on the index of this transaction, so it cannot be put off now.
+    if (proposed === undefined) throw new Error("a proposal was refused that could be made a moment ago");
+    proposal.index = proposed.index;
+    proposal.transaction = transaction;
+    host.stats.proposed(payload.length, host.nowMs);
+    this.begun(proposal);
+  }
+
+  /** The proposal is on its way, and has its index. */
+  private begun(proposal: Proposal): void {
+    if (proposal.session !== undefined) proposal.session.inFlight++;
+    this.host.inFlight.push(proposal);
+  }
+
+  /** Whether a command of the member itself can be decided now. */
+  private canPropose(): boolean {
+    return this.mayDecide(1);
+  }
+
+  /** Whether a request of so many bytes can be decided now. If not, the caller holds the request, and {@link resume} lets it go on. */
+  private mayDecide(bytes: number): boolean {
+    return this.heldWrites.length === 0 && this.nextBatch === undefined && this.hasRoom(bytes);
+  }
+
+  private get nextBatch(): HeldBatch | undefined {
+    return this.partial ?? this.heldBatches.peek();
+  }
+
+  private hasRoom(bytes: number): boolean {
+    const { tree, replication, options, inFlight, bounds } = this.host;
+    if (!this.preparer.ready || tree.applied.index < this.appliedMin || this.reconfiguring.isUnderWay) return false;
+    // `globalOutstandingLimit` is for this member's own clients. Requests that other members forward come on top; those members bound them.
+    if (replication.uncommittedBytes > bounds.undecidedBytesMax) return false;
+    if (inFlight.length >= bounds.undecidedMax + options.globalOutstandingLimit) return false;
+    const room = replication.mayPropose(bytes);
+    // A request that is too long for the log is refused, and the log needs room for the refusal.
+    return room === "yes" || (room === "never" && replication.canPropose);
+  }
+
+  /** Lets held requests go on. Called when something was applied, when the log has room, and when the epoch is open again. */
+  resume(): void {
+    for (let next = this.heldWrites.peek(); next !== undefined; next = this.heldWrites.peek()) {
+      const { proposal, frame, client } = next;
+      if (!this.hasRoom(frame.length) || this.isTurnSpent()) return;
+      this.heldWrites.shift();
+      if (client === undefined) this.decideCommand(proposal, 0);
+      else if (client.state !== "closed") this.decide(proposal, client, frame, 0, frame.length);
+    }
+    for (let next = this.nextBatch; next !== undefined; next = this.nextBatch) {
+      if (this.resumesNext || !this.hasRoom(next.requests[0]?.body.length ?? 1)) return;
+      if (this.partial === undefined) this.heldBatches.shift();
+      this.partial = undefined;
+      this.takeBatch(next);
+    }
+  }
+
+  /** Whether the requests that are left must wait for the next turn. {@link resume} is called then. */
+  private isTurnSpent(): boolean {
+    if (this.resumesNext) return true;
+    const { runtime, nowMs, bounds } = this.host;
+    if (this.decidedMs !== nowMs) this.decided = 0;
+    this.decidedMs = nowMs;
+    this.decided++;
+    const isLate = (this.decided & 15) === 0 && runtime.monotonicMs() - nowMs > TURN_MS;
+    if (!isLate && this.decided <= bounds.decidedMax) return false;
+    this.resumesNext = true;
+    runtime.defer(this.resumeInTurn);
+    return true;
+  }
+
+  private readonly resumeInTurn = () => {
+    this.resumesNext = false;
+    this.decided = 0;
+    if (this.timers.length === 0) return;
+    this.host.beginTurn();
+    this.resume();
+    this.host.endTurn();
+  };
+
+  // ── Requests of other members' clients ─────────────────────────────────────────────────────────────────────
+
+  forwarded(
+    from: number,
+    first: number,
+    requests: readonly ForwardedRequest[],
+    identities: readonly Uint8Array[],
+  ): void {
+    const batch = { from, first, requests, identities };
+    if (this.canPropose()) this.takeBatch(batch);
+    else this.heldBatches.push(batch);
+  }
+
+  /**
+   * The connection to a member is gone. Its requests that are not decided yet are void. Its last reports of which clients it heard are
+   * lost, too, and it may have answered those clients until now. So their sessions count as heard now (I14).
+   */
+  linkDown(sid: number): void {
+    const nowMs = this.host.runtime.monotonicMs();
+    for (const session of this.host.sessions.values())
+      if (session.owner === sid) session.heardMs = Math.max(session.heardMs, nowMs);
+    const kept = [...this.heldBatches].filter(({ from }) => from !== sid);
+    this.heldBatches.clear();
+    this.lastOf.delete(sid);
+    if (this.partial?.from === sid) this.partial = undefined;
+    for (const batch of kept) this.heldBatches.push(batch);
+  }
+
+  private takeBatch(batch: HeldBatch): void {
+    const { from, first, requests, identities } = batch;
+    const decoded = identities.map((bytes) => this.identityReader.decode(bytes) ?? NOBODY);
+    const indexes: number[] = [];
+    const codes: number[] = [];
+    for (const request of requests) {
+      // A close may name a megabyte of ephemerals, so each request is checked for room.
+      if (!this.hasRoom(request.body.length) || this.isTurnSpent()) break;
+      const outcome = this.take(from, request, decoded[request.identity] ?? NOBODY);
+      if (outcome > 0) indexes.push(outcome);
+      else {
+        indexes.push(0);
+        codes.push(outcome);
+      }
+    }
+    const { length } = indexes;
+    if (length < requests.length) this.partial = { ...batch, first: first + length, requests: requests.slice(length) };
+    if (length > 0) this.host.replication.sendAhead(from, { type: "forwardReply", first, indexes, codes });
+  }
+
+  /** Finds the session of a forwarded request. */
+  private sessionOf(from: number, high: number, low: number): ServerSession | undefined {
+    const last = this.lastOf.get(from);
+    if (last !== undefined && !last.gone && last.low === low && last.high === high) return last;
+    const session = this.host.sessions.get(idOf(high, low));
+    if (session !== undefined) this.lastOf.set(from, session);
+    return session;
+  }
+
+  /** Returns the index of the request's entry, or a negative error code if the request is refused. */
+  private take(from: number, request: ForwardedRequest, identities: readonly Identity[]): number {
+    const { host, input } = this;
+    const { sessionHigh, sessionLow, opcode, xid, body } = request;
+    if (opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0) return this.joins(from, body);
+    let session = this.sessionOf(from, sessionHigh, sessionLow);
+    if (opcode === OpCode.createSession) {
+      if (body.length !== 4) return ErrorCode.MARSHALLINGERROR;
+      // A server that was restarted may not have heard yet of the last session that it asked for, and gives the same id again. The client
+      // is let go, and comes back for another one.
+      if (session !== undefined) return ErrorCode.SESSIONEXPIRED;
+      const timeoutMs = Buffer.from(body.buffer, body.byteOffset, 4).readInt32BE(0);
+      session = this.remember(idOf(sessionHigh, sessionLow), timeoutMs);
+      session.owner = from;
+      const creation = proposalOf(undefined, session, xid, opcode, host.nowMs);
+      this.decideCommand(creation, timeoutMs);
+      return creation.index;
+    }
+    if (session === undefined) {
+      // The session may be local to the other server. An ephemeral is refused to such a session when the request is prepared.
+      if (host.options.ensemble?.localSessions !== true || opcode === OpCode.closeSession)
+        return ErrorCode.SESSIONEXPIRED;
+    } else {
+      if (session.closing) return ErrorCode.SESSIONEXPIRED;
+      if (session.owner === 0) session.owner = from;
+      if (session.owner !== from) return ErrorCode.SESSIONMOVED;
+      session.heardMs = host.nowMs;
+    }
+    const proposal = proposalOf(undefined, session, xid, opcode, host.nowMs);
+    if (opcode === OpCode.closeSession) {
+      this.decideCommand(proposal, 0);
+    } else {
+      const frame = Buffer.from(body.buffer, body.byteOffset, body.length);
+      input.reset(frame, 0, frame.length);
+      this.decideRequest(proposal, { sessionHigh, sessionLow, identities }, frame.length);
+    }
+    return proposal.index;
+  }
+
+  private remember(id: bigint, timeoutMs: number): ServerSession {
+    const { host } = this;
+    const session = new ServerSession(id, timeoutMs, host.nowMs);
+    host.sessions.set(id, session);
+    return session;
+  }
+
+  // ── Sessions ───────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** A client came back with its session to server `from`. That server may write for the session from now on. */
+  revalidate(from: number, id: bigint, timeoutMs: number): boolean {
+    const { host } = this;
+    const session = host.sessions.get(id);
+    if (session === undefined || session.closing || session.local) return false;
+    if (from !== host.sid) host.moved(session);
+    session.owner = from;
+    session.heardMs = host.nowMs;
+    this.retime(session, timeoutMs);
+    return true;
+  }
+
+  /** Sets the session's timeout from now on. */
+  retime(session: ServerSession, timeoutMs: number): void {
+    this.clock.remove(session);
+    session.timeoutMs = timeoutMs;
+    if (session.tree !== undefined) this.clock.add(session);
+  }
+
+  /** Another member tells which of its clients it has heard. `ids` has eight bytes per session. */
+  touched(from: number, ids: Uint8Array): void {
+    const { host } = this;
+    const view = Buffer.from(ids.buffer, ids.byteOffset, ids.length);
+    for (let at = 0; at + 8 <= view.length; at += 8) {
+      const session = host.sessions.get(view.readBigInt64BE(at));
+      if (session === undefined) continue;
+      session.heardMs = host.nowMs;
+      if (session.owner === 0) session.owner = from;
+    }
+  }
+
+  private expire(): void {
+    const { host } = this;
+    host.beginTurn();
+    // A session stays while the log has no room for its close. The next check looks at it again.
+    host.connections.hearStalled();
+    if (host.space === "none" || !this.canPropose()) {
+      this.clock.pass(host.nowMs);
+      host.endTurn();
+      return;
+    }
+    const expired = this.clock.expire(host.nowMs, EXPIRED_AT_ONCE);
+    if (expired.length === EXPIRED_AT_ONCE) host.runtime.defer(this.expireMore);
+    for (const session of expired) {
+      if (session.closing) continue;
+      if (this.mayBeHeard(session)) {
+        this.clock.add(session);
+        continue;
+      }
+      host.stats.sessionsExpired++;
+      host.logger.info({ session: session.id.toString(16), timeoutMs: session.timeoutMs }, "session expired");
+      this.command(proposalOf(undefined, session, 0, OpCode.closeSession, host.nowMs));
+    }
+    host.endTurn();
+  }
+
+  private readonly expireMore = () => {
+    if (this.timers.length > 0) this.expire();
+  };
+
+  /**
+   * True while the follower that holds this session may still be answering its client, though the leader hears nothing from that follower
+   * over a connection that is up. The leader stops speaking to such a follower (§6.1 of the consensus design). The follower stops answering
+   * only after it has missed the leader for an election timeout. Until then the session counts as heard.
+   */
+  private mayBeHeard(session: ServerSession): boolean {
+    const { sid, replication, nowMs } = this.host;
+    if (session.owner === 0 || session.owner === sid) return false;
+    const { electionMs, heartbeatMs } = replication.timeouts;
+    const server = replication.core.learners.get(session.owner);
+    if (server === undefined || !(server.active || server.silent) || nowMs - server.ackAt < 2 * heartbeatMs)
+      return false;
+    session.heardMs = Math.max(session.heardMs, Math.min(nowMs, server.ackAt + 2 * electionMs + heartbeatMs));
+    return this.clock.dueOf(session) > nowMs;
+  }
+
+  // ── Containers and TTL nodes ───────────────────────────────────────────────────────────────────────────────
+
+  /** Finds containers and TTL nodes that may be deleted. {@link collectSome} deletes them, a few at a time. */
+  private collect(): void {
+    const { options, tree, runtime } = this.host;
+    if (this.collecting.length > 0 || this.host.space === "none") return;
+    const { containersPerMinuteMax, containerCheckIntervalMs, containerNeverUsedMs } = options;
+    const limit = Math.max(1, Math.floor((containersPerMinuteMax * containerCheckIntervalMs) / 60_000));
+    this.collecting = tree.collectable(runtime.wallMs(), containerNeverUsedMs, limit).reverse();
+    this.collectSome();
+  }
+
+  private collectSome(): void {
+    const { host } = this;
+    if (this.collecting.length === 0 || host.space === "none") return;
+    host.beginTurn();
+    for (let left = COLLECT_AT_ONCE; left > 0 && this.canPropose(); left--) {
+      const path = this.collecting.pop();
+      if (path === undefined) break;
+      const { nextIndex } = host.replication;
+      const transaction = this.preparer.prepareCollect(path, nextIndex, host.runtime.wallMs());
+      if (transaction === undefined) continue;
+      if (host.tree.find(path)?.kind === KIND.ttl) host.stats.ttlDeleted++;
+      this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.deleteContainer, host.nowMs), 1);
+    }
+    host.endTurn();
+  }
+
+  /** Writes to the log which format the ensemble may use, if that has changed. */
+  tellFormat(): void {
+    const { host } = this;
+    const timeMs = host.runtime.wallMs();
+    const change = host.formats.due(timeMs);
+    if (change === undefined || this.isTellingFormat || host.space !== "ok" || !this.canPropose()) return;
+    host.beginTurn();
+    const transaction: Transaction = { sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change };
+    this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.setData, host.nowMs), 1);
+    host.endTurn();
+  }
+
+  private get isTellingFormat(): boolean {
+    for (const { transaction } of this.host.inFlight) if (transaction?.change.type === "format") return true;
+    return false;
+  }
+
+  /**
+   * Writes the members to /zookeeper/config, where clients read them, unless they stand there. They are replicated like any other data. A
+   * leader does so once: a change of the ensemble writes its members by itself, and what a super user writes stays until the next leader.
+   */
+  tellConfiguration(): void {
+    const { host } = this;
+    const { ensemble, version } = host.membership;
+    if (this.hasTold || ensemble === undefined || host.replication.core.configurations.length > 1) return;
+    if (!this.canPropose()) return;
+    this.hasTold = true;
+    const data = Buffer.from(configText(ensemble.members, version), "utf8");
+    const node = host.tree.find(CONFIG_PATH);
+    if (node === undefined || node.data()?.equals(data) === true) return;
+    const transaction: Transaction = {
+      sessionHigh: 0,
+      sessionLow: 0,
+      xid: 0,
+      timeMs: host.runtime.wallMs(),
+      change: { type: "setData", path: CONFIG_PATH, data, version: this.preparer.versionOf(node) },
+    };
+    this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.setData, host.nowMs), 1);
+  }
+}
+
+function idOf(high: number, low: number): bigint {
+  return (BigInt(high | 0) << 32n) | BigInt(low >>> 0);
+}
+
+const NO_FRAME = Buffer.alloc(0);

@@ -1,0 +1,112 @@
+/**
+ * The leader's part of a reconfig: the checks in ZooKeeper's order, and the beginning of the change. The client is answered when the new
+ * members alone count. Until then, this leader decides nothing else. Source: ZooKeeper HEAD, PrepRequestProcessor; specification §4.14.
+ */
+import type { MayReconfigure } from "@rookery/consensus";
+import {
+  ErrorCode,
+  type JuteReader,
+  ProtocolError,
+  type ReconfigRequest,
+  reconfigRequest,
+} from "@rookery/protocol/client";
+import type { Preparer, Requester } from "@rookery/tree";
+import { changed } from "../../ensemble/change.ts";
+import { dataOf } from "../../ensemble/configuration-data.ts";
+import type { Logger } from "../../logger.ts";
+import type { ServerOptions } from "../../options.ts";
+import type { Proposal } from "../clients/client.ts";
+import { configurationOf } from "../state/boot.ts";
+import type { Membership } from "../state/membership.ts";
+import type { Replication } from "../state/replication.ts";
+
+export interface ReconfiguringHost {
+  readonly options: ServerOptions;
+  readonly logger: Logger;
+  readonly membership: Membership;
+  readonly replication: Replication;
+  readonly tree: { readonly applied: { readonly index: number } };
+}
+
+const REFUSALS: Readonly<Record<Exclude<MayReconfigure, "yes">, number>> = {
+  notLeader: ErrorCode.RECONFIGINPROGRESS,
+  inProgress: ErrorCode.RECONFIGINPROGRESS,
+  later: ErrorCode.RECONFIGINPROGRESS,
+  noQuorum: ErrorCode.NEWCONFIGNOQUORUM,
+};
+
+export class Reconfiguring {
+  private readonly host: ReconfiguringHost;
+  /** The request whose change has begun. */
+  private begun: Proposal | undefined;
+
+  constructor(host: ReconfiguringHost) {
+    this.host = host;
+  }
+
+  /** Whether a change is under way that this leader has begun. */
+  get isUnderWay(): boolean {
+    return this.begun !== undefined && this.host.tree.applied.index < this.begun.index;
+  }
+
+  /**
+   * Begins the change, and gives the proposal the index of the entry that ends it. Returns the code of an error if there can be none.
+   * @param input - Stands at the request's record.
+   */
+  begin(proposal: Proposal, input: JuteReader, who: Requester, preparer: Preparer, timeMs: number): number {
+    if (!this.host.options.reconfigEnabled) return ErrorCode.RECONFIGDISABLED;
+    return this.change(proposal, requestIn(input), who, () => preparer.mayReconfigure(who), timeMs);
+  }
+
+  /** The same for a change that may have no client. Then it needs neither `reconfigEnabled` nor an ACL. */
+  change(
+    proposal: Proposal,
+    request: ReconfigRequest | undefined,
+    { sessionHigh, sessionLow }: Omit<Requester, "identities">,
+    isPermitted: () => boolean,
+    timeMs: number,
+  ): number {
+    const { logger, membership, replication } = this.host;
+    const refuse = (code: number, reason: string) => {
+      logger.info({ code, reason }, "the ensemble may not be changed so");
+      return code;
+    };
+    const { ensemble, version } = membership;
+    if (ensemble === undefined) return ErrorCode.UNIMPLEMENTED;
+    if (replication.core.configurations.length > 1)
+      return refuse(ErrorCode.RECONFIGINPROGRESS, "an earlier change has not ended");
+    if (request === undefined) return ErrorCode.MARSHALLINGERROR;
+    if (request.curConfigId !== -1n && BigInt.asUintN(64, request.curConfigId) !== BigInt(`0x${version}`))
+      return refuse(ErrorCode.BADVERSION, `the version is ${version}`);
+    const members = changed(ensemble.members, request, ensemble.standaloneEnabled === false ? 1 : 2);
+    if (typeof members === "string") return refuse(ErrorCode.BADARGUMENTS, members);
+    // Once the change has begun, the old members alone cannot end it any more. A new one must not be refused then.
+    const objection = membership.objectionTo(members);
+    if (objection !== undefined) return refuse(ErrorCode.BADARGUMENTS, objection);
+    const { members: specs } = configurationOf(members);
+    const may = replication.mayReconfigure(specs);
+    if (may !== "yes")
+      return refuse(
+        REFUSALS[may],
+        may === "noQuorum" ? "too few of the new voters are in line, or a server of an earlier release follows" : may,
+      );
+    if (!isPermitted()) return ErrorCode.NOAUTH;
+    const data = dataOf(members, { sessionHigh, sessionLow, xid: proposal.xid, timeMs });
+    const result = replication.reconfigure({ members: specs, data });
+    if (!result.accepted) return refuse(REFUSALS[result.reason], result.reason);
+    // Nothing else is proposed meanwhile, so the entry that ends the change is the next one.
+    proposal.index = result.entry.index + 1;
+    this.begun = proposal;
+    return ErrorCode.OK;
+  }
+}
+
+/** The request's record, or undefined if it is malformed. */
+export function requestIn(input: JuteReader): ReconfigRequest | undefined {
+  try {
+    return reconfigRequest.decode(input);
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,52 @@
+import { encodeEpochStart, GENESIS_ROW, rowOf } from "@rookery/consensus";
+import { openMemoryEngine } from "@rookery/storage";
+import { applyTransaction, STATE_TABLES, Tree } from "@rookery/tree";
+import { describe, expect, it } from "vitest";
+import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
+import { othersOf, refuseOthersData, withMembersTold } from "./belonging.ts";
+import { configurationOf } from "./boot.ts";
+
+const ALONE = { sid: 1, nonce: 11, founders: [{ sid: 1, nonce: 11 }], belongs: true };
+const voters = (...sids: number[]) =>
+  configurationOf(sids.map((sid) => ({ sid, role: "participant", weight: 1, group: 0 })));
+const startOf = (epoch: number, sids: number[], disks: Record<number, number> = {}) => {
+  const named = Object.entries(disks).map(([sid, nonce]) => ({ sid: Number(sid), nonce }));
+  return rowOf({ epoch, index: epoch, payload: encodeEpochStart(1, { ...voters(...sids), disks: named }) });
+};
+
+describe("the data of a server", () => {
+  it("belongs to the members that the last start of an epoch names, whoever founded the ensemble", () => {
+    const epochs = [GENESIS_ROW, startOf(1, [1]), startOf(2, [1, 2, 3], { 1: 11 })];
+    expect(othersOf({ meta: ALONE, epochs, configurations: [] })).toEqual([2, 3]);
+    expect(() => refuseOthersData({ meta: ALONE, epochs, configurations: [] })).toThrow("with the servers 2, 3");
+    expect(othersOf({ meta: ALONE, epochs: epochs.slice(0, 2), configurations: [] })).toEqual([]);
+  });
+
+  it("belongs to nobody when it was restored: its log names other disks", () => {
+    const epochs = [startOf(1, [1, 2, 3], { 1: 99, 2: 98, 3: 97 })];
+    const fresh = { ...ALONE, founders: [], belongs: false };
+    for (const meta of [ALONE, fresh]) expect(othersOf({ meta, epochs, configurations: [] })).toEqual([]);
+  });
+
+  it("belongs to the founders, if an earlier release has written it and says no more", () => {
+    const founders = [1, 2, 3].map((sid) => ({ sid, nonce: 10 + sid }));
+    expect(othersOf({ meta: { ...ALONE, founders }, epochs: [GENESIS_ROW], configurations: [] })).toEqual([2, 3]);
+  });
+
+  it("belongs to the members that a leader of an earlier release has told to clients since it was restored", () => {
+    const engine = openMemoryEngine({ tables: STATE_TABLES });
+    const tree = new Tree(engine.state, { cacheBytesMax: 1 << 20 });
+    const lines = [1, 2, 3].map((sid) => `server.${sid}=10.0.0.${sid}:2888:3888:participant;0.0.0.0:2181`);
+    const data = Buffer.from(`${lines.join("\n")}\nversion=0`);
+    const change = { type: "setData", path: CONFIG_PATH, data, version: 1 } as const;
+    const position = { index: 1, epoch: 5, counter: 1, chain: 1 };
+    applyTransaction(tree, position, { sessionHigh: 0, sessionLow: 0, xid: 0, timeMs: 0, change });
+    const meta = { ...engine.meta, ...ALONE };
+    const others = (...starts: number[]) => {
+      const rows = starts.map((epoch) => ({ epoch, leader: 1, startIndex: epoch }));
+      return othersOf({ meta, epochs: withMembersTold(rows, tree, meta), configurations: [] });
+    };
+    expect(others(1, 5, 6)).toEqual([2, 3]);
+    expect(others(1, 5, 1006)).toEqual([]);
+  });
+});

@@ -1,0 +1,86 @@
+/**
+ * To which ensemble the data of a disk belongs. The log says who its members are: the start of each epoch does, and entries that change them.
+ * Data of earlier releases has no such epoch starts. There, the last configuration that a leader has told to clients says it.
+ */
+import {
+  type Configuration,
+  type ConfigurationRow,
+  type EpochRow,
+  encodeConfigurations,
+  loggedMembers,
+  quorumSystemOf,
+} from "@rookery/consensus";
+import { type Meta, type StorageEngine, StorageError } from "@rookery/storage";
+import { Tree } from "@rookery/tree";
+import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
+import { membersIn } from "../../ensemble/ensemble-text.ts";
+import { configurationOf, rowsOf } from "./boot.ts";
+
+/** A restored ensemble leaves at least so many epochs out. */
+const EPOCHS_SKIPPED = 1000;
+const CACHE_BYTES = 1 << 20;
+
+/** What a disk says of its ensemble. */
+export interface Belonging {
+  readonly meta: Pick<Meta, "sid" | "nonce" | "founders" | "belongs">;
+  readonly epochs: readonly EpochRow[];
+  readonly configurations: readonly ConfigurationRow[];
+}
+
+/**
+ * The other servers that have a vote in the same ensemble. Empty if this one decides alone, or if its data has been restored and not served
+ * yet.
+ */
+export function othersOf({ meta, epochs, configurations }: Belonging): readonly number[] {
+  const { sid, founders } = meta;
+  if (founders.length === 0) return [];
+  const named = loggedMembers({ sid, promises: meta, epochs, configurations });
+  const voters = named === undefined ? founders.map((founder) => founder.sid) : quorumSystemOf(named.members).voters;
+  return voters.filter((one) => one !== sid);
+}
+
+/** {@link othersOf}, for the data of a server that does not run. */
+export async function othersIn(engine: StorageEngine): Promise<readonly number[]> {
+  const tree = new Tree(engine.state, { cacheBytesMax: CACHE_BYTES });
+  return othersOf({ meta: engine.meta, ...(await rowsOf(engine, tree)) });
+}
+
+/** A member's data belongs to its ensemble. If the member were served alone, it would accept writes that the other members do not know. */
+export function refuseOthersData(belonging: Belonging): void {
+  const others = othersOf(belonging);
+  if (others.length === 0) return;
+  throw new StorageError(
+    "UNUSABLE",
+    `the data belongs to server ${belonging.meta.sid} of an ensemble with the servers ${others.join(", ")}. Served alone, it would go its ` +
+      "own way. Nothing was changed. Start it with its ensemble's server lines, or choose another folder.",
+  );
+}
+
+/**
+ * Adds to the epochs of an earlier release what that release has told clients of the members. An ensemble that was founded by one server
+ * shows in no other way that it has grown.
+ */
+export function withMembersTold(epochs: readonly EpochRow[], tree: Tree, { sid, founders }: Meta): readonly EpochRow[] {
+  const last = epochs.at(-1);
+  if (last === undefined || epochs.some(({ members }) => members !== undefined)) return epochs;
+  if (founders.length !== 1 || founders[0]?.sid !== sid) return epochs;
+  const told = toldBy(tree);
+  // What was told before the data was restored is of another ensemble.
+  const begun = epochs.findLast(({ epoch }, at) => epoch - (epochs[at - 1]?.epoch ?? 0) >= EPOCHS_SKIPPED);
+  if (told === undefined || told.epoch < (begun?.epoch ?? 0)) return epochs;
+  return [...epochs.slice(0, -1), { ...last, members: encodeConfigurations([told.configuration]) }];
+}
+
+/** The members as a leader has last told them to clients. */
+export function toldBy(tree: Tree): { readonly epoch: number; readonly configuration: Configuration } | undefined {
+  const node = tree.find(CONFIG_PATH);
+  const text = node?.data()?.toString("utf8") ?? "";
+  const lines = text.split("\n").filter((line) => /^(server|group|weight)\./.test(line));
+  if (node === undefined || lines.length === 0) return undefined;
+  try {
+    return { epoch: node.modifiedIn, configuration: configurationOf(membersIn(lines.join("\n"))) };
+  } catch {
+    // A client with the right to do so has written something else.
+    return undefined;
+  }
+}

@@ -1,0 +1,124 @@
+import { describe, expect, it } from "vitest";
+import { Cluster, type ClusterClient, requests } from "../../../test/cluster.ts";
+import { type Condition, Fitness } from "./fitness.ts";
+
+const WELL: Condition = {
+  space: "ok",
+  last: 10,
+  durable: 10,
+  flushingBytes: 0,
+  committed: 10,
+  applied: 10,
+  committingMs: 0,
+};
+
+function fitness(): Fitness {
+  return new Fitness({ lookMs: 100, flushMs: 500, syncMs: 1000, recoveryMs: 300 }, 0);
+}
+
+/** Looks every 100 ms until `toMs`, and returns when the verdict changed. */
+function watch(of: Fitness, fromMs: number, toMs: number, condition: (nowMs: number) => Condition): number[] {
+  const changes: number[] = [];
+  for (let nowMs = fromMs + 100; nowMs <= toMs; nowMs += 100) if (of.look(nowMs, condition(nowMs))) changes.push(nowMs);
+  return changes;
+}
+
+describe("a member is fit", () => {
+  it("until its disk has not taken a write for its bound, and again when all has been well for a while", () => {
+    const one = fitness();
+    expect(watch(one, 0, 1000, () => ({ ...WELL, last: 11 }))).toEqual([700]);
+    expect([one.fit, one.follows]).toEqual([false, true]);
+    expect(watch(one, 1000, 2000, () => ({ ...WELL, last: 11, durable: 11 }))).toEqual([1300]);
+    expect(one.fit).toBe(true);
+  });
+
+  it("while its disk is only busy with very much", () => {
+    const one = fitness();
+    expect(watch(one, 0, 3000, () => ({ ...WELL, last: 11, flushingBytes: 48_000_000 }))).toEqual([]);
+    expect(watch(one, 3000, 5000, () => ({ ...WELL, last: 11, flushingBytes: 48_000_000 }))).toEqual([3700]);
+  });
+
+  it("while entries come all the time, and each is durable and applied soon", () => {
+    const of = (nowMs: number) => ({
+      ...WELL,
+      last: nowMs,
+      durable: nowMs - 150,
+      committed: nowMs,
+      applied: nowMs - 250,
+    });
+    expect(watch(fitness(), 0, 10_000, of)).toEqual([]);
+  });
+
+  it("until its state has been behind for syncLimit", () => {
+    const one = fitness();
+    expect(watch(one, 0, 2000, () => ({ ...WELL, committed: 11 }))).toEqual([1200]);
+    expect(one.follows).toBe(false);
+  });
+
+  it("after a pause of its process, in which nothing could be written", () => {
+    const one = fitness();
+    watch(one, 0, 200, () => ({ ...WELL, last: 11, committed: 11 }));
+    expect(one.look(60_000, { ...WELL, last: 11, committed: 11 })).toBe(false);
+  });
+
+  it("when what was not durable has been cut off the log", () => {
+    const one = fitness();
+    watch(one, 0, 300, () => ({ ...WELL, last: 20 }));
+    expect(watch(one, 300, 2000, () => WELL)).toEqual([]);
+  });
+
+  it("only with room on its disk", () => {
+    const one = fitness();
+    expect(watch(one, 0, 100, () => ({ ...WELL, space: "low" }))).toEqual([100]);
+  });
+});
+
+/** Opens a client at a member that does not lead and is not `but`. */
+async function openElsewhere(cluster: Cluster, but: number, session?: ClusterClient): Promise<ClusterClient> {
+  const sid = cluster.followers.find((follower) => follower !== but) as number;
+  return await cluster.open(sid, session === undefined ? {} : { session });
+}
+
+describe("an ensemble of which one disk is not fit", () => {
+  it.each(["hangs", "is full", "has little room"])(
+    "is led by another server when its leader's disk %s",
+    async (how) => {
+      const cluster = await Cluster.start();
+      const { leader } = cluster;
+      const client = await openElsewhere(cluster, leader);
+      await cluster.ask(client, requests.create(1, "/a"));
+      if (how === "hangs") cluster.engine(leader).hold();
+      else cluster.engine(leader).setSpace(how === "is full" ? "none" : "low");
+      client.send(requests.create(2, "/b"));
+      await cluster.until(() => cluster.others(leader).some((sid) => cluster.member(sid).leading !== undefined));
+      await cluster.until(() => cluster.others(leader).every((sid) => cluster.serves(sid)));
+      const again = await openElsewhere(cluster, leader, client);
+      expect(await cluster.ask(again, requests.create(3, "/c"))).toEqual(["3: /c"]);
+    },
+  );
+
+  it("takes writes at a follower with little room, which the others have", async () => {
+    const cluster = await Cluster.start();
+    const [follower] = cluster.followers as [number];
+    cluster.engine(follower).setSpace("low");
+    const client = await cluster.open(follower);
+    expect(await cluster.ask(client, requests.create(1, "/a"))).toEqual(["1: /a"]);
+  });
+
+  it("sends the clients of a follower elsewhere while its data is old, and serves them there again when it is not", async () => {
+    const cluster = await Cluster.start({ ports: { limits: { windowEntries: 4 } } });
+    const [follower] = cluster.followers as [number];
+    const reader = await cluster.open(follower);
+    const writer = await openElsewhere(cluster, follower);
+    cluster.engine(follower).hold();
+    for (let xid = 1; xid <= 20; xid++) await cluster.ask(writer, requests.create(xid, `/n${xid}`));
+    await cluster.until(() => reader.closed !== "", 10_000);
+    expect(cluster.member(follower).serving).toBe(false);
+    const refused = await cluster.connect(follower);
+    expect(refused.closed).toBe("destroyed");
+    cluster.engine(follower).release();
+    await cluster.until(() => cluster.member(follower).serving);
+    const again = await cluster.open(follower, { session: reader });
+    expect(await cluster.ask(again, requests.exists(1, "/n20"))).toEqual(["1: ok"]);
+  });
+});

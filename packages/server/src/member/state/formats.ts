@@ -1,0 +1,131 @@
+/**
+ * Which formats of data, log entries and messages the ensemble uses (`formats.ts` of the peer protocol). What an earlier release cannot read is
+ * not written before every member knows it, and before nobody wants to go back: the operator says so, or a time is over. The leader decides,
+ * and writes its decision to the log in a form that every release reads.
+ */
+import type { Entry } from "@rookery/consensus";
+import { FORMAT } from "@rookery/protocol/peer";
+import type { StorageEngine } from "@rookery/storage";
+import type { FormatChange, Tree } from "@rookery/tree";
+import type { Logger } from "../../logger.ts";
+import type { PeerNetwork } from "../base/peers.ts";
+import type { Membership } from "./membership.ts";
+
+export interface FormatsHost {
+  readonly sid: number;
+  readonly tree: Tree;
+  readonly engine: StorageEngine;
+  readonly membership: Membership;
+  readonly logger: Logger;
+  readonly replication: { setFormat(format: number): void };
+}
+
+/** What the reports say. */
+export interface FormatReport {
+  /** The format in use. Whoever knows it can read everything here. */
+  readonly format: number;
+  /** The next format, and when it may be used, in milliseconds since 1970. Undefined while no other one waits. */
+  readonly next: { readonly format: number; readonly fromMs: number } | undefined;
+}
+
+export class Formats {
+  private readonly host: FormatsHost;
+  private readonly peers: PeerNetwork | undefined;
+  private readonly wayBackMs: number;
+  /** An operator does not want to go back any more. */
+  private isAsked = false;
+
+  /** @param wayBackMs - How long everything stays readable for the release before, once all members are new. */
+  constructor(host: FormatsHost, peers: PeerNetwork | undefined, wayBackMs: number) {
+    this.host = host;
+    this.peers = peers;
+    this.wayBackMs = wayBackMs;
+  }
+
+  /** The format that the ensemble may use. Data that no leader has said anything about has that of its release. */
+  get inUse(): number {
+    const { tree, engine } = this.host;
+    return tree.formats?.allowed ?? ((engine.format ?? FORMAT_BEFORE) < FORMAT_BEFORE ? 1 : FORMAT_BEFORE);
+  }
+
+  get report(): FormatReport {
+    return { format: this.inUse, next: this.host.tree.formats?.next };
+  }
+
+  /** The newest format that every member knows. Undefined while one of them is not connected. */
+  get known(): number | undefined {
+    const formats = this.formatsOfMembers();
+    return formats.includes(undefined) ? undefined : Math.min(...(formats as number[]));
+  }
+
+  private formatsOfMembers(): (number | undefined)[] {
+    const { membership, sid: self } = this.host;
+    const { peers } = this;
+    const members = membership.ensemble?.members ?? [{ sid: self }];
+    // Where connections say nothing of formats, all members are of this release.
+    return members.map(({ sid }) => (sid === self || peers?.formatOf === undefined ? FORMAT : peers.formatOf(sid)));
+  }
+
+  /** Passes on what may be used now. Called now and then, since members come and go. */
+  tell(): void {
+    const { engine, replication } = this.host;
+    const { inUse } = this;
+    // A member that is away knew the format when it was allowed. If it comes back with an earlier release, that counts from then on.
+    replication.setFormat(Math.min(inUse, ...this.formatsOfMembers().map((format) => format ?? inUse)));
+    if ((engine.format ?? FORMAT) >= Math.min(inUse, FORMAT_BEFORE)) return;
+    // A failure ends the engine, which reports it.
+    void engine.useFormat?.(inUse).catch(() => {});
+  }
+
+  /** The operator gives the way back up. Returns what is in the way, if anything is. */
+  ask(): string | undefined {
+    const { known } = this;
+    if (known === undefined) return "a server of the ensemble is not connected";
+    if (known < FORMAT) return "a server of the ensemble has an earlier release";
+    this.isAsked = true;
+    return undefined;
+  }
+
+  /** What the leader should write to the log now. Undefined: nothing. */
+  due(nowMs: number): FormatChange | undefined {
+    const { inUse, known } = this;
+    const next = this.host.tree.formats?.next;
+    if (known === undefined) return undefined;
+    // Somebody has gone back to an earlier release. The time begins anew when all members are new again.
+    if (known <= inUse) return next === undefined ? undefined : { type: "format", format: inUse, fromMs: undefined };
+    const isOver = this.isAsked || this.wayBackMs === 0 || (next?.format === known && nowMs >= next.fromMs);
+    if (isOver) return { type: "format", format: known, fromMs: undefined };
+    return next?.format === known ? undefined : { type: "format", format: known, fromMs: nowMs + this.wayBackMs };
+  }
+
+  /**
+   * The first entry of the log is applied. An ensemble that this release has founded has no release before it to go back to, so it may use the
+   * newest format at once. Earlier releases name no members there.
+   */
+  founded({ index, payload }: Entry): void {
+    if (index === 1 && payload.length > 1) this.host.tree.setFormat(FORMAT_OF_FOUNDERS, undefined);
+  }
+
+  /** The log has said something about formats, and the tree knows it. */
+  changed({ format, fromMs }: FormatChange): void {
+    const { logger } = this.host;
+    if (fromMs === undefined) {
+      this.isAsked = false;
+      logger.info(
+        { format },
+        "data and messages may have this format from now on; servers that do not know it are too old",
+      );
+    } else {
+      logger.info(
+        { format, from: new Date(fromMs).toISOString() },
+        "all servers know a new format; until it is used, the release before can take this data back",
+      );
+    }
+    this.tell();
+  }
+}
+
+/** The format of the first release that names the members when it founds an ensemble. */
+const FORMAT_OF_FOUNDERS = 4;
+/** What the release before this one writes. */
+const FORMAT_BEFORE = 3;

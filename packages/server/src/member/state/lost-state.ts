@@ -1,0 +1,115 @@
+/**
+ * Helps a member whose state was damaged by its disk. The member asks the others for their state before it takes part in anything. Its log
+ * and its promises are whole, so it goes on where it was. **Invariant**: what the member has acknowledged is in its log or in the state
+ * that it takes.
+ */
+import type { Installation, LogPosition, StorageEngine } from "@rookery/storage";
+import type { Logger } from "../../logger.ts";
+import type { PeerNetwork } from "../base/peers.ts";
+import type { Runtime } from "../base/ports.ts";
+import { Snapshots, type SnapshotsHost } from "./snapshots.ts";
+
+/** How long a server may send nothing, in milliseconds, before another one is asked. */
+const SILENCE_MS = 5000;
+const LOOK_MS = 250;
+const NOTHING: LogPosition = { index: 0, epoch: 0, counter: 0, chain: 0 };
+
+/** Resolves when a state is in force. Waits for a server that has a state, however long that takes. */
+export async function fetchState(
+  engine: StorageEngine,
+  peers: PeerNetwork,
+  runtime: Runtime,
+  logger: Logger,
+): Promise<void> {
+  const linked = new Set<number>();
+  let asked = 0;
+  let heardMs = Number.NEGATIVE_INFINITY;
+  let isFinishing = false;
+  let end: { resolve(): void; reject(error: Error): void } = { resolve: () => {}, reject: () => {} };
+  const ended = new Promise<void>((resolve, reject) => {
+    end = { resolve, reject };
+  });
+  const host: SnapshotsHost = {
+    engine,
+    runtime,
+    logger,
+    replication: {
+      send: (to, message) => peers.send(to, message),
+      get role() {
+        return { leader: asked, epoch: 0 };
+      },
+      get installing() {
+        return isFinishing;
+      },
+      install: (from: number, installation: Installation, position: LogPosition) => {
+        if (!isUsable(engine, position)) {
+          logger.warn(
+            { peer: from, index: position.index },
+            "that server's state is older than what this one's log begins with",
+          );
+          return false;
+        }
+        isFinishing = true;
+        installation.finish().then(end.resolve, end.reject);
+        return true;
+      },
+      snapshotFailed: () => {},
+      snapshotSent: () => {},
+      core: { epochs: [] },
+    },
+    commitNow: () => Promise.reject(new Error("there is no state to send")),
+    fail: (error) => end.reject(error),
+  };
+  const snapshots = new Snapshots(host);
+  const look = (): void => {
+    if (isFinishing || runtime.monotonicMs() - heardMs < SILENCE_MS || linked.size === 0) return;
+    heardMs = runtime.monotonicMs();
+    const all = [...linked].sort((a, b) => a - b);
+    asked = all.find((sid) => sid > asked) ?? (all[0] as number);
+    logger.info({ peer: asked }, "asking another server for its state");
+    const any = { position: NOTHING, table: 0, key: new Uint8Array(0), rows: 0, checksum: 0, credits: 1 };
+    peers.send(asked, { type: "snapshotRequest", ...any });
+  };
+  peers.handlers = {
+    onLinkUp: (sid) => {
+      linked.add(sid);
+      look();
+    },
+    onLinkDown: (sid) => {
+      linked.delete(sid);
+      if (sid === asked) heardMs = Number.NEGATIVE_INFINITY;
+    },
+    onMessage: (sid, message) => {
+      // Other messages are ignored. To the other members, this server is connected and says nothing.
+      if (
+        sid !== asked ||
+        (message.type !== "snapshotOffer" && message.type !== "snapshotChunk" && message.type !== "snapshotGone")
+      )
+        return;
+      heardMs = runtime.monotonicMs();
+      if (message.type === "snapshotOffer" && !isUsable(engine, message.position)) return;
+      snapshots.onMessage(sid, message);
+    },
+    onTurnEnd: () => {},
+    onDrained: () => {},
+    onBulkDown: (sid) => {
+      if (sid === asked) snapshots.onMessage(sid, { type: "snapshotGone", position: NOTHING });
+    },
+    onRefused: () => {},
+  };
+  const timer = runtime.every(LOOK_MS, look);
+  try {
+    await peers.start();
+    await ended;
+    logger.warn({ index: engine.state.applied.index, peer: asked }, "the state was taken from another server");
+  } finally {
+    timer.stop();
+    await snapshots.stop();
+    await peers.close();
+  }
+}
+
+/** Whether the log goes on from that index, or ends before it. */
+function isUsable({ log }: StorageEngine, { index }: { readonly index: number }): boolean {
+  return index >= log.firstIndex || index >= log.last.index;
+}

@@ -1,0 +1,151 @@
+/**
+ * Which servers belong to the ensemble. At first the settings of the servers say so. Once clients have changed the ensemble, the log does,
+ * and the lines in the settings count no more.
+ */
+import {
+  type Configuration,
+  type ConfigurationRow,
+  configurationsOf,
+  ENTRY,
+  type Entry,
+  NO_DISK,
+} from "@rookery/consensus";
+import type { Transaction, Tree } from "@rookery/tree";
+import { membersOf, newestOf, tellingOf, versionText } from "../../ensemble/configuration-data.ts";
+import { FIRST_VERSION, linesOf } from "../../ensemble/ensemble-text.ts";
+import type { Logger } from "../../logger.ts";
+import type { EnsembleMember, EnsembleOptions, ServerOptions } from "../../options.ts";
+import type { PeerNetwork } from "../base/peers.ts";
+import { readMembers, writeMembers } from "./boot.ts";
+
+export interface MembershipHost {
+  readonly options: ServerOptions;
+  readonly sid: number;
+  readonly tree: Tree;
+  readonly logger: Logger;
+  readonly stats: { disksReplaced: number };
+}
+
+export class Membership {
+  private readonly host: MembershipHost;
+  private readonly peers: PeerNetwork | undefined;
+  /** The settings, with the members that belong now. Undefined for a server that stands alone. */
+  ensemble: EnsembleOptions | undefined;
+  /** The version that clients read. It is hexadecimal. */
+  version: string = FIRST_VERSION;
+  /** Called when {@link ensemble} may be another one than before. */
+  onChange: () => void = () => {};
+
+  constructor(host: MembershipHost, peers: PeerNetwork | undefined) {
+    this.host = host;
+    this.peers = peers;
+    this.ensemble = host.options.ensemble;
+    this.recall();
+  }
+
+  /** Whether the log says who belongs, and not the settings. */
+  get isLogged(): boolean {
+    const { members } = this.host.tree;
+    return members !== undefined && isChange(readMembers(members));
+  }
+
+  /** Whether a client has asked for the last change of the members, and not a server by itself. */
+  get isChangedByClient(): boolean {
+    const { members } = this.host.tree;
+    if (members === undefined) return false;
+    const { sessionHigh, sessionLow } = tellingOf(readMembers(members));
+    return sessionHigh !== 0 || sessionLow !== 0;
+  }
+
+  /** Must be called before the connections are made. */
+  begin(configurations: readonly Configuration[]): void {
+    const { ensemble } = this.host.options;
+    const newest = configurations.at(-1);
+    if (ensemble === undefined || newest === undefined || isFirst(newest)) return;
+    this.connect(configurations);
+    const ours = linesOf(ensemble.members);
+    const theirs = linesOf(membersOf(newest));
+    if (ours === theirs) return;
+    this.host.logger.warn(
+      { version: versionText(newest.version), settings: ours.split("\n"), ensemble: theirs.split("\n") },
+      "the server lines in the settings are not those of the ensemble, which clients have changed since: the ensemble's count, " +
+        "and the settings can be brought up to date with what /zookeeper/config says",
+    );
+  }
+
+  /** Stays connected to every server that has a say, or may have one again. */
+  connect(configurations: readonly Configuration[]): void {
+    const members = new Map<number, EnsembleMember>();
+    // The newest address of a server counts.
+    for (const configuration of configurations)
+      for (const member of membersOf(configuration)) members.set(member.sid, member);
+    this.peers?.connectTo?.([...members.values()]);
+  }
+
+  /** Why these cannot be the members, as far as the connections show it; for people. */
+  objectionTo(members: readonly EnsembleMember[]): string | undefined {
+    return this.peers?.objectionToMembers?.(members);
+  }
+
+  /** Applies an entry that changes who belongs. Returns the transaction that tells clients of it. */
+  apply(entry: Entry, applyTransaction: (transaction: Transaction) => void): Transaction {
+    const { tree, logger, stats } = this.host;
+    const telling = tellingOf(entry);
+    const begun = entry.kind === ENTRY.reconfig ? entry : tree.members && readMembers(tree.members);
+    const isSame = begun !== undefined && keepsMembers(begun);
+    // When this entry is applied, the change is certain. The old members only help to end it.
+    if (entry.kind === ENTRY.reconfig && !isSame) applyTransaction(telling);
+    else tree.advance(entry);
+    tree.setMembers(writeMembers(entry));
+    this.recall();
+    if (entry.kind === ENTRY.reconfigDone && isSame) {
+      const replaced = replacedDisks(begun);
+      if (replaced.length === 0) return telling;
+      stats.disksReplaced += replaced.length;
+      logger.info(
+        { servers: replaced },
+        "a server had lost its disk: the new one has all data and the vote of the old one now",
+      );
+    } else if (entry.kind === ENTRY.reconfigDone) {
+      logger.info(
+        { version: this.version, servers: this.ensemble?.members.map(({ sid }) => sid) },
+        "the ensemble changed",
+      );
+    }
+    return telling;
+  }
+
+  /** Reads from the state who belongs. */
+  recall(): void {
+    const { tree, options } = this.host;
+    if (tree.members === undefined || options.ensemble === undefined || !this.isLogged) return;
+    const newest = newestOf(readMembers(tree.members));
+    this.ensemble = { ...options.ensemble, members: membersOf(newest) };
+    this.version = versionText(newest.version);
+    this.onChange();
+  }
+}
+
+/** Whether an entry sets the members. Otherwise it only gives the vote of a lost disk to another one, and the settings go on to count. */
+export function isChange(row: ConfigurationRow): boolean {
+  return !isFirst(newestOf(row));
+}
+
+/** Whether an entry that begins a change leaves the members as they are, and gives a vote to another disk. Clients are not told of that. */
+export function keepsMembers(row: ConfigurationRow): boolean {
+  const [before, next] = configurationsOf(row);
+  return before !== undefined && next !== undefined && versionText(before.version) === versionText(next.version);
+}
+
+/** The servers whose lost disks an entry replaces. A vote that has waited for its first disk is none of these. */
+function replacedDisks(row: ConfigurationRow): readonly number[] {
+  const [before, next] = configurationsOf(row);
+  const old = new Map(before?.disks?.map(({ sid, nonce }) => [sid, nonce]));
+  const isReplaced = (sid: number, nonce: number) => nonce !== (old.get(sid) ?? 0) && old.get(sid) !== NO_DISK;
+  return (next?.disks ?? []).filter(({ sid, nonce }) => isReplaced(sid, nonce)).map(({ sid }) => sid);
+}
+
+/** Whether the settings have given this configuration. */
+function isFirst({ version }: Configuration): boolean {
+  return version.epoch === 0 && version.counter === 0;
+}

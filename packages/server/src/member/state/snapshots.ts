@@ -1,0 +1,515 @@
+/**
+ * Moves the whole state to a member whose log cannot be continued (§7.5). The sender opens a snapshot of its store, which does not change,
+ * and sends as many chunks as the receiver has room for. The receiver builds the replacement beside its present state, and puts it in force
+ * when it is whole. After a broken connection, the transfer goes on behind the last row received, as long as the sender still has that
+ * snapshot.
+ */
+import type { Position, RoleState } from "@rookery/consensus";
+import type { PeerMessage } from "@rookery/protocol/peer";
+import {
+  INSTALL_BYTES_MAX,
+  type Installation,
+  KEY_BYTES_MAX,
+  type Pin,
+  type StateChange,
+  type StateSnapshot,
+  type StorageEngine,
+  StorageError,
+} from "@rookery/storage";
+import { MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
+import type { Logger } from "../../logger.ts";
+import type { Runtime, Timer } from "../base/ports.ts";
+import { readMembers } from "./boot.ts";
+import type { Replication } from "./replication.ts";
+import { Checksum, decodeRows, encodeRow } from "./snapshot-rows.ts";
+
+export interface SnapshotsHost {
+  readonly engine: StorageEngine;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly replication: Pick<Replication, "send" | "installing" | "install" | "snapshotFailed" | "snapshotSent"> & {
+    readonly role: Pick<RoleState, "epoch" | "leader">;
+    readonly core: Pick<Replication["core"], "epochs">;
+  };
+  /** Resolves when the store holds all that is applied now. */
+  commitNow(): Promise<void>;
+  fail(error: Error): void;
+}
+
+/** How many bytes of rows a chunk has, and how many chunks may be on their way at a time. A receiver may have to hold all of these. */
+const CHUNK_BYTES = 256 << 10;
+const CREDITS = 8;
+/** Bytes on their way above which no further chunk follows: a znode, and so a chunk, may be as long as `jute.maxbuffer`. */
+const FLIGHT_BYTES = 8 << 20;
+/** How many snapshots are held open, whether they are wanted or not. Engines allow a few more. */
+const KEPT_MAX = 4;
+/** How long a snapshot is kept for a receiver that has gone away, in milliseconds. */
+const KEPT_MS = 60_000;
+/** The pause before a request is repeated after a broken connection, in milliseconds. */
+const RETRY_MS = 200;
+/** The pause between two offers of the same snapshot, in milliseconds. */
+const REPEAT_MS = 1000;
+/** How long a receiver may ask for nothing, in milliseconds. After that, another receiver takes its place. */
+const STALLED_MS = 30_000;
+/** A key behind the last key of every table, because no key is all ones. */
+const END = Buffer.alloc(KEY_BYTES_MAX, 0xff);
+
+type Offer = Extract<PeerMessage, { type: "snapshotOffer" }>;
+type Chunk = Extract<PeerMessage, { type: "snapshotChunk" }>;
+type Request = Extract<PeerMessage, { type: "snapshotRequest" }>;
+
+interface Sending {
+  readonly to: number;
+  readonly position: Position;
+  readonly snapshot: StateSnapshot;
+  readonly pin: Pin;
+  /** Where to go on; undefined until the receiver has asked for rows. */
+  cursor: { table: number; key: Uint8Array } | undefined;
+  checksum: Checksum;
+  credits: number;
+  /** Lengths of the chunks on their way, and their sum. */
+  readonly flight: number[];
+  flightBytes: number;
+  /**
+   * Ends the transfer. While the snapshot is wanted, this happens when the receiver stalls. Otherwise it happens when the receiver does not
+   * come back.
+   */
+  timer: Timer;
+  /** Consensus waits for the end of the transfer. */
+  wanted: boolean;
+  /** All rows have been sent. The snapshot is kept only in case that the connection broke while the last chunks were on their way. */
+  finished: boolean;
+}
+
+interface Receiving {
+  readonly from: number;
+  readonly offer: Offer;
+  readonly installation: Installation;
+  cursor: { table: number; key: Uint8Array };
+  checksum: Checksum;
+  /** How many chunks are being written. */
+  writing: number;
+  done: boolean;
+  over: boolean;
+}
+
+export class Snapshots {
+  private readonly host: SnapshotsHost;
+  private readonly sendings = new Map<number, Sending>();
+  private readonly preparing = new Set<number>();
+  private receiving: Receiving | undefined;
+  private beginning = false;
+  /** An offer whose transfer has not begun. */
+  private newest: { readonly from: number; readonly offer: Offer } | undefined;
+  /** Settles when the replacement that was given up is gone. The engine builds only one replacement at a time. */
+  private aborting: Promise<void> = Promise.resolve();
+  private retry: Timer | undefined;
+  private stopped = false;
+
+  constructor(host: SnapshotsHost) {
+    this.host = host;
+  }
+
+  // ── Sender ─────────────────────────────────────────────────────────────────────────────────────────────────
+
+  sendTo(to: number): void {
+    const kept = this.sendings.get(to);
+    if (kept !== undefined) {
+      kept.wanted = true;
+      kept.finished = false;
+      this.rearm(kept);
+      this.host.replication.send(to, this.offerOf(kept.snapshot));
+      return;
+    }
+    if (this.preparing.has(to)) return;
+    this.preparing.add(to);
+    this.host.commitNow().then(
+      () => this.offer(to),
+      (error: Error) => this.host.fail(error),
+    );
+  }
+
+  /** Makes room for a snapshot that somebody waits for. Those that were called off go first, and then those that were sent whole. */
+  private makeRoom(): void {
+    const all = [...this.sendings.values()];
+    const spare = all.find(({ wanted }) => !wanted) ?? all.find(({ finished }) => finished);
+    if (spare !== undefined && all.length >= KEPT_MAX) this.close(spare);
+  }
+
+  private offer(to: number): void {
+    if (!this.preparing.delete(to) || this.stopped) return;
+    const { engine, replication, logger } = this.host;
+    this.makeRoom();
+    if (this.sendings.size >= KEPT_MAX) {
+      replication.snapshotFailed(to);
+      return;
+    }
+    const snapshot = engine.state.snapshot();
+    const { applied: position } = snapshot;
+    const sending: Sending = {
+      to,
+      position,
+      snapshot,
+      pin: engine.log.pin(position.index),
+      cursor: undefined,
+      checksum: new Checksum(),
+      credits: 0,
+      flight: [],
+      flightBytes: 0,
+      timer: NO_TIMER,
+      wanted: true,
+      finished: false,
+    };
+    this.sendings.set(to, sending);
+    this.rearm(sending);
+    this.sayAgain(sending);
+    const offer = this.offerOf(snapshot);
+    logger.info({ peer: to, index: position.index, bytes: offer.bytes }, "sending a snapshot");
+    replication.send(to, offer);
+  }
+
+  private offerOf(snapshot: StateSnapshot): Offer {
+    const { engine, replication } = this.host;
+    const { applied: position } = snapshot;
+    const members = snapshot.get(TABLE.meta, MEMBERS_KEY);
+    return {
+      type: "snapshotOffer",
+      epoch: replication.role.epoch,
+      position,
+      epochs: replication.core.epochs.filter(({ startIndex }) => startIndex <= position.index),
+      bytes: engine.sizes().stateBytes,
+      ...(members && { members: Uint8Array.from(members) }),
+    };
+  }
+
+  /** Repeats an offer until it is answered, because an offer may be lost or come too early for its receiver. */
+  private sayAgain(sending: Sending): void {
+    this.host.runtime.after(REPEAT_MS, () => {
+      if (this.sendings.get(sending.to) !== sending) return;
+      if (sending.wanted && !sending.finished && sending.cursor === undefined)
+        this.host.replication.send(sending.to, this.offerOf(sending.snapshot));
+      this.sayAgain(sending);
+    });
+  }
+
+  private rearm(sending: Sending): void {
+    const { runtime, logger, replication } = this.host;
+    sending.timer.stop();
+    sending.timer = runtime.after(STALLED_MS, () => {
+      logger.warn({ peer: sending.to, index: sending.position.index }, "the receiver of a snapshot stalls");
+      this.close(sending);
+      replication.snapshotFailed(sending.to);
+    });
+  }
+
+  /** Nobody waits for the snapshot at the moment. The receiver may come back for the rest. */
+  cancel(to: number): void {
+    this.preparing.delete(to);
+    const sending = this.sendings.get(to);
+    if (sending === undefined || !sending.wanted) return;
+    sending.wanted = false;
+    sending.cursor = undefined;
+    sending.timer.stop();
+    sending.timer = this.host.runtime.after(KEPT_MS, () => this.close(sending));
+  }
+
+  private close(sending: Sending): void {
+    if (this.sendings.get(sending.to) !== sending) return;
+    this.sendings.delete(sending.to);
+    sending.timer.stop();
+    sending.snapshot.close();
+    sending.pin.release();
+  }
+
+  private requested(from: number, { position, table, key, rows, checksum, credits }: Request): void {
+    if (position.index === 0) {
+      // The receiver has no state, and takes any.
+      this.sendTo(from);
+      return;
+    }
+    const sending = this.sendings.get(from);
+    if (sending === undefined || !samePosition(sending.position, position) || !sending.wanted) {
+      this.host.replication.send(from, { type: "snapshotGone", position });
+      return;
+    }
+    sending.finished = false;
+    sending.cursor = { table, key: Buffer.from(key) };
+    sending.checksum = new Checksum(rows, checksum);
+    sending.credits = Math.min(credits, CREDITS);
+    sending.flight.length = 0;
+    sending.flightBytes = 0;
+    this.rearm(sending);
+    this.pour(sending);
+  }
+
+  /** Sends chunks while the receiver has room. */
+  private pour(sending: Sending): void {
+    while (sending.credits > 0 && sending.cursor !== undefined && sending.flightBytes < FLIGHT_BYTES) {
+      sending.credits--;
+      const { rows, done } = this.nextChunk(sending);
+      sending.flight.push(rows.length);
+      sending.flightBytes += rows.length;
+      const { rows: count, value: checksum } = sending.checksum;
+      const { position, to } = sending;
+      this.host.replication.send(to, { type: "snapshotChunk", position, rows, count, checksum, done });
+      if (!done) continue;
+      this.host.logger.info({ peer: to, index: position.index, rows: count }, "a snapshot was sent");
+      sending.finished = true;
+      sending.timer.stop();
+      sending.timer = this.host.runtime.after(KEPT_MS, () => this.close(sending));
+      this.host.replication.snapshotSent(to, position);
+      return;
+    }
+  }
+
+  private nextChunk(sending: Sending): { readonly rows: Buffer; readonly done: boolean } {
+    const { snapshot, checksum } = sending;
+    const cursor = sending.cursor as { table: number; key: Uint8Array };
+    const parts: Buffer[] = [];
+    let bytes = 0;
+    while (cursor.table < STATE_TABLES.length) {
+      let full = false;
+      const from = cursor.key.length === 0 ? cursor.key : Buffer.concat([cursor.key, ZERO]);
+      snapshot.scan(cursor.table, { from, to: END }, (key, value) => {
+        // A row that is larger than a chunk goes alone.
+        full = bytes > 0 && bytes + key.length + value.length > CHUNK_BYTES;
+        if (full) return false;
+        const row = encodeRow(cursor.table, key, value);
+        parts.push(row);
+        bytes += row.length;
+        cursor.key = Buffer.from(key);
+        checksum.add(row);
+        return true;
+      });
+      if (full) break;
+      cursor.table++;
+      cursor.key = NO_KEY;
+    }
+    const done = cursor.table >= STATE_TABLES.length;
+    if (done) sending.cursor = undefined;
+    return { rows: Buffer.concat(parts, bytes), done };
+  }
+
+  // ── Receiver ───────────────────────────────────────────────────────────────────────────────────────────────
+
+  onMessage(from: number, message: PeerMessage): void {
+    switch (message.type) {
+      case "snapshotOffer":
+        this.offered(from, message);
+        return;
+      case "snapshotRequest":
+        this.requested(from, message);
+        return;
+      case "snapshotCredit": {
+        const sending = this.sendings.get(from);
+        if (sending === undefined || !samePosition(sending.position, message.position)) return;
+        if (!sending.wanted) return;
+        sending.credits = Math.min(CREDITS, sending.credits + message.credits);
+        for (const bytes of sending.flight.splice(0, message.credits)) sending.flightBytes -= bytes;
+        this.rearm(sending);
+        this.pour(sending);
+        return;
+      }
+      case "snapshotChunk":
+        this.received(from, message);
+        return;
+      case "snapshotGone":
+        if (this.receiving?.from !== from) return;
+        // A message without a position says that only the connection is gone.
+        if (message.position.index === 0) this.resumeLater();
+        else if (samePosition(message.position, this.receiving.offer.position))
+          this.giveUp("the sender has it no longer");
+        return;
+    }
+  }
+
+  private offered(from: number, offer: Offer): void {
+    if (this.host.replication.role.leader !== from || this.stopped) return;
+    const { receiving } = this;
+    if (receiving !== undefined && receiving.from === from && samePosition(receiving.offer.position, offer.position)) {
+      this.request();
+      return;
+    }
+    if (receiving !== undefined) this.giveUp("another snapshot is offered");
+    this.newest = { from, offer };
+    if (!this.beginning) void this.begin();
+  }
+
+  /** Begins with the newest offer, once the replacement before it is gone. */
+  private async begin(): Promise<void> {
+    const { host } = this;
+    this.beginning = true;
+    try {
+      for (let next = this.newest; next !== undefined && !this.stopped; next = this.newest) {
+        this.newest = undefined;
+        await this.aborting;
+        const { from, offer } = next;
+        // The offer is of no use if a snapshot is being put in force, or if what has been applied here is newer or as good.
+        if (host.replication.installing || offer.position.index <= host.engine.state.applied.index) continue;
+        host.logger.info({ peer: from, index: offer.position.index, bytes: offer.bytes }, "receiving a snapshot");
+        const installation = await host.engine.install(offer.position);
+        this.receiving = {
+          from,
+          offer,
+          installation,
+          cursor: { table: 0, key: NO_KEY },
+          checksum: new Checksum(),
+          writing: 0,
+          done: false,
+          over: false,
+        };
+        if (this.stopped || this.newest !== undefined) this.giveUp("another snapshot is offered");
+        else this.request();
+      }
+    } catch (error) {
+      host.fail(error as Error);
+    } finally {
+      this.beginning = false;
+    }
+  }
+
+  private request(): void {
+    const { receiving } = this;
+    if (receiving === undefined || receiving.done) return;
+    this.host.replication.send(receiving.from, {
+      type: "snapshotRequest",
+      position: receiving.offer.position,
+      table: receiving.cursor.table,
+      key: receiving.cursor.key,
+      rows: receiving.checksum.rows,
+      checksum: receiving.checksum.value,
+      credits: Math.max(1, CREDITS - receiving.writing),
+    });
+  }
+
+  private resumeLater(): void {
+    if (this.retry !== undefined) return;
+    this.retry = this.host.runtime.after(RETRY_MS, () => {
+      this.retry = undefined;
+      this.request();
+    });
+  }
+
+  private received(from: number, chunk: Chunk): void {
+    const { receiving, host } = this;
+    if (receiving === undefined || receiving.from !== from || receiving.done) return;
+    if (!samePosition(receiving.offer.position, chunk.position)) return;
+    const rows = decodeRows(chunk.rows, STATE_TABLES.length);
+    // These rows answer an earlier request, and rows before them are missing. The answer to the newer request is on its way.
+    if (rows !== undefined && chunk.count !== receiving.checksum.rows + rows.length) return;
+    const before = { rows: receiving.checksum.rows, value: receiving.checksum.value };
+    receiving.checksum.addAll(chunk.rows, rows?.length ?? 0);
+    if (rows === undefined || receiving.checksum.value !== chunk.checksum) {
+      host.logger.warn(
+        { peer: from, rows: before.rows },
+        "a piece of a snapshot was damaged on its way; asking for it again",
+      );
+      receiving.checksum = new Checksum(before.rows, before.value);
+      this.resumeLater();
+      return;
+    }
+    const last = rows.at(-1);
+    if (last !== undefined) receiving.cursor = { table: last.table, key: Buffer.from(last.key) };
+    receiving.done = chunk.done;
+    receiving.writing++;
+    this.put(receiving, rows).then(
+      () => this.written(receiving),
+      (error: Error) => {
+        if (receiving.over) return;
+        if (error instanceof StorageError && error.code === "FULL") {
+          host.logger.error({ error: error.message }, "no room on the disk for a snapshot of the leader's");
+          this.giveUp("no room");
+        } else {
+          host.fail(error);
+        }
+      },
+    );
+  }
+
+  /** Writes rows in pieces that the engine takes at a time, whatever the sender puts into a chunk. */
+  private async put({ installation }: Receiving, rows: readonly StateChange[]): Promise<void> {
+    let piece: StateChange[] = [];
+    let bytes = 0;
+    let last: Promise<void> | undefined;
+    const flush = async () => {
+      const before = last;
+      last = installation.put(piece);
+      piece = [];
+      bytes = 0;
+      await before;
+    };
+    for (const row of rows) {
+      const size = row.key.length + (row.value?.length ?? 0);
+      if (piece.length > 0 && bytes + size > INSTALL_BYTES_MAX) await flush();
+      piece.push(row);
+      bytes += size;
+    }
+    await flush();
+    await last;
+  }
+
+  private written(receiving: Receiving): void {
+    receiving.writing--;
+    if (receiving.over) return;
+    const { host } = this;
+    const { from, offer, installation } = receiving;
+    if (!receiving.done) {
+      host.replication.send(from, { type: "snapshotCredit", position: offer.position, credits: 1 });
+      return;
+    }
+    if (receiving.writing > 0) return;
+    this.receiving = undefined;
+    receiving.over = true;
+    const members = offer.members && readMembers(offer.members);
+    if (host.replication.install(from, installation, offer.position, offer.epochs, members)) return;
+    host.logger.info({ peer: from, index: offer.position.index }, "a snapshot was overtaken and is thrown away");
+    this.abort(installation);
+  }
+
+  private abort(installation: Installation): void {
+    this.aborting = installation.abort().catch((error: Error) => this.host.fail(error));
+  }
+
+  private giveUp(why: string): void {
+    const { receiving, host } = this;
+    if (receiving === undefined) return;
+    this.receiving = undefined;
+    receiving.over = true;
+    this.retry?.stop();
+    this.retry = undefined;
+    host.logger.info({ peer: receiving.from, index: receiving.offer.position.index, why }, "a snapshot was given up");
+    this.abort(receiving.installation);
+  }
+
+  // ── Circumstances ──────────────────────────────────────────────────────────────────────────────────────────
+
+  /** @param serves - True if this member has just begun to serve clients. Its state is then in line, by whatever means. */
+  onRole({ role }: RoleState, serves: boolean): void {
+    if (role !== "leading") {
+      for (const sending of [...this.sendings.values()]) this.close(sending);
+      this.preparing.clear();
+    }
+    if (serves) this.giveUp("it is not needed any more");
+  }
+
+  onLinkDown(sid: number): void {
+    this.cancel(sid);
+  }
+
+  async stop(): Promise<void> {
+    this.stopped = true;
+    this.preparing.clear();
+    this.newest = undefined;
+    for (const sending of [...this.sendings.values()]) this.close(sending);
+    this.giveUp("this server stops");
+    await this.aborting;
+  }
+}
+
+const NO_TIMER: Timer = { stop: () => {} };
+const ZERO = Buffer.alloc(1);
+const NO_KEY = Buffer.alloc(0);
+
+function samePosition(a: Position, b: Position): boolean {
+  return a.index === b.index && a.chain === b.chain && a.epoch === b.epoch && a.counter === b.counter;
+}
