@@ -8,9 +8,10 @@ RUN npm install --global "$(node -p 'require("./package.json").packageManager.sp
  && pnpm release folder
 
 FROM docker.io/library/debian:bookworm-slim
-# Rookery needs none of these. The probes and start scripts that were written for ZooKeeper's images call them.
+# Process 1 loses signals until it has a handler, and Node needs a moment for that: so tini is process 1.
+# The probes and start scripts that were written for ZooKeeper's images call the other programs.
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends curl netcat-openbsd openssl wget \
+ && apt-get install --yes --no-install-recommends curl netcat-openbsd openssl tini wget \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 COPY --from=build /clone/dist/rookery /opt/rookery
 COPY packaging/image /opt/rookery/image
@@ -21,5 +22,5 @@ USER 1000:0
 WORKDIR /opt/rookery
 VOLUME /data /datalog
 EXPOSE 2181 2888 8080
-ENTRYPOINT ["/docker-entrypoint.sh"]
+ENTRYPOINT ["tini", "-s", "--", "/docker-entrypoint.sh"]
 CMD ["zkServer.sh", "start-foreground"]
