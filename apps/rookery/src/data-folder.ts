@@ -81,10 +81,14 @@ export async function prepareFolder(folder: string, make: boolean): Promise<stri
         "Run that command again: it begins anew. Or empty the folder, but for myid."
       );
     }
-    if (names.includes("version-2") && !names.includes("log")) {
+    // ZooKeeper may have a folder called log there, too. The image writes taken-over, also for a server that begins empty.
+    const isOurs =
+      ["log", "log.moved"].some((name) => names.includes(name)) &&
+      ["meta", "state", "taken-over"].some((name) => names.includes(name));
+    if (names.includes("version-2") && !isOurs) {
       return (
         `The data folder ${folder} holds ZooKeeper's data (version-2), which this server does not serve as it is.\n` +
-        `Copy it into a new folder: rookery import ${folder} --data-dir NEW. Then start with --data-dir NEW.`
+        `Copy it into a new folder: rookery import ${folder} --data-dir NEW, with --log-dir if it has a dataLogDir. Then start with --data-dir NEW.`
       );
     }
     return undefined;

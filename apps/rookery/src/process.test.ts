@@ -135,6 +135,11 @@ describe("rookery serve", { timeout: 120_000 }, () => {
       code: 3,
       problem: expect.stringContaining("holds ZooKeeper's data"),
     });
+    mkdirSync(join(at.folder, "zookeeper", "log", "version-2"), { recursive: true });
+    expect(run("serve", "--client-port=0", "--data-dir=zookeeper", "--data-log-dir=zookeeper/log")).toMatchObject({
+      code: 3,
+      problem: expect.stringContaining("holds ZooKeeper's data"),
+    });
     const server = await start("--client-port=0", "--data-dir=data");
     expect(run("serve", "--client-port=0", "--data-dir=data")).toMatchObject({
       code: 3,

@@ -68,6 +68,25 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(await readdir(disk)).toEqual(["third"]);
   });
 
+  it.each(["log", "log/deeper"])("is never moved into itself: %s", async (inner) => {
+    await symlink(folder, join(disk, "alias"));
+    expect(await write({ logFolder: join(folder, inner) })).toBe(1);
+    expect(await write({ logFolder: join(folder, inner) })).toBe(2);
+    expect(await write({ logFolder: join(disk, "alias", inner) })).toBe(3);
+    expect(await write({ logFolder: disk })).toBe(4);
+    expect(await write({ logFolder: join(disk, inner) })).toBe(5);
+    expect(await write({ logFolder: join(folder, inner) })).toBe(6);
+    expect(warnings).toEqual([]);
+  });
+
+  it("stays in a folder that also holds the files of others", async () => {
+    await write();
+    await mkdir(join(folder, "log", "version-2"));
+    expect(await write({ logFolder: disk })).toBe(2);
+    expect(await readdir(join(folder, "log"))).toContain("version-2");
+    expect(warnings).toEqual([expect.stringContaining("version-2")]);
+  });
+
   it("comes back to the data folder, whichever step a crash ended", async () => {
     await write({ logFolder: disk });
     // A crash in the middle of the copy.

@@ -11,7 +11,7 @@
  * to it.
  */
 import { constants, promises as fs } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, dirname, join, resolve, sep } from "node:path";
 import { StorageError } from "@rookery/storage";
 import { type Files, realFiles } from "./files.ts";
 
@@ -26,6 +26,8 @@ const BACK = "log.back";
 const OWNER = "owner";
 /** A file with this name marks a copy that is not the log yet. The file contains the path of the data folder that the copy is for. */
 const MARK = "unfinished";
+/** The names that may go with the folder of a log that was moved. */
+const OWN_NAME = new RegExp(`^([0-9a-f]{12}\\.log|.*\\.tmp|${OWNER}|${MARK})$`);
 /** How many bytes must stay free on the disk that a log is moved to. */
 const SPARE_BYTES = 128 * 1024 * 1024;
 
@@ -42,8 +44,9 @@ export async function placeLog(folder: string, wanted: string | undefined, logge
   if (!(await exists(link)) && (await exists(aside))) await fs.rename(aside, link);
   await fs.rm(join(folder, BACK), { recursive: true, force: true });
   const home = join(await fs.realpath(folder), "log");
-  const asked =
-    wanted === undefined ? undefined : resolve(wanted) === resolve(folder) ? home : join(resolve(wanted), "log");
+  // A move removes the log's old folder. So a place inside that folder means the folder itself.
+  const stays = wanted === undefined || `${await realPlace(wanted)}${sep}`.startsWith(`${await realPlace(link)}${sep}`);
+  const asked = stays ? undefined : resolve(wanted) === resolve(folder) ? home : join(resolve(wanted), "log");
   if (!(await exists(link))) {
     if (asked === undefined || asked === home) return link;
     await begin(folder, link, asked);
@@ -150,6 +153,8 @@ async function isSameFolder(one: string, other: string): Promise<boolean> {
 
 /** @param isHome - Whether `target` is the place of the link itself. */
 async function move(folder: string, from: string, link: string, place: string, isHome: boolean): Promise<void> {
+  const foreign = (await fs.readdir(from)).find((name) => !OWN_NAME.test(name));
+  if (foreign !== undefined) throw new Error(`${join(from, foreign)} is no part of the log, so move it away first`);
   const target = isHome ? join(folder, BACK) : place;
   await clear(folder, target);
   if ((await namesIn(target)).length > 0) throw new Error(`${target} holds the log of another data folder`);
@@ -191,6 +196,13 @@ async function finish(target: string, aside: string): Promise<void> {
 async function clear(folder: string, target: string): Promise<void> {
   const marked = await fs.readFile(join(target, MARK), "utf8").catch(() => undefined);
   if (marked === (await fs.realpath(folder))) await fs.rm(target, { recursive: true });
+}
+
+/** The path without links, also if its end does not exist yet. */
+async function realPlace(path: string): Promise<string> {
+  const whole = resolve(path);
+  if (dirname(whole) === whole) return whole;
+  return await fs.realpath(whole).catch(async () => join(await realPlace(dirname(whole)), basename(whole)));
 }
 
 async function namesIn(folder: string): Promise<string[]> {
