@@ -16,7 +16,7 @@ export interface ZooKeeperData {
   readonly epoch: number;
   /** Number of transactions read from the logs. */
   readonly transactions: number;
-  /** Says which snapshots were passed over, and why. */
+  /** Says which snapshots were passed over and why, and whether the log is missing. */
   readonly warnings: readonly string[];
 }
 
@@ -63,6 +63,11 @@ export async function readZooKeeper(
       );
     }
     found = { tree: new ZkTree(), zxid: 0n };
+  }
+  if (logs.length === 0) {
+    warnings.push(
+      `There is no log in ${logFolder}, so any writes after the snapshot are missing. Is there a dataLogDir? Say it with --log-dir.`,
+    );
   }
   const { tree, zxid: from } = found;
   // A snapshot's name contains a zxid. The snapshot has all transactions up to that zxid. It may also have some later ones, which

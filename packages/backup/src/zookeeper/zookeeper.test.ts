@@ -136,6 +136,12 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
     expect(await pathsIn(saved)).toEqual(ALL.filter((path) => path !== "/later3"));
   });
 
+  it("comes with a warning when all of the log is missing", async () => {
+    expect((await readZooKeeper({ dataDir: folder })).warnings).toEqual([]);
+    for (const name of await readdir(folder)) if (name.startsWith("log.")) await rm(join(folder, name));
+    expect((await readZooKeeper({ dataDir: folder })).warnings).toEqual([expect.stringContaining("--log-dir")]);
+  });
+
   it("is refused when a part of the log is missing", async () => {
     for (const name of ["snapshot.b.gz", "snapshot.8.snappy"]) await rm(join(folder, name));
     await rename(join(folder, "log.9"), join(folder, "away"));
