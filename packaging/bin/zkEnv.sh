@@ -10,8 +10,16 @@ elif [ -e "$ZOOBINDIR/../image/conf.sh" ]; then
 fi
 : "${ZOOCFGDIR:=${ZOOBINDIR%/*}/conf}"
 
+# This tells the server not to read these scripts again.
+export ZOOENVDIR=$ZOOCFGDIR
 for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
-  if [ -f "$zoo_file" ]; then . "$zoo_file"; fi
+  [ -f "$zoo_file" ] || continue
+  # Bash would take a line with a BOM for an unknown command, and print it with its passwords.
+  if LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$zoo_file"; then
+    . <(LC_ALL=C sed $'s/^\xEF\xBB\xBF//; s/\r$//' "$zoo_file")
+  else
+    . "$zoo_file"
+  fi
 done
 export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
 

@@ -77,7 +77,7 @@ async function storeOf(properties: Properties, name: "ssl.keyStore" | "ssl.trust
   const password =
     passwordPath === undefined
       ? (properties.get(`${name}.password`) ?? "")
-      : (await read(passwordPath)).toString().replace(/\r?\n$/, "");
+      : (await read(passwordPath)).toString().replace(/^\uFEFF|\r?\n$/g, "");
   const bytes = await read(path);
   try {
     return await readKeyStore(bytes, password);

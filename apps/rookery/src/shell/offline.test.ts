@@ -109,6 +109,9 @@ it("TLS and SASL are read from Java's properties, and a file wins over CLIENT_JV
   });
   expect(tls).toMatchObject({ key: [expect.stringContaining("PRIVATE KEY")] });
   expect(sasl).toEqual({ user: "ann", password: "x" });
+  writeFileSync(at("password"), "\uFEFFsecret\r\n");
+  const withFile = { JVMFLAGS: `-Dzookeeper.ssl.keyStore.passwordPath=${at("password")}` };
+  expect((await connectOptionsOf(at("client.properties"), withFile)).tls).toHaveProperty("key");
   expect(await connectOptionsOf(undefined, {})).toEqual({});
   writeFileSync(at("client.properties"), `${lines.join("\n")}\nssl.keyStore.password=wrong`);
   await expect(connectOptionsOf(at("client.properties"), {})).rejects.toThrow(

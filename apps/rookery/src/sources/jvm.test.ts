@@ -1,6 +1,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are texts for a shell
-import { execFileSync } from "node:child_process";
-import { describe, expect, it } from "vitest";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { configure } from "../configuration.ts";
 import type { Said } from "../said.ts";
 import { readScripts } from "./script.ts";
@@ -52,6 +56,33 @@ describe("flags for a JVM", () => {
     });
     expect([values, warnings]).toEqual([{ "jute.maxbuffer": 4_194_304, maxCnxns: 7 }, []]);
     expect([...origins.values()].map(({ place }) => place)).toEqual(["/conf/zookeeper-env.sh:2", "/conf/java.env:1"]);
+  });
+
+  const RAISED = "JVMFLAGS=-Djute.maxbuffer=2000000\nif true; then JVMFLAGS=-Djute.maxbuffer=3000000; fi\n";
+
+  it("get a warning if a condition may change their value", () => {
+    expect(started({ "/conf/java.env": RAISED }).warnings).toEqual([
+      expect.stringContaining("-Djute.maxbuffer (/conf/java.env:2)"),
+    ]);
+  });
+
+  it.each([
+    ["a condition", RAISED],
+    ["a BOM and CRLF", "\uFEFFJVMFLAGS=-Djute.maxbuffer=3000000\r\n\r\n"],
+  ])("are those that zkEnv.sh has got from a script with %s", (_, text) => {
+    const folder = mkdtempSync(join(tmpdir(), "rookery-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const script = join(folder, "java.env");
+    writeFileSync(script, text);
+    const zkEnv = fileURLToPath(new URL("../../../../packaging/bin/zkEnv.sh", import.meta.url));
+    const env = { PATH: process.env.PATH, ZOOCFGDIR: folder };
+    const { stdout, stderr } = spawnSync("bash", ["--norc", "-c", '. "$0"; env', zkEnv], { env, encoding: "utf8" });
+    expect(stderr).toBe("");
+    const variables = Object.fromEntries(stdout.split("\n").map((line) => line.split(/=(.*)/s)));
+    const file = { path: join(folder, "zoo.cfg"), text: "" };
+    expect(configure({ flags: {}, variables, file, read: reading({ [script]: text }) })).toMatchObject({
+      configuration: { values: { "jute.maxbuffer": 3_000_000 }, warnings: [] },
+    });
   });
 
   it("count in the order of the JVM's command line", () => {

@@ -31,7 +31,9 @@ interface Flag {
 
 export function* fromJvm({ file, variables, read }: Said): Generator<Heard> {
   const folder = dirname(file?.path ?? "");
-  const paths = file === undefined ? [] : SCRIPTS.map((name) => join(folder, name));
+  // Our zkEnv.sh names the folder whose scripts it has run. What they set is in the variables then.
+  const wereRun = variables.ZOOENVDIR !== undefined && resolve(variables.ZOOENVDIR) === resolve(folder);
+  const paths = file === undefined || wereRun ? [] : SCRIPTS.map((name) => join(folder, name));
   const { assignments, unread } = readScripts(paths, { ZOOCFGDIR: resolve(folder), ...variables }, read);
   const flags = VARIABLES.flatMap((name) => flagsIn(name, variables[name] ?? "", assignments));
   const given = new Map<string, Given>();
@@ -51,10 +53,12 @@ export function* fromJvm({ file, variables, read }: Said): Generator<Heard> {
   }
   yield* gathered([...given.values()]);
 
-  const needShell = [...unused.filter(({ word }) => word.includes(UNKNOWN)), ...uncertainFlags(assignments)]
+  const certain = new Set(flags.map(({ word }) => word));
+  const uncertain = uncertainFlags(assignments).filter(({ word }) => !certain.has(word));
+  const needShell = [...unused.filter(({ word }) => word.includes(UNKNOWN)), ...uncertain]
     .map((flag) => ({ ...flag, word: flag.word.replace(/=.*/s, "") }))
     .filter(({ word }) => (word.includes(UNKNOWN) ? !word.startsWith("-X") : isMissed(word)))
-    .filter(({ word }) => !given.has(word.replace(/^-D(zookeeper\.)?/, "")));
+    .filter(({ word }) => !given.get(word.replace(/^-D(zookeeper\.)?/, ""))?.place.startsWith("variable "));
   if (needShell.length + unread.length > 0) {
     const what = [...named(needShell), ...unread].join("; ");
     yield warning(`scripts are read and not run, so put into zoo.cfg what these would set: ${what}`);
