@@ -14,6 +14,7 @@ const alone = [
   "packages/client/src/reply-splitter.test.ts",
   "packages/client/test/conformance.test.ts",
   "packages/protocol/src/client/frames.test.ts",
+  "packages/recipes/src/discovery/instance.test.ts",
   "packages/recipes/src/support/waiting.test.ts",
   "packages/server/src/peer/peer-mesh.test.ts",
   "packages/server/src/testing/test-ensemble.test.ts",

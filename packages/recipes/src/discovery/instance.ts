@@ -75,9 +75,18 @@ export function serviceInstance<Payload = unknown>(options: InstanceOptions<Payl
 
 /** An address of this machine, of IPv4 if there is one. */
 function localAddress(): string | undefined {
-  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  const all = Object.values(interfaces()).flatMap((addresses) => addresses ?? []);
   const outward = all.filter(({ internal }) => !internal);
   return (outward.find(({ family }) => family === "IPv4") ?? outward[0])?.address;
+}
+
+/** A sandbox may forbid the question, as a systemd unit without AF_NETLINK does. */
+function interfaces(): ReturnType<typeof networkInterfaces> {
+  try {
+    return networkInterfaces();
+  } catch (error) {
+    throw bad(`the addresses of this machine cannot be listed (${(error as Error).message}): give \`address\`.`);
+  }
 }
 
 /** Writes and reads the data of an instance's znode. */
