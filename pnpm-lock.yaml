@@ -199,6 +199,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@rookery/credentials':
+        specifier: workspace:^
+        version: link:../../packages/credentials
     devDependencies:
       '@types/node':
         specifier: 'catalog:'

@@ -2,8 +2,8 @@
  * The image's entrypoint runs this before a server: `main.js FAMILY CONF_FOLDER MEMORY_FOLDER`. It writes zoo.cfg and myid, and takes over
  * ZooKeeper's data. The server checks the values.
  */
-import { execFileSync, spawn } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, type StdioOptions, spawn, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Container, idOf, type Plan, Refusal, textOf, Variables, volumesIn } from "./container.ts";
@@ -49,6 +49,12 @@ function prepare(container: Container): void {
   const ids = serverIds(text);
   if (named !== undefined && ids.length > 1 && !ids.includes(named))
     throw new Refusal(`ZOO_IMPORT_FROM must be one of the servers ${ids.join(", ")}, and is ${named}`);
+  if (isNew && named === myid) {
+    throw new Refusal(
+      `ZOO_IMPORT_FROM names this server, and ${dataDir} has no data of ZooKeeper's. Mount its volume there. If the move is over, remove the variable`,
+    );
+  }
+  if (existsSync(join(dataDir, "version-2"))) lockUntilExit(join(dataDir, "take-over.lock"));
   const logDirs = [valueIn(text, "dataLogDir") ?? "/datalog"];
   takeOver({ dataDir, logDirs, myid, source: ids.length > 1 ? named : myid }, (words) => {
     execFileSync("/opt/rookery/bin/rookery", words, { stdio: "inherit" });
@@ -62,6 +68,14 @@ function prepare(container: Container): void {
     const port = valueIn(text, "clientPort") ?? "2181";
     spawn(process.execPath, [program, port, reminder, ...owners], { stdio: "inherit" }).unref();
   }
+}
+
+/** Two containers may have one volume, and the second waits here. The lock belongs to the open file, so it outlives `flock`. */
+function lockUntilExit(path: string): void {
+  const stdio = ["ignore", "ignore", "inherit", openSync(path, "a")] satisfies StdioOptions;
+  if (spawnSync("flock", ["--nonblock", "3"], { stdio }).status === 0) return;
+  say(`another container holds ${path}, so this one waits`);
+  execFileSync("flock", ["3"], { stdio });
 }
 
 /** Returns the text of the zoo.cfg that counts. One that is there wins over the variables, as in ZooKeeper's images. */

@@ -63,3 +63,17 @@ it("a volume is refused to which ZooKeeper has written again", () => {
   write("version-2/log.9");
   expect(start).toThrow("ZooKeeper has written");
 });
+
+it("a volume is watched again after Rookery's tree was chosen", () => {
+  start();
+  write("version-2/log.9");
+  rmSync(join(dataDir, "taken-over"));
+  start();
+  write("version-2/log.f");
+  expect(start).toThrow("ZooKeeper has written");
+});
+
+it.each(["log/version-2/log.1", "log/zookeeper.out"])("ZooKeeper's %s is not taken for Rookery's log", (path) => {
+  write(path);
+  expect(start).toThrow("Rookery needs that name");
+});

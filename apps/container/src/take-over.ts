@@ -40,13 +40,19 @@ export function takeOver(
   const logDir = [...logDirs, dataDir].find((folder) => logsIn(folder).length > 0);
   const logs = logDir === undefined ? [] : logsIn(logDir);
   const names = readdirSync(dataDir);
+  if (names.includes("log") && !["meta", "state", TAKEN].some((name) => names.includes(name))) {
+    throw new Refusal(
+      `${at("log")} is from ZooKeeper's time, and Rookery needs that name. Rename the folder. If it is the dataLogDir, change that setting, too`,
+    );
+  }
   // While a server moves its log to another disk, the log has another name for a moment.
   if (names.includes("log") || (names.includes("meta") && !names.includes(DRAFT))) {
     rmSync(at(DRAFT), { recursive: true, force: true });
-    const known = names.includes(TAKEN) ? readFileSync(at(TAKEN), "utf8").split("\n") : logs;
+    if (!names.includes(TAKEN)) writeFileSync(at(TAKEN), logs.join("\n"), { flush: true });
+    const known = readFileSync(at(TAKEN), "utf8").split("\n");
     if (logs.every((name) => known.includes(name))) return;
     throw new Refusal(
-      `ZooKeeper has written to ${dataDir} since Rookery took it over. For Rookery's tree, remove ${at(TAKEN)}. For ZooKeeper's, remove log, state and meta there, and log in dataLogDir`,
+      `ZooKeeper has written to ${dataDir} since Rookery took it over. For Rookery's tree, remove ${at(TAKEN)}. For ZooKeeper's, remove log, state* and meta there, and log in dataLogDir`,
     );
   }
   if (source === undefined) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compose files for three of ZooKeeper's images, run with Rookery's: run.sh [alone|official|bitnami|confluent]...
+# Compose files for three of ZooKeeper's images, run with Rookery's: run.sh [alone|official|bitnami|pem|confluent]...
 # shellcheck source=tools/interop/lib.sh
 . "$(dirname "$0")/../lib.sh"
 [ "$(id -u)" = 0 ] || not_run root
@@ -46,7 +46,14 @@ zookeeper() {
 
 alone() {
   zookeeper alone create /old before
-  quietly compose up --detach
+  install -o 1000 /dev/null "$WORK/alone/data/take-over.lock"
+  {
+    flock 9
+    quietly compose up --detach
+    until compose logs moved 2>&1 | has -E 'this one waits|listens'; do on moved true; done
+    [ ! -e "$WORK/alone/data/meta" ]
+  } 9<"$WORK/alone/data/take-over.lock"
+  right "a container waits while another takes the volume over"
   zk moved 'get /old' | has -x before
   zk moved 'set /old after'
   zk edited 'create /new yes' | has Created
@@ -65,6 +72,8 @@ alone() {
 
 official() {
   install -d -o 1000 "$WORK"/{1,2,3}/{data,log}
+  FROM=1 refusal zoo1 | has "has no data of ZooKeeper's"
+  right "a server that should bring the data is refused without them"
   quietly compose up --detach
   zk zoo1 'create /a one' | has Created
   zk zoo3 'get /a' | has -x one
@@ -99,6 +108,17 @@ bitnami() {
   right "servers and clients log in, and the root belongs to the users"
 }
 
+pem() {
+  quietly compose up --detach
+  on zoo 'cub zk-ready localhost:2181 60'
+  on zoo 'echo srvr | openssl s_client -quiet -verify_return_error -CAfile /tmp/tls.crt -cert /tmp/tls.crt -key /tmp/tls.key localhost:3181 2>&1 || true' | has 'Mode: standalone'
+  on zoo 'cat /tmp/own.jks' >"$WORK/own.jks"
+  keytool -list -keystore "$WORK/own.jks" -storepass second | has PrivateKeyEntry
+  on zoo 'cat /tmp/trust.jks' >"$WORK/trust.jks"
+  keytool -list -keystore "$WORK/trust.jks" -storepass -third | has trustedCertEntry
+  right "keytool makes stores of PEM files, which the server and Java read"
+}
+
 confluent() {
   quietly compose up --detach
   on zoo1 'cub zk-ready localhost:22181 60 && cub zk-ready zoo3:22181 60'
@@ -109,7 +129,7 @@ confluent() {
   right "three servers begin, and KAFKA_OPTS counts"
 }
 
-[ $# -gt 0 ] || set -- alone official bitnami confluent
+[ $# -gt 0 ] || set -- alone official bitnami pem confluent
 timeout 60 sh -c "until [ -S $WORK/podman.sock ]; do sleep 0.1; done"
 for name; do
   $name

@@ -1,0 +1,44 @@
+/** `tools/interop/image` gives such stores to a server and to Java. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createAuthority, issue, keyPkcs12, readKeyStore, toPem } from "@rookery/credentials";
+import { afterAll, expect, it } from "vitest";
+import { importIntoStore } from "./store-import.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "rookery-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const at = (name: string) => join(folder, name);
+const days = { from: new Date("2020-01-01"), to: new Date("2040-01-01") };
+const root = createAuthority({ commonName: "root", ...days });
+const own = issue(root, { commonName: "own", ...days });
+writeFileSync(at("own.p12"), await keyPkcs12(own, [root.certificate], "", "old"));
+writeFileSync(at("own.der"), own.certificate);
+writeFileSync(at("root.pem"), `\uFEFF${toPem(root.certificate).replaceAll("\n", "\r\n")}`);
+
+const SOURCE = ["-importkeystore", "-srckeystore", at("own.p12"), "-srcstorepass", "old"];
+const key = (store: string) => importIntoStore([...SOURCE, "-destkeystore", at(store), "-deststorepass", "new"]);
+const trust = (file: string, store: string) =>
+  importIntoStore(["-import", "-file", at(file), "-keystore", at(store), "-storepass", "new", "-noprompt"]);
+const content = (store: string) => readKeyStore(readFileSync(at(store)), "new");
+
+it("a key keeps its chain under the new password, and no certificate replaces it", async () => {
+  await key("key.jks");
+  await key("key.jks");
+  await expect(trust("root.pem", "key.jks")).rejects.toThrow("holds a key");
+  expect((await content("key.jks")).entries.map(({ chain }) => chain)).toEqual([[own.certificate, root.certificate]]);
+});
+
+it("a trust store gets each certificate once, and no key replaces them", async () => {
+  for (const file of ["root.pem", "root.pem", "own.der"]) await trust(file, "trust.jks");
+  await expect(key("trust.jks")).rejects.toThrow("has other entries");
+  expect((await content("trust.jks")).trusted).toEqual([root.certificate, own.certificate]);
+});
+
+it.each([
+  [["-genkeypair"], "the command is not known"],
+  [["-import", "-storepass", "two", "words"], "word 3 after the command is not known"],
+  [["-import", "-file"], "-file is missing"],
+])("%j is refused", async (words, reason) => {
+  await expect(importIntoStore(words)).rejects.toThrow(reason);
+});

@@ -1,0 +1,81 @@
+/**
+ * The two commands of Java's keytool by which Bitnami's chart makes stores of PEM files. Both write PKCS12 whatever the file is called, as
+ * Java does. Both can be repeated, since a pod's init container may run again.
+ */
+import { X509Certificate } from "node:crypto";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { type KeyStore, keyPkcs12, readKeyStore, trustPkcs12 } from "@rookery/credentials";
+import { Refusal } from "./container.ts";
+
+const USAGE = `This image has no Java, and knows only these two forms:
+  keytool -importkeystore -srckeystore FILE [-srcstoretype TYPE] -srcstorepass PASSWORD -destkeystore FILE -deststorepass PASSWORD
+  keytool -importcert -noprompt -file FILE -keystore FILE -storepass PASSWORD`;
+const EMPTY: KeyStore = { entries: [], trusted: [] };
+
+type Option = (name: string) => string;
+
+/** @param words - The command line of keytool. */
+export async function importIntoStore([command, ...words]: readonly string[]): Promise<void> {
+  if (command === "-importkeystore")
+    await importKey(
+      optionsOf(words, ["-srckeystore", "-srcstoretype", "-srcstorepass", "-destkeystore", "-deststorepass"]),
+    );
+  else if (command === "-import" || command === "-importcert")
+    await importCertificate(optionsOf(words, ["-file", "-keystore", "-storepass"]));
+  else throw new Refusal(`the command is not known. ${USAGE}`);
+}
+
+async function importKey(option: Option): Promise<void> {
+  const [source, path, password] = [option("-srckeystore"), option("-destkeystore"), option("-deststorepass")];
+  const { entries, trusted } = await open(source, option("-srcstorepass"));
+  const [entry] = entries;
+  const [certificate, ...chain] = entry?.chain ?? [];
+  if (entry === undefined || certificate === undefined || entries.length + trusted.length > 1)
+    throw new Refusal(`${source} must hold one key with its certificates, and nothing else`);
+  const alias = entry.alias || "1";
+  const before = existsSync(path) ? await open(path, password) : EMPTY;
+  if (before.trusted.length > 0 || before.entries.some((one) => one.alias !== alias))
+    throw new Refusal(`${path} has other entries. Give the key a file of its own`);
+  replace(path, await keyPkcs12({ certificate, key: entry.key }, chain, alias, password));
+}
+
+/** Only the file's first certificate is trusted, as in Java. */
+async function importCertificate(option: Option): Promise<void> {
+  const [source, path, password] = [option("-file"), option("-keystore"), option("-storepass")];
+  const { raw } = await reading(source, (bytes) => new X509Certificate(bytes));
+  const { entries, trusted } = existsSync(path) ? await open(path, password) : EMPTY;
+  if (entries.length > 0) throw new Refusal(`${path} holds a key. Give trusted certificates a file of their own`);
+  replace(path, await trustPkcs12([...trusted.filter((one) => !one.equals(raw)), raw], password));
+}
+
+/** A wrong word is named by its place, since it may be a part of a password. */
+function optionsOf(words: readonly string[], known: readonly string[]): Option {
+  const values = new Map<string, string | undefined>();
+  for (let at = 0; at < words.length; at++) {
+    const word = words[at] ?? "";
+    if (known.includes(word)) values.set(word, words[++at]);
+    else if (word !== "-noprompt") throw new Refusal(`word ${at + 1} after the command is not known. ${USAGE}`);
+  }
+  return (name) => {
+    const value = values.get(name);
+    if (value === undefined) throw new Refusal(`${name} is missing. ${USAGE}`);
+    return value;
+  };
+}
+
+function open(path: string, password: string): Promise<KeyStore> {
+  return reading(path, (bytes) => readKeyStore(bytes, password));
+}
+
+async function reading<T>(path: string, parse: (bytes: Buffer) => T | Promise<T>): Promise<T> {
+  try {
+    return await parse(readFileSync(path));
+  } catch (error) {
+    throw new Refusal(`${path} cannot be used: ${(error as Error).message}`);
+  }
+}
+
+function replace(path: string, bytes: Buffer): void {
+  writeFileSync(`${path}.tmp`, bytes, { mode: 0o640, flush: true });
+  renameSync(`${path}.tmp`, path);
+}
