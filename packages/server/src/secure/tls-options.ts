@@ -40,7 +40,9 @@ export interface TlsOptions {
 }
 
 /** OCSP stays optional, so that programs that name every other field go on to compile. */
-export type SettledTlsOptions = Required<Omit<TlsOptions, "ocsp" | "ocspResponder">> & TlsOptions;
+export interface SettledTlsOptions
+  extends Required<Omit<TlsOptions, "ocsp" | "ocspResponder">>,
+    Pick<TlsOptions, "ocsp" | "ocspResponder"> {}
 
 export const TLS_DEFAULTS: SettledTlsOptions = {
   keyStore: undefined,
