@@ -44,7 +44,10 @@ export async function runService({ name, ...surroundings }: Surroundings & { rea
     out(`${name} leads.`);
     try {
       for (;;) {
-        await jobs.offer({ number: await numbers.increment({ signal: leading }) }, { signal: leading });
+        // The job is made before it is counted. So a crash in between makes it twice, and leaves no number out.
+        const number = (await numbers.get({ signal: leading })) + 1;
+        await jobs.offer({ number }, { signal: leading });
+        await numbers.set(number, { signal: leading });
         await sleep(config.values.everyMs, undefined, { signal: leading });
       }
     } finally {
