@@ -11,7 +11,8 @@ if [ -n "${ZOOKEEPER_LIB:-}" ]; then INTEROP_JARS=$ZOOKEEPER_LIB; else fetch_jar
 here=$interop/backup
 folder=$(mktemp -d)
 server=
-trap 'stop KILL; rm -rf "$folder"' EXIT
+staying=
+trap '[ -z "$staying" ] || kill -KILL "$staying" 2>/dev/null || true; stop KILL; rm -rf "$folder"' EXIT
 trap 'exit 130' INT TERM
 
 stop() {
@@ -22,7 +23,9 @@ stop() {
 }
 
 # zookeeper <dataDir> <port> [-Dname=value]...
+# ZooKeeper may never answer a connection that comes while it starts, and a session would end in that wait. So no client comes before it serves.
 zookeeper() {
+  [ -z "$staying" ] || kill -STOP "$staying"
   printf '%s\n' tickTime=500 maxSessionTimeout=60000 "dataDir=$1" "clientPort=$2" clientPortAddress=127.0.0.1 \
     admin.enableServer=false maxClientCnxns=0 4lw.commands.whitelist=mntr >"$folder/zoo.cfg"
   [ ! -e "$1-log" ] || echo "dataLogDir=$1-log" >>"$folder/zoo.cfg"
@@ -30,6 +33,11 @@ zookeeper() {
     -Dzookeeper.snapCount=300 -Dzookeeper.preAllocSize=64 "${@:3}" \
     org.apache.zookeeper.server.quorum.QuorumPeerMain "$folder/zoo.cfg" >"$folder/log" 2>&1 &
   server=$!
+  until timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && printf mntr >&3 && grep -q zk_server_state <&3' "$2" 2>/dev/null; do
+    kill -0 "$server"
+    sleep 0.1
+  done
+  [ -z "$staying" ] || kill -CONT "$staying"
 }
 
 # rookery <data folder> <port> [flag]...
@@ -74,6 +82,7 @@ for kind in ${SNAPSHOTS:-plain gz snappy undigested}; do
   node "$ROOKERY_MAIN" export "$folder/old-$kind" --data-dir "$data" --log-dir "$data-log"
   zookeeper "$folder/old-$kind" "$port" "${settings[@]}"
   wait "$staying"
+  staying=
   rm "$folder/lives"
   node "$here/move.mjs" compare "$port" "$folder/seen.json"
   stop TERM
