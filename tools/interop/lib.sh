@@ -147,17 +147,27 @@ need_target() {
   fi
 }
 
-# free_ports <n> [first] [last]: the first of n free neighbouring ports on 127.0.0.1, below the range the system hands out itself.
-# Whoever got some may not listen yet, so nobody gets the same ones within five minutes.
+# free_ports <n>: the first of n free neighbouring ports on 127.0.0.1.
+# Whoever got some may not listen yet, so nobody gets the same ones while its suite runs. Suites in other languages know nothing of
+# that register. They take their ports from 10000 on, so these lie below.
 free_ports() {
-  python3 - "$cache/ports" "$1" "${2:-21000}" "${3:-32000}" <<'PY'
-import fcntl, random, socket, sys, time
-n, first, last = map(int, sys.argv[2:])
+  python3 - "$cache/ports-of-suites" "$1" $$ <<'PY'
+import fcntl, os, random, socket, sys
+n, suite = map(int, sys.argv[2:])
+first, last, block = 6700, 10000, 50  # Browsers and fetch refuse some ports below 6700.
+def runs(pid):
+    try:
+        os.kill(pid, 0)
+    except ProcessLookupError:
+        return False
+    except PermissionError:
+        pass
+    return True
 given = open(sys.argv[1], "a+")
 fcntl.flock(given, fcntl.LOCK_EX)
 given.seek(0)
-recent = {int(base) for base, at in map(str.split, given) if float(at) > time.time() - 300}
-bases = [base for base in range(first, last, 50) if base not in recent]
+taken = {int(port) for port, pid in map(str.split, given) if runs(int(pid))}
+bases = [base for base in range(first, last - n, block) if taken.isdisjoint(range(base, base + n))]
 for base in random.sample(bases, len(bases)):
     held = []
     try:
@@ -165,7 +175,7 @@ for base in random.sample(bases, len(bases)):
             s = socket.socket()
             held.append(s)
             s.bind(("127.0.0.1", port))
-        given.write("%d %f\n" % (base, time.time()))
+        given.writelines("%d %d\n" % (port, suite) for port in range(base, base + n, block))
         print(base)
         break
     except OSError:
