@@ -31,7 +31,7 @@
  * @property {ReadonlyMap<string, string>} sources path within the folder → text, for .ts, .mts and .mjs
  */
 
-/** Who may use whom (ARCHITECTURE.md, "The house"). Apps and tools stand on top and may use every package. */
+/** Who may use whom (ARCHITECTURE.md, "Bird's-eye view"). Apps and tools stand on top and may use every package. */
 const MAY_USE = new Map(
   Object.entries({
     protocol: [],

@@ -1,5 +1,5 @@
 /**
- * How much may wait in a member before it holds back whoever asks for more. ARCHITECTURE.md has a table of what each bound holds back, and
+ * How much may wait in a member before it holds back whoever asks for more. ../README.md has a table of what each bound holds back, and
  * of the event that lets it go on. A simulator makes these bounds small.
  */
 export interface Bounds {
