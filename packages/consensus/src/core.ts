@@ -455,7 +455,8 @@ export class Core {
       },
     );
     this.leader = leader;
-    leader.begin();
+    // This is no part of the constructor, since an ensemble of one claims its epoch at once.
+    leader.claimWhenJoined();
     const since = this.context.now - 2 * this.context.config.timeouts.heartbeatMs;
     for (const [from, { message, at }] of this.early)
       if (at >= since && this.leader === leader) leader.join(from, message);

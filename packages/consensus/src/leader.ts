@@ -28,28 +28,40 @@ import type {
 import { ENTRY } from "./types.ts";
 import { compareVote, compareZxid } from "./zxid.ts";
 
-/** An epoch that this member has claimed and not opened yet. */
-interface Claim {
+/** An epoch of this member. A member with a newer log than `last` must not promise it (I10). */
+interface Epoch {
   readonly epoch: number;
-  readonly since: number;
-  /** The end of the log when the epoch was claimed. A member with a newer log must not promise the epoch (I10). */
+  /** The end of the log when the epoch was claimed. */
   readonly last: Position;
-  /** This member's own promise is on its disk, so `newEpoch` may be sent (§5.3). */
-  durable: boolean;
-  readonly acks: Map<number, AckEpoch | undefined>;
 }
 
+/** An epoch that is not open yet. `newEpoch` may be sent when this member's own promise is `durable` (§5.3). */
+type Claim = Epoch & { durable: boolean; readonly acks: Map<number, AckEpoch | undefined> };
+/** An epoch whose start is in the log, directly behind `last`. */
+type Open = Epoch & { readonly electedAt: number };
+
+/** Where a leader stands. It steps down at `until`, unless the phase has moved on. */
+type Phase =
+  /** No epoch is open, and there are no learners. The claim follows when a quorum has joined. */
+  | { readonly state: "claiming"; readonly open: undefined; claim: Claim | undefined; readonly until: number }
+  /** A quorum has promised the epoch, and its start is not committed. Nothing is proposed or claimed. Progress of a learner moves `until`. */
+  | { readonly state: "synchronising"; readonly open: Open; claim: undefined; until: number }
+  /** The start of the epoch is committed. Proposals wait while the next epoch is claimed in place (§10). Only such a claim sets `until`. */
+  | { readonly state: "leading"; readonly open: Open; claim: Claim | undefined; until: number };
+
+const WHY_TOO_LATE: Readonly<Record<Phase["state"], string>> = {
+  claiming: "no quorum promised the epoch in time",
+  synchronising: "no quorum came in line in time",
+  leading: "no quorum promised the next epoch in time",
+};
 /** How many heartbeats a leader that is not elected yet waits before it listens to better votes (E7). */
 const PATIENCE = 3;
 /** The next epoch becomes due when this many counters are left, at most. They serve the proposals that come before it is claimed. */
 const COUNTER_RESERVE = 65_536;
 
 export class Leader {
-  /** The epoch that this member opened. 0 before it has opened one. */
-  epoch = 0;
-  /** Index of the entry that opened it. */
-  start = Number.POSITIVE_INFINITY;
-  established = false;
+  private phase: Phase;
+  /** This member has applied the start of an epoch of its own. Clients stay while it opens the next one. */
   serving = false;
   readonly learners = new Map<number, Progress>();
   uncommittedBytes = 0;
@@ -61,14 +73,8 @@ export class Leader {
   readonly transfer: Transfer;
   readonly reconfiguring: Reconfiguring;
   private readonly joins = new Map<number, { readonly acceptedEpoch: number }>();
-  private claim: Claim | undefined;
-  /** The last entry before the start of the open epoch. */
-  private lastBefore: Position;
   private readonly beganAt: number;
-  private readonly electBy: number;
   private heartbeatAt: number;
-  private electedAt = 0;
-  private progressAt = 0;
   private bumpedAt = Number.NEGATIVE_INFINITY;
   private bumpTo = 0;
   private digest = { index: 0, value: 0 };
@@ -82,9 +88,9 @@ export class Leader {
     this.reconfiguring = new Reconfiguring(context, this);
     const { timeouts } = context.config;
     this.beganAt = context.now;
-    this.electBy = context.now + context.spread(timeouts.electionMs);
+    const until = context.now + context.spread(timeouts.electionMs);
+    this.phase = { state: "claiming", open: undefined, claim: undefined, until };
     this.heartbeatAt = context.now + timeouts.heartbeatMs;
-    this.lastBefore = positionOf(context.log.last);
     context.trace("prospective leader", {});
     this.joins.set(context.sid, { acceptedEpoch: context.promises.acceptedEpoch });
     for (let at = context.commit + 1; at <= context.log.last.index; at++)
@@ -94,27 +100,31 @@ export class Leader {
   /** When a server was last forgotten, on this member's clock. What it had been sent by then may have gone to another disk. */
   private readonly forgotten = new Map<number, number>();
 
-  /** Not part of the constructor, since an ensemble of one claims its epoch at once. */
-  begin(): void {
-    this.claimWhenJoined();
+  /** The open epoch. 0 before there is one. */
+  get epoch(): number {
+    return this.phase.open?.epoch ?? 0;
+  }
+
+  /** Index of the entry that opened it. */
+  get start(): number {
+    return (this.phase.open?.last.index ?? Number.POSITIVE_INFINITY) + 1;
   }
 
   get elected(): boolean {
-    return this.epoch > 0;
+    return this.phase.state !== "claiming";
+  }
+
+  get established(): boolean {
+    return this.phase.state === "leading";
   }
 
   /** The epoch is established, and this member is not opening another one. */
   get settled(): boolean {
-    return this.established && this.claim === undefined;
-  }
-
-  get isClaiming(): boolean {
-    return this.claim !== undefined;
+    return this.established && this.phase.claim === undefined;
   }
 
   get canPropose(): boolean {
-    const { applied } = this.context;
-    return this.established && this.claim === undefined && !this.transfer.draining && applied >= this.start; // I8
+    return this.settled && !this.transfer.draining && this.context.applied >= this.start; // I8
   }
 
   /** Whether a proposal of one byte would be accepted. */
@@ -137,12 +147,7 @@ export class Leader {
   }
 
   get nextWakeup(): number {
-    const { electionMs, syncMs } = this.context.config.timeouts;
-    let at = this.heartbeatAt;
-    if (!this.elected) at = Math.min(at, this.electBy);
-    else if (!this.established) at = Math.min(at, this.progressAt + syncMs);
-    if (this.claim !== undefined && this.elected) at = Math.min(at, this.claim.since + electionMs);
-    return at;
+    return Math.min(this.heartbeatAt, this.phase.until);
   }
 
   // ── Who counts ─────────────────────────────────────────────────────────────────────────────────────────────
@@ -181,22 +186,17 @@ export class Leader {
   // ── Discovery ──────────────────────────────────────────────────────────────────────────────────────────────
 
   join(from: number, message: Join): void {
-    const { context } = this;
+    const { context, phase } = this;
     if (context.isRolledBack(from, message.acceptedEpoch, message.last.index, message)) return;
     const voter = this.counts(from, message);
     if (voter) this.joins.set(from, { acceptedEpoch: message.acceptedEpoch });
-    if (!this.elected) {
-      if (!voter) return;
-      const { claim } = this;
-      const beyond = claim !== undefined && !this.wouldPromise(message, claim.epoch);
-      if (beyond) this.claim = undefined;
-      if (this.claim === undefined) this.claimWhenJoined();
-      else this.offerEpoch(from);
-      return;
-    }
-    const epoch = this.claim?.epoch ?? this.epoch;
-    if (this.wouldPromise(message, epoch)) this.offerEpoch(from);
-    else this.bumpAbove(message.acceptedEpoch);
+    const offered = phase.claim ?? phase.open;
+    if (phase.state === "claiming" && !voter) return;
+    if (offered !== undefined && this.wouldPromise(message, offered.epoch)) this.offerEpoch(from);
+    else if (phase.state === "claiming") {
+      phase.claim = undefined;
+      this.claimWhenJoined();
+    } else this.bumpAbove(message.acceptedEpoch);
   }
 
   /** D5: a member may repeat its promise of this epoch to this leader, and may replace a promise of a lower epoch. */
@@ -205,7 +205,7 @@ export class Leader {
   }
 
   /** Claims an epoch as soon as a quorum has joined: the highest that any of them has promised, plus one (P1). */
-  private claimWhenJoined(): void {
+  claimWhenJoined(): void {
     const { context } = this;
     if (!context.membership.isQuorum((sid) => this.joins.has(sid))) return;
     let highest = context.promises.acceptedEpoch;
@@ -217,15 +217,15 @@ export class Leader {
     const { context } = this;
     invariant(epoch > context.promises.acceptedEpoch && epoch < 2 ** 31, () => `epoch ${epoch} claimed`);
     const last = positionOf(context.log.last);
-    const claim: Claim = { epoch, since: context.now, last, durable: false, acks: new Map() };
-    this.claim = claim;
+    const claim: Claim = { epoch, last, durable: false, acks: new Map() };
+    this.phase.claim = claim;
     context.trace("claims", { epoch });
     context.persist({ acceptedEpoch: epoch, acceptedLeader: context.sid }, () => {
-      if (this.claim !== claim || this.stopped) return;
+      if (this.phase.claim !== claim || this.stopped) return;
       claim.durable = true;
       claim.acks.set(context.sid, undefined);
       for (const sid of context.peers) this.offerEpochIfJoined(sid);
-      this.electWhenAcknowledged();
+      this.electWhenAcknowledged(claim);
     });
   }
 
@@ -236,25 +236,22 @@ export class Leader {
   }
 
   private offerEpoch(to: number): void {
-    const { context, claim } = this;
+    const { claim, open } = this.phase;
     if (claim !== undefined && !claim.durable) return;
     // The receiver compares `last` with its own log and refuses a leader with an older one. Every claim is an election in this
     // respect, also the claim of a leader in place (§10). Only `established` lifts the check: a server that comes back to an
     // established epoch may have more entries than the leader had, and those were not committed.
-    context.send(to, {
-      type: "newEpoch",
-      epoch: claim?.epoch ?? this.epoch,
-      leaderBoot: context.lifeFor(to),
-      last: claim?.last ?? this.lastBefore,
-      established: claim === undefined && this.established,
-    });
+    const { epoch, last } = claim ?? (open as Open);
+    const leaderBoot = this.context.lifeFor(to);
+    this.context.send(to, { type: "newEpoch", epoch, leaderBoot, last, established: this.settled });
   }
 
   ackEpoch(from: number, message: AckEpoch): void {
-    const { context, claim } = this;
+    const { context } = this;
+    const { claim } = this.phase;
     if (message.leaderBoot !== context.lifeFor(from)) {
       // P3: to an earlier life, or over an earlier connection. Behind this one there may be another disk.
-      if (this.elected || this.claim !== undefined) this.offerEpochIfJoined(from);
+      if (this.elected || claim !== undefined) this.offerEpochIfJoined(from);
       return;
     }
     if (context.isRolledBack(from, message.epoch, message.last.index, { disk: message.disk, guest: message.guest }))
@@ -268,25 +265,21 @@ export class Leader {
         return;
       }
       claim.acks.set(from, message);
-      this.electWhenAcknowledged();
+      this.electWhenAcknowledged(claim);
     } else if (this.elected && message.epoch === this.epoch) {
       this.learn(from, message);
     }
   }
 
   /** Opens the epoch in the log as soon as a quorum has promised it (P4). */
-  private electWhenAcknowledged(): void {
-    const { context, claim } = this;
-    if (claim === undefined || !context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;
+  private electWhenAcknowledged(claim: Claim): void {
+    const { context, established: inPlace } = this;
+    if (!context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;
     if (!this.isIntact(claim)) return;
     const start = encodeEpochStart(context.sid, this.givenMembers(claim));
-    this.claim = undefined;
-    this.epoch = claim.epoch;
-    this.electedAt = context.now;
-    this.progressAt = context.now;
-    const wasEstablished = this.established;
-    this.established = false;
-    this.lastBefore = claim.last;
+    const open = { epoch: claim.epoch, last: claim.last, electedAt: context.now };
+    const until = context.now + context.config.timeouts.syncMs;
+    this.phase = { state: "synchronising", open, claim: undefined, until };
     // A learner that has not acknowledged the new epoch counts for nothing in it.
     for (const progress of [...this.learners.values()]) {
       if (claim.acks.has(progress.sid)) {
@@ -299,8 +292,7 @@ export class Leader {
       if (progress.active) this.joins.set(progress.sid, { acceptedEpoch: 0 });
     }
     const entry = this.append(ENTRY.epochStart, start, claim.epoch, 0);
-    this.start = entry.index;
-    context.trace("elected", { epoch: claim.epoch, start: entry.index, inPlace: wasEstablished });
+    context.trace("elected", { epoch: claim.epoch, start: entry.index, inPlace });
     for (const [sid, ack] of claim.acks) if (ack !== undefined) this.learn(sid, ack);
     this.heartbeat();
   }
@@ -403,13 +395,14 @@ export class Leader {
   }
 
   private bumpWhenDue(): void {
-    const { context } = this;
-    if (!this.settled || context.applied < this.start || !context.isVoter) return;
+    const { context, phase } = this;
+    if (phase.state !== "leading" || !this.settled || context.applied < this.start || !context.isVoter) return;
     const { counterMax } = context.config.limits;
     const full = context.log.last.counter >= counterMax - Math.min(COUNTER_RESERVE, Math.floor(counterMax / 4));
     const rested = context.now >= this.bumpedAt + 2 * context.config.timeouts.electionMs;
     if (!full && !(this.bumpTo > this.epoch && rested)) return;
     this.bumpedAt = context.now;
+    phase.until = context.now + context.config.timeouts.electionMs;
     this.claimEpoch(Math.max(this.bumpTo, context.promises.acceptedEpoch + 1));
   }
 
@@ -467,8 +460,8 @@ export class Leader {
    * an election and replace it. It is committed together with the start of this epoch. DESIGN.md §8 has an example.
    */
   private commitWhenDurable(): void {
-    const { context } = this;
-    if (!this.elected) return;
+    const { context, phase } = this;
+    if (phase.state === "claiming") return;
     const index = context.membership.quorumIndex((sid, at) => {
       if (sid === context.sid) return this.isOwnVote(at) ? context.log.durable : 0;
       return this.voter(sid, at)?.match ?? 0;
@@ -478,22 +471,17 @@ export class Leader {
     for (let at = context.commit + 1; at <= index; at++)
       this.uncommittedBytes -= context.log.entry(at)?.payload.length ?? 0;
     context.commitTo(index);
-    if (!this.established) {
-      this.established = true;
-      context.trace("established", { epoch: this.epoch, commit: index });
-      for (const sid of context.peers) this.offerEpochIfWaiting(sid);
-    }
-  }
-
-  /** Servers that joined while the epoch was being opened are admitted now that it is established. */
-  private offerEpochIfWaiting(sid: number): void {
-    if (this.joins.has(sid) && this.learners.get(sid)?.active !== true) this.offerEpoch(sid);
+    if (phase.state === "leading") return;
+    this.phase = { state: "leading", open: phase.open, claim: undefined, until: Number.POSITIVE_INFINITY };
+    context.trace("established", { epoch: this.epoch, commit: index });
+    // Servers that joined while the epoch was being opened are admitted now.
+    for (const sid of context.peers) if (this.learners.get(sid)?.active !== true) this.offerEpochIfJoined(sid);
   }
 
   // ── Learners ───────────────────────────────────────────────────────────────────────────────────────────────
 
   appendAck(from: number, message: AppendAck): void {
-    const { context } = this;
+    const { context, phase } = this;
     if (!this.elected || message.epoch !== this.epoch) return;
     const progress = this.learners.get(from);
     if (progress === undefined) return;
@@ -520,7 +508,7 @@ export class Leader {
     if (progress.full) this.someAreFull = true;
     if (message.durable > progress.match) {
       this.counted(progress, message.durable);
-      this.progressAt = context.now;
+      if (phase.state === "synchronising") phase.until = context.now + context.config.timeouts.syncMs;
       this.sending.onAdvanced(progress);
     }
     if (message.reject !== undefined) this.sending.onRejected(progress, message.reject);
@@ -544,7 +532,7 @@ export class Leader {
   forget(sid: number): void {
     this.forgotten.set(sid, this.context.now);
     this.joins.delete(sid);
-    this.claim?.acks.delete(sid);
+    this.phase.claim?.acks.delete(sid);
     const progress = this.learners.get(sid);
     if (progress === undefined) return;
     this.sending.freeSnapshot(progress);
@@ -568,33 +556,18 @@ export class Leader {
   // ── Time ───────────────────────────────────────────────────────────────────────────────────────────────────
 
   tick(): void {
-    const { context } = this;
-    const { electionMs, syncMs } = context.config.timeouts;
-    if (!this.elected && context.now >= this.electBy) {
-      this.leave("no quorum promised the epoch in time");
-      return;
-    }
-    if (this.elected && !this.established && this.claim === undefined && context.now >= this.progressAt + syncMs) {
-      this.leave("no quorum came in line in time");
-      return;
-    }
-    if (this.elected && this.claim !== undefined && context.now >= this.claim.since + electionMs) {
-      this.leave("no quorum promised the next epoch in time");
-      return;
-    }
-    if (context.now < this.heartbeatAt) return;
-    if (this.elected && !this.isHeard()) {
-      this.leave("no quorum is heard"); // check-quorum, §6.1
-      return;
-    }
-    this.heartbeat();
+    const { context, phase } = this;
+    if (context.now >= phase.until) this.leave(WHY_TOO_LATE[phase.state]);
+    else if (context.now < this.heartbeatAt) return;
+    else if (phase.state !== "claiming" && !this.isHeard(phase.open)) this.leave("no quorum is heard");
+    else this.heartbeat();
   }
 
   /** Whether a quorum has answered something that was sent within the last election timeout (§6.1). */
-  private isHeard(): boolean {
+  private isHeard({ electedAt }: Open): boolean {
     const { context } = this;
     const since = context.now - context.config.timeouts.electionMs;
-    if (this.electedAt > since) return true;
+    if (electedAt > since) return true;
     return context.membership.isQuorum((sid, at) => {
       if (sid === context.sid) return this.isOwnVote(at);
       const progress = this.voter(sid, at);
@@ -615,9 +588,10 @@ export class Leader {
       }
       const progress = this.learners.get(sid);
       if (progress !== undefined) this.judge(progress);
-      const waits = this.claim === undefined ? progress?.active !== true : !this.claim.acks.has(sid);
+      const { claim } = this.phase;
+      const waits = claim === undefined ? progress?.active !== true : !claim.acks.has(sid);
       if (waits && this.joins.has(sid)) {
-        if (this.claim?.durable === true || this.elected) this.offerEpoch(sid);
+        if (claim?.durable === true || this.elected) this.offerEpoch(sid);
         else context.send(sid, this.notify());
       }
       if (message === undefined || progress?.active !== true) continue;
@@ -703,7 +677,7 @@ export class Leader {
       leader: context.sid,
       // While this member claims another epoch in place, servers that look for a leader must wait. One
       // with a longer log would have to refuse the claim.
-      established: this.established && this.claim === undefined,
+      established: this.settled,
       unfit: !context.fit,
     };
   }

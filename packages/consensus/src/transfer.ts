@@ -7,8 +7,6 @@ interface Lead {
   readonly epoch: number;
   readonly established: boolean;
   readonly settled: boolean;
-  /** Another epoch is claimed and not opened yet. */
-  readonly isClaiming: boolean;
   readonly learners: ReadonlyMap<number, Progress>;
   readonly reconfiguring: { readonly isOver: boolean };
   voter(sid: number, at: number): Progress | undefined;
@@ -79,7 +77,7 @@ export class Transfer {
       return;
     }
     const { last } = context.log;
-    if (context.commit < last.index || this.lead.isClaiming) return;
+    if (context.commit < last.index || !this.lead.settled) return;
     const heard = context.now - 2 * context.config.timeouts.heartbeatMs;
     let best: Progress | undefined;
     for (const sid of context.membership.voters) {

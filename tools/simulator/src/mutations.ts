@@ -51,7 +51,7 @@ export const MUTATIONS: readonly Hunt[] = [
     rules: ["I5", "I10"],
     script: "stale-leader-bumps.txt",
     edits: [
-      edit("leader", "established: claim === undefined && this.established,", "established: this.established,"),
+      edit("leader", "last, established: this.settled", "last, established: this.established"),
       edit(
         "leader",
         "if (compareZxid(message.last, claim.last) > 0) {",
@@ -132,11 +132,7 @@ export const MUTATIONS: readonly Hunt[] = [
     seeds: 20,
     rules: ["I1"],
     edits: [
-      edit(
-        "leader",
-        "if (claim === undefined || !context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;",
-        "if (claim === undefined) return;",
-      ),
+      edit("leader", "if (!context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;", ""),
     ],
   },
   {
@@ -294,7 +290,7 @@ export const MUTATIONS: readonly Hunt[] = [
     seeds: 300,
     swarm: "bumps",
     rules: ["I10", "L4", "L5"],
-    edits: [edit("leader", "return this.established && this.claim === undefined &&", "return this.established &&")],
+    edits: [edit("leader", "return this.settled &&", "return this.established &&")],
   },
   // ── Reads and service ────────────────────────────────────────────────────────────────────────────────────────
   {
@@ -348,13 +344,7 @@ export const MUTATIONS: readonly Hunt[] = [
     seeds: 100,
     swarm: "reads",
     rules: ["I8"],
-    edits: [
-      edit(
-        "leader",
-        "!this.transfer.draining && applied >= this.start; // I8",
-        "!this.transfer.draining && applied >= 0;",
-      ),
-    ],
+    edits: [edit("leader", "this.context.applied >= this.start; // I8", "true;")],
   },
   {
     name: "the lead is handed to whoever is heard (§6.2)",
@@ -669,7 +659,7 @@ export const MUTATIONS: readonly Hunt[] = [
     seeds: 300,
     swarm: "mute",
     rules: ["L1", "L2"],
-    edits: [edit("leader", "if (this.elected && !this.isHeard()) {", "if (false) {")],
+    edits: [edit("leader", "!this.isHeard(phase.open)", "false")],
   },
   {
     name: "a follower does not notice that its leader is silent (§6.1)",
