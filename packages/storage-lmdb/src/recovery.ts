@@ -2,30 +2,17 @@
  * Finds out what the log holds after any kind of end, and makes it trustworthy before anything is added
  * (`packages/consensus/DESIGN.md` §13.2).
  *
- * Recovery reads the header of each segment, and the segments that hold entries after `applied`. It reads nothing else.
- * A bad record is a torn write only if nothing proves that its batch was once complete. A batch is written when the batch before it
- * is on the medium, and each record names the entry before its own batch (`ackedThrough`). So acknowledged entries are damaged if a
- * good record anywhere behind the bad one has an `ackedThrough` at or above the bad one. A segment header, an orderly close or an
- * applied state can prove the same.
- * The commit hint proves nothing. A follower that catches up writes entries that others committed long ago, and may be cut off
- * meanwhile.
+ * Recovery reads the header of each segment, and the segments that hold entries after `applied`. It reads nothing else. `ends.ts` says
+ * what the end of the last segment means.
  */
 import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type LogPosition, type Meta, StorageError } from "@rookery/storage";
 import { checksumOf, name } from "@rookery/storage/internal";
+import { type Behind, endOf, lastByte, lookBehind, SCAN_BYTES, ZEROS } from "./ends.ts";
 import type { File, Files } from "./files.ts";
 import type { CleanEnd, LogStart } from "./meta.ts";
-import {
-  ALIGNMENT,
-  decodeRecord,
-  encodeRecord,
-  isZero,
-  RECORD_MAGIC,
-  recordBytes,
-  SEGMENT_HEADER_BYTES,
-  type SegmentHeader,
-} from "./record.ts";
+import { encodeRecord, isZero, recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
 import {
   corrupt,
   type Mark,
@@ -96,7 +83,7 @@ export function newSalt(): number {
 
 /** @throws {@link StorageError} `CORRUPT`, with nothing changed; `FULL` when not even one segment can be made. */
 export async function recoverLog(input: RecoveryInput): Promise<Recovered> {
-  const { files, clean, place } = input;
+  const { clean } = input;
   const found = await inventory(input);
   if (found.segments.length === 0) return createLog(input, found);
 
@@ -104,12 +91,9 @@ export async function recoverLog(input: RecoveryInput): Promise<Recovered> {
   const oldest = live[0] as Segment;
   const applied = input.applied ?? oldest.header.previous;
   if (oldest.header.previous.index > applied.index) {
-    throw corrupt(
-      oldest.path,
-      0,
-      oldest.header.previous.index,
-      `the log begins after entry ${oldest.header.previous.index} and the state holds only those up to ${applied.index}`,
-    );
+    const { index } = oldest.header.previous;
+    const what = `the log begins after entry ${index} and the state holds only those up to ${applied.index}`;
+    throw corrupt(oldest.path, 0, index, what);
   }
 
   const tail = live.at(-1) as Segment;
@@ -121,91 +105,64 @@ export async function recoverLog(input: RecoveryInput): Promise<Recovered> {
     return resume(input, found, live, dead, known, clean.offset, 0);
   }
 
-  let start = live.length - 1;
-  // Begin with the segment that holds `applied`, or that starts right after it. In both cases the chain at `applied` can be compared.
-  while (start > 0 && (live[start] as Segment).header.previous.index > applied.index) start--;
+  const read = await readAfter(input, live, applied);
+  const { last, offset, acked, commitHint, behind } = read;
+  const { tornHeader } = found;
+  const isMarked =
+    clean?.sequence === tail.header.sequence && clean.last.index === last.index && clean.offset === offset;
+  const proven = Math.max(acked, applied.index, clean?.last.index ?? 0);
+  const end = endOf({ ...behind, bad: last.index + 1, proven, isMarked, hasTornHeader: tornHeader !== undefined });
+  if (end.is === "damaged") throw corrupt(tail.path, offset, last.index + 1, end.why);
+  const torn = behind.bytes > 0 ? { path: tail.path, offset, bytes: behind.bytes } : tornHeader;
+  const known = {
+    last,
+    commitHint,
+    tornBytes: torn?.bytes ?? 0,
+    tornAt: torn && `${torn.path} at offset ${torn.offset}`,
+  };
+  if (end.is === "closed") return resume(input, found, live, dead, known, offset, read.batch);
+  return renew(input, found, live, dead, acked, known);
+}
 
-  const first = live[start] as Segment;
-  const begin: Mark =
-    place?.sequence === first.header.sequence && place.offset <= first.size
-      ? place
-      : { offset: SEGMENT_HEADER_BYTES, previous: first.header.previous };
-  let last: LogPosition = begin.previous;
-  let commitHint = 0;
-  let acked = 0;
-  let batch = 0;
-  let end = SEGMENT_HEADER_BYTES;
-  let torn: Torn | undefined;
-  for (let s = start; s < live.length; s++) {
-    const segment = live[s] as Segment;
-    const { previous, ackedThrough } = segment.header;
-    const from = s === start ? begin : { offset: SEGMENT_HEADER_BYTES, previous };
-    if (from.previous.index !== last.index || from.previous.chain !== last.chain) {
-      throw corrupt(
-        segment.path,
-        0,
-        previous.index,
-        `it continues ${name(previous)}, and the log before it ends with ${name(last)}`,
-      );
+/** Reads the good records behind `applied`, and looks at what follows them. `acked` is the newest entry that they or a header call durable. */
+async function readAfter({ files, place }: RecoveryInput, live: readonly Segment[], applied: LogPosition) {
+  // Begin with the segment that holds `applied`, or that starts right after it. In both cases the chain at `applied` can be compared.
+  const segments = live.slice(live.findLastIndex(({ header }) => header.previous.index <= applied.index));
+  const { header, size, marks } = segments[0] as Segment;
+  const begin = place?.sequence === header.sequence && place.offset <= size ? place : (marks[0] as Mark);
+  const read = { last: begin.previous, offset: 0, acked: 0, batch: 0, commitHint: 0, behind: { bytes: 0 } as Behind };
+  for (const segment of segments) {
+    const { path, header } = segment;
+    const from = segment === segments[0] ? begin : (segment.marks[0] as Mark);
+    if (from.previous.index !== read.last.index || from.previous.chain !== read.last.chain) {
+      const what = `it continues ${name(header.previous)}, and the log before it ends with ${name(read.last)}`;
+      throw corrupt(path, 0, header.previous.index, what);
     }
-    if (last.index === applied.index) checkApplied(segment.path, from.offset, last, applied);
+    if (read.last.index === applied.index) checkApplied(path, from.offset, read.last, applied);
     mark(segment, from.offset, from.previous);
-    const isLast = s === live.length - 1;
-    const file = await files.open(segment.path, "existing");
+    const file = await files.open(path, "existing");
     try {
       // A later truncation may have removed entries that this header calls acknowledged. Only those up to `endIndex` still count.
-      acked = Math.max(acked, Math.min(ackedThrough, segment.endIndex));
-      batch = 0;
-      const stop = await walk(file, segment, from, segment.endIndex, (record, offset) => {
-        const { entry } = record;
-        if (record.commitHint > commitHint) commitHint = record.commitHint;
-        if (record.ackedThrough > acked) acked = record.ackedThrough;
-        batch = record.batch;
-        if (entry.index === applied.index) checkApplied(segment.path, offset, entry, applied);
+      read.acked = Math.max(read.acked, Math.min(header.ackedThrough, segment.endIndex));
+      read.batch = 0;
+      const { why, last, offset } = await walk(file, segment, from, segment.endIndex, (record, at) => {
+        read.commitHint = Math.max(read.commitHint, record.commitHint);
+        read.acked = Math.max(read.acked, record.ackedThrough);
+        read.batch = record.batch;
+        if (record.entry.index === applied.index) checkApplied(path, at, record.entry, applied);
       });
-      last = stop.last;
-      end = stop.offset;
-      if (isLast) {
+      Object.assign(read, { last, offset });
+      if (segment === live.at(-1)) {
         segment.endIndex = last.index;
-        torn = await judgeTail(
-          file,
-          segment,
-          stop.offset,
-          last,
-          Math.max(acked, applied.index, clean?.last.index ?? 0),
-        );
-      } else if (stop.why !== "reached") {
-        throw corrupt(
-          segment.path,
-          stop.offset,
-          last.index + 1,
-          "a later segment follows, and this record is not what was written",
-        );
+        read.behind = await lookBehind(file, segment, offset, last.index + 1);
+      } else if (why !== "reached") {
+        throw corrupt(path, offset, last.index + 1, "a later segment follows, and this record is not what was written");
       }
     } finally {
       await file.close();
     }
   }
-  if (last.index < applied.index) {
-    throw corrupt(tail.path, end, last.index + 1, `the state holds entries up to ${applied.index}`);
-  }
-
-  const known = {
-    last,
-    commitHint,
-    tornBytes: torn?.bytes ?? found.tornHeader?.bytes ?? 0,
-    tornAt: torn ? `${tail.path} at offset ${torn.offset}` : found.tornHeader && `${found.tornHeader.path} at offset 0`,
-  };
-  if (
-    clean?.sequence === tail.header.sequence &&
-    clean.last.index === last.index &&
-    clean.offset === end &&
-    torn === undefined &&
-    found.tornHeader === undefined
-  ) {
-    return resume(input, found, live, dead, known, end, batch);
-  }
-  return renew(input, found, live, dead, Math.min(acked, last.index), known);
+  return read;
 }
 
 interface Inventory {
@@ -215,7 +172,7 @@ interface Inventory {
   /** Unfinished files, second spares, and segments that an installation replaced. Nothing in them is needed. */
   readonly leftovers: string[];
   readonly nextNumber: number;
-  readonly tornHeader: { readonly path: string; readonly bytes: number } | undefined;
+  readonly tornHeader: { readonly path: string; readonly offset: 0; readonly bytes: number } | undefined;
 }
 
 /** Reads the header of each file. Changes nothing. */
@@ -239,12 +196,8 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
       const { block, header } = await readSegmentHeader(handle);
       if (header !== undefined) {
         if (meta && !isOf(header, meta)) {
-          throw corrupt(
-            path,
-            0,
-            header.previous.index,
-            `its header names member ${header.sid} of ensemble ${header.clusterId}: it was not written here`,
-          );
+          const what = `its header names member ${header.sid} of ensemble ${header.clusterId}: it was not written here`;
+          throw corrupt(path, 0, header.previous.index, what);
         }
         if (start && header.sequence < start.sequence) leftovers.push(path);
         else segments.push(segmentOf(path, header, size));
@@ -263,14 +216,10 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
   for (const { path, records } of damaged) {
     // A header is on the medium before the first record is written. So only a segment without records can have a torn header.
     if (records || (segments.length === 0 && !isDue(input))) {
-      throw corrupt(
-        path,
-        0,
-        (segments.at(-1)?.header.previous.index ?? 0) + 1,
-        "the segment's header is not what was written",
-      );
+      const index = (segments.at(-1)?.header.previous.index ?? 0) + 1;
+      throw corrupt(path, 0, index, "the segment's header is not what was written");
     }
-    tornHeader = { path, bytes: SEGMENT_HEADER_BYTES };
+    tornHeader = { path, offset: 0, bytes: SEGMENT_HEADER_BYTES };
     leftovers.push(path);
   }
   if (meta === undefined) {
@@ -288,12 +237,8 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
     }
     segments.length = 0;
   } else if (segments.length === 0 && !isDue(input)) {
-    throw corrupt(
-      folder,
-      0,
-      (start?.position.index ?? 0) + 1,
-      "the folder has a meta record and no segment of the log",
-    );
+    const index = (start?.position.index ?? 0) + 1;
+    throw corrupt(folder, 0, index, "the folder has a meta record and no segment of the log");
   }
   return { segments, spare, leftovers, nextNumber, tornHeader };
 }
@@ -355,90 +300,6 @@ function lineage(segments: readonly Segment[]): { live: Segment[]; dead: Segment
 function checkApplied(path: string, offset: number, at: LogPosition, applied: LogPosition): void {
   if (at.chain === applied.chain && at.epoch === applied.epoch && at.counter === applied.counter) return;
   throw corrupt(path, offset, at.index, `the log has ${name(at)} where the state was made from ${name(applied)}`);
-}
-
-interface Torn {
-  readonly offset: number;
-  readonly bytes: number;
-}
-
-/**
- * Judges the end of the last segment. Returns undefined for a plain end, and the torn part for a torn write. Throws for damage.
- * Entries up to `acked` are known to have been whole.
- */
-async function judgeTail(
-  file: File,
-  segment: Segment,
-  offset: number,
-  last: LogPosition,
-  acked: number,
-): Promise<Torn | undefined> {
-  const bad = last.index + 1;
-  if (acked >= bad) {
-    throw corrupt(segment.path, offset, bad, `the log once held entries up to ${acked} and ends here`);
-  }
-  const end = await lastByte(file, offset, segment.size);
-  if (end === offset) return undefined;
-  const witness = await findBehind(file, segment, offset, end, bad);
-  if (witness !== undefined) {
-    throw corrupt(
-      segment.path,
-      offset,
-      bad,
-      `a good record of entry ${witness.index} at offset ${witness.offset} was written when entry ${bad} was whole`,
-    );
-  }
-  return { offset, bytes: end - offset };
-}
-
-const SCAN_BYTES = 1024 * 1024;
-const ZEROS = Buffer.alloc(SCAN_BYTES);
-
-/** The offset behind the last byte that is not zero, at or after `from`. */
-async function lastByte(file: File, from: number, size: number): Promise<number> {
-  const chunk = Buffer.allocUnsafeSlow(Math.max(0, Math.min(SCAN_BYTES, size - from)));
-  let end = from;
-  for (let at = from; at < size; at += SCAN_BYTES) {
-    const got = await file.read(chunk.subarray(0, Math.min(SCAN_BYTES, size - at)), at);
-    // Compare the whole chunk first. That runs at 10 GB/s, so an unused segment of 64 MiB takes about 15 ms, reading included.
-    if (chunk.compare(ZEROS, 0, got, 0, got) === 0) continue;
-    let tail = got;
-    while (tail > 0 && chunk[tail - 1] === 0) tail--;
-    end = at + tail;
-  }
-  return end;
-}
-
-/** Finds a good record behind `from` that was written when entry `bad` was already whole. */
-async function findBehind(
-  file: File,
-  { header, size }: Segment,
-  from: number,
-  end: number,
-  bad: number,
-): Promise<{ index: number; offset: number } | undefined> {
-  const aligned = (from + ALIGNMENT - 1) & -ALIGNMENT;
-  const window = Buffer.allocUnsafeSlow(Math.min(2 * SCAN_BYTES, size - aligned));
-  for (let base = aligned; base < end; base += SCAN_BYTES) {
-    const got = await file.read(window.subarray(0, Math.min(window.length, size - base)), base);
-    for (let at = 0; at < SCAN_BYTES && at + ALIGNMENT <= got; at += ALIGNMENT) {
-      if (window[at] !== (RECORD_MAGIC & 0xff) || window[at + 1] !== RECORD_MAGIC >>> 8) continue;
-      let record = decodeRecord(window.subarray(0, got), at, header.salt, size);
-      if (typeof record === "object" && "more" in record && base + at + record.more <= size) {
-        const whole = Buffer.allocUnsafeSlow(record.more);
-        await file.read(whole, base + at);
-        record = decodeRecord(whole, 0, header.salt, size);
-        if (typeof record === "object" && "more" in record) {
-          const larger = Buffer.allocUnsafeSlow(Math.min(record.more, size - base - at));
-          await file.read(larger, base + at);
-          record = decodeRecord(larger, 0, header.salt, size);
-        }
-      }
-      if (typeof record !== "object" || "more" in record || record.generation !== header.generation) continue;
-      if (record.ackedThrough >= bad) return { index: record.entry.index, offset: base + at };
-    }
-  }
-  return undefined;
 }
 
 type Known = Pick<Recovered, "last" | "commitHint" | "tornBytes" | "tornAt">;
@@ -524,9 +385,7 @@ async function renew(
       offset += at;
     }
     // The records are on the medium. The header now makes them part of the log.
-    await writeSegmentHeader(fresh.file, header);
-    await files.rename(fresh.path, segment.path);
-    await files.syncFolder(folder);
+    await publish(input, fresh, header);
 
     const ownerStays = owner.header.previous.index < acked;
     const kept = ownerStays ? live : live.slice(0, -1);
@@ -569,17 +428,12 @@ async function createLog(input: RecoveryInput, found: Inventory): Promise<Recove
     previous,
     ackedThrough: previous.index,
   };
-  const path = fresh.final;
-  try {
-    await writeSegmentHeader(fresh.file, header);
-    await files.rename(fresh.path, path);
-    await files.syncFolder(folder);
-  } catch (error) {
+  await publish(input, fresh, header).catch(async (error: Error) => {
     await fresh.file.close();
     throw error;
-  }
+  });
   return {
-    segments: [segmentOf(path, header, fresh.size)],
+    segments: [segmentOf(fresh.final, header, fresh.size)],
     active: fresh.file,
     offset: SEGMENT_HEADER_BYTES,
     last: previous,
@@ -590,6 +444,13 @@ async function createLog(input: RecoveryInput, found: Inventory): Promise<Recove
     tornBytes: 0,
     tornAt: undefined,
   };
+}
+
+/** Makes a draft the newest segment of the log. */
+async function publish({ files, folder }: RecoveryInput, draft: Draft, header: SegmentHeader): Promise<void> {
+  await writeSegmentHeader(draft.file, header);
+  await files.rename(draft.path, draft.final);
+  await files.syncFolder(folder);
 }
 
 interface Draft {
