@@ -21,6 +21,9 @@ catalogs:
     aws4fetch:
       specifier: 1.0.20
       version: 1.0.20
+    esbuild:
+      specifier: 0.27.7
+      version: 0.27.7
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
@@ -255,6 +258,9 @@ importers:
       '@rookery/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -424,6 +430,9 @@ importers:
       '@rookery/server':
         specifier: workspace:^
         version: link:../server
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -452,6 +461,9 @@ importers:
       '@arethetypeswrong/cli':
         specifier: 'catalog:'
         version: 0.18.5
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -537,6 +549,9 @@ importers:
       '@rookery/server':
         specifier: workspace:^
         version: link:../server
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -577,6 +592,9 @@ importers:
       '@arethetypeswrong/cli':
         specifier: 'catalog:'
         version: 0.18.5
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -630,6 +648,9 @@ importers:
       '@arethetypeswrong/cli':
         specifier: 'catalog:'
         version: 0.18.5
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../../tools/stage
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -803,6 +824,9 @@ importers:
       '@rookery/server':
         specifier: workspace:*
         version: link:../../packages/server
+      '@rookery/stage':
+        specifier: workspace:*
+        version: link:../stage
       '@rookery/storage':
         specifier: workspace:*
         version: link:../../packages/storage
@@ -818,6 +842,22 @@ importers:
       typescript:
         specifier: 'catalog:'
         version: 6.0.3
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+
+  tools/stage:
+    dependencies:
+      '@rookery/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))

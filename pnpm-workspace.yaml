@@ -9,6 +9,7 @@ catalog:
   "@types/node": 20.19.43
   age-encryption: 0.3.1
   aws4fetch: 1.0.20
+  esbuild: 0.27.7
   fast-check: 4.10.2
   github-slugger: 2.0.0
   highlight.js: 11.12.0

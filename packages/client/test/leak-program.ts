@@ -1,13 +1,11 @@
 /** Run by leak.test.ts with --expose-gc: does what programs do for years, and prints how much the heap grew, bytes. */
+import { growth } from "@rookery/stage/heap";
 import { type Client, connect } from "../src/index.ts";
 
 const [address = "", closedAddress = ""] = process.argv.slice(2);
 const zk = await connect(address);
 await zk.create("/leak");
 const { signal } = new AbortController();
-
-/** Growth that is measured again, bytes. */
-const MUCH = 300_000;
 
 const grown = {
   watches: await growth(2000, 10_000, watchOnce),
@@ -42,31 +40,6 @@ async function watchOnce(): Promise<void> {
   const listener = () => {};
   await zk.get("/leak", { watch: listener });
   await Promise.all([watch.close(), zk.unwatch("/leak", listener)]);
-}
-
-/**
- * How much more there is after `count` runs than after `warm`. If that is much, then after as many again: a leak comes again, and
- * code that is compiled late does not.
- */
-async function growth(warm: number, count: number, act: () => Promise<void>): Promise<number> {
-  for (let at = 0; at < warm; at++) await act();
-  const first = await grownBy(count, act);
-  return first < MUCH ? first : Math.min(first, await grownBy(count, act));
-}
-
-async function grownBy(count: number, act: () => Promise<void>): Promise<number> {
-  const before = await settledHeap();
-  for (let at = 0; at < count; at++) await act();
-  return (await settledHeap()) - before;
-}
-
-async function settledHeap(): Promise<number> {
-  for (let at = 0; at < 4; at++) {
-    await new Promise((resolve) => setTimeout(resolve, 20));
-    globalThis.gc?.();
-  }
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
 }
 
 async function cutOff<T>(act: (cut: Client) => Promise<T>): Promise<T> {

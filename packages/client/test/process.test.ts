@@ -2,14 +2,15 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { startTestServer } from "@rookery/server/testing";
+import { compile } from "@rookery/stage/compile";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { compile } from "./compile.ts";
 import { FakeServer, type Script } from "./fake-server.ts";
 
 const programs = new Map<string, string>();
 
 beforeAll(async () => {
-  for (const name of ["exit-program", "leak-program"]) programs.set(name, await compile(name));
+  for (const name of ["exit-program", "leak-program"])
+    programs.set(name, await compile(new URL(`${name}.ts`, import.meta.url)));
 }, 30_000);
 
 function run(name: string, args: readonly string[], flags: readonly string[] = []): ChildProcess {

@@ -5,6 +5,7 @@
  * moment reaches the cores in one turn, with ticks last. The option `told` receives all messages, writes and decisions in order.
  * On every delivery the cluster checks that no two members ever deliver different entries at one index.
  */
+import { Clock, INSTANT, Lane, type Link, Links, NO_DICE } from "@rookery/stage";
 import {
   type BootState,
   type ConfigurationRow,
@@ -71,8 +72,6 @@ interface Server {
   hanging: (() => void)[];
   vouched: boolean;
   lives: number;
-  /** The peers to which this process has a connection, as far as it knows. */
-  readonly links: Set<number>;
   /** Proposals that were made here and are not applied yet. */
   readonly proposals: Map<number, Entry>;
   reads: { readonly cookie: number; readonly index: number }[];
@@ -122,16 +121,63 @@ export interface ClusterOptions {
   readonly told?: (told: Told, at: number) => void;
 }
 
-interface Due {
-  readonly at: number;
-  readonly run: () => void;
+class Way extends Lane {
+  /** The process of `from` has a connection to `to`, as far as it knows. */
+  known = false;
+  /** The messages that are kept back, while that is so. */
+  held: Message[] | undefined;
+}
+
+/** Connections are made and broken at once, and both ends learn of it at once. What a cut swallows breaks no connection. */
+class Network extends Links<Way> {
+  private readonly cluster: Cluster;
+
+  constructor(cluster: Cluster, count: number) {
+    const laneOf = (from: number, to: number) => new Way(from, to, NO_DICE());
+    super({ now: () => 0, after: (_, call) => call() }, INSTANT, { count, handshake: 0, laneOf, chanceOf: NO_DICE });
+    this.cluster = cluster;
+  }
+
+  /** A peer may still believe in its connection to an earlier life of the server. */
+  override started(sid: number): void {
+    for (const link of this.linksOf([sid])) if (this.isReachable(link)) this.break(link);
+  }
+
+  /** With `silently`, the peers do not learn that the connections are gone. */
+  stopped(sid: number, silently: boolean): void {
+    for (const link of this.linksOf([sid])) {
+      for (const way of link.lanes) way.known &&= way.from !== sid;
+      if (!silently) this.break(link);
+    }
+  }
+
+  protected listens(sid: number): boolean {
+    return this.cluster.servers.get(sid)?.core !== undefined;
+  }
+
+  protected override needsRenewal({ lanes }: Link<Way>): boolean {
+    return lanes.every(({ to }) => this.listens(to)) && lanes.some(({ known }) => !known);
+  }
+
+  protected onConnected({ lanes }: Link<Way>): void {
+    for (const way of lanes) {
+      way.known = true;
+      this.cluster.core(way.from).linkUp(this.cluster.now, way.to);
+    }
+  }
+
+  protected onBroken({ lanes }: Link<Way>): void {
+    for (const way of lanes) {
+      if (way.known) this.cluster.core(way.from).linkDown(this.cluster.now, way.to);
+      way.known = false;
+    }
+  }
 }
 
 /** After this many turns at one moment, the cores are considered to run in a circle. */
 const TURNS_MAX = 10_000;
 
 export class Cluster {
-  now = 0;
   readonly servers = new Map<number, Server>();
   readonly acknowledged: Acknowledged[] = [];
   /** The answered reads, as `cookie → index`. */
@@ -140,18 +186,15 @@ export class Cluster {
   latencyMs: number;
   private readonly options: ClusterOptions;
   private readonly timeouts: Timeouts;
-  private due: Due[] = [];
-  /** Directions in which no message passes, as `from>to`. `held` has those whose messages are kept back. */
-  private readonly blocked = new Set<string>();
-  private readonly held = new Map<string, Message[]>();
-  /** Counts the connections of each pair. What was sent over an earlier connection is lost with it. */
-  private readonly connections = new Map<string, number>();
+  private readonly clock = new Clock();
+  private readonly network: Network;
   private readonly agreed = new Map<number, string>();
 
   constructor(options: ClusterOptions) {
     this.options = options;
     this.timeouts = options.timeouts ?? timeoutsOf(2000, 10, 5);
     this.latencyMs = options.latencyMs ?? 1;
+    this.network = new Network(this, Math.max(...options.members.map(({ sid }) => sid)));
     for (const { sid } of options.members) {
       this.servers.set(sid, {
         sid,
@@ -165,7 +208,6 @@ export class Cluster {
         hanging: [],
         vouched: false,
         lives: 0,
-        links: new Set(),
         proposals: new Map(),
         reads: [],
         arrived: new Map(),
@@ -189,6 +231,10 @@ export class Cluster {
     const { core } = this.server(sid);
     if (core === undefined) throw new Error(`server ${sid} does not run`);
     return core;
+  }
+
+  get now(): number {
+    return this.clock.now;
   }
 
   get sids(): number[] {
@@ -230,10 +276,10 @@ export class Cluster {
     for (;;) {
       const at = this.nextAt();
       if (at > end) break;
-      this.now = Math.max(this.now, at);
+      this.clock.now = Math.max(this.now, at);
       this.turn();
     }
-    this.now = end;
+    this.clock.now = end;
   }
 
   /** Moves the clock on until `holds` returns true. Fails after `withinMs`. */
@@ -243,7 +289,7 @@ export class Cluster {
     while (!holds()) {
       const at = this.nextAt();
       if (at > end) throw new Error(`nothing of the kind within ${withinMs} ms`);
-      this.now = Math.max(this.now, at);
+      this.clock.now = Math.max(this.now, at);
       this.turn();
     }
   }
@@ -255,8 +301,7 @@ export class Cluster {
   }
 
   private nextAt(): number {
-    let at = Number.POSITIVE_INFINITY;
-    for (const due of this.due) at = Math.min(at, due.at);
+    let at = this.clock.nextAt;
     for (const { core } of this.servers.values()) if (core !== undefined) at = Math.min(at, core.nextWakeup);
     return at;
   }
@@ -265,9 +310,9 @@ export class Cluster {
   private turn(): void {
     for (let turns = 0; ; turns++) {
       if (turns > TURNS_MAX) throw new Error(`the cores run in a circle at ${this.now}`);
-      const ready = this.due.filter(({ at }) => at <= this.now);
-      this.due = this.due.filter(({ at }) => at > this.now);
-      for (const { run } of ready) run();
+      const ready = [];
+      while (this.clock.nextAt <= this.now) ready.push(this.clock.next());
+      for (const run of ready) run?.();
       let ticked = false;
       for (const { core } of this.servers.values()) {
         if (core === undefined || core.nextWakeup > this.now) continue;
@@ -278,10 +323,6 @@ export class Cluster {
       for (const server of this.servers.values()) if (this.flush(server)) flushed = true;
       if (ready.length === 0 && !ticked && !flushed) return;
     }
-  }
-
-  private later(ms: number, run: () => void): void {
-    this.due.push({ at: this.now + ms, run });
   }
 
   // ── Processes ──────────────────────────────────────────────────────────────────────────────────────────────
@@ -327,19 +368,19 @@ export class Cluster {
       boot,
       this.now,
     );
-    for (const other of this.servers.values()) if (other !== server) this.connect(server, other);
+    this.network.started(sid);
   }
 
   /** Ends the process. Its connections are closed, and its writes under way are lost. */
   crash(sid: number): void {
-    const server = this.server(sid);
-    this.end(server);
-    for (const other of this.servers.values()) if (other !== server) this.disconnect(server, other);
+    this.end(this.server(sid));
+    this.network.stopped(sid, false);
   }
 
   /** Removes the machine without a word: its peers do not learn that the connections are gone. */
   powerOff(sid: number): void {
     this.end(this.server(sid));
+    this.network.stopped(sid, true);
   }
 
   private end(server: Server): void {
@@ -349,7 +390,6 @@ export class Cluster {
     server.lives++;
     server.busyUntil = 0;
     server.hanging = [];
-    server.links.clear();
     server.proposals.clear();
     server.reads = [];
     server.arrived.clear();
@@ -386,91 +426,58 @@ export class Cluster {
 
   /** Lets nothing pass between servers of different groups. Connections stay open, so nobody learns of it. */
   cut(...groups: readonly (readonly number[])[]): void {
-    for (const [a, b] of pairsAcross(groups)) {
-      this.blocked.add(`${a}>${b}`);
-      this.blocked.add(`${b}>${a}`);
-    }
+    this.split(groups, false);
   }
 
   /** Lets nothing pass from `from` to `to`. The other direction works. */
   cutOneWay(from: number, to: number): void {
-    this.blocked.add(`${from}>${to}`);
+    this.network.cut([from], [to], false);
   }
 
   /** Like {@link cut}, but connections are closed at both ends. */
   sever(...groups: readonly (readonly number[])[]): void {
-    this.cut(...groups);
-    for (const [a, b] of pairsAcross(groups)) this.disconnect(this.server(a), this.server(b));
+    this.split(groups, true);
+  }
+
+  private split(groups: readonly (readonly number[])[], loud: boolean): void {
+    for (const group of groups) this.network.cut(group, groups.filter((other) => other !== group).flat(), loud);
   }
 
   /** Lets everything pass again, and makes closed connections anew. */
   heal(): void {
-    this.blocked.clear();
-    const all = [...this.servers.values()];
-    for (const [at, a] of all.entries()) {
-      for (const b of all.slice(at + 1)) if (!a.links.has(b.sid) || !b.links.has(a.sid)) this.connect(a, b);
-    }
+    this.network.heal();
   }
 
   /** Keeps back what arrives at `to` from `from`, until {@link release} or {@link lose}. */
   hold(from: number, to: number): void {
-    this.held.set(`${from}>${to}`, []);
+    this.network.lane(from, to).held = [];
   }
 
   /** Hands over what was kept back. With `count`, hands over only that many messages and goes on keeping back. */
   release(from: number, to: number, count?: number): void {
-    const key = `${from}>${to}`;
-    const held = this.held.get(key) ?? [];
-    const messages = held.splice(0, count);
-    if (count === undefined) this.held.delete(key);
+    const way = this.network.lane(from, to);
+    const messages = way.held?.splice(0, count) ?? [];
+    if (count === undefined) way.held = undefined;
     for (const message of messages) this.server(to).core?.receive(this.now, from, message);
   }
 
   /** Throws away what was kept back, and goes on keeping back. */
   lose(from: number, to: number): readonly Message[] {
-    const key = `${from}>${to}`;
-    const messages = this.held.get(key) ?? [];
-    if (this.held.has(key)) this.held.set(key, []);
-    return messages;
+    return this.network.lane(from, to).held?.splice(0) ?? [];
   }
 
-  private connect(a: Server, b: Server): void {
-    if (a.core === undefined || b.core === undefined) return;
-    if (this.blocked.has(`${a.sid}>${b.sid}`) || this.blocked.has(`${b.sid}>${a.sid}`)) return;
-    this.disconnect(a, b);
-    for (const [one, other] of [
-      [a, b],
-      [b, a],
-    ] as const) {
-      one.links.add(other.sid);
-      one.core?.linkUp(this.now, other.sid);
-    }
-  }
-
-  private disconnect(a: Server, b: Server): void {
-    const pair = pairOf(a.sid, b.sid);
-    this.connections.set(pair, (this.connections.get(pair) ?? 0) + 1);
-    for (const [one, other] of [
-      [a, b],
-      [b, a],
-    ] as const) {
-      if (one.links.delete(other.sid)) one.core?.linkDown(this.now, other.sid);
-    }
-  }
-
-  private send(from: Server, to: number, message: Message): void {
-    const way = `${from.sid}>${to}`;
+  private send({ sid: from }: Server, to: number, message: Message): void {
+    const way = this.network.lane(from, to);
     const target = this.server(to);
-    const lost = this.blocked.has(way) || target.core === undefined;
-    this.tell({ what: "message", from: from.sid, to, message, lost });
+    const lost = way.cuts > 0 || target.core === undefined;
+    this.tell({ what: "message", from, to, message, lost });
     if (lost) return;
-    const pair = pairOf(from.sid, to);
-    const connection = this.connections.get(pair);
-    this.later(this.latencyMs, () => {
-      if (this.connections.get(pair) !== connection || this.blocked.has(way)) return;
-      const held = this.held.get(way);
-      if (held !== undefined) held.push(message);
-      else target.core?.receive(this.now, from.sid, message);
+    const link = this.network.link(from, to);
+    const { connection } = link;
+    this.clock.after(this.latencyMs, () => {
+      if (!link.alive || link.connection !== connection || way.cuts > 0) return;
+      if (way.held !== undefined) way.held.push(message);
+      else target.core?.receive(this.now, from, message);
     });
   }
 
@@ -536,7 +543,7 @@ export class Cluster {
     }
     // The disk does one write at a time, in order.
     server.busyUntil = Math.max(server.busyUntil, this.now) + server.diskMs;
-    this.later(server.busyUntil - this.now, complete);
+    this.clock.after(server.busyUntil - this.now, complete);
   }
 
   private carryOut(server: Server, operation: StoreOperation): void {
@@ -702,7 +709,7 @@ export class Cluster {
   private readLog(server: Server, { logReads }: Effects): void {
     const { lives } = server;
     for (const { id, from, to, bytesMax } of logReads) {
-      this.later(server.diskMs, () => {
+      this.clock.after(server.diskMs, () => {
         if (server.lives !== lives || server.core === undefined) return;
         const { base, entries } = server.disk;
         const found: Entry[] = [];
@@ -729,11 +736,11 @@ export class Cluster {
       server.sending.set(to, sending);
       const snapshot = this.snapshotOf(server);
       const { lives } = server;
-      this.later(this.latencyMs, () => {
+      this.clock.after(this.latencyMs, () => {
         const target = this.server(to);
         if (sending.cancelled || server.lives !== lives) return;
         server.sending.delete(to);
-        if (target.core === undefined || this.blocked.has(`${server.sid}>${to}`)) {
+        if (target.core === undefined || this.network.lane(server.sid, to).cuts > 0) {
           server.core?.snapshotFailed(this.now, to);
           return;
         }
@@ -809,15 +816,4 @@ function valuesOf(entries: readonly Entry[]): Value[] {
   return entries
     .filter(({ kind }) => kind === ENTRY.transaction)
     .map((entry) => ({ index: entry.index, text: textOf(entry) }));
-}
-
-function pairOf(a: number, b: number): string {
-  return `${Math.min(a, b)}-${Math.max(a, b)}`;
-}
-
-function pairsAcross(groups: readonly (readonly number[])[]): [number, number][] {
-  const pairs: [number, number][] = [];
-  for (const [at, group] of groups.entries())
-    for (const other of groups.slice(at + 1)) for (const a of group) for (const b of other) pairs.push([a, b]);
-  return pairs;
 }

@@ -3,6 +3,7 @@
  * with the client still open: listeners, watches and znodes.
  */
 import { connect, isCoordinationError } from "@rookery/client";
+import { growth } from "@rookery/stage/heap";
 import { Barrier, LeaderLatch, Mutex, Queue, Semaphore, TreeCache } from "../src/index.ts";
 import { watches } from "./watches.ts";
 
@@ -18,37 +19,35 @@ await zk.create("/tree/a/b", "", { parents: true });
 /** As long as the program: what is put on it must come off again. */
 const { signal } = new AbortController();
 
-/** Growth that is measured again, bytes. */
-const MUCH = 300_000;
 /** Memory is this process's: with a server elsewhere, which may be slow, the point is what is left there. */
 const SHARE = chroot === "" ? 1 : 0.1;
 
 const grown = {
-  locks: await growth(300, 2000, async () => {
+  locks: await growthOf(300, 2000, async () => {
     const lease = await mutex.acquire({ signal, timeoutMs: 60_000 });
     await lease.release();
   }),
-  contended: await growth(100, 500, async () => {
+  contended: await growthOf(100, 500, async () => {
     const lease = await mutex.acquire();
     const next = new Mutex(other, "/mutex").acquire({ signal });
     await givenUp((limits) => mutex.acquire(limits));
     await lease.release();
     await (await next).release();
   }),
-  leases: await growth(100, 300, async () => {
+  leases: await growthOf(100, 300, async () => {
     await (await semaphore.acquire({ signal })).release();
   }),
-  latches: await growth(100, 300, async () => {
+  latches: await growthOf(100, 300, async () => {
     await using latch = new LeaderLatch(zk, "/latch");
     await latch.start();
     await latch.awaitLeadership({ signal });
   }),
-  caches: await growth(300, 2000, async () => {
+  caches: await growthOf(300, 2000, async () => {
     await using cache = new TreeCache(zk, "/tree");
     await cache.ready({ signal });
     await cache.changes({ signal }).return();
   }),
-  waits: await growth(300, 2000, async () => {
+  waits: await growthOf(300, 2000, async () => {
     await Promise.all([givenUp((limits) => barrier.wait(limits)), givenUp((limits) => queue.take(limits))]);
   }),
 };
@@ -73,27 +72,6 @@ async function givenUp(wait: (options: { readonly signal: AbortSignal }) => Prom
   await waiting;
 }
 
-/**
- * How much more there is after `count` runs than after `warm`. If that is much, then after as many again: a leak comes again, and
- * code that is compiled late does not.
- */
-async function growth(warm: number, count: number, act: () => Promise<void>): Promise<number> {
-  for (let at = 0; at < warm * SHARE; at++) await act();
-  const first = await grownBy(count * SHARE, act);
-  return first < MUCH ? first : Math.min(first, await grownBy(count * SHARE, act));
-}
-
-async function grownBy(count: number, act: () => Promise<void>): Promise<number> {
-  const before = await settledHeap();
-  for (let at = 0; at < count; at++) await act();
-  return (await settledHeap()) - before;
-}
-
-async function settledHeap(): Promise<number> {
-  for (let at = 0; at < 4; at++) {
-    await new Promise((resolve) => setTimeout(resolve, 20));
-    globalThis.gc?.();
-  }
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
+function growthOf(warm: number, count: number, act: () => Promise<void>): Promise<number> {
+  return growth(warm * SHARE, count * SHARE, act);
 }

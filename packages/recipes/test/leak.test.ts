@@ -1,8 +1,8 @@
 /** Recipes in a process of its own: nothing grows, and nothing is left of what has ended. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { compile } from "@rookery/stage/compile";
 import { expect, it, onTestFinished } from "vitest";
-import { compile } from "./compile.ts";
 import { worldOfTest } from "./world.ts";
 
 /** Garbage that is not collected yet, and code that is compiled anew. */
@@ -10,7 +10,7 @@ const GROWN_BYTES_MAX = 600_000;
 
 it("memory is flat over thousands of locks, caches and waits, and nothing is left", { timeout: 600_000 }, async () => {
   const { server } = await worldOfTest();
-  const program = await compile("leak-program");
+  const program = await compile(new URL("leak-program.ts", import.meta.url));
   const child = spawn(process.execPath, ["--expose-gc", program, `${server.port}`, server.chroot], {
     stdio: ["ignore", "pipe", "pipe"],
   });

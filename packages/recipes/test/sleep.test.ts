@@ -6,8 +6,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { compile } from "@rookery/stage/compile";
 import { expect, it, onTestFinished } from "vitest";
-import { compile } from "./compile.ts";
 import { chanceOf } from "./faults.ts";
 import { canRestart, worldOfTest } from "./world.ts";
 
@@ -23,7 +23,7 @@ it.runIf(canRestart)(
   { timeout: SLEEPS * 10_000 + END_MS + 60_000 },
   async () => {
     const { server, children } = await worldOfTest();
-    const program = await compile("sleep-program");
+    const program = await compile(new URL("sleep-program.ts", import.meta.url));
     const words = [server.connectString, SESSION_MS, SEED, END_MS].map(String);
     const child = spawn(process.execPath, [program, ...words], { stdio: ["pipe", "pipe", "inherit"] });
     onTestFinished(() => void child.kill("SIGKILL"));

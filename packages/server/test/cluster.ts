@@ -3,11 +3,12 @@
  * happens by itself and nothing by chance, so a run is the same each time.
  */
 import { connectRequest, JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
-import { decodePeerMessage, encodePeerMessage, FORMAT, isBulk, type PeerMessage } from "@rookery/protocol/peer";
+import { FORMAT, isBulk, type PeerMessage } from "@rookery/protocol/peer";
+import { INSTANT, NO_DICE, PeerLinks } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Survivors } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { type Logger, SILENT } from "../src/logger.ts";
-import { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "../src/member/base/peers.ts";
+import { NO_HANDLERS, type PeerNetwork } from "../src/member/base/peers.ts";
 import type { Runtime, Transport } from "../src/member/base/ports.ts";
 import type { Client } from "../src/member/clients/client.ts";
 import { Member, type MemberPorts } from "../src/member/member.ts";
@@ -16,197 +17,48 @@ import { ask, frame, HandRuntime } from "./harness.ts";
 
 // ── Network ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** The two connections between two members, from when they are there until they break. */
-interface Link {
-  readonly ends: readonly [Port, Port];
-  up: boolean;
-  /** Counts the bulk connections there have been: what was on its way on an earlier one is lost. */
-  bulk: number;
-}
-
-type Arrival =
-  | { readonly type: "up" | "down" | "bulkDown"; readonly link: Link }
-  | { readonly type: "message"; readonly link: Link; readonly frame: Buffer; readonly bulk: number };
+/** The highest id that a test may give a server. */
+const SID_MAX = 9;
 
 /** Carries encoded messages, in order, without delay unless told. */
-class HandNetwork {
-  readonly runtime: HandRuntime;
-  private readonly ports = new Map<number, Port>();
-  private readonly cuts = new Set<string>();
-  private readonly links: Link[] = [];
+class HandNetwork extends PeerLinks {
   /** Sees each message before it goes out, and may put another in its place or, with undefined, lose it. */
   pass: (message: PeerMessage, from: number, to: number) => PeerMessage | undefined = (message) => message;
   /** The formats that members of earlier releases know. */
   readonly formats = new Map<number, number>();
   /** What the connections show against these members. */
   objection: (members: readonly EnsembleMember[]) => string | undefined = () => undefined;
+  private bulkBreaks = 0;
 
   constructor(runtime: HandRuntime) {
-    this.runtime = runtime;
+    super(NO_DICE, SID_MAX, INSTANT, true, {
+      now: () => 0,
+      isOpen: (sid) => this.listens(sid),
+      after: (_, call) => runtime.defer(call),
+      inProcess: (_sid, _at, call) => runtime.defer(call),
+    });
   }
 
-  open(sid: number): Port {
-    const port = new Port(this, sid);
-    this.ports.set(sid, port);
-    return port;
+  override breakBulk(a: number, b: number): void {
+    this.bulkBreaks++;
+    super.breakBulk(a, b);
   }
 
-  /** The connections between two members break and cannot be made again until {@link heal}. */
-  cut(a: number, b: number): void {
-    this.cuts.add(pairOf(a, b));
-    this.drop((link) => pairOf(link.ends[0].sid, link.ends[1].sid) === pairOf(a, b));
+  open(sid: number): PeerNetwork {
+    const port = this.networkOf(sid, NO_HANDLERS, () => true);
+    const { send } = port;
+    return Object.assign(port, {
+      send: (to: number, message: PeerMessage) => {
+        const { bulkBreaks } = this;
+        const passed = this.link(sid, to).alive ? this.pass(message, sid, to) : undefined;
+        // If `pass` has broken the connection, the message was on it.
+        if (passed !== undefined && (!isBulk(passed) || this.bulkBreaks === bulkBreaks)) send(to, passed);
+      },
+      congested: () => false,
+      formatOf: (other: number) => this.formats.get(other) ?? FORMAT,
+      objectionToMembers: (members: readonly EnsembleMember[]) => this.objection(members),
+    });
   }
-
-  heal(): void {
-    this.cuts.clear();
-    for (const port of this.ports.values()) this.connect(port);
-  }
-
-  /** Only the bulk connection breaks; the next message for it opens another. */
-  breakBulk(a: number, b: number): void {
-    for (const link of this.links) {
-      if (pairOf(link.ends[0].sid, link.ends[1].sid) !== pairOf(a, b)) continue;
-      link.bulk++;
-      for (const end of link.ends) end.arrive({ type: "bulkDown", link });
-    }
-  }
-
-  /** @internal */
-  connect(port: Port): void {
-    if (!port.started) return;
-    for (const other of this.ports.values()) {
-      if (other === port || !other.started || port.linkTo(other.sid) !== undefined) continue;
-      if (this.cuts.has(pairOf(port.sid, other.sid))) continue;
-      const link: Link = { ends: [port, other], up: true, bulk: 0 };
-      this.links.push(link);
-      for (const end of link.ends) end.arrive({ type: "up", link });
-    }
-  }
-
-  /** @internal */
-  linkBetween(a: Port, sid: number): Link | undefined {
-    return this.links.find(({ ends }) => ends.includes(a) && ends.some((end) => end.sid === sid && end !== a));
-  }
-
-  /** @internal */
-  drop(which: (link: Link) => boolean): void {
-    for (const link of this.links.filter(which)) {
-      this.links.splice(this.links.indexOf(link), 1);
-      link.up = false;
-      for (const end of link.ends) end.arrive({ type: "down", link });
-    }
-  }
-}
-
-class Port implements PeerNetwork {
-  handlers: PeerHandlers = NO_HANDLERS;
-  readonly sid: number;
-  started = false;
-  private readonly network: HandNetwork;
-  private arrivals: Arrival[] = [];
-  private due = false;
-  /** Senders whose messages stay on the wire. */
-  private readonly held = new Set<number>();
-
-  constructor(network: HandNetwork, sid: number) {
-    this.network = network;
-    this.sid = sid;
-  }
-
-  start(): Promise<void> {
-    this.started = true;
-    this.network.connect(this);
-    return Promise.resolve();
-  }
-
-  close(): Promise<void> {
-    this.started = false;
-    this.network.drop(({ ends }) => ends.includes(this));
-    return Promise.resolve();
-  }
-
-  send(to: number, message: PeerMessage): void {
-    const link = this.linkTo(to);
-    if (link === undefined) return;
-    const bulk = isBulk(message) ? link.bulk : -1;
-    const passed = this.network.pass(message, this.sid, to);
-    if (passed === undefined) return;
-    const other = link.ends[0] === this ? link.ends[1] : link.ends[0];
-    other.arrive({ type: "message", link, frame: encodePeerMessage(passed), bulk });
-  }
-
-  formatOf(sid: number): number {
-    return this.network.formats.get(sid) ?? FORMAT;
-  }
-
-  congested(): boolean {
-    return false;
-  }
-
-  objectionToMembers(members: readonly EnsembleMember[]): string | undefined {
-    return this.network.objection(members);
-  }
-
-  linkTo(sid: number): Link | undefined {
-    return this.network.linkBetween(this, sid);
-  }
-
-  arrive(arrival: Arrival): void {
-    this.arrivals.push(arrival);
-    this.deliverSoon();
-  }
-
-  hold(from: number): void {
-    this.held.add(from);
-  }
-
-  release(from: number): void {
-    this.held.delete(from);
-    this.deliverSoon();
-  }
-
-  private deliverSoon(): void {
-    if (this.due) return;
-    this.due = true;
-    this.network.runtime.defer(() => this.deliver());
-  }
-
-  private deliver(): void {
-    this.due = false;
-    const { arrivals } = this;
-    this.arrivals = [];
-    const kept: Arrival[] = [];
-    for (const arrival of arrivals) {
-      if (!this.started) return;
-      if (arrival.type === "message" && this.held.has(this.otherEnd(arrival.link))) kept.push(arrival);
-      else this.take(arrival);
-    }
-    this.arrivals = [...kept, ...this.arrivals];
-    this.handlers.onTurnEnd();
-  }
-
-  private take(arrival: Arrival): void {
-    const { link } = arrival;
-    const other = this.otherEnd(link);
-    if (arrival.type === "message") {
-      const arrives = link.up && (arrival.bulk < 0 || arrival.bulk === link.bulk);
-      if (arrives) this.handlers.onMessage(other, decodePeerMessage(arrival.frame) as PeerMessage);
-    } else if (arrival.type === "up") {
-      this.handlers.onLinkUp(other);
-    } else if (arrival.type === "down") {
-      this.handlers.onLinkDown(other);
-    } else if (link.up) {
-      this.handlers.onBulkDown(other);
-    }
-  }
-
-  private otherEnd({ ends }: Link): number {
-    return (ends[0] === this ? ends[1] : ends[0]).sid;
-  }
-}
-
-function pairOf(a: number, b: number): string {
-  return a < b ? `${a}-${b}` : `${b}-${a}`;
 }
 
 // ── Clients ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -471,7 +323,7 @@ class Seat {
   readonly sid: number;
   engine: MemoryEngine;
   member: Member | undefined;
-  port: Port | undefined;
+  port: PeerNetwork | undefined;
   /** Number of the process's life; timers of earlier ones never ring. */
   life = 0;
   clients: ClusterClient[] = [];
@@ -618,12 +470,12 @@ export class Cluster {
   // ── What happens to members ────────────────────────────────────────────────────────────────────────────────
 
   cut(...pairs: (readonly [number, number])[]): void {
-    for (const [a, b] of pairs) this.network.cut(a, b);
+    for (const [a, b] of pairs) this.network.cut([a], [b], true);
   }
 
   /** Cuts a member's connections to all others. */
   isolate(sid: number): void {
-    for (const other of this.others(sid)) this.network.cut(sid, other);
+    this.network.cut([sid], this.sids, true);
   }
 
   heal(): void {
@@ -632,11 +484,11 @@ export class Cluster {
 
   /** What `from` sends to `to` stays on the wire until {@link release}; the connection does not break. */
   hold(from: number, to: number): void {
-    this.seat(to).port?.hold(from);
+    this.network.hold(from, to);
   }
 
   release(from: number, to: number): void {
-    this.seat(to).port?.release(from);
+    this.network.release(from, to);
   }
 
   /** Power loss: what the disk had not completed is gone, but for `survivors`. */

@@ -1,5 +1,6 @@
 /** A member on a clock, a disk and connections that the test moves by hand. */
 import { type Codec, connectRequest, JuteReader, JuteWriter, OpCode, type SessionId } from "@rookery/protocol/client";
+import { Clock, timersOn } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { SILENT } from "../src/logger.ts";
@@ -9,9 +10,19 @@ import { Member, type MemberPorts } from "../src/member/member.ts";
 import { DEFAULT_OPTIONS, type ServerOptions } from "../src/options.ts";
 
 export class HandRuntime implements Runtime {
-  ms = 1_000_000;
-  private timers: { readonly every: number; next: number; readonly task: () => void; on: boolean }[] = [];
+  private readonly clock = new Clock();
+  private readonly timers = timersOn((ms, call) => this.clock.after(ms, call));
+  readonly after = this.timers.after;
+  readonly every = this.timers.every;
   private deferred: (() => void)[] = [];
+
+  constructor() {
+    this.clock.now = 1_000_000;
+  }
+
+  get ms(): number {
+    return this.clock.now;
+  }
 
   wallMs(): number {
     return this.ms;
@@ -23,34 +34,6 @@ export class HandRuntime implements Runtime {
 
   defer(task: () => void): void {
     this.deferred.push(task);
-  }
-
-  every(ms: number, task: () => void) {
-    const timer = { every: ms, next: this.ms + ms, task, on: true };
-    this.timers.push(timer);
-    return {
-      stop: () => {
-        timer.on = false;
-      },
-    };
-  }
-
-  after(ms: number, task: () => void) {
-    const timer = {
-      every: 0,
-      next: this.ms + ms,
-      task: () => {
-        timer.on = false;
-        task();
-      },
-      on: true,
-    };
-    this.timers.push(timer);
-    return {
-      stop: () => {
-        timer.on = false;
-      },
-    };
   }
 
   /** Runs what was deferred and lets promises settle until nothing is left to do. */
@@ -66,23 +49,18 @@ export class HandRuntime implements Runtime {
 
   /** Moves the clock in steps, running each timer when it is due. */
   async advance(ms: number): Promise<void> {
-    const end = this.ms + ms;
-    for (;;) {
-      this.timers = this.timers.filter((timer) => timer.on);
-      const due = this.timers.filter((timer) => timer.next <= end).sort((a, b) => a.next - b.next)[0];
-      if (due === undefined) break;
-      this.ms = Math.max(this.ms, due.next);
-      due.next += due.every;
-      due.task();
+    const { clock } = this;
+    const end = clock.now + ms;
+    while (clock.nextAt <= end) {
+      clock.next()?.();
       await this.settle();
     }
-    this.ms = end;
+    clock.now = end;
   }
 
-  /** The process stood still: time passed and no timer ran. */
+  /** The process stood still, or worked: time passed and no timer ran. */
   stall(ms: number): void {
-    this.ms += ms;
-    for (const timer of this.timers) timer.next = Math.max(timer.next, this.ms);
+    this.clock.now += ms;
   }
 }
 

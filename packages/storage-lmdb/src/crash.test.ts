@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { compile } from "@rookery/stage/compile";
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { compile } from "../test/compile.ts";
 import { openLmdbEngine } from "./index.ts";
 
 let folder: string;
@@ -51,7 +51,7 @@ function run(program: string, ...args: string[]) {
 describe("kill -9 under load", () => {
   let writer: string;
   beforeAll(async () => {
-    writer = await compile("writer");
+    writer = await compile(new URL("../test/writer.ts", import.meta.url));
   }, 120_000);
 
   it("loses no acknowledged entry and no commit, in eighteen rounds", { timeout: 180_000 }, async () => {
@@ -110,7 +110,7 @@ describe("kill -9 under load", () => {
 describe("kill -9 during installations", () => {
   let installer: string;
   beforeAll(async () => {
-    installer = await compile("installer");
+    installer = await compile(new URL("../test/installer.ts", import.meta.url));
   }, 120_000);
 
   it("leaves one state whole, with its log, in ten rounds", { timeout: 180_000 }, async () => {
@@ -162,7 +162,7 @@ describe("kill -9 during installations", () => {
 describe("a second process", () => {
   let holder: string;
   beforeAll(async () => {
-    holder = await compile("holder");
+    holder = await compile(new URL("../test/holder.ts", import.meta.url));
   }, 120_000);
 
   it("is refused with the pid of the first, and let in when that one is killed or closes", {

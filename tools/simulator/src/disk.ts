@@ -12,7 +12,7 @@ import {
   rowOf,
   type StoreOperation,
 } from "@rookery/consensus";
-import type { Stream } from "./chance.ts";
+import type { Stream } from "@rookery/stage";
 import { Log } from "./log.ts";
 
 /** The durable part of the state machine: its position, and the epochs and the configuration up to there. */

@@ -94,12 +94,9 @@ export class Faults {
 
   private cut(from: readonly number[], to: readonly number[], ms: number, loud: boolean): void {
     const { world } = this;
-    const each = (what: (a: number, b: number) => void) => {
-      for (const a of from) for (const b of to) what(a, b);
-    };
-    each((a, b) => world.network.cut(a, b, loud));
+    world.network.cut(from, to, loud);
     world.after(ms * 1000, () => {
-      if (!world.quiet) each((a, b) => world.network.mend(a, b));
+      if (!world.quiet) world.network.mend(from, to);
     });
   }
 

@@ -1,10 +1,9 @@
 import { ENTRY, type Entry, GENESIS } from "@rookery/consensus";
+import { stream } from "@rookery/stage";
 import { describe, expect, it } from "vitest";
-import { stream } from "./chance.ts";
 import { Disk } from "./disk.ts";
 import { minimize } from "./minimize.ts";
 import { type Plan, planOf } from "./plan.ts";
-import { EventQueue } from "./queue.ts";
 import { isQuorum } from "./quorum.ts";
 import { parse, print } from "./script.ts";
 
@@ -22,37 +21,6 @@ function append(disk: Disk, sequence: number, from: number, to: number): void {
     state: undefined,
   });
 }
-
-describe("chance", () => {
-  it("gives each purpose and member a stream of its own, the same each time", () => {
-    const draw = (purpose: string, member: number) => stream(5, purpose, member).next();
-    expect(draw("disk", 1)).toBe(draw("disk", 1));
-    expect(new Set([draw("disk", 1), draw("disk", 2), draw("link", 1)]).size).toBe(3);
-  });
-
-  it("is spread evenly", () => {
-    const chance = stream(1, "spread");
-    const drawn = Array.from({ length: 4000 }, () => chance.below(4));
-    const counts = [0, 1, 2, 3].map((value) => drawn.filter((each) => each === value).length);
-    for (const count of counts) expect(Math.abs(count - 1000)).toBeLessThan(150);
-  });
-});
-
-describe("the queue of events", () => {
-  it("gives events by time and, at one time, in the order in which they were planned", () => {
-    const queue = new EventQueue();
-    const chance = stream(2, "queue");
-    for (let n = 0; n < 500; n++) queue.push(chance.below(50), 0, 0, 0, n, 0, undefined);
-    let before = queue.pop();
-    for (let n = 1; n < 500; n++) {
-      const next = queue.pop();
-      if (before === undefined || next === undefined) throw new Error("too few");
-      expect(next.at > before.at || (next.at === before.at && next.a > before.a)).toBe(true);
-      before = next;
-    }
-    expect(queue.pop()).toBeUndefined();
-  });
-});
 
 describe("the disk", () => {
   it("keeps a prefix of what was under way when the process is gone, the last append perhaps in part", () => {

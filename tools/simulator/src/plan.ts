@@ -4,7 +4,7 @@
  * down and replayed.
  */
 import type { Limits, MemberSpec, Timeouts } from "@rookery/consensus";
-import { type Stream, stream } from "./chance.ts";
+import { type Rates, type Stream, stream } from "@rookery/stage";
 import { isQuorum } from "./quorum.ts";
 
 /** One fault, complete in itself: taking it out leaves the rest as it was. Times are in milliseconds. */
@@ -160,11 +160,7 @@ export interface Plan {
 }
 
 /** Connections keep order, and lose nothing without breaking. Only `loss`, `duplication` and `reordering` can change that. */
-export interface Network {
-  readonly leastUs: number;
-  readonly meanUs: number;
-  /** Probability that a message is lost and its connection breaks. */
-  readonly breaking: number;
+export interface Network extends Rates {
   /** These put D6 to the test: messages are lost, repeated and overtaken, and nobody notices. */
   readonly loss: number;
   readonly duplication: number;

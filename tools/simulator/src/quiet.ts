@@ -3,7 +3,7 @@
  * work (L1), agree (L2) and keep still (L4). At last every other intact member comes back, and must not unseat the leader (L5).
  */
 
-import { stream } from "./chance.ts";
+import { stream } from "@rookery/stage";
 import { inForce, isNamed, isQuorumOfAll, isVoter, type List, listsOf } from "./configurations.ts";
 import type { Network } from "./plan.ts";
 import { specsOf } from "./plan.ts";
@@ -43,10 +43,8 @@ export class Quiet {
     }
     const { others } = world.plan.quiet;
     if (others === "down") for (const member of this.others) world.crash(member, "stays away");
-    world.network.heal(
-      CALM,
-      world.members.map(({ sid }) => sid),
-    );
+    world.network.rates = CALM;
+    world.network.heal();
     // Make the cuts of the quiet phase only now that all links are healed.
     if (others === "partly") this.leaveOneLink();
     else if (others !== "down") for (const member of this.others) this.cut(member, others);
@@ -78,8 +76,8 @@ export class Quiet {
       const friend = isQuorum(specsOf(world.plan), [sid, member.sid]) ? 0 : sid;
       for (const { sid } of world.members) {
         if (sid === friend || (this.others.some((other) => other.sid === sid) && sid < member.sid)) continue;
-        world.network.cut(sid, member.sid, true);
-        world.network.cut(member.sid, sid, true);
+        world.network.cut([sid], [member.sid], true);
+        world.network.cut([member.sid], [sid], true);
       }
     }
   }
@@ -179,10 +177,7 @@ export class Quiet {
     const { world } = this;
     const returning = this.others.filter((member) => this.isUseful(member));
     world.say(0, () => `the others come back: ${this.others.map(({ sid }) => sid).join(" ")}`);
-    world.network.heal(
-      CALM,
-      this.others.map(({ sid }) => sid),
-    );
+    world.network.heal(this.others.map(({ sid }) => sid));
     for (const member of this.others) {
       world.start(member);
       world.hurry(member);
@@ -307,8 +302,8 @@ export class Quiet {
   private cut(member: Member, how: "cut" | "deaf" | "mute"): void {
     const { network, members } = this.world;
     for (const { sid } of members) {
-      if (how !== "mute") network.cut(sid, member.sid, how === "cut");
-      if (how !== "deaf") network.cut(member.sid, sid, how === "cut");
+      if (how !== "mute") network.cut([sid], [member.sid], how === "cut");
+      if (how !== "deaf") network.cut([member.sid], [sid], how === "cut");
     }
   }
 

@@ -35,7 +35,7 @@ export class Repetitions {
     const first = entries[0]?.index;
     const last = entries.at(-1)?.index;
     if (!this.watches || first === undefined || last === undefined) return;
-    const connection = this.network.connectionOf(sid, to);
+    const connection = this.network.knownTo(sid, to);
     const key = sid * 256 + to;
     const before = this.last.get(key);
     if (before === undefined || before.connection !== connection || before.life !== life || before.epoch !== epoch) {

@@ -20,7 +20,7 @@ import {
   rowOf,
   type StoreOperation,
 } from "@rookery/consensus";
-import { type Stream, stream } from "./chance.ts";
+import { Clock, type Stream, stream } from "@rookery/stage";
 import { Checker } from "./checker.ts";
 import { type Ballot, isConfiguration, isNamed, isQuorumOfAll, isVoter, type List, listsOf } from "./configurations.ts";
 import { Disk, type State } from "./disk.ts";
@@ -28,19 +28,9 @@ import { Hash } from "./hash.ts";
 import { Log } from "./log.ts";
 import { Network } from "./network.ts";
 import { type Fault, joinersOf, type Plan, specsOf } from "./plan.ts";
-import { type Event, EventQueue } from "./queue.ts";
 import { Repetitions } from "./repetitions.ts";
 import { textOf } from "./transcript.ts";
 import { Violation } from "./violation.ts";
-
-const WAKE = 1;
-const ARRIVE = 2;
-const DISK = 3;
-const APPLY = 4;
-const TURN = 5;
-const CALL = 6;
-const PROPOSE = 7;
-const READ = 8;
 
 /** A member that is woken more often than this at one moment is in an endless loop. */
 const WAKEUPS_MAX = 100;
@@ -124,8 +114,9 @@ export class Member {
   wokenAt = 0;
   wakeups = 0;
   pausedUntil = 0;
-  /** Events that came while the member was paused. */
-  readonly held: Event[] = [];
+  /** What came while the member was paused, and the timers that rang meanwhile. */
+  readonly held: (() => void)[] = [];
+  readonly heldTimers: (() => void)[] = [];
   slowUntil = 0;
   slowFactor = 1;
   /** An operator has vouched for the member's empty disk, and the member has not served since. */
@@ -185,11 +176,10 @@ export class World {
   readonly members: readonly Member[];
   readonly checker: Checker;
   readonly network: Network;
-  now = 0;
   /** True when the faults are over. */
   quiet = false;
   private readonly options: RunOptions;
-  private readonly queue = new EventQueue();
+  private readonly time = new Clock();
   private readonly configuration: Configuration;
   private readonly fate: Fate;
   private readonly repetitions: Repetitions;
@@ -223,8 +213,7 @@ export class World {
       now: () => this.now,
       isUp: (sid) => this.member(sid).core !== undefined,
       after: (delay, call) => this.after(delay, call),
-      arriveAt: (at, to, from, connection, message) =>
-        this.queue.push(at, ARRIVE, to, this.member(to).life, from, connection, message),
+      arriveAt: (at, to, from, connection, message) => this.arriveAt(at, this.member(to), from, connection, message),
       tell: (sid, delay, still, what, peer) => this.tell(sid, delay, still, what, peer),
     });
     this.fate = fateOf(this);
@@ -237,11 +226,10 @@ export class World {
       this.begin();
       const { eventsMax = Number.POSITIVE_INFINITY } = this.options;
       while (!this.over && this.events < eventsMax) {
-        const event = this.queue.pop();
+        const event = this.time.next();
         if (event === undefined) break;
-        this.now = event.at;
         this.events++;
-        this.dispatch(event);
+        event();
       }
     } catch (error) {
       violation = error instanceof Violation ? error : thrownByCore(error);
@@ -256,13 +244,17 @@ export class World {
     };
   }
 
+  get now(): number {
+    return this.time.now;
+  }
+
   member(sid: number): Member {
     return this.members[sid - 1] as Member;
   }
 
   /** Runs `call` at a later time, whatever becomes of members meanwhile. */
   after(delayUs: number, call: () => void): void {
-    this.queue.push(this.now + delayUs, CALL, 0, 0, 0, 0, call);
+    this.time.after(delayUs, call);
   }
 
   /** Ends the run, since there is nothing more to see. */
@@ -589,45 +581,34 @@ export class World {
       });
     }
     for (const fault of plan.faults) this.after(fault.at * 1000, () => this.fate.strike(fault));
-    this.queue.push(plan.workload.proposeUs, PROPOSE, 0, 0, 0, 0, undefined);
-    this.queue.push(plan.workload.readUs, READ, 0, 0, 0, 0, undefined);
+    this.after(plan.workload.proposeUs, () => this.onPropose());
+    this.after(plan.workload.readUs, () => this.onRead());
     this.after(plan.faultMs * 1000, () => this.fate.heal());
   }
 
-  private dispatch(event: Event): void {
-    const { kind } = event;
-    if (kind === CALL) {
-      (event.data as () => void)();
-      return;
-    }
-    if (event.member === 0) {
-      if (kind === PROPOSE) this.onPropose();
-      else this.onRead();
-      return;
-    }
-    const member = this.member(event.member);
-    const { core } = member;
-    if (kind === ARRIVE) this.onArrive(member, event);
-    else if (core === undefined || event.life !== member.life) return;
-    else if (member.pausedUntil > this.now && kind !== TURN) {
-      member.held.push(event);
-    } else if (kind === WAKE) this.onWake(member, core);
-    else if (kind === DISK) this.onDisk(member, core, event.a);
-    else if (kind === APPLY) this.onApply(member, core);
-    else {
-      member.turnPlanned = false;
-      this.takeEffects(member);
-    }
+  /** Runs `call` in this life of the member. While the member is paused, the call waits in `held`. */
+  private inProcess(member: Member, at: number, call: (core: Core) => void, held = member.held): void {
+    const { life } = member;
+    const event = (): void => {
+      if (member.core === undefined || member.life !== life) return;
+      if (member.pausedUntil > this.now) held.push(event);
+      else call(member.core);
+    };
+    this.time.at(at, event);
   }
 
-  private onArrive(member: Member, event: Event): void {
+  /** A message leaves the wire even if the process is gone for which it was meant. */
+  private arriveAt(at: number, member: Member, from: number, connection: number, message: Message): void {
+    const { life } = member;
+    const event = (): void => {
+      if (member.core !== undefined && member.life === life && member.pausedUntil > this.now) member.held.push(event);
+      else this.onArrive(member, from, connection, message);
+    };
+    this.time.at(at, event);
+  }
+
+  private onArrive(member: Member, from: number, connection: number, message: Message): void {
     const { core } = member;
-    if (core !== undefined && event.life === member.life && member.pausedUntil > this.now) {
-      member.held.push(event);
-      return;
-    }
-    const { a: from, b: connection } = event;
-    const message = event.data as Message;
     this.network.landed(from, member.sid, connection);
     if (core === undefined || !this.network.accepts(member.sid, from, connection)) return;
     this.say(member.sid, () => `<- ${from} ${connection === 0 ? "again " : ""}${textOf(message)}`);
@@ -677,7 +658,7 @@ export class World {
     const call = (): void => {
       if (member.core === undefined || member.life !== life || !still()) return;
       if (member.pausedUntil > this.now) {
-        member.held.push({ at: 0, sequence: 0, kind: CALL, member: 0, life: 0, a: 0, b: 0, data: call });
+        member.held.push(call);
         return;
       }
       const now = this.clock(member);
@@ -703,7 +684,12 @@ export class World {
     if (!this.plan.turns) this.takeEffects(member);
     else if (!member.turnPlanned) {
       member.turnPlanned = true;
-      this.queue.push(this.now, TURN, member.sid, member.life, 0, 0, undefined);
+      const { life } = member;
+      this.after(0, () => {
+        if (member.life !== life) return;
+        member.turnPlanned = false;
+        this.takeEffects(member);
+      });
     }
   }
 
@@ -812,8 +798,7 @@ export class World {
     const slow = member.slowUntil > this.now ? member.slowFactor : 1;
     const delay = (20 + chance.around(mean)) * slow;
     member.writes++;
-    if (member.hangsUntil <= this.now)
-      this.queue.push(this.now + delay, DISK, member.sid, member.life, member.writes, 0, undefined);
+    if (member.hangsUntil <= this.now) this.endWrite(member, delay);
   }
 
   /** From now on no write ends before the time is over. The process notices that after half an election timeout. */
@@ -842,17 +827,17 @@ export class World {
   resume(member: Member, evenNow = false): void {
     if (!evenNow && member.pausedUntil > this.now) return;
     member.pausedUntil = this.now;
-    for (const timers of [false, true]) {
-      for (const { kind, member: sid, life, a, b, data } of member.held) {
-        if ((kind === WAKE) === timers) this.queue.push(this.now, kind, sid, life, a, b, data);
-      }
-    }
-    member.held.length = 0;
+    for (const event of [...member.held.splice(0), ...member.heldTimers.splice(0)]) this.after(0, event);
   }
 
   /** Ends the write under way now, although it began on a slow disk. */
   hurry(member: Member): void {
-    this.queue.push(this.now, DISK, member.sid, member.life, member.writes, 0, undefined);
+    this.endWrite(member, 0);
+  }
+
+  private endWrite(member: Member, delayUs: number): void {
+    const { writes } = member;
+    this.inProcess(member, this.now + delayUs, (core) => this.onDisk(member, core, writes));
   }
 
   private wakeLater(member: Member, core: Core): void {
@@ -861,7 +846,7 @@ export class World {
     const at = Math.max(this.now, Math.ceil((wakeup * 1000 - member.offsetUs) / member.rate) + 1);
     if (at >= member.wakeAt) return;
     member.wakeAt = at;
-    this.queue.push(at, WAKE, member.sid, member.life, 0, 0, undefined);
+    this.inProcess(member, at, () => this.onWake(member, core), member.heldTimers);
   }
 
   private onReadReady(member: Member, cookie: number, index: number): void {
@@ -902,7 +887,7 @@ export class World {
     member.applying = true;
     const chance = this.machines[member.sid] as Stream;
     const delay = chance.around(this.quiet ? Math.min(this.plan.state.applyUs, 200) : this.plan.state.applyUs);
-    this.queue.push(this.now + delay, APPLY, member.sid, member.life, 0, 0, undefined);
+    this.inProcess(member, this.now + delay, (core) => this.onApply(member, core));
   }
 
   private onApply(member: Member, core: Core): void {
@@ -1034,7 +1019,7 @@ export class World {
   private onPropose(): void {
     const { proposeUs, burst } = this.plan.workload;
     const every = this.quiet ? Math.max(proposeUs, this.plan.timeouts.heartbeatMs * 1000) : proposeUs;
-    this.queue.push(this.now + 1 + this.proposing.around(every), PROPOSE, 0, 0, 0, 0, undefined);
+    this.after(1 + this.proposing.around(every), () => this.onPropose());
     const able = this.members.filter(({ role, core, pausedUntil }) => {
       return core !== undefined && role?.canPropose === true && pausedUntil <= this.now;
     });
@@ -1045,7 +1030,7 @@ export class World {
   }
 
   private onRead(): void {
-    this.queue.push(this.now + 1 + this.reading.around(this.plan.workload.readUs), READ, 0, 0, 0, 0, undefined);
+    this.after(1 + this.reading.around(this.plan.workload.readUs), () => this.onRead());
     const member = this.reading.one(this.members);
     if (member.core !== undefined && member.pausedUntil <= this.now && member.role?.canServe === true)
       this.read(member);

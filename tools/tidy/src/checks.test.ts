@@ -86,6 +86,15 @@ describe("import direction", () => {
     expect(importDirection([lmdb, server])).toEqual([]);
   });
 
+  it("keeps the stage out of what is published", () => {
+    const line = `import { Clock } from "@rookery/stage";`;
+    const binary = member("apps/rookery", { "src/a.ts": line, "src/a.test.ts": line });
+    const simulator = member("tools/simulator", { "src/a.ts": line }, { private: true });
+    expect(importDirection([member("tools/stage", {}), binary, simulator])).toEqual([
+      "apps/rookery/src/a.ts:1: nothing may import tools/stage",
+    ]);
+  });
+
   it("refuses a relative path into another package", () => {
     const tree = member("packages/tree", { "src/a.ts": `import "../../storage/src/log.ts"; import "../x.ts";` });
     expect(importDirection([tree])).toEqual([

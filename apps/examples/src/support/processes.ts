@@ -4,8 +4,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { build } from "tsup";
+import { compile } from "@rookery/stage/compile";
 import { afterEach, beforeAll, beforeEach, onTestFailed } from "vitest";
 
 export interface StartedProgram {
@@ -34,31 +33,15 @@ export interface Programs {
   start(connectString: string, ...words: readonly string[]): StartedProgram;
 }
 
-const app = fileURLToPath(new URL("../..", import.meta.url));
-const BUILD_MS = 120_000;
-
 /** The program of the scenario `name`. Whatever a test has started is ended after it. */
 export function usePrograms(name: string): Programs {
-  const outDir = join(app, "temp", name);
+  let program = "";
   let folder = "";
   let children: { readonly child: ChildProcess; readonly ended: Promise<Ended> }[] = [];
 
   beforeAll(async () => {
-    await build({
-      config: false,
-      silent: true,
-      entry: { main: join(app, "src", name, "main.ts") },
-      outDir,
-      outExtension: () => ({ js: ".mjs" }),
-      format: "esm",
-      target: "es2022",
-      platform: "node",
-      noExternal: [/^@rookery\//],
-      esbuildOptions(options) {
-        options.conditions = ["@rookery/source"];
-      },
-    });
-  }, BUILD_MS);
+    program = await compile(new URL(`../${name}/main.ts`, import.meta.url));
+  });
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), "rookery-examples-"));
@@ -77,7 +60,7 @@ export function usePrograms(name: string): Programs {
     },
     start(connectString, ...words) {
       const env = { ...process.env, ROOKERY: connectString };
-      const child = spawn(process.execPath, [join(outDir, "main.mjs"), ...words], { cwd: folder, env });
+      const child = spawn(process.execPath, [program, ...words], { cwd: folder, env });
       let output = "";
       let problems = "";
       let from = 0;

@@ -522,7 +522,7 @@ describe("what one client may cost the others", () => {
     const clock = runtime.monotonicMs.bind(runtime);
     // Each look at the clock finds it 4 ms later than the last.
     runtime.monotonicMs = () => {
-      runtime.ms += 4;
+      runtime.stall(4);
       return clock();
     };
     const before = client.resumed;
@@ -680,7 +680,7 @@ describe("a log with little room", () => {
     await runtime.settle();
     member.stats.batchSize.reset();
     runtime.monotonicMs = () => {
-      runtime.ms += 20;
+      runtime.stall(20);
       return runtime.ms;
     };
     engine.release();

@@ -24,7 +24,7 @@ import {
   syncRequest,
   watcherEvent,
 } from "@rookery/protocol/client";
-import { type Stream, stream } from "../chance.ts";
+import { type Stream, stream } from "@rookery/stage";
 import { Violation } from "../violation.ts";
 import { OPEN, operationOf, type Request, type Single, zxidNumber } from "./model.ts";
 

@@ -1,9 +1,8 @@
 /** The plan of a run, as data. It is drawn from the seed before the run begins, so a run can be printed, cut down and replayed. */
 import type { Limits } from "@rookery/consensus";
 import type { Bounds } from "@rookery/server/internal";
+import { type Rates, type Stream, stream } from "@rookery/stage";
 import type { Lane } from "@rookery/storage";
-import { type Stream, stream } from "../chance.ts";
-import type { LinkRates } from "./peer-links.ts";
 
 /** Member 0 stands for the member that leads at that moment. */
 export type MemberFault = { readonly atMs: number } & (
@@ -51,7 +50,7 @@ export interface MembersPlan {
   readonly electionMs: number;
   /** Messages between members pass through the codec. */
   readonly codec: boolean;
-  readonly network: LinkRates;
+  readonly network: Rates;
   readonly disk: { readonly leastUs: number; readonly meanUs: number };
   readonly logEntriesKept: number;
   /** How often members write their states in addition to what they do by themselves, in milliseconds. 0: never. */

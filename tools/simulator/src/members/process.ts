@@ -1,10 +1,9 @@
 /** The process of one member: its clock, its disk, and one {@link Member} after the other. */
-import { Member, type Runtime, type ServerOptions } from "@rookery/server/internal";
+import { Member, NO_HANDLERS, type Runtime, type ServerOptions } from "@rookery/server/internal";
+import { type PeerLinks, type Stream, stream, timersOn } from "@rookery/stage";
 import { type Flush, type Lane, MemoryDisk, type MemoryEngine, openMemoryEngine, StorageError } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
-import { type Stream, stream } from "../chance.ts";
 import { Violation } from "../violation.ts";
-import type { PeerLinks } from "./peer-links.ts";
 import type { MembersPlan } from "./plan.ts";
 
 /** What a process needs from the world around it. */
@@ -106,7 +105,7 @@ export class Process {
       engine: this.engine,
       runtime: this.runtime(life),
       logger: this.logger(),
-      peers: host.links.networkOf(sid, () => this.life === life),
+      peers: host.links.networkOf(sid, NO_HANDLERS, () => this.life === life),
       bootId: 1 + this.chance.below(0xffff_ffff),
       jitterSeed: this.chance.next(),
       logEntriesKept: plan.logEntriesKept,
@@ -329,32 +328,7 @@ export class Process {
       wallMs: () => Math.floor(this.wallOffset + host.now / 1000),
       monotonicMs: () => this.monotonicMs(),
       defer: (task) => at(this.chance.between(DEFER_US.least, DEFER_US.most), task),
-      after: (ms, task) => {
-        let on = true;
-        at(us(ms), () => {
-          if (on) task();
-        });
-        return {
-          stop: () => {
-            on = false;
-          },
-        };
-      },
-      every: (ms, task) => {
-        let on = true;
-        const again = (): void =>
-          at(us(ms), () => {
-            if (!on) return;
-            task();
-            again();
-          });
-        again();
-        return {
-          stop: () => {
-            on = false;
-          },
-        };
-      },
+      ...timersOn((ms, call) => at(us(ms), call)),
     };
   }
 

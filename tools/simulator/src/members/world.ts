@@ -2,20 +2,20 @@
  * Runs whole members (tree, request pipeline, sessions, watches, replication) and their clients on one virtual clock. All promises
  * settle between two events. So a run depends on its plan and on nothing else.
  */
+
+import type { PeerMessage } from "@rookery/protocol/peer";
 import { ConsensusError, DEFAULT_OPTIONS, type Member, type ServerOptions } from "@rookery/server/internal";
+import { Clock, diceOf, PeerLinks, type Rates, type Stream, stream } from "@rookery/stage";
 import { type MemoryDisk, StorageError } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
-import { type Stream, stream } from "../chance.ts";
 import { type Ballot, isNamed, isQuorumOfAll } from "../configurations.ts";
 import { Hash } from "../hash.ts";
-import { EventQueue } from "../queue.ts";
 import { Violation } from "../violation.ts";
 import { Checker, told } from "./checker.ts";
 import { type Observer, type Operation, REGISTERS, SimulatedClient } from "./client.ts";
 import { judge } from "./linearizability.ts";
 import { hex } from "./model.ts";
 import { askForMembers } from "./operator.ts";
-import { type LinkRates, PeerLinks } from "./peer-links.ts";
 import { type MemberFault, type MembersPlan, membersPlanOf } from "./plan.ts";
 import { type Host, Process } from "./process.ts";
 import { Wire } from "./wire.ts";
@@ -48,21 +48,19 @@ export async function runMembers(seed: number, options: MembersOptions = {}): Pr
   return new World(options.plan ?? membersPlanOf(seed), options.trace).run();
 }
 
-const WORLD = 0;
-const PROCESS = 1;
-const RESUME = 2;
+/** A call, or the end of a process's pause. */
+type Event = (() => void) | { readonly resumes: number };
 
-const CALM: LinkRates = { leastUs: 50, meanUs: 200, breaking: 0 };
+const CALM: Rates = { leastUs: 50, meanUs: 200, breaking: 0 };
 
 class World implements Host {
   readonly plan: MembersPlan;
   readonly links: PeerLinks;
-  now = 0;
   readonly checker: Checker;
   readonly processes: Process[];
   readonly clients: SimulatedClient[] = [];
   private readonly trace: ((line: string) => void) | undefined;
-  private readonly queue = new EventQueue();
+  private readonly clock = new Clock<Event>();
   private readonly hash = new Hash();
   private readonly chance: Stream;
   private readonly backlogs = new Map<number, { life: number; calls: (() => void)[] }>();
@@ -84,12 +82,12 @@ class World implements Host {
     this.trace = trace;
     this.chance = stream(plan.seed, "members world");
     const count = plan.voters + plan.observers + (plan.joiners ?? 0);
-    this.links = new PeerLinks(plan.seed, count, plan.network, plan.codec, {
+    this.links = new PeerLinks(diceOf(plan.seed), count, plan.network, plan.codec, {
       now: () => this.now,
       isOpen: (sid) => this.processes[sid - 1]?.state !== "down",
       after: (us, call) => this.after(us, call),
       inProcess: (sid, at, call) => this.inProcess(sid, at, call),
-      say: (sid, text) => this.say(sid, text),
+      onArrival: (from, to, message) => this.say(to, () => `<- ${from} ${briefly(message)}`),
     });
     const { tickMs, electionMs } = plan;
     // A follower keeps to itself what it has heard since its last report to the leader. If the leader is gone, it does so until it
@@ -104,18 +102,15 @@ class World implements Host {
     try {
       this.begin();
       while (!this.over && this.violation === undefined) {
-        const event = this.queue.pop();
+        const event = this.clock.next();
         if (event === undefined) break;
-        this.now = event.at;
-        this.checker.now = event.at;
+        this.checker.now = this.now;
         this.events++;
-        this.hash.add(event.at, event.kind, event.member);
-        if (event.kind === RESUME) await this.resume(event.member);
-        else {
-          if (event.kind === PROCESS) this.inMember(event.member, event.life, event.data as () => void);
-          else this.guard(event.data as () => void);
+        this.hash.add(this.now);
+        if (typeof event === "function") {
+          this.guard(event);
           if (this.dirty) await this.settle();
-        }
+        } else await this.resume(event.resumes);
       }
     } finally {
       process.off("unhandledRejection", onRejection);
@@ -133,16 +128,22 @@ class World implements Host {
 
   // ── Events ─────────────────────────────────────────────────────────────────────────────────────────────────
 
+  get now(): number {
+    return this.clock.now;
+  }
+
   after(delayUs: number, call: () => void): void {
-    this.queue.push(this.now + Math.max(0, Math.floor(delayUs)), WORLD, 0, 0, 0, 0, call);
+    this.clock.after(Math.max(0, Math.floor(delayUs)), call);
   }
 
   inProcess(sid: number, at: number, call: () => void): void {
-    this.queue.push(Math.floor(at), PROCESS, sid, this.process(sid).life, 0, 0, call);
+    const { life } = this.process(sid);
+    this.clock.at(Math.floor(at), () => this.inMember(sid, life, call));
   }
 
   private inMember(sid: number, life: number, call: () => void): void {
     const process = this.process(sid);
+    this.hash.add(sid);
     if (process.life !== life || process.state === "down") return;
     const backlog = this.backlogs.get(sid);
     if (backlog?.life === life) {
@@ -151,11 +152,11 @@ class World implements Host {
     }
     if (this.now < process.pausedUntil) {
       this.backlogs.set(sid, { life, calls: [call] });
-      this.queue.push(process.pausedUntil, RESUME, sid, life, 0, 0, undefined);
+      this.clock.at(process.pausedUntil, { resumes: sid });
       return;
     }
     this.dirty = true;
-    this.guard(call);
+    call();
   }
 
   /** Delivers everything that came for a process while it was paused, in the order in which it came. */
@@ -164,7 +165,7 @@ class World implements Host {
     const backlog = this.backlogs.get(sid);
     if (backlog === undefined) return;
     if (this.now < process.pausedUntil && process.life === backlog.life) {
-      this.queue.push(process.pausedUntil, RESUME, sid, backlog.life, 0, 0, undefined);
+      this.clock.at(process.pausedUntil, { resumes: sid });
       return;
     }
     this.backlogs.delete(sid);
@@ -566,12 +567,9 @@ class World implements Host {
   }
 
   private cut(from: readonly number[], to: readonly number[], ms: number, loud: boolean): void {
-    const each = (what: (a: number, b: number) => void) => {
-      for (const a of from) for (const b of to) what(a, b);
-    };
-    each((a, b) => this.links.cut(a, b, loud));
+    this.links.cut(from, to, loud);
     this.after(ms * 1000, () => {
-      if (!this.quiet) each((a, b) => this.links.mend(a, b));
+      if (!this.quiet) this.links.mend(from, to);
     });
   }
 
@@ -664,8 +662,9 @@ class World implements Host {
       process.setSpace("ok");
       process.start();
     }
-    for (const [sid] of this.backlogs) this.queue.push(this.now, RESUME, sid, 0, 0, 0, undefined);
-    this.links.heal(CALM);
+    for (const [sid] of this.backlogs) this.clock.after(0, { resumes: sid });
+    this.links.rates = CALM;
+    this.links.renew();
     // The connections have just been made anew, so the present roles say nothing yet.
     this.after(2000 * plan.electionMs, () => this.awaitService());
   }
@@ -870,6 +869,26 @@ function isHarmless({ kind }: MemberFault): boolean {
 
 function zxidText({ zxid }: Operation): string {
   return zxid < 0 ? "none" : `${Math.floor(zxid / 0x1_0000_0000)}/${zxid % 0x1_0000_0000}`;
+}
+
+function briefly(message: PeerMessage): string {
+  const text = JSON.stringify(message, (key, value) => {
+    if (key === "chain" || key === "password" || key === "identities") return undefined;
+    if (value instanceof Uint8Array || value?.type === "Buffer") return undefined;
+    if (key === "entries") {
+      const entries = value as { index: number; epoch: number; counter: number }[];
+      const first = entries[0];
+      const last = entries.at(-1);
+      return first === undefined ? "" : `${first.index}…${last?.index} (${last?.epoch}/${last?.counter})`;
+    }
+    if (key === "epochs" && Array.isArray(value))
+      return value
+        .slice(-5)
+        .map(({ epoch, leader, startIndex }) => `${epoch}:${leader}@${startIndex}`)
+        .join(" ");
+    return value;
+  });
+  return text.slice(0, 260);
 }
 
 function asViolation(error: unknown): Violation {

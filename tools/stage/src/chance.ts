@@ -77,3 +77,15 @@ export function stream(seed: number, purpose: string, a = 0, b = 0): Stream {
     Math.floor(seed / 0x1_0000_0000) ^ Math.imul(b + 1, 0x27d4eb2f) ^ Math.imul(a + 1, 0x165667b1),
   );
 }
+
+/** Where a part of the stage gets its streams. */
+export type Dice = (purpose: string, a: number, b: number) => Stream;
+
+export function diceOf(seed: number): Dice {
+  return (purpose, a, b) => stream(seed, purpose, a, b);
+}
+
+const LEAST = Object.assign(new Stream(0, 0, 0), { next: () => 0 });
+
+/** For a stage that a test moves by hand: every draw gives the least that it can. */
+export const NO_DICE = (): Stream => LEAST;
