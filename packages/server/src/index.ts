@@ -6,7 +6,7 @@ export { SERVER_USER } from "./audit/audit.ts";
 export type { AuditEvent, AuditedOperation, AuditLog } from "./audit/event.ts";
 export { type AuditSink, type AuditSinkOptions, openAuditSink } from "./audit/sink.ts";
 export { type Logger, SILENT } from "./logger.ts";
-export type { PathLoad } from "./member/clients/insight.ts";
+export type { PathLoad } from "./member/base/insight.ts";
 export {
   DEFAULT_OPTIONS,
   type EnsembleMember,

@@ -191,7 +191,7 @@ function running(
     settle.reject(error);
   };
   // Storage may have failed while the port was being opened. Nobody was listening for that then.
-  if (member.failure !== undefined) member.onFailed(member.failure);
+  if (member.base.failure !== undefined) member.onFailed(member.base.failure);
   let stopping: Promise<void> | undefined;
   const stop = () => {
     stopping ??= (async () => {
@@ -206,10 +206,10 @@ function running(
   return {
     address,
     secureAddress: secure,
-    serving: member.firstServing,
+    serving: member.roleChanges.firstServing,
     stopped,
-    commit: async () => void (await member.commitAcknowledged()),
-    commitConfirmed: (patienceMs) => member.commitAcknowledged(patienceMs),
+    commit: async () => void (await member.commits.commitAcknowledged()),
+    commitConfirmed: (patienceMs) => member.commits.commitAcknowledged(patienceMs),
     admin,
     stop,
     [Symbol.asyncDispose]: stop,

@@ -124,7 +124,7 @@ export class ClusterClient extends ClusterTransport {
     this.member = member;
     this.runtime = runtime;
     this.sid = sid;
-    this.client = member.accept(this);
+    this.client = member.connections.accept(this);
   }
 
   /** One chunk of frames; what the server does not take yet waits until it does. */
@@ -139,12 +139,12 @@ export class ClusterClient extends ClusterTransport {
 
   private pump(): void {
     const { member } = this;
-    member.beginTurn();
+    member.base.turn.begin();
     while (this.reads && this.closed === "" && this.frames.length > 0) {
       const frame = this.frames.shift() as Buffer;
-      this.reads = member.receive(this.client, frame, 0, frame.length);
+      this.reads = member.requests.receive(this.client, frame, 0, frame.length);
     }
-    member.endTurn();
+    member.base.turn.end();
   }
 
   /** The lines since the last call. */
@@ -155,7 +155,7 @@ export class ClusterClient extends ClusterTransport {
   /** The client goes away without a word. */
   disconnect(): void {
     this.closed = "destroyed";
-    this.member.closed(this.client);
+    this.member.connections.closed(this.client);
   }
 
   override write(bytes: Buffer): boolean {
@@ -398,7 +398,8 @@ export class Cluster {
     let epoch = -1;
     for (const sid of this.sids) {
       const member = this.seat(sid).member;
-      if (member?.leading === undefined || !member.serving || member.replication.role.epoch <= epoch) continue;
+      if (member?.role.leading === undefined || !member.role.serving || member.replication.role.epoch <= epoch)
+        continue;
       leader = sid;
       ({ epoch } = member.replication.role);
     }
@@ -409,7 +410,7 @@ export class Cluster {
   get followers(): number[] {
     return this.sids.filter((sid) => {
       const member = this.seat(sid).member;
-      return member !== undefined && member.forwarding !== undefined && member.mode === "follower";
+      return member !== undefined && member.role.forwarding !== undefined && member.role.mode === "follower";
     });
   }
 
@@ -419,7 +420,7 @@ export class Cluster {
   }
 
   serves(sid: number): boolean {
-    return this.seat(sid).member?.serving ?? false;
+    return this.seat(sid).member?.role.serving ?? false;
   }
 
   // ── Time ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -541,7 +542,7 @@ export class Cluster {
         opened = true;
         seat.member = member;
         member.onFailed = (error) => this.failed(seat, error);
-        if (member.failure !== undefined) this.failed(seat, member.failure);
+        if (member.base.failure !== undefined) this.failed(seat, member.base.failure);
       },
       () => {
         opened = true;
@@ -576,7 +577,7 @@ export class Cluster {
   async rows(sid: number): Promise<string[]> {
     let committed = false;
     void this.member(sid)
-      .commitNow()
+      .commits.commitNow()
       .then(() => {
         committed = true;
       });

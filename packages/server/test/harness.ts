@@ -178,10 +178,10 @@ export async function rig(
   const failures: Error[] = [];
   member.onFailed = (error) => failures.push(error);
   const send = (to: HandTransport, ...frames: Buffer[]): boolean => {
-    member.beginTurn();
+    member.base.turn.begin();
     let open = true;
-    for (const frame of frames) open = open && member.receive(to.client, frame, 0, frame.length);
-    member.endTurn();
+    for (const frame of frames) open = open && member.requests.receive(to.client, frame, 0, frame.length);
+    member.base.turn.end();
     return open;
   };
   return {
@@ -192,7 +192,7 @@ export async function rig(
     send,
     async connect({ id = 0n, password = new Uint8Array(16), timeoutMs = 10_000, address } = {}) {
       const transport = new HandTransport(address);
-      transport.client = member.accept(transport);
+      transport.client = member.connections.accept(transport);
       const request = { protocolVersion: 0, lastZxidSeen: 0n, timeoutMs, sessionId: id, password, readOnly: false };
       send(transport, encode(connectRequest, request));
       await runtime.settle();

@@ -23,12 +23,8 @@ export const MENDS: readonly Mend[] = [
   {
     name: "what the leader could not propose waits for ever",
     edits: [
-      edit(
-        `${MEMBER}/member.ts`,
-        "  onRoom(): void {\n    this.beginTurn();\n    this.leading?.resume();",
-        "  onRoom(): void {\n    this.beginTurn();",
-      ),
-      edit(`${MEMBER}/applying.ts`, "this.host.leading?.resume();", ""),
+      edit(`${MEMBER}/member.ts`, "this.role.leading?.resume()", "{}"),
+      edit(`${MEMBER}/applying.ts`, "this.role.leading?.resume();", ""),
     ],
     file: `${MEMBER}/ensemble.test.ts`,
     test: "answer every forwarded write, also one that has room only when the log is empty",
@@ -47,7 +43,7 @@ export const MENDS: readonly Mend[] = [
   },
   {
     name: "a follower refuses writes for want of room on its own disk",
-    edits: [edit(`${MEMBER}/writes.ts`, 'space === "ok" || this.host.leading === undefined', 'space === "ok"')],
+    edits: [edit(`${MEMBER}/writes.ts`, 'space === "ok" || this.role.leading === undefined', 'space === "ok"')],
     file: `${MEMBER}/state/fitness.test.ts`,
     test: "takes writes at a follower with little room, which the others have",
   },
@@ -85,7 +81,7 @@ export const MENDS: readonly Mend[] = [
     name: "long work is done in one turn",
     edits: [
       edit(`${MEMBER}/base/long-work.ts`, "const SLICE_STEPS = 16;", "const SLICE_STEPS = 1e9;"),
-      edit(`${MEMBER}/base/long-work.ts`, "const SLICE_MS = 5;", "const SLICE_MS = 1e9;"),
+      edit(`${MEMBER}/base/long-work.ts`, "this.turn.isSpent(BUDGET.longWork, begunMs)", "false"),
     ],
     file: `${MEMBER}/base/long-work.test.ts`,
     test: "a turn of long work",

@@ -13,79 +13,33 @@ import {
   type OperationResult,
   sessionIdOf,
   type Transaction,
-  type Tree,
 } from "@rookery/tree";
 import type { Audit } from "../audit/audit.ts";
-import type { LongWork } from "./base/long-work.ts";
-import type { Runtime } from "./base/ports.ts";
-import type { Stats } from "./base/stats.ts";
+import type { Base } from "./base/base.ts";
+import { BUDGET } from "./base/turn.ts";
 import type { Client, Proposal, ServerSession } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
-import type { Insight } from "./clients/insight.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { RequestThrottle } from "./clients/request-throttle.ts";
 import type { Handshakes } from "./handshakes.ts";
-import type { Leading } from "./roles/leading.ts";
+import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import type { Sessions } from "./sessions.ts";
 import { writeEpochMembers, writeEpochs } from "./state/boot.ts";
 import type { Formats } from "./state/formats.ts";
 import type { Membership } from "./state/membership.ts";
-import type { Replication } from "./state/replication.ts";
+import type { Replication, StateMachine } from "./state/replication.ts";
 import type { StateCommits } from "./state-commits.ts";
 
 /**
- * How many operations are applied in a turn, and for how long, in milliseconds. Most take microseconds. A new session takes more, and a
- * thousand clients that come at once held a leader on a busy machine for so long that the others elected another one.
+ * How many operations are applied in a turn at most. Most take microseconds. A new session takes more, so the clock counts, too: a thousand
+ * clients that come at once held a leader on a busy machine for so long that the others elected another one.
  */
 const OPERATIONS_PER_RUN = 4096;
-const RUN_MS = 10;
 /** After how many operations the clock is read. */
 const OPERATIONS_PER_LOOK = 64;
 
-/** What the application of entries needs of its member. */
-export interface ApplyingHost {
-  readonly runtime: Runtime;
-  readonly stats: Stats;
-  readonly tree: Tree;
-  readonly connections: Connections;
-  readonly syncs: Syncs;
-  readonly longWork: LongWork;
-  readonly insight: Insight;
-  readonly replication: Replication;
-  readonly membership: Membership;
-  readonly formats: Formats;
-  /** Set while this member leads. */
-  readonly leading: Leading | undefined;
-  /** Proposals that are not applied yet, in the order of their indexes. */
-  readonly inFlight: Fifo<Proposal>;
-  readonly nowMs: number;
-  /** Whether clients are answered. */
-  readonly serving: boolean;
-  /** Why the member stopped by itself, if it did. */
-  readonly failure: Error | undefined;
-  beginTurn(): void;
-  endTurn(): void;
-}
-
-/** The parts of the member that go on when an entry has been applied. */
-export interface ApplyingParts {
-  readonly replies: Replies;
-  readonly handshakes: Handshakes;
-  readonly sessions: Sessions;
-  readonly commits: StateCommits;
-  readonly throttle: RequestThrottle | undefined;
-  readonly audit: Audit | undefined;
-}
-
-export class Applying {
-  private readonly host: ApplyingHost;
-  private readonly replies: Replies;
-  private readonly handshakes: Handshakes;
-  private readonly sessions: Sessions;
-  private readonly commits: StateCommits;
-  private readonly throttle: RequestThrottle | undefined;
-  private readonly audit: Audit | undefined;
+export class Applying implements StateMachine {
   /** When the leader decided the transaction that was applied last, by the leader's wall clock. */
   private decidedMs = 0;
   private appliedInRun = 0;
@@ -98,50 +52,57 @@ export class Applying {
   /** The next entry waits for a long read of its client. The next run looks again. */
   private waitsForRead = false;
 
-  constructor(host: ApplyingHost, { replies, handshakes, sessions, commits, throttle, audit }: ApplyingParts) {
-    this.host = host;
-    this.replies = replies;
-    this.handshakes = handshakes;
-    this.sessions = sessions;
-    this.commits = commits;
-    this.throttle = throttle;
-    this.audit = audit;
-  }
+  constructor(
+    private readonly base: Base,
+    private readonly role: Role,
+    private readonly replication: Replication,
+    private readonly membership: Membership,
+    private readonly formats: Formats,
+    private readonly connections: Connections,
+    private readonly syncs: Syncs,
+    private readonly sessions: Sessions,
+    private readonly handshakes: Handshakes,
+    private readonly replies: Replies,
+    private readonly inFlight: Fifo<Proposal>,
+    private readonly commits: StateCommits,
+    private readonly throttle: RequestThrottle | undefined,
+    private readonly audit: Audit | undefined,
+  ) {}
 
   // ── Runs ───────────────────────────────────────────────────────────────────────────────────────────────────
 
   beginRun(): void {
-    this.host.beginTurn();
+    this.base.turn.begin();
     this.appliedInRun = 0;
     this.operationsInRun = 0;
     this.operationsAllowed = OPERATIONS_PER_LOOK;
-    this.runBegunMs = this.host.nowMs;
+    this.runBegunMs = this.base.turn.nowMs;
   }
 
   endRun(): void {
-    if (this.host.failure !== undefined) return;
+    if (this.base.failure !== undefined) return;
     if (this.appliedInRun > 0) {
-      if (this.host.leading === undefined) this.host.stats.commitsReceived += this.appliedInRun;
-      else this.host.stats.commits += this.appliedInRun;
-      this.host.stats.batchSize.add(this.appliedInRun);
+      if (this.role.leading === undefined) this.base.stats.commitsReceived += this.appliedInRun;
+      else this.base.stats.commits += this.appliedInRun;
+      this.base.stats.batchSize.add(this.appliedInRun);
       // Entries that are applied again after a start do not count.
-      if (this.decidedMs > 0 && this.host.serving)
-        this.host.stats.propagationLatency.add(Math.max(0, this.host.runtime.wallMs() - this.decidedMs));
+      if (this.decidedMs > 0 && this.role.serving)
+        this.base.stats.propagationLatency.add(Math.max(0, this.base.runtime.wallMs() - this.decidedMs));
       this.decidedMs = 0;
-      this.host.syncs.wake();
-      this.host.leading?.resume();
+      this.syncs.wake();
+      this.role.leading?.resume();
     }
     this.throttle?.release();
-    this.host.connections.unstall();
-    this.host.endTurn();
+    this.connections.unstall();
+    this.base.turn.end();
     this.commits.commitWhenDue();
   }
 
   mayApply(): boolean {
-    if (this.host.tree.busy || this.commits.overfull || this.host.failure !== undefined) return false;
+    if (this.base.tree.busy || this.base.isOverfull || this.base.failure !== undefined) return false;
     if (this.waitsForRead) return false;
     if (this.operationsInRun < this.operationsAllowed) return true;
-    if (this.operationsAllowed < OPERATIONS_PER_RUN && this.host.runtime.monotonicMs() - this.runBegunMs < RUN_MS) {
+    if (this.operationsAllowed < OPERATIONS_PER_RUN && !this.base.turn.isSpent(BUDGET.backlog, this.runBegunMs)) {
       this.operationsAllowed += OPERATIONS_PER_LOOK;
       return true;
     }
@@ -151,7 +112,7 @@ export class Applying {
 
   /** Answers what the entry's client has asked before it. False if that takes more turns. */
   makeWayFor({ index }: Entry): boolean {
-    const first = this.host.inFlight.peek();
+    const first = this.inFlight.peek();
     if (first?.index !== index || first.client === undefined || first.client.state === "closed") return true;
     if (this.replies.answerAhead(first.client, first)) return true;
     this.waitsForRead = true;
@@ -159,15 +120,19 @@ export class Applying {
     return false;
   }
 
+  digestOf(index: number): number | undefined {
+    return this.base.tree.digestOf(index);
+  }
+
   private scheduleRun(): void {
-    if (!this.isRunDue) this.host.runtime.defer(this.nextRun);
+    if (!this.isRunDue) this.base.runtime.defer(this.nextRun);
     this.isRunDue = true;
   }
 
   private readonly nextRun = () => {
     this.isRunDue = false;
     this.waitsForRead = false;
-    this.host.replication.resume();
+    this.replication.resume();
   };
 
   // ── Entries ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -177,12 +142,12 @@ export class Applying {
     this.appliedInRun++;
     this.operationsInRun++;
     if (entry.kind === ENTRY.epochStart) {
-      this.host.tree.advance(entry);
-      this.host.tree.setConsensus(writeEpochs(this.epochsUpTo(entry)));
-      this.host.formats.founded(entry);
-      if (entry.payload.length > 1) this.host.tree.setEpochMembers(writeEpochMembers(entry));
+      this.base.tree.advance(entry);
+      this.base.tree.setConsensus(writeEpochs(this.epochsUpTo(entry)));
+      this.formats.founded(entry);
+      if (entry.payload.length > 1) this.base.tree.setEpochMembers(writeEpochMembers(entry));
       // An epoch can be opened while the ensemble changes. The entry that ends the change then comes behind the epoch's.
-      const changing = this.host.inFlight.peek();
+      const changing = this.inFlight.peek();
       if (changing?.index === entry.index) changing.index++;
       return;
     }
@@ -192,19 +157,19 @@ export class Applying {
     }
     if (entry.kind !== ENTRY.transaction)
       throw new Error(`log entry ${entry.index} is of kind ${entry.kind}, which this version does not know`);
-    const first = this.host.inFlight.peek();
+    const first = this.inFlight.peek();
     if (first === undefined || first.index > entry.index) {
       this.applyOther(entry, decodeTransaction(entry.payload));
       return;
     }
     if (first.index !== entry.index) throw new Error(`proposal ${first.index} was passed over by ${entry.index}`);
-    this.host.inFlight.shift();
+    this.inFlight.shift();
     this.applyOwn(entry, first, first.transaction ?? decodeTransaction(entry.payload));
   }
 
   private applyMembers(entry: Entry): void {
-    const { tree, inFlight, membership } = this.host;
-    const telling = membership.apply(entry, (transaction) => applyTransaction(tree, entry, transaction));
+    const { inFlight, membership } = this;
+    const telling = membership.apply(entry, (transaction) => applyTransaction(this.base.tree, entry, transaction));
     this.sessionsAfter(telling, undefined);
     const first = inFlight.peek();
     if (first?.index !== entry.index) return;
@@ -213,7 +178,7 @@ export class Applying {
   }
 
   private epochsUpTo({ index }: Entry): readonly EpochRow[] {
-    return this.host.replication.core.epochs.filter(({ startIndex }) => startIndex <= index);
+    return this.replication.core.epochs.filter(({ startIndex }) => startIndex <= index);
   }
 
   private applyOwn(entry: Entry, proposal: Proposal, transaction: Transaction): void {
@@ -221,12 +186,12 @@ export class Applying {
     if (this.audit !== undefined) this.auditEnd(this.audit, transaction);
     const isMulti = transaction.change.type === "multi";
     const results: OperationResult[] | undefined = isMulti && client !== undefined ? [] : undefined;
-    const rest = applyInTurns(this.host.tree, entry, transaction, results);
+    const rest = applyInTurns(this.base.tree, entry, transaction, results);
     if (rest === undefined) this.appliedOwn(entry, proposal, transaction, results);
     else this.applyRest(rest, entry, proposal, transaction, results);
   }
 
-  /** Finishes a proposal of {@link ApplyingHost.inFlight} once its transaction has been applied. */
+  /** Finishes a proposal of {@link inFlight} once its transaction has been applied. */
   private appliedOwn(
     entry: Entry,
     proposal: Proposal,
@@ -235,33 +200,33 @@ export class Applying {
   ): void {
     const { client, session, opcode } = proposal;
     const { change } = transaction;
-    if (opcode === OpCode.createTTL && change.type === "create") this.host.stats.ttlCreated++;
+    if (opcode === OpCode.createTTL && change.type === "create") this.base.stats.ttlCreated++;
     if (session !== undefined && session.inFlight > 0) session.inFlight--;
     this.throttle?.ended(proposal);
     this.audit?.done(proposal, transaction);
-    const latencyMs = this.host.nowMs - proposal.receivedMs;
-    if (this.host.leading !== undefined) this.host.stats.proposalLatency.add(latencyMs);
+    const latencyMs = this.base.turn.nowMs - proposal.receivedMs;
+    if (this.role.leading !== undefined) this.base.stats.proposalLatency.add(latencyMs);
     this.sessionsAfter(transaction, client);
     // The member that forwarded the request counts it.
     if (client === undefined) return;
-    this.host.stats.latency.add(latencyMs);
-    this.host.stats.updateLatency.add(latencyMs);
-    if (latencyMs >= this.host.insight.slowMs) this.tellSlow(client, opcode, latencyMs, transaction);
+    this.base.stats.latency.add(latencyMs);
+    this.base.stats.updateLatency.add(latencyMs);
+    if (latencyMs >= this.base.insight.slowMs) this.tellSlow(client, opcode, latencyMs, transaction);
     if (client.state === "closed") return;
     if (client.waiting.shift() !== proposal)
       throw new Error(`proposal ${entry.index} is not what its client waits for`);
     if (opcode === OpCode.createSession) {
       this.handshakes.admit(client, session as ServerSession, (session as ServerSession).timeoutMs);
-      this.host.stats.sessionsOpened++;
-      client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.host.nowMs, latencyMs);
+      this.base.stats.sessionsOpened++;
+      client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.base.turn.nowMs, latencyMs);
       client.transport.resume();
       return;
     }
     this.replies.reply(client, entry, proposal, transaction, results);
-    client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.host.nowMs, latencyMs);
+    client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.base.turn.nowMs, latencyMs);
     if (opcode === OpCode.closeSession) {
-      this.host.stats.sessionsClosed++;
-      this.host.connections.finish(client);
+      this.base.stats.sessionsClosed++;
+      this.connections.finish(client);
       return;
     }
     this.replies.answerWaiting(client);
@@ -270,7 +235,7 @@ export class Applying {
   /** Applies an entry that no client of this member waits for. */
   private applyOther(entry: Entry, transaction: Transaction): void {
     if (this.audit !== undefined) this.auditEnd(this.audit, transaction);
-    const rest = applyInTurns(this.host.tree, entry, transaction, undefined);
+    const rest = applyInTurns(this.base.tree, entry, transaction, undefined);
     if (rest === undefined) this.sessionsAfter(transaction, undefined);
     else this.applyRest(rest, entry, undefined, transaction, undefined);
   }
@@ -283,17 +248,17 @@ export class Applying {
     transaction: Transaction,
     results: OperationResult[] | undefined,
   ): void {
-    this.host.longWork.start("apply", rest, () => {
+    this.base.longWork.start("apply", rest, () => {
       if (proposal === undefined) this.sessionsAfter(transaction, undefined);
       else this.appliedOwn(entry, proposal, transaction, results);
-      this.host.syncs.wake();
+      this.syncs.wake();
       this.replies.resume();
-      if (this.host.leading !== undefined) {
-        this.host.leading.resume();
-        this.host.leading.tellConfiguration();
+      if (this.role.leading !== undefined) {
+        this.role.leading.resume();
+        this.role.leading.tellConfiguration();
       }
-      this.host.connections.unstall();
-      this.host.replication.resume();
+      this.connections.unstall();
+      this.replication.resume();
       this.commits.commitWhenDue();
     });
   }
@@ -302,12 +267,12 @@ export class Applying {
   private sessionsAfter(transaction: Transaction, client: Client | undefined): void {
     const { change } = transaction;
     this.decidedMs = transaction.timeMs;
-    if (this.host.insight.looks) this.host.insight.wrote(transaction);
+    if (this.base.insight.looks) this.base.insight.wrote(transaction);
     if (change.type === "multi") this.operationsInRun += change.operations.length;
     else if (change.type === "closeSession") this.operationsInRun += change.paths.length;
     if (change.type === "createSession") this.sessions.created(sessionIdOf(transaction), change.timeoutMs);
     else if (change.type === "closeSession") this.sessions.closed(sessionIdOf(transaction), client);
-    else if (change.type === "format") this.host.formats.changed(change);
+    else if (change.type === "format") this.formats.changed(change);
   }
 
   /**
@@ -316,9 +281,9 @@ export class Applying {
    */
   private auditEnd(audit: Audit, transaction: Transaction): void {
     const { change } = transaction;
-    if (change.type !== "closeSession" || !this.host.serving) return;
+    if (change.type !== "closeSession" || !this.role.serving) return;
     const id = sessionIdOf(transaction);
-    const { ephemerals = [] } = this.host.tree.sessions.get(id) ?? {};
+    const { ephemerals = [] } = this.base.tree.sessions.get(id) ?? {};
     audit.sessionEnds(id, change.paths.length > 0 ? change.paths : ephemerals);
   }
 
@@ -329,6 +294,6 @@ export class Applying {
     { change }: Transaction,
   ): void {
     const path = "path" in change ? change.path : undefined;
-    this.host.insight.slow({ atMs: this.host.nowMs, latencyMs, opcode, path, sessionHigh, sessionLow });
+    this.base.insight.slow({ atMs: this.base.turn.nowMs, latencyMs, opcode, path, sessionHigh, sessionLow });
   }
 }

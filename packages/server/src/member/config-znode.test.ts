@@ -40,7 +40,7 @@ describe("what a super user writes to /zookeeper/config", () => {
     await runtime.advance(6000);
     await member.stop();
     const again = await rig(options, engine.crash());
-    expect(again.member.tree.find(CONFIG_PATH)?.data()?.toString()).toBe(STRANGERS);
-    expect(again.member.serving).toBe(true);
+    expect(again.member.base.tree.find(CONFIG_PATH)?.data()?.toString()).toBe(STRANGERS);
+    expect(again.member.role.serving).toBe(true);
   });
 });

@@ -15,11 +15,11 @@ describe("requests at a follower (specification §3.5)", () => {
     cluster.hold(leader, follower);
     expect(await cluster.ask(client, requests.create(1, "/a"))).toEqual([]);
     // The leader and the other follower are a quorum, so the write is done. Only this follower does not know it yet.
-    expect(cluster.member(leader).tree.find("/a")).toBeDefined();
+    expect(cluster.member(leader).base.tree.find("/a")).toBeDefined();
     cluster.release(leader, follower);
     await cluster.settle();
     expect(client.take()).toEqual(["1: /a"]);
-    expect(cluster.member(follower).tree.find("/a")).toBeDefined();
+    expect(cluster.member(follower).base.tree.find("/a")).toBeDefined();
     expect(client.zxids.get(1)).toBe(appliedZxid(cluster, leader));
   });
 
@@ -29,7 +29,7 @@ describe("requests at a follower (specification §3.5)", () => {
     const client = await cluster.open(follower);
     for (const sid of [follower, other]) cluster.engine(sid).hold();
     expect(await cluster.ask(client, requests.create(1, "/a"))).toEqual([]);
-    expect(cluster.member(cluster.leader).tree.find("/a")).toBeUndefined();
+    expect(cluster.member(cluster.leader).base.tree.find("/a")).toBeUndefined();
     cluster.engine(other).release();
     await cluster.settle();
     expect(client.take()).toEqual(["1: /a"]);
@@ -132,7 +132,7 @@ describe("requests at a follower (specification §3.5)", () => {
     const part = requests.multi(2, { type: "set", path: "/a" }, { type: "delete", path: "/missing" });
     expect(await cluster.ask(client, part)).toEqual(["2: error 0 error -101"]);
     for (const sid of cluster.sids) {
-      const { tree } = cluster.member(sid);
+      const { tree } = cluster.member(sid).base;
       expect(tree.find("/a/b"), `server ${sid}`).toBeDefined();
       expect(tree.find("/a")?.version, `server ${sid}`).toBe(0);
     }
@@ -175,8 +175,8 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(await cluster.ask(client, requests.close(2))).toEqual(["2: ok"]);
     expect(client.closed).toBe("ended");
     for (const sid of cluster.sids) {
-      expect(cluster.member(sid).tree.find("/e"), `server ${sid}`).toBeUndefined();
-      expect(cluster.member(sid).sessions.has(client.sessionId), `server ${sid}`).toBe(false);
+      expect(cluster.member(sid).base.tree.find("/e"), `server ${sid}`).toBeUndefined();
+      expect(cluster.member(sid).sessions.all.has(client.sessionId), `server ${sid}`).toBe(false);
     }
   });
 
@@ -269,14 +269,14 @@ describe("sessions in an ensemble (specification §2)", () => {
     const { sessionId } = await cluster.open(follower, { timeoutMs: 7000 });
     expect(Number(sessionId >> 56n)).toBe(follower);
     for (const sid of cluster.sids) {
-      expect(cluster.member(sid).tree.sessions.get(sessionId)?.timeoutMs, `server ${sid}`).toBe(7000);
+      expect(cluster.member(sid).base.tree.sessions.get(sessionId)?.timeoutMs, `server ${sid}`).toBe(7000);
     }
   });
 
   it("never has an earlier one's id, though the server's clock is set back over a restart and another server gave the last id", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
-    const { startedMs } = cluster.member(follower);
+    const { startedMs } = cluster.member(follower).base;
     const first = await cluster.open(follower);
     expect(await cluster.ask(first, requests.close(1))).toEqual(["1: ok"]);
     await cluster.open(other);
@@ -292,7 +292,7 @@ describe("sessions in an ensemble (specification §2)", () => {
   it("never has the id of one that the same server asked for shortly before a restart, and that is not committed yet", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
-    const { startedMs } = cluster.member(follower);
+    const { startedMs } = cluster.member(follower).base;
     const disks = [cluster.leader, other].map((sid) => cluster.engine(sid));
     for (const disk of disks) disk.hold();
     await cluster.connect(follower);
@@ -307,7 +307,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     await cluster.settle();
     expect(second.closed).toBe("destroyed");
     await cluster.open(follower);
-    expect(cluster.member(follower).tree.sessions.size).toBe(2);
+    expect(cluster.member(follower).base.tree.sessions.size).toBe(2);
   });
 
   it("moves with its client: the old server reads for it and writes no more, the new one does both", async () => {
@@ -325,7 +325,7 @@ describe("sessions in an ensemble (specification §2)", () => {
       "1: error -101",
       "2: ok",
     ]);
-    for (const sid of cluster.sids) expect(cluster.member(sid).tree.find("/stale")).toBeUndefined();
+    for (const sid of cluster.sids) expect(cluster.member(sid).base.tree.find("/stale")).toBeUndefined();
   });
 
   it("refuses a multi of the old server, too", async () => {
@@ -335,7 +335,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     await cluster.open(second, { session: old });
     expect(await cluster.ask(old, requests.multi(1, { type: "create", path: "/stale" }))).toEqual([]);
     expect(old.closed).toBe("destroyed");
-    expect(cluster.member(cluster.leader).tree.find("/stale")).toBeUndefined();
+    expect(cluster.member(cluster.leader).base.tree.find("/stale")).toBeUndefined();
   });
 
   it("hears its client again at a server where an old connection has tried to close it", async () => {
@@ -412,7 +412,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(silent.closed).toBe("destroyed");
     expect(silent.take()).toEqual([]);
     for (const sid of cluster.sids) {
-      const { tree, stats } = cluster.member(sid);
+      const { tree, stats } = cluster.member(sid).base;
       expect(tree.find("/heard"), `server ${sid}`).toBeDefined();
       expect(tree.find("/silent"), `server ${sid}`).toBeUndefined();
       expect(stats.sessionsExpired, `server ${sid}`).toBe(sid === cluster.leader ? 1 : 0);
@@ -430,7 +430,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     await cluster.until(() => {
       if (client.take().length > 0) answeredMs = runtime.ms;
       if (client.closed === "") client.send(requests.ping());
-      return !cluster.member(leader).sessions.has(client.sessionId);
+      return !cluster.member(leader).sessions.all.has(client.sessionId);
     });
     expect(answeredMs).toBeGreaterThan(0);
     expect(runtime.ms - answeredMs).toBeGreaterThanOrEqual(timeoutMs);
@@ -466,7 +466,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     await cluster.advance(5000);
     cluster.crash(cluster.leader);
     await cluster.untilAllServe();
-    const there = () => cluster.member(cluster.leader).tree.find("/e") !== undefined;
+    const there = () => cluster.member(cluster.leader).base.tree.find("/e") !== undefined;
     await cluster.advance(5500);
     expect(there()).toBe(true);
     await cluster.advance(2000);
@@ -715,7 +715,8 @@ describe("servers that are not equally fast", () => {
     ]);
     expect(fresh.take()).toEqual(["opened", "1: /fresh"]);
     for (const sid of cluster.sids)
-      for (const path of ["/of0", "/of1", "/fresh"]) expect(cluster.member(sid).tree.find(path), path).toBeDefined();
+      for (const path of ["/of0", "/of1", "/fresh"])
+        expect(cluster.member(sid).base.tree.find(path), path).toBeDefined();
   });
 
   it("let no client wait for a request that a leader could not hold while it read its log", async () => {
@@ -758,7 +759,7 @@ describe("when an epoch has no zxids left (§10 of the consensus design)", () =>
   it("goes on in the next without anybody noticing", async () => {
     const cluster = await Cluster.start({ ports: { limits: { counterMax: 20 } } });
     const clients = await everywhere(cluster);
-    const epoch = clients.map(() => cluster.member(1).tree.applied.epoch)[0] as number;
+    const epoch = clients.map(() => cluster.member(1).base.tree.applied.epoch)[0] as number;
     for (let xid = 1; xid <= 50; xid++)
       for (const client of clients) client.send(requests.create(xid, `/n${client.sid}-${xid}`));
     await cluster.advance(1000);
@@ -766,7 +767,7 @@ describe("when an epoch has no zxids left (§10 of the consensus design)", () =>
       expect(client.take()).toHaveLength(50);
       expect(client.closed).toBe("");
     }
-    expect(cluster.member(1).tree.applied.epoch).toBeGreaterThanOrEqual(epoch + 7);
+    expect(cluster.member(1).base.tree.applied.epoch).toBeGreaterThanOrEqual(epoch + 7);
   });
 });
 
@@ -805,7 +806,7 @@ describe("without a quorum", () => {
 describe("observers", () => {
   it("serve reads, forward writes and hold sessions", async () => {
     const cluster = await Cluster.start({ voters: 3, observers: 1 });
-    expect(cluster.member(4).mode).toBe("observer");
+    expect(cluster.member(4).role.mode).toBe("observer");
     const [client, writer] = [await cluster.open(4), await cluster.open(cluster.leader)];
     await cluster.ask(client, requests.exists(1, "/a", true));
     await cluster.ask(writer, requests.create(1, "/a", "x"));
@@ -896,7 +897,7 @@ describe("read-only mode (specification §2.6)", () => {
     const cluster = await Cluster.start(READ_ONLY_GLOBAL);
     const [alone, other] = two(cluster.followers);
     cluster.isolate(alone);
-    await cluster.until(() => cluster.member(alone).readOnly);
+    await cluster.until(() => cluster.member(alone).role.isReadOnly);
     const session = await cluster.open(other);
     const client = await cluster.connect(alone, { session, readOnly: true });
     expect(client.take()).toEqual([]);
@@ -918,7 +919,7 @@ describe("read-only mode (specification §2.6)", () => {
     const graceMs = await cluster.until(() => cluster.serves(alone));
     expect(graceMs).toBeGreaterThanOrEqual(2000);
     expect(graceMs).toBeLessThanOrEqual(2500);
-    expect(cluster.member(alone).mode).toBe("read-only");
+    expect(cluster.member(alone).role.mode).toBe("read-only");
   });
 
   it("ends with all its connections and sessions when the quorum returns", async () => {
@@ -952,7 +953,7 @@ describe("what a follower has answered and not told of yet", () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower, { timeoutMs: 4000 });
-    const lives = () => cluster.member(cluster.leader).sessions.has(client.sessionId);
+    const lives = () => cluster.member(cluster.leader).sessions.all.has(client.sessionId);
     await cluster.advance(2600);
     expect(await cluster.ask(client, requests.exists(1, "/a"))).toEqual(["1: error -101"]);
     if (what === "its server dies") cluster.crash(follower);
@@ -969,13 +970,13 @@ describe("a session that is asked for (§2.3 of the specification)", () => {
     const cluster = await Cluster.start();
     const [follower] = cluster.followers as [number];
     const leader = cluster.member(cluster.leader);
-    const mayApply = leader.mayApply.bind(leader);
-    leader.mayApply = () => false;
+    const mayApply = leader.applying.mayApply.bind(leader.applying);
+    leader.applying.mayApply = () => false;
     const client = await cluster.open(follower);
     const moved = await cluster.connect(cluster.leader, { session: client });
     await cluster.settle();
     expect(moved.take()).toEqual([]);
-    leader.mayApply = mayApply;
+    leader.applying.mayApply = mayApply;
     leader.replication.resume();
     await cluster.settle();
     expect(moved.take()).toEqual(["opened"]);
@@ -990,7 +991,7 @@ describe("a session that is asked for (§2.3 of the specification)", () => {
     // Entries do not get through, but heartbeats do.
     cluster.network.pass = (message, from) =>
       message.type === "append" && message.entries.length > 0 && from === leader ? undefined : message;
-    await cluster.until(() => [...cluster.member(leader).sessions.values()].some(({ closing }) => closing), 20_000);
+    await cluster.until(() => [...cluster.member(leader).sessions.all.values()].some(({ closing }) => closing), 20_000);
     const back = await cluster.connect(leader, { session: client });
     await cluster.settle();
     expect(back.take()).toEqual([]);
@@ -1038,7 +1039,7 @@ describe("a server that must not go on", () => {
     const [follower, other] = two(cluster.followers);
     const client = await cluster.open(other);
     await cluster.ask(client, requests.create(1, "/a", "x"));
-    const { tree, stats } = cluster.member(follower);
+    const { tree, stats } = cluster.member(follower).base;
     tree.setData("/a", Buffer.from("not x"), 1, cluster.runtime.ms);
     await cluster.ask(client, requests.create(2, "/b"));
     await cluster.until(() => cluster.failure(follower) !== undefined, 5000);
@@ -1156,7 +1157,7 @@ function slowDown(cluster: Cluster, sid: number, ms: number): void {
 }
 
 function appliedZxid(cluster: Cluster, sid: number): bigint {
-  const { epoch, counter } = cluster.member(sid).tree.applied;
+  const { epoch, counter } = cluster.member(sid).base.tree.applied;
   return (BigInt(epoch) << 32n) | BigInt(counter);
 }
 
@@ -1174,7 +1175,7 @@ async function aloneOf(settings: ClusterOptions) {
   const session = await cluster.open(cluster.leader);
   await cluster.ask(session, requests.create(1, "/a", "x"));
   for (const sid of cluster.others(alone)) cluster.crash(sid);
-  await cluster.until(() => cluster.serves(alone) && cluster.member(alone).readOnly);
+  await cluster.until(() => cluster.serves(alone) && cluster.member(alone).role.isReadOnly);
   return { cluster, alone, session };
 }
 

@@ -5,57 +5,47 @@
 import { timingSafeEqual } from "node:crypto";
 import { JuteReader, OpCode, ProtocolError, sessionPassword } from "@rookery/protocol/client";
 import type { PeerMessage } from "@rookery/protocol/peer";
-import type { StorageEngine } from "@rookery/storage";
-import { DEFAULT_OPTIONS, type ServerOptions } from "../options.ts";
+import { DEFAULT_OPTIONS } from "../options.ts";
+import type { Base } from "./base/base.ts";
 import { type Client, type ClientState, proposalOf, ServerSession } from "./clients/client.ts";
 import { ConnectionThrottle } from "./clients/connection-throttle.ts";
+import type { Connections } from "./clients/connections.ts";
 import type { Forwarding } from "./roles/forwarding.ts";
 import type { Leading } from "./roles/leading.ts";
+import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import type { Sessions, SessionsHost } from "./sessions.ts";
+import type { Sessions } from "./sessions.ts";
 import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
 
 type Revalidate = Extract<PeerMessage, { type: "revalidate" }>;
 
-/** What handshakes need of their member. */
-export interface HandshakesHost extends SessionsHost {
-  readonly sid: number;
-  readonly options: ServerOptions;
-  readonly engine: StorageEngine;
-  readonly replication: Replication;
-  readonly forwarding: Forwarding | undefined;
-  readonly syncs: Syncs;
-  readonly writes: Writes;
-  readonly readOnly: boolean;
-  /** Whether the member's data is too old to be shown. */
-  readonly isBehind: boolean;
-  /** Whether this leader was paused and does not know yet whether it leads on. */
-  readonly overslept: boolean;
+export class Handshakes {
   /** The shortest and the longest session timeout that a client can get. */
   readonly minTimeoutMs: number;
   readonly maxTimeoutMs: number;
-  beginTurn(): void;
-  endTurn(): void;
-}
-
-export class Handshakes {
-  private readonly host: HandshakesHost;
-  private readonly sessions: Sessions;
   private readonly input = new JuteReader();
   /** Undefined while nothing bounds how fast sessions are opened. */
   readonly throttle: ConnectionThrottle | undefined;
 
-  constructor(host: HandshakesHost, sessions: Sessions) {
-    this.host = host;
-    this.sessions = sessions;
-    const options = { ...DEFAULT_OPTIONS, ...host.options };
-    if (options.connectionTokens > 0) this.throttle = new ConnectionThrottle(options, host.nowMs, Math.random);
+  constructor(
+    private readonly base: Base,
+    private readonly role: Role,
+    private readonly replication: Replication,
+    private readonly connections: Connections,
+    private readonly sessions: Sessions,
+    private readonly syncs: Syncs,
+    private readonly writes: Writes,
+  ) {
+    const options = { ...DEFAULT_OPTIONS, ...base.options };
+    this.minTimeoutMs = options.minSessionTimeoutMs ?? 2 * options.tickTimeMs;
+    this.maxTimeoutMs = options.maxSessionTimeoutMs ?? 20 * options.tickTimeMs;
+    if (options.connectionTokens > 0) this.throttle = new ConnectionThrottle(options, base.turn.nowMs, Math.random);
   }
 
   receive(client: Client, buffer: Buffer, start: number, end: number): boolean {
     if (client.state !== "new") {
-      this.host.connections.drop(client, "frame before the session is open");
+      this.connections.drop(client, "frame before the session is open");
       return false;
     }
     const { input } = this;
@@ -74,22 +64,22 @@ export class Handshakes {
       client.acceptsReadOnly = client.speaksReadOnly && input.bool();
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.host.connections.drop(client, "undecodable connect request");
+      this.connections.drop(client, "undecodable connect request");
       return false;
     }
     if (!this.isAdmitted(asked.id)) {
-      this.host.stats.connectionsRejected++;
-      this.host.connections.drop(client, "too many sessions are opened at once (connection_throttle_tokens)");
+      this.base.stats.connectionsRejected++;
+      this.connections.drop(client, "too many sessions are opened at once (connection_throttle_tokens)");
       return false;
     }
-    this.host.stats.connectionRequests++;
-    const { epoch, counter } = this.host.tree.applied;
+    this.base.stats.connectionRequests++;
+    const { epoch, counter } = this.base.tree.applied;
     if (asked.high !== (epoch | 0) ? asked.high > (epoch | 0) : asked.low > counter) {
-      this.host.connections.drop(client, "client has seen a later zxid");
+      this.connections.drop(client, "client has seen a later zxid");
       return false;
     }
     if (!this.mayServe(client)) return false;
-    const timeoutMs = Math.min(Math.max(asked.timeoutMs, this.host.minTimeoutMs), this.host.maxTimeoutMs);
+    const timeoutMs = Math.min(Math.max(asked.timeoutMs, this.minTimeoutMs), this.maxTimeoutMs);
     if (asked.id === 0n) this.newSession(client, timeoutMs);
     else this.oldSession(client, asked.id, asked.password, timeoutMs);
     return (client.state as ClientState) === "open";
@@ -98,48 +88,48 @@ export class Handshakes {
   private isAdmitted(id: bigint): boolean {
     const { throttle } = this;
     if (throttle === undefined) return true;
-    const isLocal = this.host.options.ensemble?.localSessions === true;
-    if (!throttle.admits(id !== 0n ? "renew" : isLocal ? "local" : "global", this.host.nowMs)) return false;
-    this.host.stats.tokenDeficit.add(throttle.deficit);
+    const isLocal = this.base.options.ensemble?.localSessions === true;
+    if (!throttle.admits(id !== 0n ? "renew" : isLocal ? "local" : "global", this.base.turn.nowMs)) return false;
+    this.base.stats.tokenDeficit.add(throttle.deficit);
     return true;
   }
 
   /** Whether this server takes clients now. If not, it has closed the connection. */
   private mayServe(client: Client): boolean {
-    if (this.host.readOnly) {
+    if (this.role.isReadOnly) {
       if (client.acceptsReadOnly) return true;
-      this.host.connections.drop(client, "there is no quorum, and the client wants to write");
+      this.connections.drop(client, "there is no quorum, and the client wants to write");
       return false;
     }
-    if (this.host.leading === undefined && this.host.forwarding === undefined) {
-      this.host.connections.drop(client, "this server is not part of a quorum now");
+    if (!this.role.hasLeader) {
+      this.connections.drop(client, "this server is not part of a quorum now");
       return false;
     }
-    if (this.host.isBehind) {
-      this.host.connections.drop(client, "this server's data is behind the leader's");
+    if (this.role.isBehind) {
+      this.connections.drop(client, "this server's data is behind the leader's");
       return false;
     }
-    if (this.host.leading === undefined || this.host.options.ensemble?.leaderServes !== false) return true;
-    this.host.connections.drop(client, "the leader takes no clients (leaderServes)");
+    if (this.role.leading === undefined || this.base.options.ensemble?.leaderServes !== false) return true;
+    this.connections.drop(client, "the leader takes no clients (leaderServes)");
     return false;
   }
 
   private newSession(client: Client, timeoutMs: number): void {
-    const session = new ServerSession(this.sessions.takeId(), timeoutMs, this.host.nowMs);
-    if (this.host.options.ensemble?.localSessions === true) {
+    const session = new ServerSession(this.sessions.takeId(), timeoutMs, this.base.turn.nowMs);
+    if (this.base.options.ensemble?.localSessions === true) {
       this.sessions.all.set(session.id, session);
       session.local = true;
       this.sessions.localClock.add(session);
       this.admit(client, session, timeoutMs);
-      this.host.stats.sessionsOpened++;
+      this.base.stats.sessionsOpened++;
       return;
     }
     // Only the leader checks its own disk. From other members, the request goes to the ensemble, which may have room though this disk has
     // none.
-    if (this.host.readOnly || (this.host.leading !== undefined && this.host.engine.space === "none")) {
-      this.host.connections.drop(
+    if (this.role.isReadOnly || (this.role.leading !== undefined && this.base.engine.space === "none")) {
+      this.connections.drop(
         client,
-        this.host.readOnly ? "there is no quorum for a session" : "no room on the disk for a session",
+        this.role.isReadOnly ? "there is no quorum for a session" : "no room on the disk for a session",
       );
       return;
     }
@@ -147,37 +137,36 @@ export class Handshakes {
     client.state = "opening";
     client.session = session;
     session.client = client;
-    this.host.writes.command(proposalOf(client, session, 0, OpCode.createSession, this.host.nowMs), session);
+    this.writes.command(proposalOf(client, session, 0, OpCode.createSession, this.base.turn.nowMs), session);
   }
 
   /** The client comes back with a session that it opened at this server or at another. */
   private oldSession(client: Client, id: bigint, password: Uint8Array | null, timeoutMs: number): void {
-    this.host.stats.revalidations++;
+    this.base.stats.revalidations++;
     const known = this.sessions.all.get(id);
     // A session that is unknown here may be a global one from the other side of a broken network. It is gone for certain only if it can
     // only have been local to this server.
-    const { localSessions = false, localSessionsUpgrading = false } = this.host.options.ensemble ?? {};
+    const { localSessions = false, localSessionsUpgrading = false } = this.base.options.ensemble ?? {};
     const isGone = known === undefined && localSessions && this.sessions.wasLocal(id, localSessionsUpgrading);
-    if (this.host.readOnly && known?.local !== true && !isGone) {
-      this.host.connections.drop(client, "a global session cannot be renewed without a quorum");
+    if (this.role.isReadOnly && known?.local !== true && !isGone) {
+      this.connections.drop(client, "a global session cannot be renewed without a quorum");
       return;
     }
     if (!isPassword(id, password)) {
       this.expired(client);
       return;
     }
-    if (known?.client !== undefined)
-      this.host.connections.drop(known.client, "the session moved to another connection");
+    if (known?.client !== undefined) this.connections.drop(known.client, "the session moved to another connection");
     if (known?.local === true) {
       this.sessions.localClock.remove(known);
       known.timeoutMs = timeoutMs;
-      known.heardMs = this.host.nowMs;
+      known.heardMs = this.base.turn.nowMs;
       this.sessions.localClock.add(known);
       this.admit(client, known, timeoutMs);
-    } else if (this.host.leading !== undefined) {
-      this.resumeHere(client, id, timeoutMs, this.host.leading);
-    } else if (this.host.forwarding !== undefined) {
-      this.askLeader(client, id, timeoutMs, this.host.forwarding);
+    } else if (this.role.leading !== undefined) {
+      this.resumeHere(client, id, timeoutMs, this.role.leading);
+    } else if (this.role.forwarding !== undefined) {
+      this.askLeader(client, id, timeoutMs, this.role.forwarding);
     } else {
       this.expired(client);
     }
@@ -185,24 +174,24 @@ export class Handshakes {
 
   private resumeHere(client: Client, id: bigint, timeoutMs: number, leading: Leading): void {
     const known = this.sessions.all.get(id);
-    if (!this.host.overslept && known?.tree !== undefined && leading.revalidate(this.host.sid, id, timeoutMs)) {
+    if (!this.base.turn.overslept && known?.tree !== undefined && leading.revalidate(this.base.sid, id, timeoutMs)) {
       this.admit(client, known, timeoutMs);
       return;
     }
     client.state = "opening";
     this.whenDecided(leading, id, (decided) => {
       const session = this.sessions.all.get(id);
-      const valid = decided ? leading.revalidate(this.host.sid, id, timeoutMs) : undefined;
+      const valid = decided ? leading.revalidate(this.base.sid, id, timeoutMs) : undefined;
       this.reopen(client, valid, session, timeoutMs);
     });
   }
 
   /** Answers a follower that asks whether the session of its client lives. */
   revalidate(leading: Leading, from: number, message: Revalidate): void {
-    const { replication } = this.host;
+    const { replication } = this;
     const { id: question, sessionHigh, sessionLow, timeoutMs } = message;
     const id = (BigInt(sessionHigh | 0) << 32n) | BigInt(sessionLow >>> 0);
-    if (!this.host.overslept && leading.revalidate(from, id, timeoutMs)) {
+    if (!this.base.turn.overslept && leading.revalidate(from, id, timeoutMs)) {
       replication.send(from, { type: "revalidateReply", id: question, valid: true });
       return;
     }
@@ -220,22 +209,22 @@ export class Handshakes {
    * because it may create the session or end it. An end that was proposed may also come to nothing. `then` gets false if nobody can say.
    */
   private whenDecided(leading: Leading, id: bigint, then: (decided: boolean) => void): void {
-    this.host.replication.readIndex((index) => {
-      this.host.beginTurn();
-      if (index === undefined || this.host.leading !== leading) then(false);
+    this.replication.readIndex((index) => {
+      this.base.turn.begin();
+      if (index === undefined || this.role.leading !== leading) then(false);
       else
-        this.host.syncs.whenApplied(index, () => {
+        this.syncs.whenApplied(index, () => {
           const session = this.sessions.all.get(id);
           const pending = session !== undefined && !session.local && (session.closing || session.tree === undefined);
           if (pending) this.whenDecided(leading, id, then);
           else then(true);
         });
-      this.host.endTurn();
+      this.base.turn.end();
     });
   }
 
   private askLeader(client: Client, id: bigint, timeoutMs: number, forwarding: Forwarding): void {
-    const asked = new ServerSession(id, timeoutMs, this.host.nowMs);
+    const asked = new ServerSession(id, timeoutMs, this.base.turn.nowMs);
     client.state = "opening";
     forwarding.revalidate(asked, timeoutMs, (valid) => {
       // The entry that creates the session may still be on its way to this server.
@@ -252,7 +241,7 @@ export class Handshakes {
   ): void {
     if (client.state === "closed") return;
     if (valid === undefined) {
-      this.host.connections.drop(client, "nobody says whether the session is gone");
+      this.connections.drop(client, "nobody says whether the session is gone");
       return;
     }
     if (!valid || session === undefined) {
@@ -260,17 +249,16 @@ export class Handshakes {
       return;
     }
     this.sessions.all.set(session.id, session);
-    if (session.client !== undefined)
-      this.host.connections.drop(session.client, "the session moved to another connection");
+    if (session.client !== undefined) this.connections.drop(session.client, "the session moved to another connection");
     session.timeoutMs = timeoutMs;
-    session.heardMs = this.host.nowMs;
+    session.heardMs = this.base.turn.nowMs;
     this.admit(client, session, timeoutMs);
     client.transport.resume();
   }
 
   private expired(client: Client): void {
     this.connectResponse(client, 0, 0n);
-    this.host.connections.finish(client);
+    this.connections.finish(client);
   }
 
   admit(client: Client, session: ServerSession, timeoutMs: number): void {
@@ -291,7 +279,7 @@ export class Handshakes {
     out.int(timeoutMs);
     out.long(id);
     out.buffer(id === 0n ? NO_PASSWORD : sessionPassword(id));
-    if (client.speaksReadOnly) out.bool(this.host.readOnly);
+    if (client.speaksReadOnly) out.bool(this.role.isReadOnly);
     out.endFrame(frame);
     client.wrote();
   }

@@ -183,7 +183,7 @@ describe("bounds", () => {
     const client = await connect();
     expect(send(client, Buffer.alloc(7))).toBe(false);
     expect(client.closed).toBe("destroyed");
-    expect(member.clients.size).toBe(0);
+    expect(member.connections.clients.size).toBe(0);
   });
 });
 
@@ -191,19 +191,19 @@ describe("sessions", () => {
   it("expire in several turns when they are many, all of them, and each once", async () => {
     const { connect, runtime, member } = await rig({ maxClientConnections: 0 });
     for (let n = 0; n < 600; n++) await connect({ timeoutMs: 4000 });
-    const { index } = member.tree.applied;
+    const { index } = member.base.tree.applied;
     let most = 0;
     const { defer } = runtime;
     // How many sessions had expired when the last turn was asked for.
     let before = 0;
     runtime.defer = (task) => {
-      most = Math.max(most, member.stats.sessionsExpired - before);
-      before = member.stats.sessionsExpired;
+      most = Math.max(most, member.base.stats.sessionsExpired - before);
+      before = member.base.stats.sessionsExpired;
       defer.call(runtime, task);
     };
     await runtime.advance(6000);
-    expect(member.sessions.size).toBe(0);
-    expect(member.tree.applied.index).toBe(index + 600);
+    expect(member.sessions.all.size).toBe(0);
+    expect(member.base.tree.applied.index).toBe(index + 600);
     expect(most).toBeLessThan(300);
   });
 
@@ -218,10 +218,10 @@ describe("sessions", () => {
       await runtime.advance(950);
       send(alive, ask.ping());
     }
-    expect(member.tree.find("/e")).toBeDefined();
+    expect(member.base.tree.find("/e")).toBeDefined();
     await runtime.advance(1300);
     send(alive, ask.ping());
-    expect(member.tree.find("/e")).toBeUndefined();
+    expect(member.base.tree.find("/e")).toBeUndefined();
     expect(alive.take().filter((line) => line.startsWith("event"))).toEqual(["event 2 /e"]);
     expect(quiet.closed).toBe("destroyed");
     expect((await connect({ id: quiet.sessionId, password: quiet.password })).take()).toEqual(["refused"]);
@@ -234,9 +234,9 @@ describe("sessions", () => {
     await runtime.advance(100);
     runtime.stall(60_000);
     await runtime.advance(3000);
-    expect(member.sessions.size).toBe(1);
+    expect(member.sessions.all.size).toBe(1);
     await runtime.advance(3000);
-    expect(member.sessions.size).toBe(0);
+    expect(member.sessions.all.size).toBe(0);
   });
 
   it("go on at a server that stood still", async () => {
@@ -264,13 +264,13 @@ describe("sessions", () => {
     before.send(client, ask.create(1, "/e", "", 1));
     await before.runtime.settle();
     const after = await rig({}, before.engine.crash());
-    expect(after.member.tree.find("/e")?.owner).toBe(client.sessionId);
+    expect(after.member.base.tree.find("/e")?.owner).toBe(client.sessionId);
     await after.runtime.advance(3500);
     expect((await after.connect({ id: client.sessionId, password: client.password, timeoutMs: 4000 })).take()).toEqual([
       "opened",
     ]);
     await after.runtime.advance(6000);
-    expect(after.member.tree.find("/e")).toBeUndefined();
+    expect(after.member.base.tree.find("/e")).toBeUndefined();
   });
 
   it("of a client that has seen a later zxid is not opened here", async () => {
@@ -278,11 +278,11 @@ describe("sessions", () => {
     await connect();
     const { HandTransport } = await import("../../test/harness.ts");
     const ahead = new HandTransport();
-    ahead.client = member.accept(ahead);
+    ahead.client = member.connections.accept(ahead);
     const request = Buffer.alloc(45);
     request.writeBigInt64BE(2n ** 60n, 4);
     request.writeInt32BE(16, 24);
-    expect(member.receive(ahead.client, request, 0, 45)).toBe(false);
+    expect(member.requests.receive(ahead.client, request, 0, 45)).toBe(false);
     expect(ahead.closed).toBe("destroyed");
   });
 });
@@ -387,7 +387,7 @@ describe("storage", () => {
     await before.runtime.advance(6000);
     expect(before.failures).toHaveLength(1);
     const after = await rig({}, before.engine.crash());
-    expect(after.member.tree.find("/a")?.data()?.toString()).toBe("kept");
+    expect(after.member.base.tree.find("/a")?.data()?.toString()).toBe("kept");
   });
 
   it("commits its state while it runs, so that a restart replays little", async () => {
@@ -425,7 +425,7 @@ it("opens an engine that another member wrote to", async () => {
   await first.member.stop();
   await first.engine.close();
   const second = await rig({}, openMemoryEngine({ tables: STATE_TABLES, disk }));
-  expect(second.member.sessions.size).toBe(1);
+  expect(second.member.sessions.all.size).toBe(1);
 });
 
 it("does not stop reading a client whose transport takes all it is sent, however much that is", async () => {
@@ -446,7 +446,7 @@ describe("what one client may cost the others", () => {
     expect(send(client, ask.get(3, "/a"))).toBe(false);
     const before = client.resumed;
     client.unread = 0;
-    member.drained(client.client);
+    member.connections.drained(client.client);
     expect(client.resumed).toBe(before + 1);
   });
 
@@ -506,14 +506,14 @@ describe("what one client may cost the others", () => {
       out.bool(true);
       out.int(-1);
     });
-    const sentBefore = member.stats.responseBytes;
+    const sentBefore = member.base.stats.responseBytes;
     client.take();
     send(client, many);
     const [line] = client.take();
     const bytes = Number(/\+(\d+)$/.exec(line ?? "")?.[1]);
     expect(bytes).toBeGreaterThan(32 << 20);
     expect(bytes).toBeLessThan(35 << 20);
-    expect(member.stats.responseBytes).toBeGreaterThan(sentBefore);
+    expect(member.base.stats.responseBytes).toBeGreaterThan(sentBefore);
   });
 
   it("lets the others have a turn when a client's requests have taken ten milliseconds, and comes back to it", async () => {
@@ -538,11 +538,11 @@ describe("what one client may cost the others", () => {
     engine.hold();
     while (send(client, ask.create(1, "/a")));
     await runtime.advance(20_000);
-    expect(member.sessions.size).toBe(1);
+    expect(member.sessions.all.size).toBe(1);
     engine.release();
     await runtime.settle();
     await runtime.advance(7000);
-    expect(member.sessions.size).toBe(0);
+    expect(member.sessions.all.size).toBe(0);
   });
 });
 
@@ -593,10 +593,10 @@ it("proposes no collecting while there is no room at all, and some while there i
   await runtime.settle();
   engine.setSpace("none");
   await runtime.advance(5000);
-  expect(member.tree.find("/t")).toBeDefined();
+  expect(member.base.tree.find("/t")).toBeDefined();
   engine.setSpace("low");
   await runtime.advance(2000);
-  expect(member.tree.find("/t")).toBeUndefined();
+  expect(member.base.tree.find("/t")).toBeUndefined();
 });
 
 it("gives up counting a digest that its state lacks when it is stopped, and leaves no snapshot open", async () => {
@@ -627,11 +627,11 @@ it("gives up counting a digest that its state lacks when it is stopped, and leav
     return taken;
   };
   const after = await rig({}, engine);
-  expect([after.member.tree.digest, open]).toEqual([undefined, 1]);
+  expect([after.member.base.tree.digest, open]).toEqual([undefined, 1]);
   await stop(after);
   expect(open).toBe(0);
   await after.runtime.advance(100);
-  expect([after.member.tree.digest, open]).toEqual([undefined, 0]);
+  expect([after.member.base.tree.digest, open]).toEqual([undefined, 0]);
 });
 
 async function stop({ member, runtime }: Rig): Promise<void> {
@@ -678,7 +678,7 @@ describe("a log with little room", () => {
     engine.hold();
     send(client, ask.create(1, "/a"), ...Array.from({ length: 299 }, (_, at) => ask.set(at + 2, "/a", "x")));
     await runtime.settle();
-    member.stats.batchSize.reset();
+    member.base.stats.batchSize.reset();
     runtime.monotonicMs = () => {
       runtime.stall(20);
       return runtime.ms;
@@ -686,6 +686,6 @@ describe("a log with little room", () => {
     engine.release();
     await runtime.settle();
     expect(client.take().length).toBe(300);
-    expect(member.stats.batchSize).toMatchObject({ sum: 300, max: 64 });
+    expect(member.base.stats.batchSize).toMatchObject({ sum: 300, max: 64 });
   });
 });

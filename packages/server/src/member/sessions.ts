@@ -1,39 +1,34 @@
 /** The sessions that this member knows: the global ones, of which the log tells, and those that live on this member alone. */
 import { firstSessionId } from "@rookery/protocol/client";
-import type { Tree } from "@rookery/tree";
-import type { SessionClock } from "./base/session-clock.ts";
-import type { Stats } from "./base/stats.ts";
+import type { Base } from "./base/base.ts";
+import { SessionClock } from "./base/session-clock.ts";
 import { type Client, ServerSession } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
-import type { Leading } from "./roles/leading.ts";
-
-/** What sessions need of their member. */
-export interface SessionsHost {
-  readonly stats: Stats;
-  readonly tree: Tree;
-  readonly connections: Connections;
-  /** Set while this member leads. It then owns the expiry of sessions. */
-  readonly leading: Leading | undefined;
-  readonly nowMs: number;
-}
+import type { Role } from "./roles/role.ts";
 
 export class Sessions {
   readonly all = new Map<bigint, ServerSession>();
   /** The clock of the sessions that live on this member alone. */
   readonly localClock: SessionClock<ServerSession>;
-  private readonly host: SessionsHost;
   private nextId: bigint;
   /** The first session id that this member gives in this life of the process. */
   private readonly firstId: bigint;
   /** Local sessions that were on their way to become global when this member was cut off. This member does not know whether they did. */
   private readonly undecided = new Set<bigint>();
 
-  /** @param startedMs - When the member started, by the wall clock. */
-  constructor(host: SessionsHost, sid: number, startedMs: number, localClock: SessionClock<ServerSession>) {
-    this.host = host;
-    this.localClock = localClock;
-    this.firstId = firstSessionId(sid, startedMs);
+  constructor(
+    private readonly base: Base,
+    private readonly role: Role,
+    private readonly connections: Connections,
+  ) {
+    this.localClock = new SessionClock(base.options.tickTimeMs, base.checkMs, base.turn.nowMs);
+    this.firstId = firstSessionId(base.sid, base.startedMs);
     this.nextId = this.firstId;
+  }
+
+  /** The clock of the sessions that this member expires. */
+  get clock(): SessionClock<ServerSession> {
+    return this.role.leading?.clock ?? this.localClock;
   }
 
   // ── Ids ────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -70,32 +65,34 @@ export class Sessions {
   created(id: bigint, timeoutMs: number): void {
     let session = this.all.get(id);
     if (session === undefined) {
-      session = new ServerSession(id, timeoutMs, this.host.nowMs);
+      session = new ServerSession(id, timeoutMs, this.base.turn.nowMs);
       this.all.set(id, session);
       this.skipIds(id);
     }
-    session.tree = this.host.tree.sessions.get(id);
-    session.heardMs = this.host.nowMs;
+    session.tree = this.base.tree.sessions.get(id);
+    session.heardMs = this.base.turn.nowMs;
     if (session.local) {
       this.localClock.remove(session);
       session.local = false;
       session.upgrading = false;
     }
-    this.host.leading?.retime(session, session.timeoutMs);
+    this.role.leading?.retime(session, session.timeoutMs);
   }
 
   closed(id: bigint, client: Client | undefined): void {
     const gone = this.all.get(id);
     if (gone === undefined) return;
-    this.host.leading?.clock.remove(gone);
+    this.role.leading?.clock.remove(gone);
     this.forget(gone);
     // The session has expired. Its connection is closed without a frame, and the client learns of it when it comes back.
-    if (gone.client !== undefined && gone.client !== client) this.host.connections.drop(gone.client, "session expired");
+    if (gone.client !== undefined && gone.client !== client) this.connections.drop(gone.client, "session expired");
   }
 
   /** This member's part in the ensemble ends. Sessions that no transaction has created are void, and local sessions end, too. */
   forgetUncreated(): void {
     for (const session of [...this.all.values()]) {
+      session.inFlight = 0;
+      session.closing = false;
       if (session.tree !== undefined) continue;
       if (session.upgrading) this.undecided.add(session.id);
       this.localClock.remove(session);
@@ -113,24 +110,36 @@ export class Sessions {
     this.all.delete(session.id);
   }
 
+  /** Takes the sessions of the tree, in the place of those that were known. */
   remember(): void {
-    for (const tree of this.host.tree.sessions.values()) {
-      const session = new ServerSession(tree.id, tree.timeoutMs, this.host.nowMs);
+    for (const session of this.all.values()) this.forget(session);
+    for (const tree of this.base.tree.sessions.values()) {
+      const session = new ServerSession(tree.id, tree.timeoutMs, this.base.turn.nowMs);
       session.tree = tree;
       this.all.set(tree.id, session);
       this.skipIds(tree.id);
     }
-    this.skipIds(this.host.tree.lastSession);
+    this.skipIds(this.base.tree.lastSession);
   }
 
   // ── Local sessions ─────────────────────────────────────────────────────────────────────────────────────────
 
+  /** Must be called every `checkMs`. */
+  expireLocal(): void {
+    for (const session of this.localClock.expire(this.base.turn.nowMs, LOCAL_EXPIRED_AT_ONCE)) {
+      this.base.stats.sessionsExpired++;
+      this.forgetLocal(session, "session expired");
+    }
+  }
+
   forgetLocal(session: ServerSession, why: string): void {
     this.localClock.remove(session);
     this.forget(session);
-    if (session.client !== undefined) this.host.connections.drop(session.client, why);
+    if (session.client !== undefined) this.connections.drop(session.client, why);
   }
 }
 
+/** How many local sessions may end in one turn. */
+const LOCAL_EXPIRED_AT_ONCE = 1000;
 /** The session id that marks containers in ZooKeeper's files. */
 const CONTAINER_MARK = -(2n ** 63n);

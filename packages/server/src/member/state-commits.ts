@@ -2,13 +2,10 @@
  * Writes what is applied to the store, in one commit at a time, and trims the log entries that the store contains. **Invariant**: the store
  * never gets anything that this member's own log does not hold.
  */
-import { type StorageEngine, StorageError } from "@rookery/storage";
-import type { Tree, TreeCommit } from "@rookery/tree";
-import type { ServerOptions } from "../options.ts";
-import type { Bounds } from "./base/bounds.ts";
-import type { LongWork } from "./base/long-work.ts";
-import type { Runtime, Timer } from "./base/ports.ts";
-import type { Stats } from "./base/stats.ts";
+import { StorageError } from "@rookery/storage";
+import type { TreeCommit } from "@rookery/tree";
+import type { Base } from "./base/base.ts";
+import type { Timer } from "./base/ports.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import type { Replication } from "./state/replication.ts";
@@ -21,55 +18,30 @@ const RETRY_MS = 1000;
 const LONG = 8;
 const LONG_BYTES = 16 << 20;
 
-/** What state commits need of their member. */
-export interface StateCommitsHost {
-  readonly options: ServerOptions;
-  readonly bounds: Bounds;
-  readonly engine: StorageEngine;
-  readonly runtime: Runtime;
-  readonly stats: Stats;
-  readonly tree: Tree;
-  readonly connections: Connections;
-  readonly longWork: LongWork;
-  readonly replication: Replication;
-  readonly syncs: Syncs;
-  readonly nowMs: number;
-  /** False once the member has failed or stops, and while a snapshot replaces the state. */
-  readonly mayCommit: boolean;
-  beginTurn(): void;
-  endTurn(): void;
-  fail(error: Error): void;
-}
-
 export class StateCommits {
-  private readonly host: StateCommitsHost;
-  /** How many log entries are kept for members that lag, although the committed state contains them. */
-  private readonly logEntriesKept: number;
   private committing: Promise<void> | undefined;
   private begunMs = 0;
   /** A commit that the disk had no room for. */
   private stuckCommit: TreeCommit | undefined;
   private dirtySinceMs = -1;
-  /** How often {@link commitWhenDue} is called, in milliseconds. */
-  private readonly checkMs: number;
+  /** A snapshot is about to replace the state. */
+  private isSuspended = false;
 
-  constructor(host: StateCommitsHost, logEntriesKept: number, checkMs: number) {
-    this.host = host;
-    this.logEntriesKept = logEntriesKept;
-    this.checkMs = checkMs;
-  }
+  constructor(
+    private readonly base: Base,
+    private readonly replication: Replication,
+    private readonly connections: Connections,
+    private readonly syncs: Syncs,
+    private readonly logEntriesKept: number,
+  ) {}
 
-  /** Whether more has changed than the commits keep up with. */
-  get overfull(): boolean {
-    const { tree, bounds, engine } = this.host;
-    if (tree.dirtyCount <= bounds.dirtyMax && tree.dirtyBytes <= bounds.dirtyBytesMax) return false;
-    // Only the end of a commit makes room. When there is nothing to commit, nothing is held back, because nothing would let it go on.
-    return tree.applied.index !== engine.state.applied.index;
+  private get mayCommit(): boolean {
+    return !this.base.isEnding && !this.isSuspended;
   }
 
   /** How long the commit under way has taken, in milliseconds; 0 if there is none. */
   get committingMs(): number {
-    return this.committing === undefined ? 0 : this.host.nowMs - this.begunMs;
+    return this.committing === undefined ? 0 : this.base.turn.nowMs - this.begunMs;
   }
 
   /** Resolves when no commit is under way. */
@@ -77,15 +49,23 @@ export class StateCommits {
     await this.committing;
   }
 
+  /** Like {@link settled}, and no other commit begins until {@link forget}. */
+  suspend(): Promise<void> {
+    this.isSuspended = true;
+    return this.settled();
+  }
+
   /** Another state has replaced this one, and it is in the store already. */
   forget(): void {
+    this.isSuspended = false;
     this.dirtySinceMs = -1;
     this.stuckCommit = undefined;
   }
 
   /** Makes the member's last commit. Without it, the next start replays a little more of the log. */
   async finish(): Promise<void> {
-    const { tree, engine } = this.host;
+    const { tree, engine, failure } = this.base;
+    if (failure !== undefined || this.isSuspended) return;
     if (tree.busy || tree.applied.index === engine.state.applied.index || !this.logHasApplied()) return;
     this.commitState();
     await this.committing;
@@ -96,16 +76,16 @@ export class StateCommits {
    * @param isPatient - Whether to wait for room on a full disk. If not, this rejects with the `StorageError` `FULL`.
    */
   async commitNow(isPatient = true): Promise<void> {
-    const { index } = this.host.tree.applied;
-    while (this.host.engine.state.applied.index < index) {
-      if (!this.host.mayCommit) return;
-      const isIdle = this.committing === undefined && !this.host.tree.busy;
+    const { index } = this.base.tree.applied;
+    while (this.base.engine.state.applied.index < index) {
+      if (!this.mayCommit) return;
+      const isIdle = this.committing === undefined && !this.base.tree.busy;
       if (isIdle && (this.stuckCommit === undefined || !isPatient) && this.logHasApplied()) this.commitState();
       if (this.committing !== undefined) {
         await this.committing;
         if (!isPatient && this.stuckCommit !== undefined)
           throw new StorageError("FULL", "the disk of the data is full, and its newest changes are in the log alone");
-      } else await new Promise<void>((resolve) => this.host.runtime.after(this.checkMs, resolve));
+      } else await new Promise<void>((resolve) => this.base.runtime.after(this.base.checkMs, resolve));
     }
   }
 
@@ -114,21 +94,21 @@ export class StateCommits {
    * `patienceMs` what that is, it resolves to false when the store holds everything applied here. If the disk is full, it rejects with
    * the `StorageError` `FULL`: the log holds everything then.
    */
-  async commitAcknowledged(patienceMs = 2 * this.host.options.tickTimeMs): Promise<boolean> {
+  async commitAcknowledged(patienceMs = 2 * this.base.options.tickTimeMs): Promise<boolean> {
     const isAll = await this.appliedAll(patienceMs);
-    const { index } = this.host.tree.applied;
+    const { index } = this.base.tree.applied;
     try {
       await this.commitNow(false);
     } catch (error) {
       // Whoever learns that something is missing need not know that the disk is full, too.
       if (isAll) throw error;
     }
-    return isAll && this.host.engine.state.applied.index >= index;
+    return isAll && this.base.engine.state.applied.index >= index;
   }
 
   /** Resolves to true when everything is applied here that was acknowledged before the call. */
   private appliedAll(patienceMs: number): Promise<boolean> {
-    const { runtime, replication, syncs } = this.host;
+    const { runtime } = this.base;
     return new Promise((resolve) => {
       let again: Timer | undefined;
       const end = (isAll: boolean) => {
@@ -140,8 +120,8 @@ export class StateCommits {
       // The next leader answers a question that was lost with the one before.
       const ask = () => {
         again = runtime.after(RETRY_MS, ask);
-        replication.readIndex((index) => {
-          if (index !== undefined) syncs.whenApplied(index, () => end(true));
+        this.replication.readIndex((index) => {
+          if (index !== undefined) this.syncs.whenApplied(index, () => end(true));
         });
       };
       ask();
@@ -149,15 +129,15 @@ export class StateCommits {
   }
 
   commitWhenDue(): void {
-    const { tree, bounds } = this.host;
-    if (this.committing !== undefined || tree.busy || !this.host.mayCommit) return;
-    if (tree.applied.index === this.host.engine.state.applied.index) {
+    const { tree, bounds } = this.base;
+    if (this.committing !== undefined || tree.busy || !this.mayCommit) return;
+    if (tree.applied.index === this.base.engine.state.applied.index) {
       this.dirtySinceMs = -1;
       return;
     }
     if (!this.logHasApplied()) return;
-    if (this.dirtySinceMs < 0) this.dirtySinceMs = this.host.nowMs;
-    const waitedMs = this.host.nowMs - this.dirtySinceMs;
+    if (this.dirtySinceMs < 0) this.dirtySinceMs = this.base.turn.nowMs;
+    const waitedMs = this.base.turn.nowMs - this.dirtySinceMs;
     const due =
       this.stuckCommit === undefined
         ? tree.dirtyCount >= bounds.dirtyCommit ||
@@ -172,16 +152,16 @@ export class StateCommits {
    * then waits for the log.
    */
   private logHasApplied(): boolean {
-    return this.host.tree.applied.index <= this.host.engine.log.last.index;
+    return this.base.tree.applied.index <= this.base.engine.log.last.index;
   }
 
   private commitState(): void {
     this.dirtySinceMs = -1;
     const { stuckCommit } = this;
     this.stuckCommit = undefined;
-    this.begunMs = this.host.runtime.monotonicMs();
+    this.begunMs = this.base.runtime.monotonicMs();
     this.committing = (stuckCommit === undefined ? this.take() : this.commit(stuckCommit))
-      .catch((error: Error) => this.host.fail(error))
+      .catch((error: Error) => this.base.fail(error))
       .finally(() => {
         this.committing = undefined;
         this.commitWhenDue();
@@ -190,10 +170,10 @@ export class StateCommits {
 
   /** Takes what has changed, at once or over several turns, and commits it. */
   private take(): Promise<void> {
-    const { tree, longWork, mayCommit } = this.host;
+    const { tree, longWork } = this.base;
     // When a member stops, its last commit need not leave time to anything else.
     const isLong = tree.dirtyCount > LONG * tree.step || tree.dirtyBytes > LONG_BYTES;
-    if (!isLong || !mayCommit) return this.commit(tree.takeCommit());
+    if (!isLong || !this.mayCommit) return this.commit(tree.takeCommit());
     const steps = tree.takingCommit();
     // The first step is taken now. The commit shows the state of this moment, and the tree may be busy in the next turn.
     const first = steps.next();
@@ -203,25 +183,25 @@ export class StateCommits {
 
   /** Makes the commit. If there is no room, nothing has been written, and the same commit is tried again later. */
   private async commit(commit: TreeCommit): Promise<void> {
-    const begunMs = this.host.runtime.monotonicMs();
+    const begunMs = this.base.runtime.monotonicMs();
     try {
-      await this.host.engine.state.commit(commit.changes, commit.applied);
+      await this.base.engine.state.commit(commit.changes, commit.applied);
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== "FULL") throw error;
       this.stuckCommit = commit;
       this.dirtySinceMs = begunMs;
       return;
     }
-    const { tree, longWork, mayCommit } = this.host;
-    if (commit.changes.length > LONG * tree.step && mayCommit) await longWork.run("keep", tree.endingCommit());
+    const { tree, longWork } = this.base;
+    if (commit.changes.length > LONG * tree.step && this.mayCommit) await longWork.run("keep", tree.endingCommit());
     else tree.commitDone();
-    this.host.beginTurn();
-    this.host.stats.commitSize.add(commit.changes.length);
-    this.host.stats.commitTime.add(this.host.nowMs - begunMs);
-    this.host.stats.committedMs = this.host.runtime.wallMs();
-    this.host.connections.unstall();
-    this.host.endTurn();
-    this.host.replication.resume();
+    this.base.turn.begin();
+    this.base.stats.commitSize.add(commit.changes.length);
+    this.base.stats.commitTime.add(this.base.turn.nowMs - begunMs);
+    this.base.stats.committedMs = this.base.runtime.wallMs();
+    this.connections.unstall();
+    this.base.turn.end();
+    this.replication.resume();
     await this.trimLog();
   }
 
@@ -230,10 +210,10 @@ export class StateCommits {
    * disk is short of room.
    */
   async trimLog(): Promise<void> {
-    const { log, state } = this.host.engine;
+    const { log, state } = this.base.engine;
     const trimTo = Math.max(state.applied.index - this.logEntriesKept, log.surplus ?? 0);
     if (trimTo < log.firstIndex) return;
     await log.trim(trimTo);
-    this.host.replication.core.trimmed(log.firstIndex);
+    this.replication.core.trimmed(log.firstIndex);
   }
 }

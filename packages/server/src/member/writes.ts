@@ -3,55 +3,30 @@
  * any other forwards them to its leader. A write that cannot set out is refused in its client's turn.
  */
 import { ErrorCode, isKeeperWrite, JuteReader, OpCode } from "@rookery/protocol/client";
-import type { StorageEngine } from "@rookery/storage";
 import type { Audit } from "../audit/audit.ts";
-import type { ServerOptions } from "../options.ts";
-import type { Stats } from "./base/stats.ts";
+import type { Base } from "./base/base.ts";
 import { type Client, type Proposal, proposalOf, type ServerSession } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import { createsEphemeral } from "./clients/local-sessions.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { RequestThrottle } from "./clients/request-throttle.ts";
 import type { Forwarding } from "./roles/forwarding.ts";
-import type { Leading } from "./roles/leading.ts";
+import type { Role } from "./roles/role.ts";
 import { makesRoom } from "./roles/room-making.ts";
 import type { Sessions } from "./sessions.ts";
 
-/** What writes need of their member. */
-export interface WritesHost {
-  readonly options: ServerOptions;
-  readonly engine: StorageEngine;
-  readonly stats: Stats;
-  readonly connections: Connections;
-  /** One of the two is set whenever a client may write. */
-  readonly leading: Leading | undefined;
-  readonly forwarding: Forwarding | undefined;
-  readonly nowMs: number;
-}
-
-/** The parts of the member that hear of a write when it sets out. */
-export interface WritesParts {
-  readonly replies: Replies;
-  readonly sessions: Sessions;
-  readonly throttle: RequestThrottle | undefined;
-  readonly audit: Audit | undefined;
-}
-
 export class Writes {
-  private readonly host: WritesHost;
-  private readonly replies: Replies;
-  private readonly sessions: Sessions;
-  private readonly throttle: RequestThrottle | undefined;
-  private readonly audit: Audit | undefined;
   private readonly input = new JuteReader();
 
-  constructor(host: WritesHost, { replies, sessions, throttle, audit }: WritesParts) {
-    this.host = host;
-    this.replies = replies;
-    this.sessions = sessions;
-    this.throttle = throttle;
-    this.audit = audit;
-  }
+  constructor(
+    private readonly base: Base,
+    private readonly role: Role,
+    private readonly connections: Connections,
+    private readonly replies: Replies,
+    private readonly sessions: Sessions,
+    private readonly throttle: RequestThrottle | undefined,
+    private readonly audit: Audit | undefined,
+  ) {}
 
   take(
     client: Client,
@@ -67,7 +42,8 @@ export class Writes {
       return;
     }
     if (session.local && !this.mayWriteLocally(client, session, xid, opcode, buffer, start, end)) return;
-    const { leading, forwarding, nowMs } = this.host;
+    const { leading, forwarding } = this.role;
+    const { nowMs } = this.base.turn;
     const proposal = proposalOf(client, session, xid, opcode, client.arrivedMs === 0 ? nowMs : client.arrivedMs);
     client.waiting.push(proposal);
     if (isKeeperWrite(opcode)) this.replies.remember(proposal, buffer.subarray(start + 8, end));
@@ -93,17 +69,17 @@ export class Writes {
     }
     if (this.lacksRoomFor(opcode, buffer, start, end)) {
       this.refuse(client, xid, opcode);
-      return this.host.connections.hasRoom(client);
+      return this.connections.hasRoom(client);
     }
     session.closing = true;
-    this.command(proposalOf(client, session, xid, OpCode.closeSession, this.host.nowMs), session);
+    this.command(proposalOf(client, session, xid, OpCode.closeSession, this.base.turn.nowMs), session);
     return false;
   }
 
   /** Asks the leader to create or to close a session. */
   command(proposal: Proposal, session: ServerSession): void {
     proposal.client?.waiting.push(proposal);
-    const { leading, forwarding } = this.host;
+    const { leading, forwarding } = this.role;
     if (leading !== undefined) {
       leading.command(proposal);
       return;
@@ -117,8 +93,8 @@ export class Writes {
 
   /** Only the leader checks its own disk. Other members pass a write on, because the ensemble may have room though one disk has none. */
   private lacksRoomFor(opcode: number, buffer: Buffer, start: number, end: number): boolean {
-    const { space } = this.host.engine;
-    if (space === "ok" || this.host.leading === undefined) return false;
+    const { space } = this.base.engine;
+    if (space === "ok" || this.role.leading === undefined) return false;
     if (space === "none") return true;
     this.input.reset(buffer, start + 8, end);
     return opcode !== OpCode.closeSession && !makesRoom(opcode, this.input);
@@ -126,7 +102,7 @@ export class Writes {
 
   /** The disk has no room. The write is answered in its turn, with an error that says that it was not done. */
   private refuse(client: Client, xid: number, opcode: number): void {
-    this.host.stats.throttled++;
+    this.base.stats.throttled++;
     this.replies.answerLater(client, xid, opcode, ErrorCode.SYSTEMERROR, "applied", false);
   }
 
@@ -137,7 +113,7 @@ export class Writes {
     this.audit?.refused(proposal);
     if (session !== undefined) session.closing = false;
     if (client !== undefined && client.state !== "closed")
-      this.host.connections.drop(
+      this.connections.drop(
         client,
         code === ErrorCode.SESSIONMOVED ? "the session moved to another server" : "the session is gone",
       );
@@ -166,12 +142,12 @@ export class Writes {
   ): boolean {
     this.input.reset(buffer, start + 8, end);
     if (session.upgrading || !createsEphemeral(opcode, this.input)) return true;
-    if (this.host.options.ensemble?.localSessionsUpgrading !== true) {
+    if (this.base.options.ensemble?.localSessionsUpgrading !== true) {
       this.replies.answerLater(client, xid, opcode, ErrorCode.EPHEMERALONLOCALSESSION, "applied", false);
       return false;
     }
     session.upgrading = true;
-    this.command(proposalOf(undefined, session, 0, OpCode.createSession, this.host.nowMs), session);
+    this.command(proposalOf(undefined, session, 0, OpCode.createSession, this.base.turn.nowMs), session);
     return true;
   }
 
@@ -180,6 +156,6 @@ export class Writes {
     this.replies.answerLater(client, xid, OpCode.closeSession, ErrorCode.OK, "applied", true);
     this.sessions.localClock.remove(session);
     this.sessions.forget(session);
-    this.host.stats.sessionsClosed++;
+    this.base.stats.sessionsClosed++;
   }
 }

@@ -49,13 +49,13 @@ export class Connection implements Transport {
     this.address = plainAddress(socket.remoteAddress ?? "");
     this.port = socket.remotePort ?? 0;
     this.secure = "encrypted" in socket;
-    this.splitter = new FrameSplitter(member.options.frameBytesMax);
-    this.client = member.accept(this);
+    this.splitter = new FrameSplitter(member.base.options.frameBytesMax);
+    this.client = member.connections.accept(this);
     socket.on("data", (chunk: Buffer) => this.onData(chunk));
-    socket.on("drain", () => member.drained(this.client));
+    socket.on("drain", () => member.connections.drained(this.client));
     // A reset by the peer is an ordinary end of a connection. The event "close" follows.
     socket.on("error", (error) => logger.debug({ address: this.address, error: error.message }, "socket error"));
-    socket.on("close", () => member.closed(this.client));
+    socket.on("close", () => member.connections.closed(this.client));
   }
 
   write(bytes: Buffer): boolean {
@@ -107,10 +107,10 @@ export class Connection implements Transport {
     } else {
       this.chunk = chunk;
     }
-    this.member.beginSocketTurn(this.client);
+    this.member.base.turn.begin(this.client);
     if (!this.feed(() => this.splitter.push(this.chunk, this.onFrame)) && !this.ended) this.socket.pause();
     this.chunk = NOTHING;
-    this.member.endSocketTurn();
+    this.member.base.turn.end(this.client);
   }
 
   /** Feeds frames to the member. Returns false when the member stopped the flow, or when the connection is lost. */
@@ -120,7 +120,7 @@ export class Connection implements Transport {
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.tellRefused(error);
-      this.member.closed(this.client);
+      this.member.connections.closed(this.client);
       this.destroy();
       return false;
     }
@@ -129,7 +129,7 @@ export class Connection implements Transport {
   /** A request above the limit concerns the operator, so it is a warning. Other malformed frames concern only the client. */
   private tellRefused({ code, value = 0, message }: ProtocolError): void {
     const { address } = this;
-    const { frameBytesMax } = this.member.options;
+    const { frameBytesMax } = this.member.base.options;
     if (code === "BAD_FRAME_LENGTH" && value > frameBytesMax && this.client.state === "open") {
       const fields = { address, session: this.client.session?.id.toString(16), bytes: value, limit: frameBytesMax };
       this.refusals.tell(
@@ -143,9 +143,9 @@ export class Connection implements Transport {
   }
 
   private readonly onFrame = (buffer: Buffer, start: number, end: number): boolean => {
-    if (buffer === this.chunk) return this.member.receive(this.client, buffer, start, end);
+    if (buffer === this.chunk) return this.member.requests.receive(this.client, buffer, start, end);
     const own = Buffer.from(buffer.subarray(start, end));
-    return this.member.receive(this.client, own, 0, own.length);
+    return this.member.requests.receive(this.client, own, 0, own.length);
   };
 
   /**
@@ -161,12 +161,12 @@ export class Connection implements Transport {
       this.head = undefined;
       return head;
     }
-    const argumentBytes = wordArgumentBytes(word, this.member.options);
+    const argumentBytes = wordArgumentBytes(word, this.member.base.options);
     if (head.length < 4 + argumentBytes) return undefined;
     const argument = head.subarray(4, 4 + argumentBytes);
     const answer = this.report(word, () => this.answerWord(word, argument, this.client));
     this.head = NOTHING;
-    this.member.closed(this.client);
+    this.member.connections.closed(this.client);
     if (typeof answer === "object") {
       this.sendPieces(word, answer);
       return undefined;
@@ -182,7 +182,7 @@ export class Connection implements Transport {
     // Nothing that the peer still sends is read.
     this.ended = true;
     const end = () => this.end();
-    this.member.longWork.start("read", this.sending(word, pieces), end, () => !socket.destroyed, end);
+    this.member.base.longWork.start("read", this.sending(word, pieces), end, () => !socket.destroyed, end);
   }
 
   private *sending(word: string, pieces: Generator<string, void>): Generator<undefined, void> {

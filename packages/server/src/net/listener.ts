@@ -53,14 +53,14 @@ export class Listener {
     const movedPort = (onAccepted: (socket: Socket) => void) =>
       new MovedPort({ whom: "clients", logger, open: (place) => this.openServer(place, 1, onAccepted) });
     this.moved = { plain: movedPort(this.onPlain), secure: movedPort(this.onSecure) };
-    const { sessionlessTimeoutMs } = member.options;
+    const { sessionlessTimeoutMs } = member.base.options;
     this.reaper = runtime.every(Math.max(50, Math.min(1000, sessionlessTimeoutMs / 4)), () => {
       if (!canOpenFile()) this.tellNoDescriptors();
       const before = runtime.monotonicMs() - sessionlessTimeoutMs;
       for (const { client } of this.connections) {
         if (client.state !== "new" || client.acceptedMs > before) continue;
-        member.stats.sessionlessExpired++;
-        member.closed(client);
+        member.base.stats.sessionlessExpired++;
+        member.connections.closed(client);
         client.transport.destroy();
       }
     });
@@ -73,7 +73,7 @@ export class Listener {
    * @param attempts - How often to try when a port is taken or a name is not known yet; 0 means without end.
    */
   async listen(attempts: number): Promise<ClientAddresses> {
-    const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress } = this.member.options;
+    const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress } = this.member.base.options;
     const { membership } = this.member;
     try {
       if (!this.hasFileFor(nextDescriptor())) throw Object.assign(new Error("too many open files"), { code: "EMFILE" });
@@ -99,10 +99,10 @@ export class Listener {
 
   /** Listens where the ensemble sends clients, as ZooKeeper does, if that is somewhere else than the settings say. */
   private async followLine(): Promise<void> {
-    const { options, membership, sid } = this.member;
+    const { options, sid } = this.member.base;
     const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress = clientPortAddress } = options;
     const lineIn = (ensemble: EnsembleOptions | undefined) => ensemble?.members.find((member) => member.sid === sid);
-    const [given, line] = [lineIn(options.ensemble), lineIn(membership.ensemble)];
+    const [given, line] = [lineIn(options.ensemble), lineIn(this.member.membership.ensemble)];
     const kinds = [
       { moved: this.moved.plain, secure: false, own: { host: clientPortAddress, port: clientPort } },
       { moved: this.moved.secure, secure: true, own: { host: secureClientPortAddress, port: secureClientPort } },
@@ -118,7 +118,7 @@ export class Listener {
 
   private readonly onPlain = (socket: Socket): void => {
     const { tls } = this;
-    if (this.member.options.clientPortUnification === true && tls !== undefined) this.overTls(tls, socket, true);
+    if (this.member.base.options.clientPortUnification === true && tls !== undefined) this.overTls(tls, socket, true);
     else this.onClient(socket, undefined);
   };
 
@@ -146,7 +146,7 @@ export class Listener {
     const server = createServer({ noDelay: true }, (socket) => {
       if (this.leavesFiles(socket) && this.hasPlace(socket)) onAccepted(socket);
     });
-    const { clientPortListenBacklog = this.tls && TLS_BACKLOG } = this.member.options;
+    const { clientPortListenBacklog = this.tls && TLS_BACKLOG } = this.member.base.options;
     await listen(server, { host, port, backlog: clientPortListenBacklog }, { attempts, logger });
     server.on("error", (error) => {
       if ((error as NodeJS.ErrnoException).code === "EMFILE") this.tellNoDescriptors();
@@ -182,7 +182,7 @@ export class Listener {
   /** Returns false when the connection took one of the last descriptors; it has then been closed. */
   private leavesFiles(socket: Socket): boolean {
     if (this.hasFileFor(descriptorOf(socket) ?? 0)) return true;
-    this.member.stats.connectionsRejected++;
+    this.member.base.stats.connectionsRejected++;
     this.tellNoDescriptors();
     socket.destroy();
     return false;
@@ -195,7 +195,7 @@ export class Listener {
 
   /** The setting that leaves no room for another connection, with its value; undefined when there is room. */
   private limitFor(held: number): readonly [setting: string, limit: number] | undefined {
-    const { maxClientConnections, maxConnections } = this.member.options;
+    const { maxClientConnections, maxConnections } = this.member.base.options;
     if (maxClientConnections > 0 && held >= maxClientConnections) return ["maxClientCnxns", maxClientConnections];
     if (maxConnections > 0 && this.open >= maxConnections) return ["maxCnxns", maxConnections];
     return undefined;
@@ -208,7 +208,7 @@ export class Listener {
     const reached = this.limitFor(held);
     if (reached !== undefined) {
       const [setting, limit] = reached;
-      this.member.stats.connectionsRejected++;
+      this.member.base.stats.connectionsRejected++;
       this.refusals.tell(setting, { address, held, limit }, `connection refused: ${setting} is reached`);
       socket.destroy();
       return false;
@@ -225,19 +225,19 @@ export class Listener {
   }
 
   private acceptorFor(identity: TlsIdentity, runtime: Runtime): TlsAcceptor {
-    const { options } = this.member;
+    const { options } = this.member.base;
     return new TlsAcceptor({
       identity,
       runtime,
       checksAddresses: true,
       outstandingMax: options.outstandingHandshakesMax ?? 0,
-      onExceeded: () => this.member.stats.handshakesExceeded++,
+      onExceeded: () => this.member.base.stats.handshakesExceeded++,
       onRefused: (address, reason) => this.onRefused(address, reason),
     });
   }
 
   private onRefused(address: string, reason: string): void {
-    this.member.stats.failedHandshakes++;
+    this.member.base.stats.failedHandshakes++;
     const kind = reason.replace(/;.*| \(.*/, "");
     this.refusals.tell(`TLS: ${kind}`, { address, reason }, "a client's connection was refused");
   }
@@ -256,7 +256,8 @@ export class Listener {
 
   private onClient(socket: Socket, subject: string | undefined): void {
     const { member } = this;
-    const identities = subject === undefined ? undefined : certificateIdentities(subject, member.options.x509SuperUser);
+    const identities =
+      subject === undefined ? undefined : certificateIdentities(subject, member.base.options.x509SuperUser);
     const connection = new Connection(socket, member, this.logger, this.refusals, this.answerWord, identities);
     this.connections.add(connection);
     socket.on("close", () => this.connections.delete(connection));

@@ -4,8 +4,8 @@
  */
 import { type EpochRow, zxidAt } from "@rookery/consensus";
 import type { Watcher } from "@rookery/tree";
+import type { PathLoad } from "../member/base/insight.ts";
 import type { Client } from "../member/clients/client.ts";
-import type { PathLoad } from "../member/clients/insight.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleOptions } from "../options.ts";
 import { letters } from "./connections.ts";
@@ -205,7 +205,7 @@ class ReportingPort implements AdminPort {
   }
 
   get serving(): boolean {
-    return this.member.serving;
+    return this.member.role.serving;
   }
 
   get traceMask(): bigint {
@@ -222,46 +222,47 @@ class ReportingPort implements AdminPort {
 
   server(): ServerFacts {
     const { member, report } = this;
-    const { stats, tree, options, replication } = member;
-    const { role, phase, leader } = replication.role;
+    const { stats, tree, options } = member.base;
+    const { role, phase, leader } = member.replication.role;
     const [last, min, max] = proposalSizes(report);
     return {
       version: VERSION,
-      mode: member.mode,
-      readOnly: member.readOnly,
-      sid: member.sid,
+      mode: member.role.mode,
+      readOnly: member.role.isReadOnly,
+      sid: member.base.sid,
       leader: leader === 0 ? undefined : leader,
       phase: options.ensemble === undefined ? undefined : role === "looking" ? "election" : phase,
       zxid: zxidOf(tree.applied.epoch, tree.applied.counter),
-      startedMs: member.startedMs,
-      uptimeMs: report.runtime.wallMs() - member.startedMs,
+      startedMs: member.base.startedMs,
+      uptimeMs: report.runtime.wallMs() - member.base.startedMs,
       packetsReceived: stats.packetsReceived,
       packetsSent: stats.packetsSent,
-      outstanding: member.outstanding,
-      connections: member.clients.size,
+      outstanding: member.connections.outstanding,
+      connections: member.connections.clients.size,
       latencyMs: { min: stats.latency.min, average: stats.latency.average, max: stats.latency.max },
       responseBytes: { last: stats.responseBytesLast, min: stats.responseBytesMin, max: stats.responseBytesMax },
-      proposalBytes: member.leading === undefined || options.ensemble === undefined ? undefined : { last, min, max },
+      proposalBytes:
+        member.role.leading === undefined || options.ensemble === undefined ? undefined : { last, min, max },
       authFailures: stats.authFailures,
       slowFlushes: stats.slowFlushes,
       znodes: nodeCount(report),
-      ...member.engine.sizes(),
+      ...member.base.engine.sizes(),
     };
   }
 
   configuration(): ConfigurationFacts {
     const { member, report } = this;
-    const { options } = member;
+    const { options } = member.base;
     const { ensemble } = member.membership;
-    const self = ensemble?.members.find(({ sid }) => sid === member.sid);
+    const self = ensemble?.members.find(({ sid }) => sid === member.base.sid);
     return {
       clientPort: report.clientPort,
       dataFolder: options.dataFolder ?? "",
       logFolder: options.logFolder ?? options.dataFolder ?? "",
       tickTimeMs: options.tickTimeMs,
       maxClientConnections: options.maxClientConnections,
-      minSessionTimeoutMs: member.minTimeoutMs,
-      maxSessionTimeoutMs: member.maxTimeoutMs,
+      minSessionTimeoutMs: member.handshakes.minTimeoutMs,
+      maxSessionTimeoutMs: member.handshakes.maxTimeoutMs,
       serverId: self === undefined ? 0 : (self.id ?? self.sid),
       listenBacklog: options.clientPortListenBacklog ?? -1,
       ensemble,
@@ -277,21 +278,21 @@ class ReportingPort implements AdminPort {
   }
 
   *connections(): Generator<ConnectionFacts> {
-    for (const client of this.member.clients) yield connectionFacts(client);
+    for (const client of this.member.connections.clients) yield connectionFacts(client);
   }
 
   *sessions(): Generator<SessionFacts> {
     const { member } = this;
-    for (const session of member.sessions.values()) {
+    for (const session of member.sessions.all.values()) {
       const { client, owner } = session;
       yield {
         id: BigInt.asUintN(64, session.id),
         timeoutMs: session.timeoutMs,
         local: session.local,
         client: client === undefined ? undefined : { address: client.transport.address, port: client.transport.port },
-        server: client === undefined ? (owner === 0 ? undefined : owner) : member.sid,
+        server: client === undefined ? (owner === 0 ? undefined : owner) : member.base.sid,
         ephemerals: session.tree?.ephemerals ?? NO_PATHS,
-        watches: client === undefined ? 0 : member.tree.watches.countOf(client),
+        watches: client === undefined ? 0 : member.base.tree.watches.countOf(client),
       };
     }
   }
@@ -299,7 +300,7 @@ class ReportingPort implements AdminPort {
   *expiries(): Generator<readonly [number, readonly bigint[]]> {
     const { member, report } = this;
     const { wallOffsetMs } = report;
-    for (const [dueMs, sessions] of member.clock.sets())
+    for (const [dueMs, sessions] of member.sessions.clock.sets())
       yield [dueMs + wallOffsetMs, sessions.map(({ id }) => BigInt.asUintN(64, id))];
   }
 
@@ -317,51 +318,54 @@ class ReportingPort implements AdminPort {
   }
 
   hotPaths(): readonly PathLoad[] {
-    return this.member.insight.hottest();
+    return this.member.base.insight.hottest();
   }
 
   slowRequests(): readonly SlowRequestFacts[] {
     const { wallOffsetMs } = this.report;
-    return this.member.insight.slowestRequests().map(({ atMs, latencyMs, opcode, path, sessionHigh, sessionLow }) => ({
-      atMs: Math.round(atMs + wallOffsetMs),
-      latencyMs,
-      operation: letters(opcode),
-      path,
-      session: BigInt.asUintN(64, zxidOf(sessionHigh, sessionLow)),
-    }));
+    return this.member.base.insight
+      .slowestRequests()
+      .map(({ atMs, latencyMs, opcode, path, sessionHigh, sessionLow }) => ({
+        atMs: Math.round(atMs + wallOffsetMs),
+        latencyMs,
+        operation: letters(opcode),
+        path,
+        session: BigInt.asUintN(64, zxidOf(sessionHigh, sessionLow)),
+      }));
   }
 
   *digests(): Generator<{ readonly zxid: bigint; readonly digest: number }> {
-    for (const { epoch, counter, digest } of this.member.tree.digestLog) yield { zxid: zxidOf(epoch, counter), digest };
+    for (const { epoch, counter, digest } of this.member.base.tree.digestLog)
+      yield { zxid: zxidOf(epoch, counter), digest };
   }
 
   *watchedPaths(): Generator<readonly [string, Iterable<bigint>]> {
-    for (const [path, watchers] of this.member.tree.watches.dataWatches()) yield [path, idsOf(watchers)];
+    for (const [path, watchers] of this.member.base.tree.watches.dataWatches()) yield [path, idsOf(watchers)];
   }
 
   *watchers(): Generator<readonly [bigint, readonly string[]]> {
-    const { watches } = this.member.tree;
-    for (const client of this.member.clients) {
+    const { watches } = this.member.base.tree;
+    for (const client of this.member.connections.clients) {
       const paths = watches.dataPathsOf(client);
       if (paths.length > 0) yield [idOf(client), paths];
     }
   }
 
   watchSummary(): { readonly watchers: number; readonly paths: number; readonly total: number } {
-    return this.member.tree.watches.summary();
+    return this.member.base.tree.watches.summary();
   }
 
   lastSnapshot(): { readonly zxid: bigint; readonly atMs: number } {
-    const { applied } = this.member.engine.state;
-    return { zxid: zxidOf(applied.epoch, applied.counter), atMs: this.member.stats.committedMs };
+    const { applied } = this.member.base.engine.state;
+    return { zxid: zxidOf(applied.epoch, applied.counter), atMs: this.member.base.stats.committedMs };
   }
 
   count(event: AdminEvent): void {
-    this.member.stats[event]++;
+    this.member.base.stats[event]++;
   }
 
   countRestore(ms: number): void {
-    this.member.stats.restoreTime.add(Math.round(ms));
+    this.member.base.stats.restoreTime.add(Math.round(ms));
   }
 
   resetStatistics(): void {
@@ -373,7 +377,7 @@ class ReportingPort implements AdminPort {
   }
 
   authorize(scheme: string, credentials: string, address: string, subject?: string): Permit {
-    return permitOf(this.member, scheme, credentials, address, subject);
+    return permitOf(this.member.base, scheme, credentials, address, subject);
   }
 
   finishUpgrade(): string | undefined {

@@ -5,11 +5,11 @@ import type { Report } from "./report.ts";
 
 /** The configuration. It includes the folders of state and log, each with the number of bytes in it. */
 export function conf({ member, clientPort, secureClientPort }: Report): string {
-  const { options } = member;
+  const { options } = member.base;
   const { ensemble } = member.membership;
-  const { stateBytes, logBytes } = member.engine.sizes();
+  const { stateBytes, logBytes } = member.base.engine.sizes();
   const folder = options.dataFolder ?? "";
-  const self = ensemble?.members.find(({ sid }) => sid === member.sid);
+  const self = ensemble?.members.find(({ sid }) => sid === member.base.sid);
   return [
     `clientPort=${clientPort}`,
     `secureClientPort=${secureClientPort}`,
@@ -19,8 +19,8 @@ export function conf({ member, clientPort, secureClientPort }: Report): string {
     `dataLogSize=${logBytes}`,
     `tickTime=${options.tickTimeMs}`,
     `maxClientCnxns=${options.maxClientConnections}`,
-    `minSessionTimeout=${member.minTimeoutMs}`,
-    `maxSessionTimeout=${member.maxTimeoutMs}`,
+    `minSessionTimeout=${member.handshakes.minTimeoutMs}`,
+    `maxSessionTimeout=${member.handshakes.maxTimeoutMs}`,
     `clientPortListenBacklog=${options.clientPortListenBacklog ?? -1}`,
     // ZooKeeper prints 0 for a server without an ensemble, whatever the ids of its sessions begin with.
     `serverId=${self === undefined ? 0 : (self.id ?? self.sid)}`,
@@ -29,7 +29,7 @@ export function conf({ member, clientPort, secureClientPort }: Report): string {
 }
 
 /** Source: ZooKeeper 3.9, QuorumZooKeeperServer.dumpConf. The last line does not end with a line break. */
-function ensembleLines(ensemble: EnsembleOptions, { readOnly, membership }: Report["member"]): readonly string[] {
+function ensembleLines(ensemble: EnsembleOptions, { role, membership }: Report["member"]): readonly string[] {
   const self = ensemble.members.find(({ sid }) => sid === ensemble.sid);
   const lines = [
     `initLimit=${ensemble.initLimit}`,
@@ -39,10 +39,12 @@ function ensembleLines(ensemble: EnsembleOptions, { readOnly, membership }: Repo
     `quorumPort=${self?.peerPort ?? 0}`,
     `peerType=${self?.role === "observer" ? 1 : 0}`,
   ];
-  return readOnly ? [...lines, ""] : [...lines, `membership: \n${configText(ensemble.members, membership.version)}`];
+  return role.isReadOnly
+    ? [...lines, ""]
+    : [...lines, `membership: \n${configText(ensemble.members, membership.version)}`];
 }
 
 export function dirs({ member }: Report): string {
-  const { stateBytes, logBytes } = member.engine.sizes();
+  const { stateBytes, logBytes } = member.base.engine.sizes();
   return `datadir_size: ${stateBytes}\nlogdir_size: ${logBytes}\n`;
 }

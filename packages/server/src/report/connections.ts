@@ -10,14 +10,14 @@ import { hex64 } from "./text.ts";
 
 export function cons({ member }: Report, asker: Client): string {
   let text = "";
-  for (const client of member.clients) text += ` ${brief(client, asker)}${sessionFields(client)})\n`;
+  for (const client of member.connections.clients) text += ` ${brief(client, asker)}${sessionFields(client)})\n`;
   return `${text}\n`;
 }
 
 /** One line per connection, as `stat` has them. */
 export function clientLines({ member }: Report, asker: Client): string {
   let text = "";
-  for (const client of member.clients) text += ` ${brief(client, asker)})\n`;
+  for (const client of member.connections.clients) text += ` ${brief(client, asker)})\n`;
   return text;
 }
 

@@ -7,7 +7,7 @@ import { Report } from "./report.ts";
 it("a page of children must wait while very many of them have come or gone since the last commit", async () => {
   const { member, runtime } = await rig();
   const port = consolePortOf(new Report(member, runtime));
-  const root = member.tree.find("/") as Znode;
+  const root = member.base.tree.find("/") as Znode;
   const { childChanges } = root;
   // So many real ones would take this test seconds.
   root.childChanges = { size: 20_001 } as typeof childChanges;

@@ -127,22 +127,23 @@ class MemberView implements ConsolePort {
 
   get clientAddress(): ConsolePort["clientAddress"] {
     if (this.report.clientPort < 0) return undefined;
-    const { clientPortAddress } = this.member.options;
+    const { clientPortAddress } = this.member.base.options;
     return { host: isEveryAddress(clientPortAddress) ? "127.0.0.1" : clientPortAddress, port: this.report.clientPort };
   }
 
   moment(): Moment {
     const { member, report } = this;
-    const { stats, fitness, replication, tree } = member;
-    const { core, role } = replication;
+    const { stats, tree } = member.base;
+    const { fitness } = member.role;
+    const { core, role } = member.replication;
     const [reads, writes] = readsAndWrites(stats.requests);
     return {
       atMs: report.runtime.wallMs(),
-      startedMs: member.startedMs,
-      leader: member.serving && !member.readOnly ? role.leader || member.sid : 0,
+      startedMs: member.base.startedMs,
+      leader: member.role.serving && !member.role.isReadOnly ? role.leader || member.base.sid : 0,
       epoch: role.epoch,
-      roleSinceMs: member.roleSinceMs,
-      serving: member.serving,
+      roleSinceMs: member.role.sinceMs,
+      serving: member.role.serving,
       missing: core.missing,
       unfit: fitness.why,
       behindMs: fitness.behindMs,
@@ -155,19 +156,22 @@ class MemberView implements ConsolePort {
       flushes: { count: stats.flushTime.count, sum: stats.flushTime.sum },
       connectionsRefused: stats.connectionsRejected,
       requestsRefused: stats.throttled,
-      connections: member.clients.size,
-      outstanding: member.outstanding,
+      connections: member.connections.clients.size,
+      outstanding: member.connections.outstanding,
     };
   }
 
   freeBytes(): number | undefined {
-    return this.member.engine.sizes().freeBytes;
+    return this.member.base.engine.sizes().freeBytes;
   }
 
   identities(credentials: string | undefined, address: string): Identities {
     const own: Identities = [{ scheme: "ip", id: address }];
     if (credentials === undefined) return own;
-    return addIdentities(own, authenticate("digest", Buffer.from(credentials), address, this.member.options) ?? []);
+    return addIdentities(
+      own,
+      authenticate("digest", Buffer.from(credentials), address, this.member.base.options) ?? [],
+    );
   }
 
   addressOf(session: bigint): string | undefined {
@@ -177,11 +181,11 @@ class MemberView implements ConsolePort {
 
   watchesOf(session: bigint, limit: number): readonly string[] {
     const client = this.clientOf(session);
-    return client === undefined ? [] : this.member.tree.watches.dataPathsOf(client, limit);
+    return client === undefined ? [] : this.member.base.tree.watches.dataPathsOf(client, limit);
   }
 
   private clientOf(session: bigint): Client | undefined {
-    return this.member.sessions.get(BigInt.asIntN(64, session))?.client;
+    return this.member.sessions.all.get(BigInt.asIntN(64, session))?.client;
   }
 
   znode(path: string): ZnodeFacts | undefined {
@@ -197,7 +201,7 @@ class MemberView implements ConsolePort {
   children(path: string, start: PageStart, limit: number): readonly ZnodeFacts[] | undefined {
     const node = this.find(path);
     if (node === undefined) return undefined;
-    const { tree } = this.member;
+    const { tree } = this.member.base;
     const prefix = path === "/" ? path : `${path}/`;
     const page: ZnodeFacts[] = [];
     let bytes = 0;
@@ -214,11 +218,11 @@ class MemberView implements ConsolePort {
 
   permits(path: string, permission: number, identities: Identities): boolean {
     const node = this.find(path);
-    return node !== undefined && permits(node.acl, permission, identities, this.member.options);
+    return node !== undefined && permits(node.acl, permission, identities, this.member.base.options);
   }
 
   *watchers(path: string): Generator<WatcherFacts> {
-    for (const { watcher, path: at, kind } of this.member.tree.watches.at(path)) {
+    for (const { watcher, path: at, kind } of this.member.base.tree.watches.at(path)) {
       // The member registers only its clients as watchers.
       const { session, transport } = watcher as Client;
       const id = session === undefined ? 0n : BigInt.asUintN(64, session.id);
@@ -227,22 +231,22 @@ class MemberView implements ConsolePort {
   }
 
   heaviest(count: number): Generator<undefined, readonly Weight[]> {
-    return this.member.tree.heaviest(count);
+    return this.member.base.tree.heaviest(count);
   }
 
   largest(count: number): Generator<undefined, readonly Size[]> {
-    return this.member.tree.largest(count);
+    return this.member.base.tree.largest(count);
   }
 
   private pageOf(node: Znode, start: PageStart, limit: number): readonly string[] {
     const { childChanges, childChangesCommitting } = node;
     if ((childChanges?.size ?? 0) + (childChangesCommitting?.size ?? 0) > CHANGES_MAX) throw new TreeBusyError();
-    return this.member.tree.pageOf(node, start, limit);
+    return this.member.base.tree.pageOf(node, start, limit);
   }
 
   /** Nobody may look at the tree in the middle of a transaction. A caller that comes then is told to ask again. */
   private find(path: string): Znode | undefined {
-    const { tree } = this.member;
+    const { tree } = this.member.base;
     if (tree.busy) throw new TreeBusyError();
     return tree.find(path);
   }

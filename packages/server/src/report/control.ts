@@ -8,34 +8,34 @@ export type Ended = "ended" | "unknown" | "elsewhere" | "not serving";
 
 /** Ends a session as if it had expired: its ephemerals go, and its client learns of it when it comes back. */
 export function endSession(member: Member, id: bigint): Ended {
-  if (!member.serving || member.readOnly) return "not serving";
-  const session = member.sessions.get(BigInt.asIntN(64, id));
+  if (!member.role.serving || member.role.isReadOnly) return "not serving";
+  const session = member.sessions.all.get(BigInt.asIntN(64, id));
   if (session === undefined || session.closing) return "unknown";
-  if (member.leading === undefined && session.client === undefined) return "elsewhere";
-  member.beginTurn();
-  if (session.local && !session.upgrading) member.endLocal(session);
+  if (member.role.leading === undefined && session.client === undefined) return "elsewhere";
+  member.base.turn.begin();
+  if (session.local && !session.upgrading) member.sessions.forgetLocal(session, "an operator has ended the session");
   else {
     session.closing = true;
-    member.writes.command(proposalOf(undefined, session, 0, OpCode.closeSession, member.nowMs), session);
+    member.writes.command(proposalOf(undefined, session, 0, OpCode.closeSession, member.base.turn.nowMs), session);
   }
-  member.endTurn();
+  member.base.turn.end();
   return "ended";
 }
 
-/** Closes a connection. The session lives on, and its client connects anew. Returns false if there is no such connection. */
 export function finishUpgrade(member: Member): string | undefined {
-  const { leading, formats, replication } = member;
+  const { leading } = member.role;
   if (leading === undefined) {
-    const { leader } = replication.role;
+    const { leader } = member.replication.role;
     return leader === 0 ? "nobody leads now" : `server ${leader} leads: ask that one`;
   }
-  const objection = formats.ask();
+  const objection = member.formats.ask();
   if (objection === undefined) leading.tellFormat();
   return objection;
 }
 
+/** Closes a connection. The session lives on, and its client connects anew. Returns false if there is no such connection. */
 export function closeConnection(member: Member, address: string, port: number): boolean {
-  for (const client of member.clients) {
+  for (const client of member.connections.clients) {
     if (client.transport.address !== address || client.transport.port !== port) continue;
     member.connections.drop(client, "an operator has closed the connection");
     return true;
@@ -45,7 +45,7 @@ export function closeConnection(member: Member, address: string, port: number): 
 
 /** Closes this percentage of the connections, chosen at random, so that their clients go to other servers. */
 export function shedConnections(member: Member, percentage: number, random: () => number): number {
-  const left: Client[] = [...member.clients];
+  const left: Client[] = [...member.connections.clients];
   const count = Math.floor((left.length * percentage) / 100);
   for (let done = 0; done < count; done++) {
     const at = Math.floor(random() * left.length);

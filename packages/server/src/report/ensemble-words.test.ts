@@ -98,7 +98,7 @@ describe("isro (specification §2.6)", () => {
 describe("a member that is not fit", () => {
   it("says so, and why, to people and dashboards, and that its process is well to probes", async () => {
     const { cluster, leader, follower } = await ensemble();
-    cluster.member(leader).fitness.why = "its disk does not take writes in time";
+    cluster.member(leader).role.fitness.why = "its disk does not take writes in time";
     expect(ask(cluster, leader, "ruok")).toBe("imok");
     expect(ask(cluster, leader, "srvr")).toContain("\nMode: leader\nNot fit: its disk does not take writes in time\n");
     expect(mntr(cluster, leader).get("zk_fit")).toBe("0");
@@ -324,9 +324,9 @@ describe("dump (specification §10.6)", () => {
 /** Asks as the listener does, over a connection that has no session and is counted. */
 function ask(cluster: Cluster, sid: number, word: string): string {
   const member = cluster.member(sid);
-  const asker = member.accept(new ClusterTransport());
+  const asker = member.connections.accept(new ClusterTransport());
   const answer = answerWord(word, Buffer.alloc(0), asker, new Report(member, cluster.runtime));
-  member.closed(asker);
+  member.connections.closed(asker);
   return [...(answer ?? "")].join("");
 }
 

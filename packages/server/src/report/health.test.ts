@@ -18,13 +18,11 @@ function readiness(
   }: { missing?: number[]; absent?: number[]; forMs: number; leads?: boolean; belongs?: boolean; hasLed?: boolean },
 ): string | undefined {
   const core = { belongs, missing, configurations: [{ version: { epoch: 0, counter: 0 }, members: MEMBERS }] };
+  const servesFromMs = leads || hasLed ? 60_000 - forMs : Number.POSITIVE_INFINITY;
   const member = {
-    options: { ensemble: { sid: 3 } },
-    fitness: { why: undefined },
-    serving: leads,
-    nowMs: 60_000,
-    servesFromMs: leads || hasLed ? 60_000 - forMs : Number.POSITIVE_INFINITY,
-    leaderlessSinceMs: 60_000 - forMs,
+    base: { options: { ensemble: { sid: 3 } }, turn: { nowMs: 60_000 } },
+    role: { fitness: {}, serving: leads, servesFromMs, leaderlessSinceMs: 60_000 - forMs },
+    voteless: {},
     replication: { core, unmet: missing, isAbsent: (sid: number) => absent.includes(sid) },
   };
   return checksOf(member as unknown as Member, asker).find(({ ok }) => !ok)?.why;

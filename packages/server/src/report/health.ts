@@ -6,7 +6,6 @@
  */
 import { Membership } from "@rookery/consensus";
 import type { Member } from "../member/member.ts";
-import { whyNoVote } from "../member/state/voteless.ts";
 import { whyNoLeader } from "./no-leader.ts";
 
 /** One thing that must be true. `why` says what is wrong; it is not part of a longer sentence. */
@@ -28,9 +27,10 @@ const NAMES_MS = 35_000;
 const BEGINNING_MS = 10_000;
 
 export function checksOf(member: Member, asker: Asker = "clients"): readonly Check[] {
-  const { fitness, options, failure } = member;
+  const { options, failure } = member.base;
+  const { fitness } = member.role;
   const waits = asker === "members" && waitsForOthers(member);
-  const voteless = asker === "members" ? whyNoVote(member) : undefined;
+  const voteless = asker === "members" ? member.voteless.why : undefined;
   return [
     check("process", failure === undefined ? undefined : `the server has failed: ${failure.message}`),
     check("leader", waits ? undefined : (unserved(member) ?? unacquainted(member) ?? voteless)),
@@ -45,9 +45,9 @@ function check(name: string, why: string | undefined): Check {
 
 /** Why clients are not served; undefined while they are. */
 function unserved(member: Member): string | undefined {
-  if (member.serving) return undefined;
-  if (member.isStopping) return "the server is stopping";
-  if (member.isBehind) return "this server's data is behind the leader's";
+  if (member.role.serving) return undefined;
+  if (member.base.isStopping) return "the server is stopping";
+  if (member.role.isBehind) return "this server's data is behind the leader's";
   return whyNoLeader(member.replication.core);
 }
 
@@ -56,8 +56,8 @@ function unserved(member: Member): string | undefined {
  * elect another one with the rest. A server that was found and has gone does not count: it may be the next one of a roll, and can come
  * back only while the others are ready.
  */
-function unacquainted({ options, replication, nowMs, servesFromMs }: Member): string | undefined {
-  if (options.ensemble === undefined || nowMs - servesFromMs >= NAMES_MS) return undefined;
+function unacquainted({ base: { options, turn }, role, replication }: Member): string | undefined {
+  if (options.ensemble === undefined || turn.nowMs - role.servesFromMs >= NAMES_MS) return undefined;
   const { unmet, core } = replication;
   if (unmet.length === 0) return undefined;
   const isThere = (sid: number) => sid !== options.ensemble?.sid && !unmet.includes(sid);
@@ -66,13 +66,13 @@ function unacquainted({ options, replication, nowMs, servesFromMs }: Member): st
 }
 
 /** Whether there is no leader because the others are not started. A server that is there and cannot be reached is another matter. */
-function waitsForOthers(member: Member): boolean {
-  const { serving, isStopping, isBehind, replication, nowMs, servesFromMs, leaderlessSinceMs } = member;
+function waitsForOthers({ base: { isStopping, turn }, role, replication }: Member): boolean {
+  const { serving, isBehind, servesFromMs, leaderlessSinceMs } = role;
   const { missing, belongs } = replication.core;
   if (serving || isStopping || isBehind) return false;
   // It has lost its quorum. Where the names of ready servers alone are known, the others must still find it.
-  if (nowMs - servesFromMs >= NAMES_MS) return true;
+  if (turn.nowMs - servesFromMs >= NAMES_MS) return true;
   if (missing.length === 0) return false;
-  if (nowMs - leaderlessSinceMs < (belongs ? NAMES_MS : BEGINNING_MS)) return false;
+  if (turn.nowMs - leaderlessSinceMs < (belongs ? NAMES_MS : BEGINNING_MS)) return false;
   return missing.every((sid) => replication.isAbsent(sid));
 }

@@ -34,10 +34,10 @@ export interface Quantiles {
 
 /** Everything that is measured, in the order in which `mntr` shows it. */
 export function* metrics(report: Report): Generator<Metric> {
-  const { stats } = report.member;
+  const { stats } = report.member.base;
   yield { name: "version", kind: "text", value: VERSION };
-  yield { name: "server_state", kind: "text", value: report.member.mode };
-  if (report.member.options.ensemble !== undefined)
+  yield { name: "server_state", kind: "text", value: report.member.role.mode };
+  if (report.member.base.options.ensemble !== undefined)
     yield { name: "peer_state", kind: "text", value: peerState(report) };
   for (const [name, value] of Object.entries(gauges(report)))
     yield DECIMAL.has(name) ? { name, kind: "gauge", value, decimal: true } : { name, kind: "gauge", value };
@@ -63,10 +63,10 @@ export function* metrics(report: Report): Generator<Metric> {
 
 /** Summaries with a key: the first name of a path, or the id of another server. Source: ZooKeeper 3.9, ServerMetrics. */
 function* summarySets({ member }: Report): Generator<Metric> {
-  const { reads, writes } = member.insight;
+  const { reads, writes } = member.base.insight;
   for (const [key, value] of reads) yield { name: "read_per_namespace", key, kind: "summary", value };
   for (const [key, value] of writes) yield { name: "write_per_namespace", key, kind: "summary", value };
-  for (const [sid, { ack, queueSize, queueTime }] of member.stats.followers) {
+  for (const [sid, { ack, queueSize, queueTime }] of member.base.stats.followers) {
     const key = `${sid}`;
     yield { name: "ack_latency", key, kind: "summary", value: ack, quantiles: ack };
     yield { name: "learner_handler_qp_size", key, kind: "summary", value: queueSize };
@@ -78,25 +78,25 @@ const DECIMAL: ReadonlySet<string> = new Set(["avg_latency", "connection_drop_pr
 
 function gauges(report: Report): Record<string, number> {
   const { member, host, runtime } = report;
-  const { stats, tree } = member;
+  const { stats, tree } = member.base;
   return {
     avg_latency: stats.latency.average,
     max_latency: Math.ceil(stats.latency.max),
     min_latency: Math.floor(stats.latency.min),
     packets_received: stats.packetsReceived,
     packets_sent: stats.packetsSent,
-    num_alive_connections: member.clients.size,
-    outstanding_requests: member.outstanding,
-    uptime: runtime.wallMs() - member.startedMs,
+    num_alive_connections: member.connections.clients.size,
+    outstanding_requests: member.connections.outstanding,
+    uptime: runtime.wallMs() - member.base.startedMs,
     znode_count: nodeCount(report),
     watch_count: tree.watches.count,
     ephemerals_count: tree.ephemeralCount,
     approximate_data_size: tree.dataBytes,
     global_sessions: tree.sessions.size,
-    local_sessions: member.localSessions,
+    local_sessions: member.sessions.localClock.size,
     open_file_descriptor_count: host.openFiles(),
     max_file_descriptor_count: host.maxFiles(),
-    connection_drop_probability: member.dropProbability,
+    connection_drop_probability: member.handshakes.throttle?.dropped ?? 0,
     last_client_response_size: stats.responseBytesLast,
     max_client_response_size: stats.responseBytesMax,
     min_client_response_size: stats.responseBytesMin,
@@ -104,17 +104,17 @@ function gauges(report: Report): Record<string, number> {
     auth_failed_count: stats.authFailures,
     ...withoutCertificate(report),
     // ZooKeeper does not have these.
-    serving: member.serving ? 1 : 0,
-    leads: member.leading === undefined ? 0 : 1,
-    fit: member.fitness.fit ? 1 : 0,
-    disk_low: member.space === "ok" ? 0 : 1,
+    serving: member.role.serving ? 1 : 0,
+    leads: member.role.leading === undefined ? 0 : 1,
+    fit: member.role.fitness.fit ? 1 : 0,
+    disk_low: member.base.engine.space === "ok" ? 0 : 1,
     format: member.formats.inUse,
     slow_flush_count: stats.slowFlushes,
-    behind_ms: Math.round(member.fitness.behindMs),
+    behind_ms: Math.round(member.role.fitness.behindMs),
     disks_replaced: stats.disksReplaced,
-    flushing_ms: Math.round(member.fitness.flushingMs),
+    flushing_ms: Math.round(member.role.fitness.flushingMs),
     watch_memory_bytes: tree.watches.bytes,
-    ...roomOf(member.engine.sizes().freeBytes),
+    ...roomOf(member.base.engine.sizes().freeBytes),
   };
 }
 
@@ -122,8 +122,8 @@ function gauges(report: Report): Record<string, number> {
 function withoutCertificate({ member }: Report) {
   let remote = 0;
   let local = 0;
-  if (member.options.secureClientPort !== undefined || member.options.clientPortUnification) {
-    for (const { transport } of member.clients) {
+  if (member.base.options.secureClientPort !== undefined || member.base.options.clientPortUnification) {
+    for (const { transport } of member.connections.clients) {
       if (transport.identities !== undefined) continue;
       if (/^(127\.|::1$)/.test(transport.address)) local++;
       else remote++;
@@ -150,7 +150,7 @@ function ensembleGauges(report: Report): Record<string, number> {
   if (ensemble === undefined) return {};
   const isNamed = (each: number) => ensemble.members.some(({ sid }) => sid === each);
   const voters = ensemble.members.filter(({ role }) => role === "participant").length;
-  if (member.leading === undefined) return { quorum_size: voters };
+  if (member.role.leading === undefined) return { quorum_size: voters };
   const learners = [...member.replication.core.learners.values()].filter(({ active }) => active);
   const [last, min, max] = proposalSizes(report);
   const level = learners.filter(({ needsSnapshot }) => !needsSnapshot);
@@ -160,8 +160,8 @@ function ensembleGauges(report: Report): Record<string, number> {
     synced_followers: level.filter(({ voter }) => voter).length,
     synced_non_voting_followers: level.filter(({ sid }) => !isNamed(sid)).length,
     synced_observers: level.filter(({ sid, voter }) => !voter && isNamed(sid)).length,
-    pending_syncs: member.pendingSyncs,
-    leader_uptime: runtime.wallMs() - member.roleSinceMs,
+    pending_syncs: member.syncs.pending,
+    leader_uptime: runtime.wallMs() - member.role.sinceMs,
     last_proposal_size: last,
     max_proposal_size: max,
     min_proposal_size: min,
@@ -171,7 +171,7 @@ function ensembleGauges(report: Report): Record<string, number> {
 /** Sums over the quotas below each top-level znode. Source: ZooKeeper 3.9, QuotaMetricsUtils. */
 function* quotaGauges({ member }: Report): Generator<Metric> {
   const sums = new Map<string, Map<string, number>>();
-  for (const { path, countMax, bytesMax, count, bytes } of member.tree.quotas.report()) {
+  for (const { path, countMax, bytesMax, count, bytes } of member.base.tree.quotas.report()) {
     const namespace = path.split("/", 2)[1] as string;
     const gauges = { count_limit: countMax, bytes_limit: bytesMax, count_usage: count, bytes_usage: bytes };
     for (const [gauge, value] of Object.entries(gauges)) {
@@ -238,7 +238,7 @@ function* operationCounters(stats: Stats): Iterable<readonly [string, number]> {
 }
 
 function summaries({ member, tellsStart }: Report): Partial<Record<(typeof SUMMARIES)[number], Counted>> {
-  const { stats, tree, engine } = member;
+  const { stats, tree, engine } = member.base;
   const { created, deleted, changed, children } = tree.watches.fired;
   return {
     // A state commit corresponds to a snapshot in ZooKeeper: after it, the log before it is no longer needed.

@@ -5,14 +5,14 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { digestId, ipMatches, Permission } from "@rookery/protocol/client";
 import { authenticate } from "@rookery/tree";
-import type { Member } from "../member/member.ts";
+import type { Base } from "../member/base/base.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";
 
 /** `unknown`: the credentials prove nothing. `denied`: the caller may not do everything at the root. */
 export type Permit = "granted" | "unknown" | "denied";
 
 export function permitOf(
-  { options, tree }: Member,
+  { options, tree }: Base,
   scheme: string,
   credentials: string,
   address: string,

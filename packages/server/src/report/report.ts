@@ -24,20 +24,20 @@ export class Report {
     this.member = member;
     this.runtime = runtime;
     this.host = host;
-    this.clientPort = member.options.clientPort;
+    this.clientPort = member.base.options.clientPort;
   }
 
   /** The four-letter word `srst`. */
   resetStatistics(): void {
     this.tellsStart = false;
-    this.member.stats.reset();
-    this.member.insight.reset();
-    this.member.tree.watches.resetCounters();
+    this.member.base.stats.reset();
+    this.member.base.insight.reset();
+    this.member.base.tree.watches.resetCounters();
   }
 
   /** The four-letter word `crst`. */
   resetConnections(): void {
-    for (const client of this.member.clients) client.resetCounters();
+    for (const client of this.member.connections.clients) client.resetCounters();
   }
 
   /** The difference between wall time and monotonic time, as of now. */

@@ -35,11 +35,17 @@ function* joined(...parts: readonly Lines[]): Generator<string> {
 
 /** A server that leads or stands alone knows when each session expires. Other servers know only which sessions there are. */
 function sessions(member: Member, wallOffsetMs: number): readonly Lines[] {
-  const { ensemble } = member.options;
-  if (ensemble === undefined) return [["Session "], sessionSets(member.clock, wallOffsetMs)];
-  const local = ensemble.localSessions ? [["Local Session "], sessionSets(member.localClock, wallOffsetMs)] : [];
-  if (member.leading === undefined) return [...local, globalSessions([...member.tree.sessions.values()])];
-  return [...local, [ensemble.localSessions ? "Global Session " : "Session "], sessionSets(member.clock, wallOffsetMs)];
+  const { ensemble } = member.base.options;
+  if (ensemble === undefined) return [["Session "], sessionSets(member.sessions.clock, wallOffsetMs)];
+  const local = ensemble.localSessions
+    ? [["Local Session "], sessionSets(member.sessions.localClock, wallOffsetMs)]
+    : [];
+  if (member.role.leading === undefined) return [...local, globalSessions([...member.base.tree.sessions.values()])];
+  return [
+    ...local,
+    [ensemble.localSessions ? "Global Session " : "Session "],
+    sessionSets(member.sessions.clock, wallOffsetMs),
+  ];
 }
 
 function* globalSessions(all: readonly TreeSession[]): Generator<string> {
@@ -52,12 +58,12 @@ function hexId(id: bigint): string {
   return `0x${BigInt.asUintN(64, id).toString(16)}`;
 }
 
-function sessionSets(clock: Member["clock"], wallOffsetMs: number): Lines {
+function sessionSets(clock: Member["sessions"]["clock"], wallOffsetMs: number): Lines {
   const sets = [...clock.sets()].map(([dueMs, due]) => [dueMs + wallOffsetMs, due] as const);
   return expirySets(sets, ({ high, low }) => `0x${hex64(high, low)}`);
 }
 
-function ephemerals({ tree }: Member): Lines {
+function ephemerals({ base: { tree } }: Member): Lines {
   return pathsByOwner([...tree.sessions.values()].filter((session) => session.ephemerals.size > 0));
 }
 
@@ -72,7 +78,7 @@ function* pathsByOwner(owners: readonly TreeSession[]): Generator<string> {
 /** A connection is closed when its session expires. Without a session, it is closed after `sessionlessTimeoutMs`. */
 function connectionSets(member: Member, wallOffsetMs: number): Lines {
   const sets = new Map<number, Client[]>();
-  for (const client of member.clients) {
+  for (const client of member.connections.clients) {
     const untilMs = endMs(member, client, wallOffsetMs);
     const set = sets.get(untilMs);
     if (set === undefined) sets.set(untilMs, [client]);
@@ -83,8 +89,10 @@ function connectionSets(member: Member, wallOffsetMs: number): Lines {
   });
 }
 
-function endMs({ clock, options }: Member, { session, openedMs }: Client, wallOffsetMs: number): number {
-  return session === undefined ? openedMs + options.sessionlessTimeoutMs : clock.dueOf(session) + wallOffsetMs;
+function endMs({ sessions, base }: Member, { session, openedMs }: Client, wallOffsetMs: number): number {
+  return session === undefined
+    ? openedMs + base.options.sessionlessTimeoutMs
+    : sessions.clock.dueOf(session) + wallOffsetMs;
 }
 
 /** @param sets - What expires, by the wall clock's time at which it does. */

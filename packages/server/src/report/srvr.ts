@@ -15,21 +15,21 @@ export function stat(report: Report, asker: Client): string {
 
 function serverLines(report: Report): string {
   const { member } = report;
-  const { stats, tree } = member;
+  const { stats, tree } = member.base;
   const { min, average, max } = stats.latency;
   return [
     // The values were measured with fractions. The least is rounded down and the most is rounded up, so that the average lies between them.
     `Latency min/avg/max: ${Math.floor(min)}/${javaAverage(average)}/${Math.ceil(max)}`,
     `Received: ${stats.packetsReceived}`,
     `Sent: ${stats.packetsSent}`,
-    `Connections: ${member.clients.size}`,
-    `Outstanding: ${member.outstanding}`,
+    `Connections: ${member.connections.clients.size}`,
+    `Outstanding: ${member.connections.outstanding}`,
     `Zxid: 0x${hex64(tree.applied.epoch, tree.applied.counter)}`,
-    `Mode: ${member.mode}`,
-    ...(member.fitness.why === undefined ? [] : [`Not fit: ${member.fitness.why}`]),
+    `Mode: ${member.role.mode}`,
+    ...(member.role.fitness.why === undefined ? [] : [`Not fit: ${member.role.fitness.why}`]),
     ...formatLine(report),
     `Node count: ${nodeCount(report)}`,
-    ...(member.mode === "leader" ? [`Proposal sizes last/min/max: ${proposalSizes(report).join("/")}`] : []),
+    ...(member.role.mode === "leader" ? [`Proposal sizes last/min/max: ${proposalSizes(report).join("/")}`] : []),
     "",
   ].join("\n");
 }
@@ -42,16 +42,16 @@ function formatLine({ member }: Report): string[] {
 }
 
 function readOnlyLine({ member }: Report): string {
-  return member.readOnly ? "READ-ONLY mode; serving only read-only clients\n" : "";
+  return member.role.isReadOnly ? "READ-ONLY mode; serving only read-only clients\n" : "";
 }
 
 /** The lengths of the transactions proposed here, in bytes: the last, the shortest and the longest. They are −1 before the first. */
 export function proposalSizes({ member }: Report): readonly [number, number, number] {
-  const { proposalBytes, proposalBytesLast } = member.stats;
+  const { proposalBytes, proposalBytesLast } = member.base.stats;
   return proposalBytes.count === 0 ? [-1, -1, -1] : [proposalBytesLast, proposalBytes.min, proposalBytes.max];
 }
 
 /** ZooKeeper counts the root twice, under "" and "/". */
 export function nodeCount({ member }: Report): number {
-  return member.tree.nodeCount + 1;
+  return member.base.tree.nodeCount + 1;
 }

@@ -9,7 +9,7 @@ import type { Report } from "./report.ts";
 import { hex64 } from "./text.ts";
 
 export function wchs({ member }: Report): string {
-  const { watchers, paths, total } = member.tree.watches.summary();
+  const { watchers, paths, total } = member.base.tree.watches.summary();
   return `${watchers} connections watching ${paths} paths\nTotal watches:${total}\n`;
 }
 
@@ -17,7 +17,7 @@ export function wchc({ member }: Report): Text {
   return inPieces(pathsByClient(member));
 }
 
-function* pathsByClient({ clients, tree }: Member): Generator<string> {
+function* pathsByClient({ connections: { clients }, base: { tree } }: Member): Generator<string> {
   for (const client of clients) {
     let isFirst = true;
     for (const path of tree.watches.eachDataPathOf(client)) {
@@ -33,7 +33,7 @@ export function wchp({ member }: Report): Text {
   return inPieces(clientsByPath(member));
 }
 
-function* clientsByPath({ tree }: Member): Generator<string> {
+function* clientsByPath({ base: { tree } }: Member): Generator<string> {
   for (const [path, watchers] of tree.watches.dataWatches()) {
     yield `${path}\n`;
     for (const watcher of watchers) yield `\t${sessionOf(watcher)}\n`;

@@ -24,7 +24,7 @@ type Answers = Readonly<Record<FourLetterWord, Answer>>;
 const ALWAYS = {
   // Probes restart a server that says anything else. `mntr` and `srvr` show whether it is fit.
   ruok: () => "imok",
-  isro: ({ member }) => (member.readOnly ? "ro" : member.serving ? "rw" : "null"),
+  isro: ({ member }) => (member.role.isReadOnly ? "ro" : member.role.serving ? "rw" : "null"),
   envi,
   gtmk: ({ traceMask }) => traceMask.toString(),
   stmk(report, _asker, argument) {
@@ -33,7 +33,7 @@ const ALWAYS = {
   },
   // ZooKeeper has no such word. `rookery status` says with it why clients are not served.
   well: ({ member }) => `${checksOf(member).find(({ ok }) => !ok)?.why ?? "yes"}\n`,
-  hash: ({ member }) => (member.serving ? hash(member.tree.digestLog) : NOT_SERVING),
+  hash: ({ member }) => (member.role.serving ? hash(member.base.tree.digestLog) : NOT_SERVING),
 } satisfies Partial<Answers>;
 
 /** If a word has no answer here or above, this does not compile. */
@@ -80,7 +80,7 @@ export function wordArgumentBytes(word: string, options: ServerOptions): number 
 
 /** Returns the answer, or undefined if there is none. The caller is still among the member's clients and is counted there. */
 export function answerWord(word: string, argument: Buffer, asker: Client, report: Report): Text | undefined {
-  const { stats } = report.member;
+  const { stats } = report.member.base;
   asker.received++;
   stats.packetsReceived++;
   stats.bytesReceived += 4;
@@ -95,10 +95,10 @@ export function answerWord(word: string, argument: Buffer, asker: Client, report
 
 function answer(word: string, argument: Buffer, asker: Client, report: Report): Text {
   const { member } = report;
-  if (!isAllowed(word, member.options)) return `${word} is not executed because it is not in the whitelist.\n`;
+  if (!isAllowed(word, member.base.options)) return `${word} is not executed because it is not in the whitelist.\n`;
   const always = (ALWAYS as Readonly<Record<string, Answer>>)[word];
   if (always !== undefined) return always(report, asker, argument);
-  if (!member.serving) return `${NOT_SERVING}\n`;
+  if (!member.role.serving) return `${NOT_SERVING}\n`;
   return (WHILE_SERVING as Readonly<Record<string, Answer>>)[word]?.(report, asker, argument) ?? "";
 }
 

@@ -3,17 +3,15 @@
 import { parseKerberosName } from "@rookery/credentials/internal";
 import type { AclScheme } from "@rookery/tree";
 import type { ServerOptions } from "../options.ts";
+import type { Refusals } from "../refusals.ts";
 import { X509_SCHEME } from "../secure/x509-scheme.ts";
 import type { AuthenticationProvider } from "./provider.ts";
 
 /** How long a provider may take while requests wait, in milliseconds. A provider that takes longer is reported. */
 const SLOW_MS = 10;
 
-/** @param onFault - Called when a provider throws or is slow. */
-export function aclSchemes(
-  options: ServerOptions,
-  onFault: (scheme: string, reason: string) => void = () => {},
-): ReadonlyMap<string, AclScheme> {
+/** @param refusals - Told when a provider throws or is slow. */
+export function aclSchemes(options: ServerOptions, refusals: Refusals): ReadonlyMap<string, AclScheme> {
   const { sasl, authenticationProviders = [], secureClientPort, clientPortUnification } = options;
   const schemes = new Map<string, AclScheme>();
   if (secureClientPort !== undefined || clientPortUnification === true) schemes.set("x509", X509_SCHEME);
@@ -21,9 +19,13 @@ export function aclSchemes(
   for (const provider of authenticationProviders)
     schemes.set(
       provider.scheme,
-      schemeOf(provider, (reason) => onFault(provider.scheme, reason)),
+      schemeOf(provider, (reason) => tellOfProvider(refusals, provider.scheme, reason)),
     );
   return schemes;
+}
+
+export function tellOfProvider(refusals: Refusals, scheme: string, reason: string): void {
+  refusals.tell(`authProvider ${scheme}`, { scheme, reason }, "an authentication provider has failed");
 }
 
 /** Source: ZooKeeper 3.9, SASLAuthenticationProvider. */

@@ -153,7 +153,7 @@ export class Checker {
   }
 
   /** All states at one index have the same digest. */
-  onState(sid: number, { tree }: Member): void {
+  onState(sid: number, { base: { tree } }: Member): void {
     const { index } = tree.applied;
     const known = this.log[index];
     const { digest } = tree;
@@ -362,7 +362,7 @@ export class Checker {
   // ── The end ────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Compares the whole tree of a member that has applied everything with the model. */
-  compareTree(sid: number, { tree }: Member): void {
+  compareTree(sid: number, { base: { tree } }: Member): void {
     if (tree.applied.index !== this.lastIndex)
       throw new Violation("L2", `${sid} is at ${tree.applied.index} of ${this.lastIndex}`);
     for (const [path, node] of this.model.paths()) {

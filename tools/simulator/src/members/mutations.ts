@@ -32,11 +32,7 @@ export const MEMBERS_MUTATIONS: readonly MembersHunt[] = [
     from: 1,
     seeds: 10,
     edits: [
-      edit(
-        "state-commits",
-        "    this.host.endTurn();\n    this.host.replication.resume();",
-        "    this.host.endTurn();",
-      ),
+      edit("state-commits", "    this.base.turn.end();\n    this.replication.resume();", "    this.base.turn.end();"),
     ],
   },
   {

@@ -77,7 +77,7 @@ export class Process {
 
   /** The member, if it accepts connections of clients. */
   get serving(): Member | undefined {
-    return this.state === "up" && this.member?.failure === undefined ? this.member : undefined;
+    return this.state === "up" && this.member?.base.failure === undefined ? this.member : undefined;
   }
 
   get storageFailed(): boolean {
@@ -118,7 +118,7 @@ export class Process {
         this.member = member;
         this.state = "up";
         member.onFailed = (error) => host.onFailed(this, error);
-        if (member.failure !== undefined) host.onFailed(this, member.failure);
+        if (member.base.failure !== undefined) host.onFailed(this, member.base.failure);
         else host.onOpened(this, member);
       },
       (error: Error) => {

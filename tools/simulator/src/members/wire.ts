@@ -121,7 +121,7 @@ export class Wire implements Transport {
       return;
     }
     this.member = member;
-    this.client = member.accept(this);
+    this.client = member.connections.accept(this);
   }
 
   private arrived(frame: Buffer): void {
@@ -129,9 +129,9 @@ export class Wire implements Transport {
     if (member === undefined || this.memberClosed) return;
     this.held.push(frame);
     if (this.blocked) return;
-    member.beginTurn();
+    member.base.turn.begin();
     this.feed();
-    member.endTurn();
+    member.base.turn.end();
   }
 
   private feed(): void {
@@ -142,13 +142,13 @@ export class Wire implements Transport {
       const frame = held.shift() as Buffer;
       // The member may call `resume` while it handles the frame. That must count.
       this.blocked = false;
-      if (!member.receive(client, frame, 0, frame.length)) this.blocked = true;
+      if (!member.requests.receive(client, frame, 0, frame.length)) this.blocked = true;
     }
     this.feeding = false;
   }
 
   private lost(): void {
-    if (this.client !== undefined && this.member !== undefined) this.member.closed(this.client);
+    if (this.client !== undefined && this.member !== undefined) this.member.connections.closed(this.client);
     this.memberClosed = true;
   }
 

@@ -265,9 +265,9 @@ class World implements Host {
     const { checker } = this;
     const { replication } = member;
     checker.onState(sid, member);
-    const apply = member.apply.bind(member);
-    member.apply = (entry) => {
-      checker.onApply(sid, member.tree.applied.index, entry);
+    const apply = member.applying.apply.bind(member.applying);
+    member.applying.apply = (entry) => {
+      checker.onApply(sid, member.base.tree.applied.index, entry);
       this.hash.add(sid, entry.index, entry.epoch, entry.counter);
       apply(entry);
       checker.onState(sid, member);
@@ -284,8 +284,8 @@ class World implements Host {
       if (position !== undefined) checker.onProposed(sid, payload, position);
       return position;
     };
-    const onRole = member.onRole.bind(member);
-    member.onRole = (role) => {
+    const onRole = member.roleChanges.onRole.bind(member.roleChanges);
+    member.roleChanges.onRole = (role) => {
       if (process.lacking && role.canServe && sid <= this.plan.voters)
         throw new Violation("I15", `${sid} takes part, and its disk is ${process.damaged}`);
       onRole(role);
@@ -328,7 +328,9 @@ class World implements Host {
   }
 
   private leader(): Process | undefined {
-    return this.processes.find(({ serving }) => serving?.leading !== undefined && serving.replication.role.canPropose);
+    return this.processes.find(
+      ({ serving }) => serving?.role.leading !== undefined && serving.replication.role.canPropose,
+    );
   }
 
   // ── The run ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -352,7 +354,7 @@ class World implements Host {
     this.after(1 + this.chance.around(this.plan.commitMs * 1000), () => {
       const { life } = process;
       this.inProcess(process.sid, this.now, () => {
-        process.serving?.commitNow().catch((error: unknown) => {
+        process.serving?.commits.commitNow().catch((error: unknown) => {
           if (process.life === life && !process.storageFailed) this.fail(asViolation(error));
         });
       });
@@ -514,7 +516,7 @@ class World implements Host {
 
   /** The present members, if those of their disks that are whole are a quorum without this one. Undefined otherwise. */
   private canSpare(victim: Process): readonly number[] | undefined {
-    const leaders = this.processes.filter(({ serving }) => serving?.leading !== undefined);
+    const leaders = this.processes.filter(({ serving }) => serving?.role.leading !== undefined);
     const cores = leaders.flatMap(({ serving }) => (serving === undefined ? [] : [serving.replication.core]));
     const newest = cores.sort((a, b) => b.last.epoch - a.last.epoch)[0];
     if (newest?.role.canPropose !== true) return undefined;
@@ -528,7 +530,7 @@ class World implements Host {
     const { sid } = victim;
     const versions = victim.serving?.replication.core.configurations.map(({ version }) => version.epoch) ?? [0];
     // Before a client has changed the members, the program refuses this. From then on the lines count no more.
-    if (versions.includes(0) || victim.serving?.serving !== true) return;
+    if (versions.includes(0) || victim.serving?.role.serving !== true) return;
     const own = this.optionsOf(sid);
     victim.crash("is killed, and started with lines for itself alone");
     this.options.set(sid, this.optionsWith(sid, [sid]));
@@ -562,7 +564,7 @@ class World implements Host {
   private isWitnessed(): boolean {
     const leader = this.leader();
     return this.processes.slice(0, this.plan.voters).every(({ damaged, serving }) => {
-      return damaged !== "" || (serving?.serving === true && serving.replication.role.leader === leader?.sid);
+      return damaged !== "" || (serving?.role.serving === true && serving.replication.role.leader === leader?.sid);
     });
   }
 
@@ -679,7 +681,7 @@ class World implements Host {
         this.until(
           "L2: all serve",
           limitUs + 3_000_000,
-          () => this.intact().every(({ serving }) => serving?.serving === true) && this.isSettled(),
+          () => this.intact().every(({ serving }) => serving?.role.serving === true) && this.isSettled(),
           () => this.probe(),
         ),
     );
@@ -715,7 +717,7 @@ class World implements Host {
   private keepStill(sid: number | undefined): void {
     const untilUs = this.now + Math.max(1_000_000, 3000 * this.plan.electionMs);
     const look = (): void => {
-      const leads = this.processes.filter(({ serving }) => serving?.leading !== undefined);
+      const leads = this.processes.filter(({ serving }) => serving?.role.leading !== undefined);
       if (sid !== undefined && !leads.some((process) => process.sid === sid)) {
         this.fail(new Violation("L4", `${sid} led, and does no more with nothing wrong; ${this.roles()}`));
         return;
@@ -769,10 +771,10 @@ class World implements Host {
     this.until(
       "L2: all have applied everything",
       2_000_000,
-      () => this.intact().every(({ serving }) => serving?.tree.applied.index === checker.lastIndex),
+      () => this.intact().every(({ serving }) => serving?.base.tree.applied.index === checker.lastIndex),
       () => {
         for (const { serving } of this.intact())
-          serving?.commitNow().catch((error: unknown) => this.fail(asViolation(error)));
+          serving?.commits.commitNow().catch((error: unknown) => this.fail(asViolation(error)));
         this.dirty = true;
         this.until(
           // Later entries, such as the start of an epoch that is opened in place, are written within five seconds of their own.
@@ -837,7 +839,7 @@ class World implements Host {
       .map(({ sid, state, damaged, member, refused }) => {
         if (member === undefined) return `${sid} ${refused ?? state} ${damaged}`;
         const { role, core } = member.replication;
-        const { index } = member.tree.applied;
+        const { index } = member.base.tree.applied;
         return `${sid}${damaged} ${role.role}/${role.phase} of ${role.leader} epoch ${role.epoch} at ${index}/${core.commit}/${core.last.index}`;
       })
       .join("; ");

@@ -3,7 +3,9 @@ import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { ask, frame, type HandTransport, type Rig, rig } from "../../../test/harness.ts";
-import { LongWork, type LongWorkHost } from "./long-work.ts";
+import { LongWork } from "./long-work.ts";
+import type { Runtime } from "./ports.ts";
+import { Turn } from "./turn.ts";
 
 const EPHEMERAL = 1;
 const many = Array.from({ length: 300 }, (_, n) => n);
@@ -140,7 +142,7 @@ describe("long work", () => {
     expect(lines.filter((line) => line === "event 1 /absent7")).toHaveLength(1);
     expect(lines.findIndex((line) => line.startsWith("1: "))).toBeGreaterThanOrEqual(many.length - 1);
     expect(lines.at(-1)).toMatch(/^2: .*err 0/);
-    expect(made.member.tree.watches.count).toBe(many.length - 1);
+    expect(made.member.base.tree.watches.count).toBe(many.length - 1);
     expect(made.failures).toEqual([]);
   });
 
@@ -169,11 +171,11 @@ describe("long work", () => {
     made.send(leaver, ...many.map((n) => ask.exists(n, `/a${n}`, true)));
     made.send(other, ask.exists(1, "/a299", true));
     for (const client of [other, writer]) client.take();
-    made.member.closed(leaver.client);
+    made.member.connections.closed(leaver.client);
     made.send(writer, ask.create(1, "/a299"));
     await made.runtime.settle();
     expect(other.take()).toEqual(["event 1 /a299"]);
-    expect(made.member.tree.watches.count).toBe(0);
+    expect(made.member.base.tree.watches.count).toBe(0);
   });
 
   it("counts a subtree over many turns", async () => {
@@ -198,14 +200,14 @@ describe("a turn of long work", () => {
     const turns: (() => void)[] = [];
     let nowMs = 0;
     let steps = 0;
-    const runtime: LongWorkHost["runtime"] = {
+    const runtime: Runtime = {
       wallMs: () => nowMs,
       monotonicMs: () => nowMs,
       defer: (task) => turns.push(task),
       after: () => ({ stop() {} }),
       every: () => ({ stop() {} }),
     };
-    const work = new LongWork({ runtime, beginTurn() {}, endTurn() {}, fail() {} });
+    const work = new LongWork(new Turn(runtime), () => {});
     function* walk(): Generator<undefined, void> {
       for (; steps < 100; steps++) {
         nowMs += stepMs;

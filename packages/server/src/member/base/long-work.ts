@@ -3,15 +3,7 @@
  * everything else has its turn in between. **Invariant**: while a transaction is being applied, no other long work goes on.
  */
 import { Fifo } from "@rookery/protocol/internal";
-import type { Runtime } from "./ports.ts";
-
-/** What long work needs of its member. */
-export interface LongWorkHost {
-  readonly runtime: Runtime;
-  beginTurn(): void;
-  endTurn(): void;
-  fail(error: Error): void;
-}
+import { BUDGET, type Turn } from "./turn.ts";
 
 /** The tasks of a lane are done one after another. The lane `apply` goes before the others, which take turns. */
 export type Lane = "apply" | "keep" | "read";
@@ -24,15 +16,10 @@ interface Task {
   readonly lost: (error: Error) => void;
 }
 
-/**
- * How long a lane may take in a turn, in milliseconds, and how many steps at most. The second limit is for a clock that stands still during
- * a turn, as a simulator's does.
- */
-const SLICE_MS = 5;
+/** How many steps a lane may take in a turn. This limit is for a clock that stands still during a turn, as a simulator's does. */
 const SLICE_STEPS = 16;
 
 export class LongWork {
-  private readonly host: LongWorkHost;
   private readonly lanes: { readonly [lane in Lane]: Fifo<Task> } = {
     apply: new Fifo(),
     keep: new Fifo(),
@@ -41,9 +28,10 @@ export class LongWork {
   private isDue = false;
   private stopped = false;
 
-  constructor(host: LongWorkHost) {
-    this.host = host;
-  }
+  constructor(
+    private readonly turn: Turn,
+    private readonly fail: (error: Error) => void,
+  ) {}
 
   /**
    * Takes the steps, beginning in the next turn.
@@ -101,29 +89,26 @@ export class LongWork {
   private schedule(): void {
     if (this.isDue) return;
     this.isDue = true;
-    this.host.runtime.defer(this.onTurn);
+    this.turn.runNext(this.onTurn);
   }
 
   private readonly onTurn = (): void => {
     this.isDue = false;
     if (this.stopped) return;
     const { apply, keep, read } = this.lanes;
-    this.host.beginTurn();
     if (apply.length > 0) {
       this.slice(apply, SLICE_STEPS);
     } else {
       this.slice(keep, SLICE_STEPS);
       this.slice(read, SLICE_STEPS);
     }
-    this.host.endTurn();
     if (apply.length + keep.length + read.length > 0) this.schedule();
   };
 
   private slice(lane: Fifo<Task>, stepsMax: number): void {
     const task = lane.peek();
     if (task === undefined) return;
-    const { runtime } = this.host;
-    const endMs = runtime.monotonicMs() + SLICE_MS;
+    const begunMs = this.turn.look();
     try {
       for (let left = stepsMax; left > 0; left--) {
         if (!task.isWanted()) {
@@ -137,11 +122,11 @@ export class LongWork {
           task.done(step.value as never);
           return;
         }
-        if (stepsMax === SLICE_STEPS && runtime.monotonicMs() >= endMs) return;
+        if (stepsMax === SLICE_STEPS && this.turn.isSpent(BUDGET.longWork, begunMs)) return;
       }
     } catch (error) {
       if (lane.peek() === task) lane.shift();
-      this.host.fail(error as Error);
+      this.fail(error as Error);
       task.lost(error as Error);
     }
   }

@@ -4,14 +4,15 @@ import { SaslError } from "@rookery/credentials";
 import type { SaslExchange } from "@rookery/credentials/internal";
 import { ErrorCode, JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import { addIdentities, authenticate, type Identity } from "@rookery/tree";
-import type { Logger } from "../../logger.ts";
-import { Refusals } from "../../refusals.ts";
+import { tellOfProvider } from "../../sasl/acl-schemes.ts";
 import { SaslLogin } from "../../sasl/login.ts";
 import type { AuthenticationProvider } from "../../sasl/provider.ts";
+import type { Base } from "../base/base.ts";
 import { isShortEnough } from "../base/identities.ts";
-import type { Runtime, Timer } from "../base/ports.ts";
+import type { Timer } from "../base/ports.ts";
 import type { Client } from "./client.ts";
-import type { Replies, RepliesHost } from "./replies.ts";
+import type { Connections } from "./connections.ts";
+import type { Replies } from "./replies.ts";
 
 /** How many characters of a name that a client made up are logged. */
 const NAME_LENGTH_SHOWN = 100;
@@ -21,35 +22,26 @@ const IDENTITIES_MAX = 256;
 const PROVIDER_MS_MAX = 5000;
 const PROVIDER_SHARE_OF_TIMEOUT = 0.5;
 
-export interface AuthenticationHost extends RepliesHost {
-  readonly runtime: Runtime;
-  readonly logger: Logger;
-  beginTurn(): void;
-  endTurn(): void;
-}
-
 export class Authentication {
-  private readonly host: AuthenticationHost;
-  private readonly replies: Replies;
-  private readonly refusals: Refusals;
   private readonly input = new JuteReader();
   private readonly login: SaslLogin | undefined;
   private readonly logins = new WeakMap<Client, SaslExchange>();
   private readonly providers: ReadonlyMap<string, AuthenticationProvider>;
 
   /** Throws `SaslSetupError` when the options ask for something that this server cannot offer. */
-  constructor(host: AuthenticationHost, replies: Replies) {
-    this.host = host;
-    this.replies = replies;
-    this.refusals = new Refusals(host.logger, host.runtime);
-    const { sasl, authenticationProviders = [] } = host.options;
-    this.login = sasl === undefined ? undefined : new SaslLogin(sasl, host.logger);
+  constructor(
+    private readonly base: Base,
+    private readonly connections: Connections,
+    private readonly replies: Replies,
+  ) {
+    const { sasl, authenticationProviders = [] } = base.options;
+    this.login = sasl === undefined ? undefined : new SaslLogin(sasl, base.logger);
     this.providers = new Map(authenticationProviders.map((provider) => [provider.scheme, provider]));
   }
 
   /** Whether the connection has authenticated as the operator demands. If not, the client is told so, and the connection is closed. */
   maySpeak(client: Client, xid: number): boolean {
-    const schemes = this.host.options.enforceAuthSchemes;
+    const schemes = this.base.options.enforceAuthSchemes;
     if (schemes === undefined || client.identities.some(({ scheme }) => schemes.includes(scheme))) return true;
     this.replies.answerLater(client, xid, 0, ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH, "zero", true);
     return false;
@@ -68,14 +60,14 @@ export class Authentication {
       const scheme = input.string();
       const credentials = input.buffer();
       const provider = this.providers.get(scheme ?? "");
-      if (scheme === "ensemble" && this.host.options.ensembleNames !== undefined) {
-        return this.ensemble(client, xid, credentials ?? Buffer.alloc(0), this.host.options.ensembleNames);
+      if (scheme === "ensemble" && this.base.options.ensembleNames !== undefined) {
+        return this.ensemble(client, xid, credentials ?? Buffer.alloc(0), this.base.options.ensembleNames);
       }
       if (provider !== undefined) return this.askProvider(client, xid, provider, credentials ?? Buffer.alloc(0));
-      added = authenticate(scheme, credentials, client.transport.address, this.host.options);
+      added = authenticate(scheme, credentials, client.transport.address, this.base.options);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.host.connections.drop(client, "undecodable auth");
+      this.connections.drop(client, "undecodable auth");
       return false;
     }
     return this.answer(client, xid, added);
@@ -87,13 +79,13 @@ export class Authentication {
    */
   private ensemble(client: Client, xid: number, meant: Uint8Array, names: readonly string[]): boolean {
     const name = Buffer.from(meant).toString("utf8");
-    const { stats } = this.host;
+    const { stats } = this.base;
     if (name !== "" && names.length > 0 && !names.includes(name)) {
       stats.ensembleAuthFailures++;
       const { address } = client.transport;
       const fields = { address, meant: name.slice(0, NAME_LENGTH_SHOWN), names };
-      this.refusals.tell("ensembleAuthName", fields, "a client means another ensemble: its connection was closed");
-      this.host.connections.drop(client, "the client means another ensemble");
+      this.base.refusals.tell("ensembleAuthName", fields, "a client means another ensemble: its connection was closed");
+      this.connections.drop(client, "the client means another ensemble");
       return false;
     }
     if (name === "" || names.length === 0) stats.ensembleAuthSkips++;
@@ -104,12 +96,12 @@ export class Authentication {
   /** @param added - Undefined if the client has proved nothing. The client is then told so, and the connection is closed. */
   private answer(client: Client, xid: number, added: readonly Identity[] | undefined): boolean {
     if (added === undefined || !this.add(client, added)) {
-      this.host.stats.authFailures++;
+      this.base.stats.authFailures++;
       this.replies.answerLater(client, xid, OpCode.auth, ErrorCode.AUTHFAILED, "zero", true);
       return false;
     }
     this.replies.answerLater(client, xid, OpCode.auth, ErrorCode.OK, "zero", false);
-    return this.host.connections.hasRoom(client);
+    return this.connections.hasRoom(client);
   }
 
   private add(client: Client, added: readonly Identity[]): boolean {
@@ -147,7 +139,6 @@ export class Authentication {
     said: Promise<string | undefined>,
     credentials: Buffer,
   ): void {
-    const { host } = this;
     const patienceMs = Math.min(PROVIDER_MS_MAX, (client.session?.timeoutMs ?? 0) * PROVIDER_SHARE_OF_TIMEOUT);
     let timer: Timer | undefined;
     const settle = (id: string | undefined) => {
@@ -155,12 +146,12 @@ export class Authentication {
       timer.stop();
       timer = undefined;
       if (client.state !== "open") return;
-      host.beginTurn();
-      if (client.session !== undefined) client.session.heardMs = host.nowMs;
+      this.base.turn.begin();
+      if (client.session !== undefined) client.session.heardMs = this.base.turn.nowMs;
       if (this.answer(client, xid, identityOf(scheme, id))) client.transport.resume();
-      host.endTurn();
+      this.base.turn.end();
     };
-    timer = host.runtime.after(patienceMs, () => {
+    timer = this.base.runtime.after(patienceMs, () => {
       this.providerFailed(scheme, new Error(`no answer within ${patienceMs} ms`), credentials);
       settle(undefined);
     });
@@ -175,11 +166,7 @@ export class Authentication {
     const text = error instanceof Error ? error.message : String(error);
     const secret = credentials.toString("utf8");
     const reason = secret === "" ? text : text.replaceAll(secret, "(hidden)");
-    this.tellOfProvider(scheme, reason);
-  }
-
-  tellOfProvider(scheme: string, reason: string): void {
-    this.refusals.tell(`authProvider ${scheme}`, { scheme, reason }, "an authentication provider has failed");
+    tellOfProvider(this.base.refusals, scheme, reason);
   }
 
   // ── SASL ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -198,7 +185,7 @@ export class Authentication {
       if (!(error instanceof ProtocolError)) throw error;
     }
     if (token === null) {
-      this.host.connections.drop(client, "undecodable SASL token");
+      this.connections.drop(client, "undecodable SASL token");
       return false;
     }
     let answer: Buffer | null = null;
@@ -214,8 +201,8 @@ export class Authentication {
     out.buffer(answer);
     out.endFrame(frame);
     client.wrote();
-    if (code === ErrorCode.OK) return this.host.connections.hasRoom(client);
-    this.host.connections.finish(client);
+    if (code === ErrorCode.OK) return this.connections.hasRoom(client);
+    this.connections.finish(client);
     return false;
   }
 
@@ -232,18 +219,18 @@ export class Authentication {
     const identities = login.identitiesOf(user);
     if (!this.add(client, identities)) throw new SaslError("too many identities, or too long ones");
     const [{ id } = { id: user }] = identities;
-    this.host.logger.debug({ address: client.transport.address, user: id }, "logged in by SASL");
+    this.base.logger.debug({ address: client.transport.address, user: id }, "logged in by SASL");
     return answer;
   }
 
   /** Returns the error code for the client, or OK if the client may go on without having logged in. */
   private refused(client: Client, reason: string): number {
-    const { options, stats, logger } = this.host;
+    const { options, stats, logger } = this.base;
     const { address } = client.transport;
     const isRequired = options.enforceAuthSchemes?.includes("sasl") ?? false;
     stats.authFailures++;
     logger.debug({ address, reason }, "a SASL login failed");
-    this.refusals.tell("sasl", { address, reason }, "a SASL login failed");
+    this.base.refusals.tell("sasl", { address, reason }, "a SASL login failed");
     if (this.login?.admitFailed === true && !isRequired) return ErrorCode.OK;
     return isRequired ? ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH : ErrorCode.AUTHFAILED;
   }

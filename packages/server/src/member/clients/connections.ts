@@ -2,18 +2,15 @@
  * The connections of clients, and when each client may send more. **Invariant**: a client whose frame was refused is in `stalled` until its
  * transport has been resumed. {@link Connections.unstall} must be called whenever something that held clients back has ended.
  */
-import type { Tree } from "@rookery/tree";
-import type { Logger } from "../../logger.ts";
-import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
-import type { Bounds } from "../base/bounds.ts";
-import type { LongWork } from "../base/long-work.ts";
-import type { Runtime, Transport } from "../base/ports.ts";
-import type { Stats } from "../base/stats.ts";
+import { DEFAULT_OPTIONS } from "../../options.ts";
+import type { Base } from "../base/base.ts";
+import type { Transport } from "../base/ports.ts";
+import { BUDGET } from "../base/turn.ts";
+import type { Replication } from "../state/replication.ts";
 import { Client, type ServerSession } from "./client.ts";
+import type { InFlight } from "./in-flight.ts";
 import { Unread, unreadOf } from "./unread.ts";
 
-/** How long a turn may take, in milliseconds. After that, each client may send one more request before the others have theirs. */
-const TURN_MS = 10;
 /** How many bytes of a reply in pieces a transport is given in one turn, however much it takes. */
 const PIECES_PER_TURN = 8 << 20;
 /** How many steps' worth of watches are forgotten in a turn. The watches of the next clients that leave are forgotten over several turns. */
@@ -21,36 +18,17 @@ const FORGOTTEN_AT_ONCE_STEPS = 10;
 /** How many connections are destroyed in one turn. Each takes the system some 30 µs. */
 const DESTROYED_AT_ONCE = 200;
 
-/** What connections need of their member. */
-export interface ConnectionsHost {
-  readonly options: ServerOptions;
-  readonly bounds: Bounds;
-  readonly runtime: Runtime;
-  readonly logger: Logger;
-  readonly stats: Stats;
-  readonly tree: Tree;
-  readonly longWork: LongWork;
-  /** When the turn began, by the monotonic clock. */
-  readonly nowMs: number;
-  beginTurn(): void;
-  endTurn(): void;
-  /** More requests are on their way through the log than this member wants. Clients with a request on its way must wait. */
-  crowded(): boolean;
-  /** More has changed than the state commits keep up with. Every client must wait. */
-  overfull(): boolean;
-  /** The connection that held this session has ended. */
-  sessionLeft(session: ServerSession): void;
-}
-
 export class Connections {
   readonly clients = new Set<Client>();
-  private readonly host: ConnectionsHost;
+  /** Sessions whose connection has ended. A follower sets this list, and empties it when it tells its leader whom it has heard. */
+  left: ServerSession[] | undefined = undefined;
   private readonly unflushed: Client[] = [];
   private stalled: Client[] = [];
   private unstallDeferred = false;
   /** `turnRequests` counts requests, so that the clock is read only now and then. `turnSpent` says that this turn's time is used up. */
   private turnRequests = 0;
   private turnSpent = false;
+  private budget = BUDGET.socket;
   /** Bytes of all clients' frames that wait. */
   private heldBytes = 0;
   private readonly unreadByAll: Unread;
@@ -59,13 +37,16 @@ export class Connections {
   /** How many watches were forgotten in this turn. */
   private forgotten = 0;
 
-  constructor(host: ConnectionsHost) {
-    this.host = host;
-    this.unreadByAll = new Unread(host);
+  constructor(
+    private readonly base: Base,
+    private readonly inFlight: InFlight,
+    private readonly replication: Replication,
+  ) {
+    this.unreadByAll = new Unread(base);
   }
 
   accept(transport: Transport): Client {
-    const { runtime, options, stats } = this.host;
+    const { runtime, options, stats } = this.base;
     const client = new Client(transport, runtime.wallMs(), runtime.monotonicMs(), options, stats, this.onOutput);
     this.clients.add(client);
     return client;
@@ -86,11 +67,11 @@ export class Connections {
     const { session } = client;
     if (session?.client !== client) return;
     session.client = undefined;
-    this.host.sessionLeft(session);
+    if (!session.local) this.left?.push(session);
   }
 
   private forgetWatches(client: Client): void {
-    const { longWork, bounds, tree } = this.host;
+    const { longWork, bounds, tree } = this.base;
     const count = tree.watches.countOf(client);
     if (count === 0) return;
     this.forgotten += count;
@@ -113,12 +94,12 @@ export class Connections {
   private destroyAll(clients: readonly Client[]): void {
     for (const { transport } of clients.slice(0, DESTROYED_AT_ONCE)) transport.destroy();
     const rest = clients.slice(DESTROYED_AT_ONCE);
-    if (rest.length > 0) this.host.runtime.defer(() => this.destroyAll(rest));
+    if (rest.length > 0) this.base.runtime.defer(() => this.destroyAll(rest));
   }
 
   private leave(client: Client, reason: string): void {
-    this.host.stats.connectionsDropped++;
-    this.host.logger.debug(
+    this.base.stats.connectionsDropped++;
+    this.base.logger.debug(
       { address: client.transport.address, session: client.session?.id.toString(16), reason },
       "connection closed",
     );
@@ -137,13 +118,6 @@ export class Connections {
 
   // ── Turns ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Begins the member's turn. Each client has its time again. */
-  beginTurn(): void {
-    this.turnSpent = false;
-    this.forgotten = 0;
-    this.clockMs = this.host.nowMs;
-  }
-
   /** Sends every reply written since the last turn. */
   endTurn(): void {
     const { unflushed } = this;
@@ -152,11 +126,13 @@ export class Connections {
     }
     unflushed.length = 0;
     this.turnSpent = false;
+    this.budget = BUDGET.socket;
+    this.forgotten = 0;
     // A flush that the kernel takes whole makes room for stalled clients, and so does the end of a long turn. No event tells of either, so
     // both are noticed here.
     if (!this.unstallDeferred && this.stalled.some((client) => client.state === "closed" || this.canTake(client))) {
       this.unstallDeferred = true;
-      this.host.runtime.defer(this.unstallInTurn);
+      this.base.runtime.defer(this.unstallInTurn);
     }
   }
 
@@ -175,7 +151,7 @@ export class Connections {
   hasRoomForPieces(bytes: number): boolean {
     let waiting = bytes;
     for (const { pieceBytes } of this.sending) waiting += pieceBytes;
-    return waiting <= (this.host.options.longReplyBytesMax ?? DEFAULT_OPTIONS.longReplyBytesMax);
+    return waiting <= (this.base.options.longReplyBytesMax ?? DEFAULT_OPTIONS.longReplyBytesMax);
   }
 
   /** Sends a reply that may be larger than what a client may leave unread. It goes out as fast as the client reads. */
@@ -190,7 +166,7 @@ export class Connections {
 
   private pump(client: Client): void {
     const { transport, pieces } = client;
-    const { outputBytesPause } = this.host.options;
+    const { outputBytesPause } = this.base.options;
     let given = 0;
     while (client.state !== "closed" && transport.pendingBytes() <= outputBytesPause && given < PIECES_PER_TURN) {
       const piece = pieces.shift();
@@ -205,11 +181,11 @@ export class Connections {
       return;
     }
     // When the kernel has taken everything at once, no event says so. The rest goes on in a later turn.
-    if (transport.pendingBytes() <= outputBytesPause) this.host.runtime.defer(() => this.drained(client));
+    if (transport.pendingBytes() <= outputBytesPause) this.base.runtime.defer(() => this.drained(client));
   }
 
   private readonly onOutput = (client: Client) => {
-    if (client.out.position > this.host.options.outputBytesPause) this.flush(client);
+    if (client.out.position > this.base.options.outputBytesPause) this.flush(client);
     else this.unflushed.push(client);
   };
 
@@ -221,14 +197,6 @@ export class Connections {
 
   // ── Back-pressure ──────────────────────────────────────────────────────────────────────────────────────────
 
-  /** The monotonic time, as it was a few requests ago at most. */
-  clockMs = 0;
-
-  readClock(): number {
-    this.clockMs = this.host.runtime.monotonicMs();
-    return this.clockMs;
-  }
-
   /** The last request may have taken long. The next {@link hasRoom} reads the clock. */
   mayBeLate(): void {
     this.turnRequests |= 3;
@@ -238,9 +206,7 @@ export class Connections {
   hasRoom(client: Client): boolean {
     if (client.state === "closed") return false;
     // The clock is read only every few requests. Some requests cost milliseconds, but most cost less than reading the clock.
-    if ((++this.turnRequests & 3) === 0) {
-      this.turnSpent = this.readClock() - this.host.nowMs > TURN_MS;
-    }
+    if ((++this.turnRequests & 3) === 0) this.turnSpent = this.base.turn.isSpent(this.budget);
     if (this.canTake(client)) return true;
     if (!client.stalled) {
       client.stalled = true;
@@ -250,16 +216,33 @@ export class Connections {
   }
 
   private canTake(client: Client): boolean {
-    if (this.turnSpent || this.host.overfull()) return false;
+    if (this.turnSpent || this.base.isOverfull) return false;
     // A write behind a long read could not be applied before the read is answered, and all later writes would wait with it.
     if (client.longRead !== undefined) return false;
-    const { waitingMax, heldBytesMax, allHeldBytesMax } = this.host.bounds;
+    const { waitingMax, heldBytesMax, allHeldBytesMax } = this.base.bounds;
     const queued = client.waiting.length;
     if (queued >= waitingMax || client.heldBytes > heldBytesMax) return false;
     // A client with a request on its way waits for that request. The other clients must be able to begin.
-    if (queued > 0 && (this.heldBytes > allHeldBytesMax || this.host.crowded())) return false;
+    if (queued > 0 && (this.heldBytes > allHeldBytesMax || this.isCrowded)) return false;
     if (this.unreadByAll.isMuch && unreadOf(client) > 0) return false;
-    return this.unread(client) <= this.host.options.outputBytesPause;
+    return this.unread(client) <= this.base.options.outputBytesPause;
+  }
+
+  /** Whether more requests are on their way through the log than this member wants. */
+  private get isCrowded(): boolean {
+    const { options, bounds } = this.base;
+    return (
+      this.inFlight.count >= options.globalOutstandingLimit ||
+      this.inFlight.forwardedBytes > bounds.forwardedBytesMax ||
+      this.replication.uncommittedBytes > bounds.uncommittedBytesMax
+    );
+  }
+
+  /** How many requests are not yet answered, over all clients. */
+  get outstanding(): number {
+    let count = 0;
+    for (const client of this.clients) count += client.waiting.length;
+    return count;
   }
 
   /** How many bytes of replies the client has not taken. */
@@ -272,7 +255,7 @@ export class Connections {
     this.unreadByAll.note(client, unreadOf(client));
     if (client.pieces.length > 0) {
       // A client that takes bytes is alive, though nothing that it sends is read meanwhile.
-      if (client.session !== undefined) client.session.heardMs = this.host.runtime.monotonicMs();
+      if (client.session !== undefined) client.session.heardMs = this.base.runtime.monotonicMs();
       this.pump(client);
     }
     if (client.stalled) this.unstallInTurn();
@@ -281,15 +264,14 @@ export class Connections {
   /** Lets clients go on that were stalled by their own replies. The kernel has taken these in the meantime. */
   private readonly unstallInTurn = () => {
     this.unstallDeferred = false;
-    this.host.beginTurn();
-    this.unstall();
-    this.host.endTurn();
+    this.base.turn.run(() => this.unstall());
   };
 
   unstall(): void {
     if (this.stalled.length === 0) return;
     const { stalled } = this;
     this.stalled = [];
+    this.budget = BUDGET.backlog;
     let at = 0;
     for (; at < stalled.length && !this.turnSpent; at++) {
       const client = stalled[at] as Client;
@@ -303,8 +285,8 @@ export class Connections {
   /** Counts stalled clients as heard. This member does not read them because of its own load, so their sessions must go on. */
   hearStalled(): void {
     for (const client of this.stalled) {
-      if (client.session !== undefined && this.unread(client) <= this.host.options.outputBytesPause)
-        client.session.heardMs = this.host.nowMs;
+      if (client.session !== undefined && this.unread(client) <= this.base.options.outputBytesPause)
+        client.session.heardMs = this.base.turn.nowMs;
     }
   }
 }

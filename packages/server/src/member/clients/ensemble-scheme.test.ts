@@ -11,7 +11,7 @@ it("closes a client that means another ensemble, and no other", async () => {
   wrong.take();
   send(wrong, ask.auth(1, "ensemble", "payments"));
   expect([wrong.closed, wrong.take()]).toEqual(["destroyed", []]);
-  const { ensembleAuthSuccesses, ensembleAuthFailures, ensembleAuthSkips } = member.stats;
+  const { ensembleAuthSuccesses, ensembleAuthFailures, ensembleAuthSkips } = member.base.stats;
   expect([ensembleAuthSuccesses, ensembleAuthFailures, ensembleAuthSkips]).toEqual([1, 1, 1]);
 });
 

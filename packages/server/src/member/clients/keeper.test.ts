@@ -212,7 +212,7 @@ describe("Keeper's writes", () => {
       expect(await ch.ask(...steps.map(([one]) => one))).toEqual(steps.map(([, line]) => line));
     }
     await cluster.advance(1000);
-    for (const sid of cluster.sids) expect(cluster.member(sid).tree.nodeCount).toBe(model.size + 3);
+    for (const sid of cluster.sids) expect(cluster.member(sid).base.tree.nodeCount).toBe(model.size + 3);
   });
 
   it("remove at most 10,000 znodes a request, and fewer where paths are long", async () => {

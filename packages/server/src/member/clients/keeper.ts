@@ -25,36 +25,36 @@ const WRITES = KeeperFeature.checkNotExists | KeeperFeature.createIfNotExists | 
 /** A release that knows this format can decide Keeper's writes. The ensemble need not use it: their entries are of the first format. */
 const WRITES_SINCE_FORMAT = 4;
 
-export interface KeeperHost {
-  readonly forwarding: { readonly leader: number } | undefined;
-}
-
 export class Keeper {
-  private readonly host: KeeperHost;
-  private readonly peers: PeerNetwork | undefined;
   private readonly input = new JuteReader();
 
-  constructor(host: KeeperHost, peers: PeerNetwork | undefined) {
-    this.host = host;
-    this.peers = peers;
-  }
+  constructor(private readonly peers: PeerNetwork | undefined) {}
 
-  /** The opcode under which a request goes on. It is `OpCode.error` for an operation of Keeper's that this client may not use. */
-  opcodeOf(client: Client, sent: number, buffer: Buffer, start: number, end: number): number {
+  /**
+   * The opcode under which a request goes on. It is `OpCode.error` for an operation of Keeper's that this client may not use.
+   * @param leader - The server that this member follows, if any.
+   */
+  opcodeOf(
+    client: Client,
+    sent: number,
+    buffer: Buffer,
+    start: number,
+    end: number,
+    leader: number | undefined,
+  ): number {
     if (sent === OpCode.ping || kindOf(sent) === "identity") return sent;
     const meant = meantBy(sent, this.input.reset(buffer, start + 8, end));
     if (client.dialect === "unknown") {
       client.dialect = meant === KeeperOpCode.features ? "keeper" : "zookeeper";
-      if (client.dialect === "keeper") client.keeperFeatures = this.leaderDecidesWrites ? READS | WRITES : READS;
+      if (client.dialect === "keeper") client.keeperFeatures = this.decidesWrites(leader) ? READS | WRITES : READS;
     }
     if (client.dialect === "zookeeper" || sent < 0) return kinOf(sent) === sent ? sent : OpCode.error;
     return isKeeperWrite(meant) && (client.keeperFeatures & WRITES) === 0 ? OpCode.error : meant;
   }
 
-  private get leaderDecidesWrites(): boolean {
-    const { forwarding } = this.host;
-    if (forwarding === undefined || this.peers?.formatOf === undefined) return true;
-    return (this.peers.formatOf(forwarding.leader) ?? 0) >= WRITES_SINCE_FORMAT;
+  private decidesWrites(leader: number | undefined): boolean {
+    if (leader === undefined || this.peers?.formatOf === undefined) return true;
+    return (this.peers.formatOf(leader) ?? 0) >= WRITES_SINCE_FORMAT;
   }
 }
 

@@ -12,14 +12,14 @@ const UPGRADING = { ensemble: { localSessions: true, localSessionsUpgrading: tru
 describe("local sessions (specification §2.6)", () => {
   it("are known to their server alone, and cost no transaction", async () => {
     const { cluster, sid, client } = await atFollower(LOCAL);
-    const before = cluster.sids.map((each) => cluster.member(each).tree.applied.index);
+    const before = cluster.sids.map((each) => cluster.member(each).base.tree.applied.index);
     await cluster.advance(1000);
     for (const each of cluster.sids) {
-      expect(cluster.member(each).tree.sessions.has(client.sessionId), `server ${each}`).toBe(false);
-      expect(cluster.member(each).sessions.has(client.sessionId), `server ${each}`).toBe(each === sid);
-      expect(cluster.member(each).localSessions).toBe(each === sid ? 1 : 0);
+      expect(cluster.member(each).base.tree.sessions.has(client.sessionId), `server ${each}`).toBe(false);
+      expect(cluster.member(each).sessions.all.has(client.sessionId), `server ${each}`).toBe(each === sid);
+      expect(cluster.member(each).sessions.localClock.size).toBe(each === sid ? 1 : 0);
     }
-    expect(cluster.sids.map((each) => cluster.member(each).tree.applied.index)).toEqual(before);
+    expect(cluster.sids.map((each) => cluster.member(each).base.tree.applied.index)).toEqual(before);
   });
 
   it("read, watch and write", async () => {
@@ -53,7 +53,7 @@ describe("local sessions (specification §2.6)", () => {
     expect(client.closed).toBe("");
     await cluster.advance(11_500);
     expect(client.closed).toBe("destroyed");
-    expect(cluster.member(sid).stats.sessionsExpired).toBe(1);
+    expect(cluster.member(sid).base.stats.sessionsExpired).toBe(1);
     const late = await cluster.connect(sid, { session: client });
     expect(late.take()).toEqual(["refused"]);
   });
@@ -62,7 +62,7 @@ describe("local sessions (specification §2.6)", () => {
     const { cluster, sid, client } = await atFollower(LOCAL);
     expect(await cluster.ask(client, requests.close(1))).toEqual(["1: ok"]);
     expect(client.closed).toBe("ended");
-    expect(cluster.member(sid).sessions.size).toBe(0);
+    expect(cluster.member(sid).sessions.all.size).toBe(0);
   });
 
   it("close behind the writes that were sent before", async () => {
@@ -107,8 +107,8 @@ describe("a local session that is upgraded", () => {
     );
     expect(answers).toEqual(["1: /a", "2: /e", "3: /e2", "4: a e e2 zookeeper"]);
     for (const each of cluster.sids) {
-      expect(cluster.member(each).tree.sessions.has(client.sessionId), `server ${each}`).toBe(true);
-      expect(cluster.member(each).localSessions).toBe(0);
+      expect(cluster.member(each).base.tree.sessions.has(client.sessionId), `server ${each}`).toBe(true);
+      expect(cluster.member(each).sessions.localClock.size).toBe(0);
     }
   });
 
@@ -116,7 +116,7 @@ describe("a local session that is upgraded", () => {
     const cluster = await Cluster.start(UPGRADING);
     const client = await cluster.open(cluster.leader);
     expect(await cluster.ask(client, requests.create(1, "/e", "", EPHEMERAL))).toEqual(["1: /e"]);
-    expect(cluster.member(cluster.leader).tree.sessions.has(client.sessionId)).toBe(true);
+    expect(cluster.member(cluster.leader).base.tree.sessions.has(client.sessionId)).toBe(true);
   });
 
   it("moves to another server with what it made, and expires everywhere", async () => {
@@ -127,7 +127,8 @@ describe("a local session that is upgraded", () => {
     expect(await cluster.ask(moved, requests.get(1, "/e"))).toEqual(['1: "mine"']);
     await cluster.advance(12_500);
     expect(moved.closed).toBe("destroyed");
-    for (const each of cluster.sids) expect(cluster.member(each).tree.find("/e"), `server ${each}`).toBeUndefined();
+    for (const each of cluster.sids)
+      expect(cluster.member(each).base.tree.find("/e"), `server ${each}`).toBeUndefined();
   });
 
   it("is not called gone by a server that was cut off meanwhile: what it made lives elsewhere", async () => {
@@ -138,9 +139,9 @@ describe("a local session that is upgraded", () => {
     cluster.hold(leader, sid);
     client.send(requests.create(1, "/e", "", EPHEMERAL));
     await cluster.settle();
-    expect(cluster.member(leader).tree.find("/e")).toBeDefined();
+    expect(cluster.member(leader).base.tree.find("/e")).toBeDefined();
     cluster.isolate(sid);
-    await cluster.until(() => cluster.member(sid).readOnly);
+    await cluster.until(() => cluster.member(sid).role.isReadOnly);
     const back = await cluster.connect(sid, { session: client, readOnly: true });
     expect([back.take(), back.closed]).toEqual([[], "destroyed"]);
     const over = await cluster.connect(sid, { session: plain, readOnly: true });

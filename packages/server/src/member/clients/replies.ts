@@ -25,32 +25,15 @@ import {
   type LongAnswer,
   type OperationResult,
   type Transaction,
-  type Tree,
   writeMultiHeader,
   writeStat,
 } from "@rookery/tree";
-import type { ServerOptions } from "../../options.ts";
-import type { LongWork } from "../base/long-work.ts";
-import type { Stats } from "../base/stats.ts";
+import type { Base } from "../base/base.ts";
+import { pathIn } from "../base/insight.ts";
 import type { Client, Held, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
-import { type Insight, pathIn } from "./insight.ts";
-
-/** What replies need of their member. */
-export interface RepliesHost {
-  readonly options: ServerOptions;
-  readonly stats: Stats;
-  readonly tree: Tree;
-  readonly connections: Connections;
-  readonly longWork: LongWork;
-  readonly insight: Insight;
-  readonly nowMs: number;
-  /** Nobody may be answered yet. */
-  readonly overslept: boolean;
-}
 
 export class Replies {
-  private readonly host: RepliesHost;
   private readonly input = new JuteReader();
   private readonly scratch = new JuteWriter();
   /** The records of Keeper's writes that are on their way. Their transactions do not say which operations were asked for. */
@@ -58,21 +41,22 @@ export class Replies {
   /** Clients with reads that wait until a long transaction has been applied, or until this member knows whether it still leads. */
   private readonly delayed = new Set<Client>();
 
-  constructor(host: RepliesHost) {
-    this.host = host;
-  }
+  constructor(
+    private readonly base: Base,
+    private readonly connections: Connections,
+  ) {}
 
   // ── Reads ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Takes a read that has just come. Answers it now, or behind what its client waits for. */
   take(client: Client, xid: number, opcode: number, buffer: Buffer, start: number, end: number): void {
-    const { tree, overslept } = this.host;
-    if (client.waiting.length === 0 && !overslept && (!tree.busy || opcode === OpCode.ping)) {
+    const { tree, turn } = this.base;
+    if (client.waiting.length === 0 && !turn.overslept && (!tree.busy || opcode === OpCode.ping)) {
       this.answer(client, xid, opcode, buffer, start, end, this.arrivalOf(client));
       return;
     }
     this.hold(client, xid, opcode, buffer.subarray(start, end), true);
-    if (tree.busy || overslept) this.delayed.add(client);
+    if (tree.busy || turn.overslept) this.delayed.add(client);
   }
 
   /** Answers the reads that came while nobody could be answered. */
@@ -93,7 +77,7 @@ export class Replies {
     receivedMs: number,
   ): void {
     const { out } = client;
-    const { epoch, counter } = this.host.tree.applied;
+    const { epoch, counter } = this.base.tree.applied;
     if (opcode === OpCode.ping) {
       client.replyHeader(Xid.ping, epoch, counter, ErrorCode.OK);
     } else if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
@@ -118,7 +102,7 @@ export class Replies {
         const frame = this.beginReply(out, xid, epoch, counter, code);
         out.raw(this.scratch.take());
         out.endFrame(frame);
-        this.host.stats.responded(out.position - frame);
+        this.base.stats.responded(out.position - frame);
         client.wrote();
       }
     } else {
@@ -132,12 +116,12 @@ export class Replies {
       if (code === ErrorCode.OK) {
         out.endFrame(frame);
         const bytes = out.position - frame;
-        this.host.stats.responded(bytes);
+        this.base.stats.responded(bytes);
         // This call may flush, and then the bytes are no longer in `out`.
         client.wrote();
-        if (this.host.insight.looks) this.host.insight.read(opcode, buffer, start, bytes - 4 - HEADER_BYTES);
+        if (this.base.insight.looks) this.base.insight.read(opcode, buffer, start, bytes - 4 - HEADER_BYTES);
         // A long reply took long to make. The latencies of the other clients would not show that without a new look at the clock.
-        if (bytes > LONG_BYTES) this.host.connections.readClock();
+        if (bytes > LONG_BYTES) this.base.turn.look();
       } else {
         out.position = frame;
         client.replyHeader(xid, epoch, counter, code);
@@ -148,7 +132,7 @@ export class Replies {
 
   /** When a request that has just come could first have been read. */
   private arrivalOf({ arrivedMs }: Client): number {
-    return arrivedMs === 0 ? this.host.nowMs : arrivedMs;
+    return arrivedMs === 0 ? this.base.turn.nowMs : arrivedMs;
   }
 
   private answered(
@@ -159,9 +143,10 @@ export class Replies {
     frame: Buffer,
     start: number,
   ): void {
-    const { stats, nowMs, tree, insight, connections } = this.host;
+    const { stats, tree, insight, turn } = this.base;
+    const { nowMs, clockMs } = turn;
     const { epoch, counter } = tree.applied;
-    const latencyMs = connections.clockMs - receivedMs;
+    const latencyMs = clockMs - receivedMs;
     stats.latency.add(latencyMs);
     if (latencyMs >= insight.slowMs && opcode !== OpCode.ping) {
       const { sessionHigh, sessionLow } = client;
@@ -175,9 +160,9 @@ export class Replies {
 
   /** Answers a request over several turns. The client's later requests wait behind it. */
   private answerOverTurns(client: Client, xid: number, opcode: number, frame: Buffer, receivedMs: number): void {
-    const { tree, options, longWork } = this.host;
+    const { tree, options, longWork } = this.base;
     const held = heldOf(xid, opcode, receivedMs, frame, ErrorCode.OK, "applied", false, false);
-    this.host.connections.held(client, frame.length);
+    this.connections.held(client, frame.length);
     client.waiting.unshift(held);
     const answering = isKeeperRead(opcode) ? answerKeeperInTurns : answerInTurns;
     const steps = answering(opcode, frame.subarray(8), tree, client, options);
@@ -188,9 +173,9 @@ export class Replies {
       (answer) => {
         client.longRead = undefined;
         client.waiting.shift();
-        this.host.connections.held(client, -frame.length);
+        this.connections.held(client, -frame.length);
         this.replyInPieces(client, xid, answer);
-        this.host.connections.readClock();
+        this.base.turn.look();
         this.answered(client, xid, opcode, receivedMs, frame, 0);
         this.answerWaiting(client);
       },
@@ -199,12 +184,12 @@ export class Replies {
   }
 
   private replyInPieces(client: Client, xid: number, { code, pieces }: LongAnswer): void {
-    const { tree, connections, stats } = this.host;
+    const { tree, stats } = this.base;
     const { epoch, counter } = tree.applied;
     let bytes = HEADER_BYTES;
     for (const { length } of pieces) bytes += length;
     const isBare = code !== ErrorCode.OK && pieces.length === 0;
-    if (isBare || bytes > FRAME_BYTES_MAX || !connections.hasRoomForPieces(bytes)) {
+    if (isBare || bytes > FRAME_BYTES_MAX || !this.connections.hasRoomForPieces(bytes)) {
       client.replyHeader(xid, epoch, counter, code === ErrorCode.OK ? ErrorCode.THROTTLEDOP : code);
       return;
     }
@@ -213,7 +198,7 @@ export class Replies {
     out.int(xid);
     out.longParts(epoch, counter);
     out.int(code);
-    connections.sendPieces(client, pieces);
+    this.connections.sendPieces(client, pieces);
     stats.responded(bytes + 4);
     client.wrote();
   }
@@ -230,8 +215,8 @@ export class Replies {
     this.input.reset(buffer, start + 8, end);
     try {
       if (isKeeperRead(opcode))
-        return answerKeeperRead(opcode, this.input, out, this.host.tree, client, this.host.options);
-      return answerRead(opcode, this.input, out, this.host.tree, client, this.host.options, true);
+        return answerKeeperRead(opcode, this.input, out, this.base.tree, client, this.base.options);
+      return answerRead(opcode, this.input, out, this.base.tree, client, this.base.options, true);
     } catch (error) {
       if (error instanceof ProtocolError) return ErrorCode.MARSHALLINGERROR;
       throw error;
@@ -243,30 +228,31 @@ export class Replies {
   /** Queues a read or a sync that must wait for its turn. */
   hold(client: Client, xid: number, opcode: number, frame: Buffer, ready: boolean): Held {
     const held = heldOf(xid, opcode, this.arrivalOf(client), frame, ErrorCode.OK, "applied", false, ready);
-    this.host.connections.held(client, frame.length);
+    this.connections.held(client, frame.length);
     client.waiting.push(held);
     return held;
   }
 
   /** Answers with a header alone, now or behind what is waiting. Then closes the connection if `closes` is set. */
   answerLater(client: Client, xid: number, opcode: number, code: number, zxid: Held["zxid"], closes: boolean): void {
-    const held = heldOf(xid, opcode, this.host.nowMs, undefined, code, zxid, closes, true);
+    const held = heldOf(xid, opcode, this.base.turn.nowMs, undefined, code, zxid, closes, true);
     if (client.waiting.length === 0) this.answerHeld(client, held);
     else client.waiting.push(held);
   }
 
   answerHeld(client: Client, held: Held): void {
     if (held.frame !== undefined) {
-      this.host.connections.held(client, -held.frame.length);
+      this.connections.held(client, -held.frame.length);
       this.answer(client, held.xid, held.opcode, held.frame, 0, held.frame.length, held.receivedMs);
       return;
     }
-    const { epoch, counter } = this.host.tree.applied;
+    const { epoch, counter } = this.base.tree.applied;
     if (held.zxid === "applied") client.replyHeader(held.xid, epoch, counter, held.code);
     else if (held.zxid === "zero") client.replyHeader(held.xid, 0, 0, held.code);
     else client.replyHeader(held.xid, -1, -1, held.code);
-    client.answered(held.opcode, held.xid, epoch, counter, this.host.nowMs, this.host.nowMs - held.receivedMs);
-    if (held.closes) this.host.connections.finish(client);
+    const { nowMs } = this.base.turn;
+    client.answered(held.opcode, held.xid, epoch, counter, nowMs, nowMs - held.receivedMs);
+    if (held.closes) this.connections.finish(client);
   }
 
   /**
@@ -279,7 +265,7 @@ export class Replies {
     const { waiting } = client;
     for (let next = waiting.peek(); next !== undefined && next !== proposal && !next.isWrite; next = waiting.peek()) {
       if (client.longRead !== undefined) {
-        this.host.longWork.hurry("read", client.longRead);
+        this.base.longWork.hurry("read", client.longRead);
         return false;
       }
       waiting.shift();
@@ -292,7 +278,7 @@ export class Replies {
 
   /** Answers the reads behind a write that has been applied, up to the next write. */
   answerWaiting(client: Client): void {
-    if (this.host.tree.busy || this.host.overslept) {
+    if (this.base.tree.busy || this.base.turn.overslept) {
       this.delayed.add(client);
       return;
     }
@@ -301,7 +287,7 @@ export class Replies {
       waiting.shift();
       this.answerHeld(client, next);
       // Reads that waited are answered together. Their replies must not pass the bound before the turn ends.
-      if (client.out.position > this.host.options.outputBytesPause) this.host.connections.flush(client);
+      if (client.out.position > this.base.options.outputBytesPause) this.connections.flush(client);
       if (client.state === "closed") return;
     }
   }
@@ -346,12 +332,12 @@ export class Replies {
       writeResults(out, results);
     }
     out.endFrame(frame);
-    this.host.stats.responded(out.position - frame);
+    this.base.stats.responded(out.position - frame);
     client.wrote();
   }
 
   private existing(path: string) {
-    const node = this.host.tree.find(path);
+    const node = this.base.tree.find(path);
     if (node === undefined) throw new Error(`${path} is gone right after it was written`);
     return node;
   }

@@ -13,7 +13,7 @@ async function busy(options: Partial<ServerOptions>) {
   made.send(writer, ask.create(1, "/a"));
   await made.runtime.settle();
   for (const client of [writer, other]) client.take();
-  const { stats } = made.member;
+  const { stats } = made.member.base;
   return { ...made, writer, other, stats };
 }
 
@@ -66,7 +66,7 @@ describe("a request that waits for its turn", () => {
   it("goes when its connection does, before it has its turn", async () => {
     const { send, runtime, member, other, stats } = await busy({});
     send(other, ask.get(1, "/"), ask.get(2, "/"));
-    member.closed(other.client);
+    member.connections.closed(other.client);
     await runtime.advance(1000);
     expect(stats.staleDropped).toBe(2);
   });

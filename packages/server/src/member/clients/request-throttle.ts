@@ -7,33 +7,15 @@
  */
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
-import type { SettledOptions } from "../../options.ts";
-import type { Stats } from "../base/stats.ts";
+import { DEFAULT_OPTIONS, type ServerOptions, type SettledOptions } from "../../options.ts";
+import type { Base } from "../base/base.ts";
 import type { Client, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
+import type { InFlight } from "./in-flight.ts";
 import type { Replies } from "./replies.ts";
 
-export type RequestThrottleOptions = Pick<
-  SettledOptions,
-  | "throttledRequestsMax"
-  | "dropStaleRequests"
-  | "staleByLatency"
-  | "staleByConnection"
-  | "throttledOpWaitMs"
-  | "largeRequestBytes"
-  | "largeRequestBytesMax"
->;
-
-/** What the throttle needs of its member. */
-export interface RequestThrottleHost {
-  readonly stats: Stats;
-  readonly connections: Connections;
-  readonly nowMs: number;
-  /** How many requests of clients are on their way through the log. */
-  readonly inProcess: number;
-  /** Handles a request that the throttle has let pass. */
-  handle(client: Client, frame: Buffer, start: number, end: number): boolean;
-}
+/** Handles a request that the throttle has let pass. */
+type Handle = (client: Client, frame: Buffer, start: number, end: number) => boolean;
 
 interface Waiting {
   readonly client: Client;
@@ -42,46 +24,50 @@ interface Waiting {
 }
 
 export class RequestThrottle {
-  private readonly options: RequestThrottleOptions;
-  private readonly host: RequestThrottleHost;
-  private readonly replies: Replies;
+  private readonly options: SettledOptions;
   private readonly waiting = new Fifo<Waiting>();
   /** How many requests of each client wait. */
   private readonly held = new Map<Client, number>();
   private readonly large = new Map<Proposal, number>();
   private largeBytes = 0;
 
-  constructor(options: RequestThrottleOptions, host: RequestThrottleHost, replies: Replies) {
-    this.options = options;
-    this.host = host;
-    this.replies = replies;
+  constructor(
+    private readonly base: Base,
+    private readonly connections: Connections,
+    private readonly replies: Replies,
+    private readonly inFlight: InFlight,
+    private readonly handle: Handle,
+  ) {
+    this.options = { ...DEFAULT_OPTIONS, ...base.options };
   }
 
-  static isWanted(options: RequestThrottleOptions): boolean {
-    return options.throttledRequestsMax > 0 || options.throttledOpWaitMs > 0 || options.largeRequestBytes > 0;
+  static isWanted(options: ServerOptions): boolean {
+    const { throttledRequestsMax, throttledOpWaitMs, largeRequestBytes } = { ...DEFAULT_OPTIONS, ...options };
+    return throttledRequestsMax > 0 || throttledOpWaitMs > 0 || largeRequestBytes > 0;
   }
 
-  /** Like `Member.receive`, for a request of an open session. */
+  /** Like `Requests.receive`, for a request of an open session. */
   receive(client: Client, buffer: Buffer, start: number, end: number): boolean {
-    const { stats, connections, nowMs } = this.host;
+    const { stats, turn } = this.base;
     const bytes = end - start;
     const { largeRequestBytes, largeRequestBytesMax } = this.options;
     if (largeRequestBytes > 0 && bytes > largeRequestBytes && this.largeBytes + bytes > largeRequestBytesMax) {
       stats.largeRejected++;
-      connections.drop(client, "large requests hold more than largeRequestMaxBytes");
+      this.connections.drop(client, "large requests hold more than largeRequestMaxBytes");
       return false;
     }
-    if (!this.isFull && !this.held.has(client)) return this.pass(client, buffer, start, end, client.arrivedMs || nowMs);
+    if (!this.isFull && !this.held.has(client))
+      return this.pass(client, buffer, start, end, client.arrivedMs || turn.nowMs);
     stats.throttleWaits++;
     this.held.set(client, (this.held.get(client) ?? 0) + 1);
-    this.waiting.push({ client, frame: buffer.subarray(start, end), sinceMs: nowMs });
-    connections.held(client, bytes);
-    return connections.hasRoom(client);
+    this.waiting.push({ client, frame: buffer.subarray(start, end), sinceMs: turn.nowMs });
+    this.connections.held(client, bytes);
+    return this.connections.hasRoom(client);
   }
 
   private get isFull(): boolean {
     const { throttledRequestsMax } = this.options;
-    return throttledRequestsMax > 0 && this.host.inProcess >= throttledRequestsMax;
+    return throttledRequestsMax > 0 && this.inFlight.count >= throttledRequestsMax;
   }
 
   /** Lets waiting requests pass. Must be called when requests have been answered, and when time has gone on. */
@@ -95,17 +81,17 @@ export class RequestThrottle {
       if (left === 0) this.held.delete(client);
       else this.held.set(client, left);
       if (client.state === "closed") {
-        this.host.stats.staleDropped++;
+        this.base.stats.staleDropped++;
         continue;
       }
-      this.host.connections.held(client, -frame.length);
-      this.host.stats.throttleQueueTime.add(this.host.nowMs - sinceMs);
+      this.connections.held(client, -frame.length);
+      this.base.stats.throttleQueueTime.add(this.base.turn.nowMs - sinceMs);
       if (isStale && this.options.dropStaleRequests) {
-        this.host.stats.staleDropped++;
-        this.host.connections.drop(client, "its request has waited longer than its session lives");
+        this.base.stats.staleDropped++;
+        this.connections.drop(client, "its request has waited longer than its session lives");
         continue;
       }
-      if (isStale) this.host.stats.stale++;
+      if (isStale) this.base.stats.stale++;
       this.pass(client, frame, 0, frame.length, sinceMs);
     }
   }
@@ -114,13 +100,13 @@ export class RequestThrottle {
   private isStale({ client, frame, sinceMs }: Waiting): boolean {
     if (client.state === "closed") return this.options.staleByConnection;
     if (frame.length >= 8 && frame.readInt32BE(4) === OpCode.closeSession) return false;
-    return this.options.staleByLatency && this.host.nowMs - sinceMs > (client.session?.timeoutMs ?? 0);
+    return this.options.staleByLatency && this.base.turn.nowMs - sinceMs > (client.session?.timeoutMs ?? 0);
   }
 
   private pass(client: Client, frame: Buffer, start: number, end: number, sinceMs: number): boolean {
     const { throttledOpWaitMs } = this.options;
-    const { connections, stats } = this.host;
-    if (throttledOpWaitMs > 0 && connections.clockMs - sinceMs > throttledOpWaitMs && end - start >= 8) {
+    const { stats, turn } = this.base;
+    if (throttledOpWaitMs > 0 && turn.clockMs - sinceMs > throttledOpWaitMs && end - start >= 8) {
       const opcode = frame.readInt32BE(start + 4);
       if (
         opcode !== OpCode.ping &&
@@ -130,10 +116,10 @@ export class RequestThrottle {
       ) {
         stats.throttled++;
         this.replies.answerLater(client, frame.readInt32BE(start), opcode, ErrorCode.THROTTLEDOP, "applied", false);
-        return connections.hasRoom(client);
+        return this.connections.hasRoom(client);
       }
     }
-    return this.host.handle(client, frame, start, end);
+    return this.handle(client, frame, start, end);
   }
 
   /** A write has begun its way through the log. */

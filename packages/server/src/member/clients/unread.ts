@@ -1,32 +1,14 @@
-/**
- * Counts the replies and events that clients have not read, over all connections. Each connection has a bound of its own, but a thousand
- * connections within their bounds can hold far too much together. So there is a second bound, for all of them. Above half of it, clients
- * with something unread are not read. Above all of it, the client that has left most unread is closed.
- */
-import type { Logger } from "../../logger.ts";
-import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
-import { Refusals } from "../../refusals.ts";
-import type { Runtime } from "../base/ports.ts";
+import { DEFAULT_OPTIONS } from "../../options.ts";
+import type { Base } from "../base/base.ts";
 import type { Client } from "./client.ts";
 
-/** What {@link Unread} needs of the connections. */
-export interface UnreadHost {
-  readonly options: ServerOptions;
-  readonly logger: Logger;
-  readonly runtime: Runtime;
-}
-
 export class Unread {
-  private readonly host: UnreadHost;
-  private refusals: Refusals | undefined;
   private total = 0;
 
-  constructor(host: UnreadHost) {
-    this.host = host;
-  }
+  constructor(private readonly base: Base) {}
 
   private get bytesMax(): number {
-    return this.host.options.unreadBytesMax ?? DEFAULT_OPTIONS.unreadBytesMax;
+    return this.base.options.unreadBytesMax ?? DEFAULT_OPTIONS.unreadBytesMax;
   }
 
   /** Whether so much is unread that clients with something unread must wait with more requests. */
@@ -38,12 +20,12 @@ export class Unread {
   note(client: Client, bytes: number): boolean {
     this.total += bytes - client.unreadBytes;
     client.unreadBytes = bytes;
-    return bytes > this.host.options.outputBytesMax || this.total > this.bytesMax;
+    return bytes > this.base.options.outputBytesMax || this.total > this.bytesMax;
   }
 
   /** Returns the client that must be closed for it, or undefined when enough has been read since the last note. */
   culprit(client: Client, clients: Iterable<Client>): Client | undefined {
-    const { outputBytesMax } = this.host.options;
+    const { outputBytesMax } = this.base.options;
     if (client.unreadBytes > outputBytesMax) {
       this.tell("outputBytesMax", client, outputBytesMax, "closed: it does not read its replies");
       return client;
@@ -61,10 +43,9 @@ export class Unread {
   }
 
   private tell(setting: string, client: Client, limit: number, what: string): void {
-    this.refusals ??= new Refusals(this.host.logger, this.host.runtime);
     const { transport, session, unreadBytes } = client;
     const fields = { address: transport.address, session: session?.id.toString(16), unreadBytes, limit };
-    this.refusals.tell(setting, fields, `connection ${what} (${setting})`);
+    this.base.refusals.tell(setting, fields, `connection ${what} (${setting})`);
   }
 }
 

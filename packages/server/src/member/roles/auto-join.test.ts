@@ -16,7 +16,7 @@ describe("a server that the ensemble does not name", () => {
     }
     expect(sidsOf(cluster)).toEqual([1, 2, 3, 4, 5]);
     // They vote: two of five may go.
-    const members = cluster.member(5).options.ensemble?.members ?? [];
+    const members = cluster.member(5).base.options.ensemble?.members ?? [];
     const [one = 0] = cluster.followers.filter((sid) => sid < 4);
     cluster.crash(one);
     cluster.crash(5);
@@ -64,7 +64,7 @@ describe("a server that the ensemble does not name", () => {
 
   it("comes back although the time away seemed short to it, as after a pause", async () => {
     const cluster = await withFourth();
-    Object.assign(cluster.member(4).options, { autoLeaveMs: 100 * AWAY_MS });
+    Object.assign(cluster.member(4).base.options, { autoLeaveMs: 100 * AWAY_MS });
     cluster.isolate(4);
     await cluster.until(() => sidsOf(cluster)?.length === 3);
     cluster.heal();

@@ -5,31 +5,19 @@
  */
 import { ErrorCode, JuteWriter, OpCode, reconfigRequest } from "@rookery/protocol/client";
 import { linesOf } from "../../ensemble/ensemble-text.ts";
-import type { Logger } from "../../logger.ts";
-import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
+import { DEFAULT_OPTIONS } from "../../options.ts";
+import type { Base } from "../base/base.ts";
 import { proposalOf } from "../clients/client.ts";
 import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Forwarding } from "./forwarding.ts";
 import type { Leading } from "./leading.ts";
+import type { Role } from "./role.ts";
 
 /** How long until a request or a look is repeated, in milliseconds. */
 const LOOK_MS = 1000;
 
-export interface AutoJoinHost {
-  readonly options: ServerOptions;
-  readonly logger: Logger;
-  readonly membership: Membership;
-  readonly replication: Replication;
-  readonly leading: Leading | undefined;
-  readonly forwarding: Forwarding | undefined;
-  readonly isBehind: boolean;
-  readonly leaderlessSinceMs: number;
-  readonly nowMs: number;
-}
-
 export class AutoJoin {
-  private readonly host: AutoJoinHost;
   private lookedMs = 0;
   /** The leader has said that this server is a member. It is asked again only when it may have taken this server out. */
   private isMember = false;
@@ -38,17 +26,22 @@ export class AutoJoin {
   /** Since when this leader has not heard the servers that may be taken out. */
   private readonly awaySince = new Map<number, number>();
 
-  constructor(host: AutoJoinHost) {
-    this.host = host;
-  }
+  constructor(
+    private readonly base: Base,
+    private readonly role: Role,
+    private readonly replication: Replication,
+    private readonly membership: Membership,
+  ) {}
 
   private get leaveMs(): number {
-    return this.host.options.autoLeaveMs ?? DEFAULT_OPTIONS.autoLeaveMs;
+    return this.base.options.autoLeaveMs ?? DEFAULT_OPTIONS.autoLeaveMs;
   }
 
   /** Must be called now and then. */
   look(): void {
-    const { options, leading, forwarding, isBehind, leaderlessSinceMs, nowMs } = this.host;
+    const { options } = this.base;
+    const { leading, forwarding, isBehind, leaderlessSinceMs } = this.role;
+    const { nowMs } = this.base.turn;
     if (options.autoJoin !== true || options.ensemble === undefined || nowMs - this.lookedMs < LOOK_MS) return;
     this.lookedMs = nowMs;
     this.noteRemoval(options.ensemble.sid);
@@ -63,20 +56,20 @@ export class AutoJoin {
 
   /** A server that was paused has not seen the time pass, and learns from the log that it is out. Whom a client has removed stays out. */
   private noteRemoval(self: number): void {
-    const { membership } = this.host;
+    const { membership } = this;
     const isNamed = membership.ensemble?.members.some(({ sid }) => sid === self) === true;
     if (this.wasNamed && !isNamed && !membership.isChangedByClient) this.isMember = false;
     this.wasNamed = isNamed;
   }
 
   private ask(forwarding: Forwarding): void {
-    const { ensemble, clientPort } = this.host.options;
+    const { ensemble, clientPort } = this.base.options;
     const own = ensemble?.members.find(({ sid }) => sid === ensemble.sid);
     if (own === undefined) return;
     const [line = ""] = linesOf([{ ...own, clientPort: own.clientPort ?? clientPort }]).split("\n");
     const out = new JuteWriter();
     reconfigRequest.encode(out, { joiningServers: line, leavingServers: null, newMembers: null, curConfigId: -1n });
-    const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, this.host.nowMs);
+    const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, this.base.turn.nowMs);
     forwarding.write(proposal, NO_SESSION, [], Buffer.from(out.take()));
   }
 
@@ -86,9 +79,10 @@ export class AutoJoin {
   }
 
   private removeAbsent(leading: Leading): void {
-    const { options, membership, replication, logger, nowMs } = this.host;
-    const { learners } = replication.core;
-    const members = membership.ensemble?.members ?? [];
+    const { options, logger } = this.base;
+    const { nowMs } = this.base.turn;
+    const { learners } = this.replication.core;
+    const members = this.membership.ensemble?.members ?? [];
     // Who is added again has the whole time again.
     for (const sid of this.awaySince.keys())
       if (!members.some((member) => member.sid === sid)) this.awaySince.delete(sid);

@@ -3,16 +3,8 @@
  * wait for the leader. Requests to a member that does not lead are void.
  */
 import type { PeerMessage } from "@rookery/protocol/peer";
-import type { Logger } from "../../logger.ts";
-import type { Bounds } from "../base/bounds.ts";
+import type { Base } from "../base/base.ts";
 import type { Replication } from "../state/replication.ts";
-
-/** What early messages need of their member. */
-export interface EarlyMessagesHost {
-  readonly bounds: Pick<Bounds, "earlyMax">;
-  readonly logger: Logger;
-  readonly replication: Pick<Replication, "role" | "send">;
-}
 
 interface Early {
   readonly from: number;
@@ -20,12 +12,12 @@ interface Early {
 }
 
 export class EarlyMessages {
-  private readonly host: EarlyMessagesHost;
   private held: Early[] = [];
 
-  constructor(host: EarlyMessagesHost) {
-    this.host = host;
-  }
+  constructor(
+    private readonly base: Base,
+    private readonly replication: Replication,
+  ) {}
 
   /** The messages, in the order in which they came. */
   get all(): readonly Early[] {
@@ -33,8 +25,8 @@ export class EarlyMessages {
   }
 
   hold(from: number, message: PeerMessage): void {
-    const { bounds, logger, replication } = this.host;
-    if (replication.role.role !== "leading") return;
+    const { bounds, logger } = this.base;
+    if (this.replication.role.role !== "leading") return;
     if (this.held.length < bounds.earlyMax) {
       this.held.push({ from, message });
       return;
@@ -43,7 +35,7 @@ export class EarlyMessages {
     if (message.type !== "forward") return;
     // An answer to what comes behind these requests tells the follower that they are lost. Without it, their clients would wait for ever.
     const first = message.first + message.requests.length;
-    replication.send(from, { type: "forwardReply", first, indexes: [], codes: [] });
+    this.replication.send(from, { type: "forwardReply", first, indexes: [], codes: [] });
   }
 
   /** The connection to a follower has ended, and its requests with it. */

@@ -6,23 +6,12 @@
 import { Fifo } from "@rookery/protocol/internal";
 import type { ForwardedRequest, PeerMessage } from "@rookery/protocol/peer";
 import type { Identity } from "@rookery/tree";
-import type { Bounds } from "../base/bounds.ts";
+import type { Base } from "../base/base.ts";
 import { encodeIdentities } from "../base/identities.ts";
-import type { Client, Proposal, ServerSession } from "../clients/client.ts";
-
-export interface ForwardingHost {
-  readonly inFlight: Fifo<Proposal>;
-  readonly clients: ReadonlySet<Client>;
-  /** Sessions whose connection has ended since the last {@link Forwarding.touch}. */
-  readonly left: ServerSession[];
-  readonly nowMs: number;
-  readonly bounds: Pick<Bounds, "forwardedBytesMax">;
-  send(to: number, message: PeerMessage): void;
-  /** A number for a question. No number is given twice in the life of the process. */
-  nextQuestion(): number;
-  /** The leader does not take the request; `code` says why. */
-  refused(proposal: Proposal, code: number): void;
-}
+import type { Proposal, ServerSession } from "../clients/client.ts";
+import type { Connections } from "../clients/connections.ts";
+import type { InFlight } from "../clients/in-flight.ts";
+import type { Replication } from "../state/replication.ts";
 
 /** How many requests, and how many bytes of them, go into one message. */
 const BATCH_MAX = 1024;
@@ -34,22 +23,25 @@ const ANSWER_MS = 2000;
 /** Gets whether a session lives, or undefined if the leader does not say. */
 type Answer = (valid: boolean | undefined) => void;
 
+/** Gets a request that the leader does not take, and the code that says why. */
+type Refused = (proposal: Proposal, code: number) => void;
+
+/** The next request's number and the last question's. They go on from one leader to the next, so a late answer matches nothing newer. */
+export interface Numbers {
+  readonly request: number;
+  readonly question: number;
+}
+
 export class Forwarding {
-  readonly leader: number;
-  private readonly host: ForwardingHost;
   private requests: ForwardedRequest[] = [];
   private identities: Uint8Array[] = [];
   private bytes = 0;
-  /**
-   * The number of the first request in `requests`, and the number of the first request without an answer. Numbers go on from one leader to
-   * the next.
-   */
+  /** The number of the first request in `requests`, and the number of the first request without an answer. */
   private first: number;
   private answered: number;
-  /** Requests that were sent, or are about to be, and have no log index yet. */
-  private readonly waiting = new Fifo<Proposal>();
+  private question: number;
+  /** The bytes of each request that has no log index yet. */
   private readonly waitingSizes = new Fifo<number>();
-  pendingBytes = 0;
   /** The part of them that was sent. */
   private sentBytes = 0;
   /** Messages that wait until the leader has answered more of what was sent, each with the bytes of its requests. */
@@ -58,12 +50,19 @@ export class Forwarding {
   private readonly questions = new Map<number, { readonly done: Answer; readonly askedMs: number }>();
   private touchedMs: number;
 
-  constructor(host: ForwardingHost, leader: number, first: number) {
-    this.host = host;
-    this.leader = leader;
-    this.first = first;
-    this.answered = first;
-    this.touchedMs = host.nowMs;
+  constructor(
+    private readonly base: Base,
+    private readonly replication: Replication,
+    private readonly connections: Connections,
+    private readonly inFlight: InFlight,
+    readonly leader: number,
+    numbers: Numbers,
+  ) {
+    this.first = numbers.request;
+    this.answered = numbers.request;
+    this.question = numbers.question;
+    this.touchedMs = base.turn.nowMs;
+    connections.left = [];
   }
 
   /** @param body - The request's record, without xid and opcode. */
@@ -80,9 +79,9 @@ export class Forwarding {
     const { xid, opcode } = proposal;
     this.requests.push({ sessionHigh: session.high, sessionLow: session.low, xid, opcode, identity, body });
     this.bytes += body.length;
-    this.waiting.push(proposal);
+    this.inFlight.forwarded.push(proposal);
     this.waitingSizes.push(body.length);
-    this.pendingBytes += body.length;
+    this.inFlight.forwardedBytes += body.length;
   }
 
   /** Sends the requests that this turn has brought. */
@@ -106,11 +105,11 @@ export class Forwarding {
       return;
     }
     this.sentBytes += bytes;
-    this.host.send(this.leader, message);
+    this.replication.send(this.leader, message);
   }
 
   private get isFull(): boolean {
-    return this.sentBytes > this.host.bounds.forwardedBytesMax;
+    return this.sentBytes > this.base.bounds.forwardedBytesMax;
   }
 
   private sayHeld(): void {
@@ -121,40 +120,36 @@ export class Forwarding {
       // Nobody waits for the answer any more. The client may have taken its session to another server, which the question would undo.
       if (message.type === "revalidate" && !this.questions.has(message.id)) continue;
       this.sentBytes += bytes;
-      this.host.send(this.leader, message);
+      this.replication.send(this.leader, message);
     }
   }
 
-  /** The number of the next request. No request has had it. */
-  get next(): number {
-    return this.first + this.requests.length;
-  }
-
-  /** How many requests the leader has not given a log index yet. */
-  get pending(): number {
-    return this.waiting.length;
+  /** This member follows that leader no more. Returns where the numbers go on. */
+  stop(): Numbers {
+    this.connections.left = undefined;
+    return { request: this.first + this.requests.length, question: this.question };
   }
 
   /**
    * The leader has given the requests their log indexes, in order. Returns false when answers before these are missing, because those are
    * lost.
    */
-  replied(first: number, indexes: readonly number[], codes: readonly number[]): boolean {
+  replied(first: number, indexes: readonly number[], codes: readonly number[], refused: Refused): boolean {
     // The answer is to requests from an earlier time as a follower. Their clients are gone.
     if (first < this.answered) return true;
-    if (first > this.answered || indexes.length > this.waiting.length) return false;
+    if (first > this.answered || indexes.length > this.inFlight.forwarded.length) return false;
     this.answered += indexes.length;
     let refusals = 0;
     for (const index of indexes) {
-      const proposal = this.waiting.shift() as Proposal;
+      const proposal = this.inFlight.forwarded.shift() as Proposal;
       const bytes = this.waitingSizes.shift() as number;
-      this.pendingBytes -= bytes;
+      this.inFlight.forwardedBytes -= bytes;
       this.sentBytes -= bytes;
       if (index > 0) {
         proposal.index = index;
-        this.host.inFlight.push(proposal);
+        this.inFlight.proposed.push(proposal);
       } else {
-        this.host.refused(proposal, codes[refusals++] ?? 0);
+        refused(proposal, codes[refusals++] ?? 0);
       }
     }
     this.sayHeld();
@@ -163,8 +158,8 @@ export class Forwarding {
 
   /** Asks whether the session lives. If so, this member may write for it from now on. `done` is not called if the leader goes. */
   revalidate(session: Pick<ServerSession, "high" | "low">, timeoutMs: number, done: Answer): void {
-    const id = this.host.nextQuestion();
-    this.questions.set(id, { done, askedMs: this.host.nowMs });
+    const id = ++this.question;
+    this.questions.set(id, { done, askedMs: this.base.turn.nowMs });
     // The question must come behind the session's own earlier requests, if it had any here.
     this.flush();
     this.say({ type: "revalidate", id, sessionHigh: session.high, sessionLow: session.low, timeoutMs }, 0);
@@ -179,7 +174,7 @@ export class Forwarding {
   /** Gives up questions that were asked too long ago. */
   giveUp(): void {
     for (const [id, { done, askedMs }] of this.questions) {
-      if (this.host.nowMs - askedMs < ANSWER_MS) return;
+      if (this.base.turn.nowMs - askedMs < ANSWER_MS) return;
       this.questions.delete(id);
       done(undefined);
     }
@@ -188,17 +183,17 @@ export class Forwarding {
   /** Tells the leader which sessions this member has heard since the last time. */
   touch(): void {
     const since = this.touchedMs;
-    this.touchedMs = this.host.nowMs;
+    this.touchedMs = this.base.turn.nowMs;
     const heard: ServerSession[] = [];
-    for (const { state, session } of this.host.clients) {
+    for (const { state, session } of this.connections.clients) {
       if (state === "open" && session !== undefined && !session.local && session.heardMs >= since) heard.push(session);
     }
-    for (const session of this.host.left.splice(0)) if (session.heardMs >= since) heard.push(session);
+    for (const session of this.connections.left?.splice(0) ?? []) if (session.heardMs >= since) heard.push(session);
     for (let at = 0; at < heard.length; at += TOUCHES_MAX) {
       const some = heard.slice(at, at + TOUCHES_MAX);
       const sessions = Buffer.allocUnsafe(8 * some.length);
       for (const [i, { id }] of some.entries()) sessions.writeBigInt64BE(id, 8 * i);
-      this.host.send(this.leader, { type: "touch", sessions });
+      this.replication.send(this.leader, { type: "touch", sessions });
     }
   }
 }

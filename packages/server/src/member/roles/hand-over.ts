@@ -5,23 +5,17 @@
 import type { Runtime } from "../base/ports.ts";
 import type { Replication } from "../state/replication.ts";
 
-/** What the hand-over needs of its member. */
-export interface HandOverHost {
-  readonly replication: Replication;
-  readonly runtime: Runtime;
-}
-
 export class HandOver {
-  private readonly host: HandOverHost;
   private done: (() => void) | undefined;
 
-  constructor(host: HandOverHost) {
-    this.host = host;
-  }
+  constructor(
+    private readonly runtime: Runtime,
+    private readonly replication: Replication,
+  ) {}
 
   /** Resolves when another member leads, or when that takes longer than an election. */
   async begin(): Promise<void> {
-    const { replication, runtime } = this.host;
+    const { replication, runtime } = this;
     if (replication.core.learners.size === 0) return;
     replication.transfer();
     await new Promise<void>((resolve) => {

@@ -12,25 +12,14 @@ import {
 } from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
 import type { ForwardedRequest } from "@rookery/protocol/peer";
-import type { Space } from "@rookery/storage";
-import {
-  encodeTransaction,
-  type Identity,
-  KIND,
-  Preparer,
-  type Requester,
-  type Transaction,
-  type Tree,
-} from "@rookery/tree";
+import { encodeTransaction, type Identity, KIND, Preparer, type Requester, type Transaction } from "@rookery/tree";
 import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
 import { configText } from "../../ensemble/ensemble-text.ts";
-import type { Logger } from "../../logger.ts";
-import type { ServerOptions } from "../../options.ts";
-import type { Bounds } from "../base/bounds.ts";
+import type { Base } from "../base/base.ts";
 import { IdentityReader } from "../base/identities.ts";
-import type { Runtime, Timer } from "../base/ports.ts";
+import type { Timer } from "../base/ports.ts";
 import { SessionClock } from "../base/session-clock.ts";
-import type { Stats } from "../base/stats.ts";
+import { BUDGET } from "../base/turn.ts";
 import { type Client, type Proposal, proposalOf, ServerSession } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
 import type { Formats } from "../state/formats.ts";
@@ -38,30 +27,6 @@ import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
 import { Reconfiguring, requestIn } from "./reconfiguring.ts";
 import { makesRoom } from "./room-making.ts";
-
-/** The parts of the member that the leader needs. */
-export interface LeadingHost {
-  readonly sid: number;
-  readonly tree: Tree;
-  readonly sessions: Map<bigint, ServerSession>;
-  readonly options: ServerOptions;
-  readonly bounds: Bounds;
-  readonly stats: Stats;
-  readonly runtime: Runtime;
-  readonly logger: Logger;
-  readonly replication: Replication;
-  readonly membership: Membership;
-  readonly formats: Formats;
-  /** Proposals that are not applied yet, in the order of their indexes. */
-  readonly inFlight: Fifo<Proposal>;
-  readonly nowMs: number;
-  beginTurn(): void;
-  endTurn(): void;
-  readonly space: Space;
-  readonly connections: Connections;
-  /** Another server holds the session now. If this server has a connection for it, that connection is of no more use. */
-  moved(session: ServerSession): void;
-}
 
 /** Requests of a forwarded batch that are not decided yet. */
 interface HeldBatch {
@@ -80,8 +45,6 @@ interface HeldWrite {
 /** How many nodes are proposed for deletion at a time, and the pause between, in milliseconds. The pauses let clients' writes go first. */
 const COLLECT_AT_ONCE = 100;
 const COLLECT_PAUSE_MS = 100;
-/** How long a turn may take in which held requests are decided, in milliseconds. The others are decided in the next turns. */
-const TURN_MS = 10;
 /** How many sessions may end in one turn. */
 const EXPIRED_AT_ONCE = 256;
 const NOBODY: readonly Identity[] = [];
@@ -91,7 +54,6 @@ const FORMAT_LOOK_MS = 60_000;
 
 export class Leading {
   readonly clock: SessionClock<ServerSession>;
-  private readonly host: LeadingHost;
   private readonly preparer: Preparer;
   private readonly reconfiguring: Reconfiguring;
   /**
@@ -118,26 +80,33 @@ export class Leading {
   /** {@link tellConfiguration} has done its work. */
   private hasTold = false;
 
-  constructor(host: LeadingHost, checkMs: number) {
-    this.host = host;
-    const { tree, options, runtime, stats, logger } = host;
+  constructor(
+    private readonly base: Base,
+    private readonly replication: Replication,
+    private readonly membership: Membership,
+    private readonly formats: Formats,
+    private readonly connections: Connections,
+    private readonly inFlight: Fifo<Proposal>,
+    private readonly sessions: Map<bigint, ServerSession>,
+  ) {
+    const { tree, options, runtime, stats, logger, turn, checkMs } = base;
     const config = { ...options, closesInBulk: true, inFlight: () => this.transactionsInFlight() };
     this.preparer = new Preparer(tree, config, (path, what, limit, hard) => {
       if (hard) stats.quotaRefused(path);
       logger.warn({ path, what, limit, hard }, hard ? "a write was refused by a quota" : "a soft quota is exceeded");
     });
-    this.reconfiguring = new Reconfiguring(host);
-    this.appliedMin = host.replication.core.last.index;
-    this.clock = new SessionClock(options.tickTimeMs, checkMs, host.nowMs);
+    this.reconfiguring = new Reconfiguring(base, replication, membership);
+    this.appliedMin = replication.core.last.index;
+    this.clock = new SessionClock(options.tickTimeMs, checkMs, turn.nowMs);
     // Every session gets its full timeout from now. While there was no leader, nobody could hear the clients.
-    for (const session of host.sessions.values()) {
+    for (const session of sessions.values()) {
       session.owner = 0;
       session.closing = false;
-      session.heardMs = host.nowMs;
+      session.heardMs = turn.nowMs;
       if (session.tree !== undefined) this.clock.add(session);
     }
     this.timers = [
-      runtime.every(checkMs, () => this.expire()),
+      runtime.every(checkMs, () => turn.run(() => this.expire())),
       runtime.every(options.containerCheckIntervalMs, () => this.collect()),
       runtime.every(COLLECT_PAUSE_MS, () => this.collectSome()),
       runtime.every(FORMAT_LOOK_MS, () => this.tellFormat()),
@@ -173,9 +142,8 @@ export class Leading {
 
   /** @param bytes - The length of the request in `input`. */
   private decideRequest(proposal: Proposal, who: Requester, bytes: number): void {
-    const { host, input } = this;
-    const { replication } = host;
-    const timeMs = host.runtime.wallMs();
+    const { replication, input } = this;
+    const timeMs = this.base.runtime.wallMs();
     const { opcode, xid } = proposal;
     let code = this.refusalOf(proposal, bytes);
     if (code === ErrorCode.OK && opcode === OpCode.reconfig) {
@@ -196,17 +164,18 @@ export class Leading {
   /** A recursive remove is short and may have taken long, so the clock is read before the next request is decided. */
   private mayBeLate(): void {
     this.decided |= 15;
-    this.host.connections.mayBeLate();
+    this.connections.mayBeLate();
   }
 
   /** Says why the log cannot take the request in `input`. Returns OK if it can. */
   private refusalOf({ opcode, session }: Proposal, bytes: number): number {
-    const { replication, space, logger } = this.host;
+    const { replication } = this;
+    const { engine, logger } = this.base;
     if (replication.mayPropose(bytes) === "never") {
       logger.warn({ session: session?.id.toString(16), bytes }, "a request is too long for the log and is refused");
       return ErrorCode.BADARGUMENTS;
     }
-    if (space !== "low" && !replication.core.lacksRoom) return ErrorCode.OK;
+    if (engine.space !== "low" && !replication.core.lacksRoom) return ErrorCode.OK;
     const { input } = this;
     const { position } = input;
     const makes = makesRoom(opcode, input);
@@ -216,9 +185,9 @@ export class Leading {
 
   /** Changes who belongs without a client. Returns the code of an error if that cannot be now. */
   changeMembers(change: Partial<Pick<ReconfigRequest, "joiningServers" | "leavingServers">>): number {
-    const { nowMs, runtime } = this.host;
+    const { turn, runtime } = this.base;
     if (!this.canPropose()) return ErrorCode.RECONFIGINPROGRESS;
-    const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, nowMs);
+    const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, turn.nowMs);
     const request = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n, ...change };
     const nobody = { sessionHigh: 0, sessionLow: 0 };
     const code = this.reconfiguring.change(proposal, request, nobody, () => true, runtime.wallMs());
@@ -228,9 +197,9 @@ export class Leading {
 
   /** Server `from` asks to be added (`auto-join.ts`). It can add nobody but itself. Returns the code of its answer. */
   private joins(from: number, body: Uint8Array): number {
-    const { options, membership, logger } = this.host;
+    const { options, logger } = this.base;
     if (options.autoJoin !== true) return ErrorCode.RECONFIGDISABLED;
-    if (membership.ensemble?.members.some(({ sid }) => sid === from)) return ErrorCode.NODEEXISTS;
+    if (this.membership.ensemble?.members.some(({ sid }) => sid === from)) return ErrorCode.NODEEXISTS;
     const request = requestIn(new Reader(Buffer.from(body.buffer, body.byteOffset, body.length)));
     const line = request?.joiningServers ?? "";
     if (!line.startsWith(`server.${from}=`) || line.includes(",")) return ErrorCode.BADARGUMENTS;
@@ -249,15 +218,13 @@ export class Leading {
   }
 
   private creation(session: ServerSession, timeoutMs: number, xid: number): Transaction {
-    const { host } = this;
     const who = { sessionHigh: session.high, sessionLow: session.low, identities: NOBODY };
-    const { nextIndex } = host.replication;
-    if (session.owner === 0) session.owner = host.sid;
-    return this.preparer.prepareSession(session.id, who, timeoutMs, xid, nextIndex, host.runtime.wallMs());
+    const { nextIndex } = this.replication;
+    if (session.owner === 0) session.owner = this.base.sid;
+    return this.preparer.prepareSession(session.id, who, timeoutMs, xid, nextIndex, this.base.runtime.wallMs());
   }
 
   private close(session: ServerSession, xid: number): Transaction {
-    const { host } = this;
     session.closing = true;
     return this.preparer.prepareClose(
       session.id,
@@ -266,32 +233,31 @@ export class Leading {
       // at once would look through all the other closes.
       session.inFlight === 0 ? [] : this.transactionsInFlight(),
       xid,
-      host.replication.nextIndex,
-      host.runtime.wallMs(),
+      this.replication.nextIndex,
+      this.base.runtime.wallMs(),
     );
   }
 
   private *transactionsInFlight(): IterableIterator<Transaction> {
-    for (const { transaction } of this.host.inFlight) if (transaction !== undefined) yield transaction;
+    for (const { transaction } of this.inFlight) if (transaction !== undefined) yield transaction;
   }
 
   /** @param asked - The number of bytes that {@link mayDecide} was asked for. The transaction may be longer than its request. */
   private propose(transaction: Transaction, proposal: Proposal, asked: number): void {
-    const { host } = this;
     const payload = encodeTransaction(transaction);
-    const proposed = host.replication.propose(payload, asked);
+    const proposed = this.replication.propose(payload, asked);
     // {@link mayDecide} has said yes. The preparer has speculated on the index of this transaction, so it cannot be put off now.
     if (proposed === undefined) throw new Error("a proposal was refused that could be made a moment ago");
     proposal.index = proposed.index;
     proposal.transaction = transaction;
-    host.stats.proposed(payload.length, host.nowMs);
+    this.base.stats.proposed(payload.length, this.base.turn.nowMs);
     this.begun(proposal);
   }
 
   /** The proposal is on its way, and has its index. */
   private begun(proposal: Proposal): void {
     if (proposal.session !== undefined) proposal.session.inFlight++;
-    this.host.inFlight.push(proposal);
+    this.inFlight.push(proposal);
   }
 
   /** Whether a command of the member itself can be decided now. */
@@ -309,7 +275,8 @@ export class Leading {
   }
 
   private hasRoom(bytes: number): boolean {
-    const { tree, replication, options, inFlight, bounds } = this.host;
+    const { tree, options, bounds } = this.base;
+    const { replication, inFlight } = this;
     if (!this.preparer.ready || tree.applied.index < this.appliedMin || this.reconfiguring.isUnderWay) return false;
     // `globalOutstandingLimit` is for this member's own clients. Requests that other members forward come on top; those members bound them.
     if (replication.uncommittedBytes > bounds.undecidedBytesMax) return false;
@@ -339,24 +306,21 @@ export class Leading {
   /** Whether the requests that are left must wait for the next turn. {@link resume} is called then. */
   private isTurnSpent(): boolean {
     if (this.resumesNext) return true;
-    const { runtime, nowMs, bounds } = this.host;
-    if (this.decidedMs !== nowMs) this.decided = 0;
-    this.decidedMs = nowMs;
+    const { turn, bounds } = this.base;
+    if (this.decidedMs !== turn.nowMs) this.decided = 0;
+    this.decidedMs = turn.nowMs;
     this.decided++;
-    const isLate = (this.decided & 15) === 0 && runtime.monotonicMs() - nowMs > TURN_MS;
+    const isLate = (this.decided & 15) === 0 && turn.isSpent(BUDGET.backlog);
     if (!isLate && this.decided <= bounds.decidedMax) return false;
     this.resumesNext = true;
-    runtime.defer(this.resumeInTurn);
+    turn.runNext(this.resumeNext);
     return true;
   }
 
-  private readonly resumeInTurn = () => {
+  private readonly resumeNext = () => {
     this.resumesNext = false;
     this.decided = 0;
-    if (this.timers.length === 0) return;
-    this.host.beginTurn();
-    this.resume();
-    this.host.endTurn();
+    if (this.timers.length > 0) this.resume();
   };
 
   // ── Requests of other members' clients ─────────────────────────────────────────────────────────────────────
@@ -377,8 +341,8 @@ export class Leading {
    * lost, too, and it may have answered those clients until now. So their sessions count as heard now (I14).
    */
   linkDown(sid: number): void {
-    const nowMs = this.host.runtime.monotonicMs();
-    for (const session of this.host.sessions.values())
+    const nowMs = this.base.runtime.monotonicMs();
+    for (const session of this.sessions.values())
       if (session.owner === sid) session.heardMs = Math.max(session.heardMs, nowMs);
     const kept = [...this.heldBatches].filter(({ from }) => from !== sid);
     this.heldBatches.clear();
@@ -404,21 +368,21 @@ export class Leading {
     }
     const { length } = indexes;
     if (length < requests.length) this.partial = { ...batch, first: first + length, requests: requests.slice(length) };
-    if (length > 0) this.host.replication.sendAhead(from, { type: "forwardReply", first, indexes, codes });
+    if (length > 0) this.replication.sendAhead(from, { type: "forwardReply", first, indexes, codes });
   }
 
   /** Finds the session of a forwarded request. */
   private sessionOf(from: number, high: number, low: number): ServerSession | undefined {
     const last = this.lastOf.get(from);
     if (last !== undefined && !last.gone && last.low === low && last.high === high) return last;
-    const session = this.host.sessions.get(idOf(high, low));
+    const session = this.sessions.get(idOf(high, low));
     if (session !== undefined) this.lastOf.set(from, session);
     return session;
   }
 
   /** Returns the index of the request's entry, or a negative error code if the request is refused. */
   private take(from: number, request: ForwardedRequest, identities: readonly Identity[]): number {
-    const { host, input } = this;
+    const { input } = this;
     const { sessionHigh, sessionLow, opcode, xid, body } = request;
     if (opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0) return this.joins(from, body);
     let session = this.sessionOf(from, sessionHigh, sessionLow);
@@ -430,21 +394,21 @@ export class Leading {
       const timeoutMs = Buffer.from(body.buffer, body.byteOffset, 4).readInt32BE(0);
       session = this.remember(idOf(sessionHigh, sessionLow), timeoutMs);
       session.owner = from;
-      const creation = proposalOf(undefined, session, xid, opcode, host.nowMs);
+      const creation = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
       this.decideCommand(creation, timeoutMs);
       return creation.index;
     }
     if (session === undefined) {
       // The session may be local to the other server. An ephemeral is refused to such a session when the request is prepared.
-      if (host.options.ensemble?.localSessions !== true || opcode === OpCode.closeSession)
+      if (this.base.options.ensemble?.localSessions !== true || opcode === OpCode.closeSession)
         return ErrorCode.SESSIONEXPIRED;
     } else {
       if (session.closing) return ErrorCode.SESSIONEXPIRED;
       if (session.owner === 0) session.owner = from;
       if (session.owner !== from) return ErrorCode.SESSIONMOVED;
-      session.heardMs = host.nowMs;
+      session.heardMs = this.base.turn.nowMs;
     }
-    const proposal = proposalOf(undefined, session, xid, opcode, host.nowMs);
+    const proposal = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
     if (opcode === OpCode.closeSession) {
       this.decideCommand(proposal, 0);
     } else {
@@ -456,9 +420,8 @@ export class Leading {
   }
 
   private remember(id: bigint, timeoutMs: number): ServerSession {
-    const { host } = this;
-    const session = new ServerSession(id, timeoutMs, host.nowMs);
-    host.sessions.set(id, session);
+    const session = new ServerSession(id, timeoutMs, this.base.turn.nowMs);
+    this.sessions.set(id, session);
     return session;
   }
 
@@ -466,12 +429,12 @@ export class Leading {
 
   /** A client came back with its session to server `from`. That server may write for the session from now on. */
   revalidate(from: number, id: bigint, timeoutMs: number): boolean {
-    const { host } = this;
-    const session = host.sessions.get(id);
+    const session = this.sessions.get(id);
     if (session === undefined || session.closing || session.local) return false;
-    if (from !== host.sid) host.moved(session);
+    if (from !== this.base.sid && session.client !== undefined)
+      this.connections.drop(session.client, "the session moved to another server");
     session.owner = from;
-    session.heardMs = host.nowMs;
+    session.heardMs = this.base.turn.nowMs;
     this.retime(session, timeoutMs);
     return true;
   }
@@ -485,39 +448,34 @@ export class Leading {
 
   /** Another member tells which of its clients it has heard. `ids` has eight bytes per session. */
   touched(from: number, ids: Uint8Array): void {
-    const { host } = this;
     const view = Buffer.from(ids.buffer, ids.byteOffset, ids.length);
     for (let at = 0; at + 8 <= view.length; at += 8) {
-      const session = host.sessions.get(view.readBigInt64BE(at));
+      const session = this.sessions.get(view.readBigInt64BE(at));
       if (session === undefined) continue;
-      session.heardMs = host.nowMs;
+      session.heardMs = this.base.turn.nowMs;
       if (session.owner === 0) session.owner = from;
     }
   }
 
   private expire(): void {
-    const { host } = this;
-    host.beginTurn();
     // A session stays while the log has no room for its close. The next check looks at it again.
-    host.connections.hearStalled();
-    if (host.space === "none" || !this.canPropose()) {
-      this.clock.pass(host.nowMs);
-      host.endTurn();
+    this.connections.hearStalled();
+    if (this.base.engine.space === "none" || !this.canPropose()) {
+      this.clock.pass(this.base.turn.nowMs);
       return;
     }
-    const expired = this.clock.expire(host.nowMs, EXPIRED_AT_ONCE);
-    if (expired.length === EXPIRED_AT_ONCE) host.runtime.defer(this.expireMore);
+    const expired = this.clock.expire(this.base.turn.nowMs, EXPIRED_AT_ONCE);
+    if (expired.length === EXPIRED_AT_ONCE) this.base.turn.runNext(this.expireMore);
     for (const session of expired) {
       if (session.closing) continue;
       if (this.mayBeHeard(session)) {
         this.clock.add(session);
         continue;
       }
-      host.stats.sessionsExpired++;
-      host.logger.info({ session: session.id.toString(16), timeoutMs: session.timeoutMs }, "session expired");
-      this.command(proposalOf(undefined, session, 0, OpCode.closeSession, host.nowMs));
+      this.base.stats.sessionsExpired++;
+      this.base.logger.info({ session: session.id.toString(16), timeoutMs: session.timeoutMs }, "session expired");
+      this.command(proposalOf(undefined, session, 0, OpCode.closeSession, this.base.turn.nowMs));
     }
-    host.endTurn();
   }
 
   private readonly expireMore = () => {
@@ -530,8 +488,9 @@ export class Leading {
    * only after it has missed the leader for an election timeout. Until then the session counts as heard.
    */
   private mayBeHeard(session: ServerSession): boolean {
-    const { sid, replication, nowMs } = this.host;
-    if (session.owner === 0 || session.owner === sid) return false;
+    const { replication } = this;
+    const { nowMs } = this.base.turn;
+    if (session.owner === 0 || session.owner === this.base.sid) return false;
     const { electionMs, heartbeatMs } = replication.timeouts;
     const server = replication.core.learners.get(session.owner);
     if (server === undefined || !(server.active || server.silent) || nowMs - server.ackAt < 2 * heartbeatMs)
@@ -544,8 +503,8 @@ export class Leading {
 
   /** Finds containers and TTL nodes that may be deleted. {@link collectSome} deletes them, a few at a time. */
   private collect(): void {
-    const { options, tree, runtime } = this.host;
-    if (this.collecting.length > 0 || this.host.space === "none") return;
+    const { options, tree, runtime } = this.base;
+    if (this.collecting.length > 0 || this.base.engine.space === "none") return;
     const { containersPerMinuteMax, containerCheckIntervalMs, containerNeverUsedMs } = options;
     const limit = Math.max(1, Math.floor((containersPerMinuteMax * containerCheckIntervalMs) / 60_000));
     this.collecting = tree.collectable(runtime.wallMs(), containerNeverUsedMs, limit).reverse();
@@ -553,35 +512,30 @@ export class Leading {
   }
 
   private collectSome(): void {
-    const { host } = this;
-    if (this.collecting.length === 0 || host.space === "none") return;
-    host.beginTurn();
+    if (this.collecting.length === 0 || this.base.engine.space === "none") return;
+    this.base.turn.begin();
     for (let left = COLLECT_AT_ONCE; left > 0 && this.canPropose(); left--) {
       const path = this.collecting.pop();
       if (path === undefined) break;
-      const { nextIndex } = host.replication;
-      const transaction = this.preparer.prepareCollect(path, nextIndex, host.runtime.wallMs());
+      const { nextIndex } = this.replication;
+      const transaction = this.preparer.prepareCollect(path, nextIndex, this.base.runtime.wallMs());
       if (transaction === undefined) continue;
-      if (host.tree.find(path)?.kind === KIND.ttl) host.stats.ttlDeleted++;
-      this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.deleteContainer, host.nowMs), 1);
+      if (this.base.tree.find(path)?.kind === KIND.ttl) this.base.stats.ttlDeleted++;
+      this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.deleteContainer, this.base.turn.nowMs), 1);
     }
-    host.endTurn();
+    this.base.turn.end();
   }
 
   /** Writes to the log which format the ensemble may use, if that has changed. */
   tellFormat(): void {
-    const { host } = this;
-    const timeMs = host.runtime.wallMs();
-    const change = host.formats.due(timeMs);
-    if (change === undefined || this.isTellingFormat || host.space !== "ok" || !this.canPropose()) return;
-    host.beginTurn();
-    const transaction: Transaction = { sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change };
-    this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.setData, host.nowMs), 1);
-    host.endTurn();
+    const timeMs = this.base.runtime.wallMs();
+    const change = this.formats.due(timeMs);
+    if (change === undefined || this.isTellingFormat || this.base.engine.space !== "ok" || !this.canPropose()) return;
+    this.base.turn.run(() => this.proposeOwn(change, timeMs));
   }
 
   private get isTellingFormat(): boolean {
-    for (const { transaction } of this.host.inFlight) if (transaction?.change.type === "format") return true;
+    for (const { transaction } of this.inFlight) if (transaction?.change.type === "format") return true;
     return false;
   }
 
@@ -590,22 +544,21 @@ export class Leading {
    * leader does so once: a change of the ensemble writes its members by itself, and what a super user writes stays until the next leader.
    */
   tellConfiguration(): void {
-    const { host } = this;
-    const { ensemble, version } = host.membership;
-    if (this.hasTold || ensemble === undefined || host.replication.core.configurations.length > 1) return;
+    const { ensemble, version } = this.membership;
+    if (this.hasTold || ensemble === undefined || this.replication.core.configurations.length > 1) return;
     if (!this.canPropose()) return;
     this.hasTold = true;
     const data = Buffer.from(configText(ensemble.members, version), "utf8");
-    const node = host.tree.find(CONFIG_PATH);
+    const node = this.base.tree.find(CONFIG_PATH);
     if (node === undefined || node.data()?.equals(data) === true) return;
-    const transaction: Transaction = {
-      sessionHigh: 0,
-      sessionLow: 0,
-      xid: 0,
-      timeMs: host.runtime.wallMs(),
-      change: { type: "setData", path: CONFIG_PATH, data, version: this.preparer.versionOf(node) },
-    };
-    this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.setData, host.nowMs), 1);
+    const change = { type: "setData", path: CONFIG_PATH, data, version: this.preparer.versionOf(node) } as const;
+    this.proposeOwn(change, this.base.runtime.wallMs());
+  }
+
+  /** Proposes a change that no session has asked for. */
+  private proposeOwn(change: Transaction["change"], timeMs: number): void {
+    const proposal = proposalOf(undefined, undefined, 0, OpCode.setData, this.base.turn.nowMs);
+    this.propose({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change }, proposal, 1);
   }
 }
 

@@ -23,7 +23,7 @@ describe("a change of the ensemble", () => {
       answer?.replace(/^1/, "2"),
     ]);
     for (const sid of cluster.sids) {
-      const node = cluster.member(sid).tree.find("/zookeeper/config");
+      const node = cluster.member(sid).base.tree.find("/zookeeper/config");
       expect([node?.version, node?.aversion, node?.wire.readBigInt64BE(node.stat + 8)]).toEqual([-1, -1, version]);
       expect(cluster.member(sid).membership.ensemble?.members).toHaveLength(4);
     }
@@ -115,7 +115,7 @@ describe("a server that has no part in the ensemble", () => {
       if (from === leader && to === 4 && !isConsensus(message)) answers.push(message.type);
       return message;
     };
-    const stranger = cluster.member(4);
+    const stranger = cluster.member(4).replication;
     const position = { index: 0, epoch: 0, counter: 0, chain: 0 };
     const request = { position, table: 0, key: new Uint8Array(0), rows: 0, checksum: 0, credits: 1 };
     stranger.send(leader, { type: "snapshotRequest", ...request });
@@ -134,10 +134,10 @@ describe("the servers of a changed ensemble", () => {
     await cluster.add(4);
     await cluster.add(5);
     await cluster.untilAllServe();
-    expect(cluster.member(4).mode).toBe("observer");
+    expect(cluster.member(4).role.mode).toBe("observer");
     const [answer] = await cluster.ask(client, requests.reconfig(2, { joining: `${line(4)},${line(5)}` }));
     expect(configOf(answer).text).toHaveLength(5);
-    expect([cluster.member(4).mode, cluster.member(5).mode]).toEqual(["follower", "follower"]);
+    expect([cluster.member(4).role.mode, cluster.member(5).role.mode]).toEqual(["follower", "follower"]);
     for (const sid of [1, 2]) cluster.crash(sid);
     await cluster.untilAllServe();
     const reader = await cluster.open(5);
@@ -154,7 +154,7 @@ describe("the servers of a changed ensemble", () => {
     expect(configOf(answer).text).toHaveLength(4);
     await cluster.ask(client, requests.create(2, "/a", "x"));
     await cluster.add(4);
-    await cluster.until(() => cluster.member(4).mode === "follower");
+    await cluster.until(() => cluster.member(4).role.mode === "follower");
     const reader = await cluster.open(4);
     expect(await cluster.ask(reader, requests.get(1, "/a"))).toEqual(['1: "x"']);
     const [follower = 0] = cluster.followers.filter((sid) => sid !== 4);
@@ -191,7 +191,7 @@ describe("the servers of a changed ensemble", () => {
     await cluster.until(() => writer.lines.length === writes.length);
     expect(writer.take().at(-1)).toBe("300: /n-0000000299");
     expect(configOf(client.take()[0]).text).toHaveLength(3);
-    expect(cluster.member(4).tree.nodeCount).toBe(4 + writes.length);
+    expect(cluster.member(4).base.tree.nodeCount).toBe(4 + writes.length);
   });
 
   it("have another leader when theirs is taken out, which disturbs nobody afterwards", async () => {
@@ -248,12 +248,12 @@ describe("the servers of a changed ensemble", () => {
     await cluster.add(4);
     await cluster.untilAllServe();
     const { membership, replication } = cluster.member(4);
-    expect(cluster.member(cluster.leader).stats.snapshots).toBe(1);
+    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(1);
     expect(membership.ensemble?.members.map(({ sid }) => sid)).toEqual([1, 2, 3, 9]);
     expect(replication.core.configurations.at(-1)?.members.map(({ sid }) => sid)).toEqual([1, 2, 3, 9]);
     const [answer] = await cluster.ask(client, requests.reconfig(50, { joining: line(4) }));
     expect(configOf(answer).text).toHaveLength(5);
-    expect(cluster.member(4).mode).toBe("follower");
+    expect(cluster.member(4).role.mode).toBe("follower");
   });
 });
 

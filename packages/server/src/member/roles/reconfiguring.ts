@@ -13,20 +13,11 @@ import {
 import type { Preparer, Requester } from "@rookery/tree";
 import { changed } from "../../ensemble/change.ts";
 import { dataOf } from "../../ensemble/configuration-data.ts";
-import type { Logger } from "../../logger.ts";
-import type { ServerOptions } from "../../options.ts";
+import type { Base } from "../base/base.ts";
 import type { Proposal } from "../clients/client.ts";
 import { configurationOf } from "../state/boot.ts";
 import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
-
-export interface ReconfiguringHost {
-  readonly options: ServerOptions;
-  readonly logger: Logger;
-  readonly membership: Membership;
-  readonly replication: Replication;
-  readonly tree: { readonly applied: { readonly index: number } };
-}
 
 const REFUSALS: Readonly<Record<Exclude<MayReconfigure, "yes">, number>> = {
   notLeader: ErrorCode.RECONFIGINPROGRESS,
@@ -36,17 +27,18 @@ const REFUSALS: Readonly<Record<Exclude<MayReconfigure, "yes">, number>> = {
 };
 
 export class Reconfiguring {
-  private readonly host: ReconfiguringHost;
   /** The request whose change has begun. */
   private begun: Proposal | undefined;
 
-  constructor(host: ReconfiguringHost) {
-    this.host = host;
-  }
+  constructor(
+    private readonly base: Base,
+    private readonly replication: Replication,
+    private readonly membership: Membership,
+  ) {}
 
   /** Whether a change is under way that this leader has begun. */
   get isUnderWay(): boolean {
-    return this.begun !== undefined && this.host.tree.applied.index < this.begun.index;
+    return this.begun !== undefined && this.base.tree.applied.index < this.begun.index;
   }
 
   /**
@@ -54,7 +46,7 @@ export class Reconfiguring {
    * @param input - Stands at the request's record.
    */
   begin(proposal: Proposal, input: JuteReader, who: Requester, preparer: Preparer, timeMs: number): number {
-    if (!this.host.options.reconfigEnabled) return ErrorCode.RECONFIGDISABLED;
+    if (!this.base.options.reconfigEnabled) return ErrorCode.RECONFIGDISABLED;
     return this.change(proposal, requestIn(input), who, () => preparer.mayReconfigure(who), timeMs);
   }
 
@@ -66,9 +58,9 @@ export class Reconfiguring {
     isPermitted: () => boolean,
     timeMs: number,
   ): number {
-    const { logger, membership, replication } = this.host;
+    const { membership, replication } = this;
     const refuse = (code: number, reason: string) => {
-      logger.info({ code, reason }, "the ensemble may not be changed so");
+      this.base.logger.info({ code, reason }, "the ensemble may not be changed so");
       return code;
     };
     const { ensemble, version } = membership;

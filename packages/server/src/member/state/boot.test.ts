@@ -79,8 +79,8 @@ describe("a voter whose disk was emptied", () => {
       cluster.crash(emptied);
       cluster.replaceDisk(emptied);
       await cluster.restart(emptied);
-      const isReplaced = () => cluster.member(cluster.leader).stats.disksReplaced === times;
-      await cluster.until(() => isReplaced() && cluster.member(emptied).mode === "follower", 10_000);
+      const isReplaced = () => cluster.member(cluster.leader).base.stats.disksReplaced === times;
+      await cluster.until(() => isReplaced() && cluster.member(emptied).role.mode === "follower", 10_000);
     }
     expect(told).toContain("a server had lost its disk: the new one has all data and the vote of the old one now");
     expect(cluster.member(emptied).membership.isLogged).toBe(false);
@@ -208,10 +208,10 @@ describe("a server that stands alone", () => {
     const client = await first.connect();
     first.send(client, ask.create(1, "/a", "kept"), ask.create(2, "/e", "", 1));
     await first.runtime.settle();
-    const { epoch } = first.member.tree.applied;
+    const { epoch } = first.member.base.tree.applied;
     const second = await rig({}, first.engine.crash());
-    expect(second.member.tree.applied).toMatchObject({ epoch: epoch + 1, counter: 0 });
-    expect(second.member.tree.find("/a")?.data()?.toString()).toBe("kept");
+    expect(second.member.base.tree.applied).toMatchObject({ epoch: epoch + 1, counter: 0 });
+    expect(second.member.base.tree.find("/a")?.data()?.toString()).toBe("kept");
     const again = await second.connect({ id: client.sessionId, password: client.password });
     expect(again.take()).toEqual(["opened"]);
     second.send(again, ask.set(1, "/e", "x"), ask.create(2, "/b"));
@@ -223,7 +223,7 @@ describe("a server that stands alone", () => {
     const { engine, member } = await rig();
     expect(engine.meta).toMatchObject({ belongs: true, acceptedEpoch: 1, acceptedLeader: 1 });
     expect(engine.meta.founders).toEqual([{ sid: 1, nonce: engine.meta.nonce }]);
-    expect(member.mode).toBe("standalone");
+    expect(member.role.mode).toBe("standalone");
   });
 });
 

@@ -90,7 +90,7 @@ describe("an ensemble of which one disk is not fit", () => {
       if (how === "hangs") cluster.engine(leader).hold();
       else cluster.engine(leader).setSpace(how === "is full" ? "none" : "low");
       client.send(requests.create(2, "/b"));
-      await cluster.until(() => cluster.others(leader).some((sid) => cluster.member(sid).leading !== undefined));
+      await cluster.until(() => cluster.others(leader).some((sid) => cluster.member(sid).role.leading !== undefined));
       await cluster.until(() => cluster.others(leader).every((sid) => cluster.serves(sid)));
       const again = await openElsewhere(cluster, leader, client);
       expect(await cluster.ask(again, requests.create(3, "/c"))).toEqual(["3: /c"]);
@@ -113,11 +113,11 @@ describe("an ensemble of which one disk is not fit", () => {
     cluster.engine(follower).hold();
     for (let xid = 1; xid <= 20; xid++) await cluster.ask(writer, requests.create(xid, `/n${xid}`));
     await cluster.until(() => reader.closed !== "", 10_000);
-    expect(cluster.member(follower).serving).toBe(false);
+    expect(cluster.member(follower).role.serving).toBe(false);
     const refused = await cluster.connect(follower);
     expect(refused.closed).toBe("destroyed");
     cluster.engine(follower).release();
-    await cluster.until(() => cluster.member(follower).serving);
+    await cluster.until(() => cluster.member(follower).role.serving);
     const again = await cluster.open(follower, { session: reader });
     expect(await cluster.ask(again, requests.exists(1, "/n20"))).toEqual(["1: ok"]);
   });

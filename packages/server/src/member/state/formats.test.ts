@@ -26,13 +26,10 @@ function ensemble(known: (number | undefined)[], folder = BEFORE) {
   const told: number[] = [];
   const members = [1, 2, 3].map((sid) => ({ sid }));
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
-  const host = {
-    ...{ sid: 1, tree, engine, logger },
-    membership: { ensemble: { members } },
-    replication: { setFormat: (format: number) => void told.push(format) },
-  };
+  const replication = { setFormat: (format: number) => void told.push(format) };
   const peers = { formatOf: (sid: number) => known[sid - 2] };
-  const formats = new Formats(host as never, peers as never, 7 * DAY);
+  const base = { sid: 1, tree, engine, logger, peers, options: { wayBackMs: 7 * DAY } };
+  const formats = new Formats(base as never, { ensemble: { members } } as never, replication as never);
   const write = (change: FormatChange | undefined): void => {
     if (change === undefined) return;
     tree.setFormat(change.format, change.fromMs);

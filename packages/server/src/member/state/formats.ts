@@ -5,20 +5,11 @@
  */
 import type { Entry } from "@rookery/consensus";
 import { FORMAT } from "@rookery/protocol/peer";
-import type { StorageEngine } from "@rookery/storage";
-import type { FormatChange, Tree } from "@rookery/tree";
-import type { Logger } from "../../logger.ts";
-import type { PeerNetwork } from "../base/peers.ts";
+import type { FormatChange } from "@rookery/tree";
+import { DEFAULT_OPTIONS } from "../../options.ts";
+import type { Base } from "../base/base.ts";
 import type { Membership } from "./membership.ts";
-
-export interface FormatsHost {
-  readonly sid: number;
-  readonly tree: Tree;
-  readonly engine: StorageEngine;
-  readonly membership: Membership;
-  readonly logger: Logger;
-  readonly replication: { setFormat(format: number): void };
-}
+import type { Replication } from "./replication.ts";
 
 /** What the reports say. */
 export interface FormatReport {
@@ -29,27 +20,23 @@ export interface FormatReport {
 }
 
 export class Formats {
-  private readonly host: FormatsHost;
-  private readonly peers: PeerNetwork | undefined;
-  private readonly wayBackMs: number;
   /** An operator does not want to go back any more. */
   private isAsked = false;
 
-  /** @param wayBackMs - How long everything stays readable for the release before, once all members are new. */
-  constructor(host: FormatsHost, peers: PeerNetwork | undefined, wayBackMs: number) {
-    this.host = host;
-    this.peers = peers;
-    this.wayBackMs = wayBackMs;
-  }
+  constructor(
+    private readonly base: Base,
+    private readonly membership: Membership,
+    private readonly replication: Replication,
+  ) {}
 
   /** The format that the ensemble may use. Data that no leader has said anything about has that of its release. */
   get inUse(): number {
-    const { tree, engine } = this.host;
+    const { tree, engine } = this.base;
     return tree.formats?.allowed ?? ((engine.format ?? FORMAT_BEFORE) < FORMAT_BEFORE ? 1 : FORMAT_BEFORE);
   }
 
   get report(): FormatReport {
-    return { format: this.inUse, next: this.host.tree.formats?.next };
+    return { format: this.inUse, next: this.base.tree.formats?.next };
   }
 
   /** The newest format that every member knows. Undefined while one of them is not connected. */
@@ -59,19 +46,18 @@ export class Formats {
   }
 
   private formatsOfMembers(): (number | undefined)[] {
-    const { membership, sid: self } = this.host;
-    const { peers } = this;
-    const members = membership.ensemble?.members ?? [{ sid: self }];
+    const { sid: self, peers } = this.base;
+    const members = this.membership.ensemble?.members ?? [{ sid: self }];
     // Where connections say nothing of formats, all members are of this release.
     return members.map(({ sid }) => (sid === self || peers?.formatOf === undefined ? FORMAT : peers.formatOf(sid)));
   }
 
   /** Passes on what may be used now. Called now and then, since members come and go. */
   tell(): void {
-    const { engine, replication } = this.host;
+    const { engine } = this.base;
     const { inUse } = this;
     // A member that is away knew the format when it was allowed. If it comes back with an earlier release, that counts from then on.
-    replication.setFormat(Math.min(inUse, ...this.formatsOfMembers().map((format) => format ?? inUse)));
+    this.replication.setFormat(Math.min(inUse, ...this.formatsOfMembers().map((format) => format ?? inUse)));
     if ((engine.format ?? FORMAT) >= Math.min(inUse, FORMAT_BEFORE)) return;
     // A failure ends the engine, which reports it.
     void engine.useFormat?.(inUse).catch(() => {});
@@ -89,13 +75,14 @@ export class Formats {
   /** What the leader should write to the log now. Undefined: nothing. */
   due(nowMs: number): FormatChange | undefined {
     const { inUse, known } = this;
-    const next = this.host.tree.formats?.next;
+    const next = this.base.tree.formats?.next;
     if (known === undefined) return undefined;
     // Somebody has gone back to an earlier release. The time begins anew when all members are new again.
     if (known <= inUse) return next === undefined ? undefined : { type: "format", format: inUse, fromMs: undefined };
-    const isOver = this.isAsked || this.wayBackMs === 0 || (next?.format === known && nowMs >= next.fromMs);
+    const { wayBackMs = DEFAULT_OPTIONS.wayBackMs } = this.base.options;
+    const isOver = this.isAsked || wayBackMs === 0 || (next?.format === known && nowMs >= next.fromMs);
     if (isOver) return { type: "format", format: known, fromMs: undefined };
-    return next?.format === known ? undefined : { type: "format", format: known, fromMs: nowMs + this.wayBackMs };
+    return next?.format === known ? undefined : { type: "format", format: known, fromMs: nowMs + wayBackMs };
   }
 
   /**
@@ -103,12 +90,12 @@ export class Formats {
    * newest format at once. Earlier releases name no members there.
    */
   founded({ index, payload }: Entry): void {
-    if (index === 1 && payload.length > 1) this.host.tree.setFormat(FORMAT_OF_FOUNDERS, undefined);
+    if (index === 1 && payload.length > 1) this.base.tree.setFormat(FORMAT_OF_FOUNDERS, undefined);
   }
 
   /** The log has said something about formats, and the tree knows it. */
   changed({ format, fromMs }: FormatChange): void {
-    const { logger } = this.host;
+    const { logger } = this.base;
     if (fromMs === undefined) {
       this.isAsked = false;
       logger.info(

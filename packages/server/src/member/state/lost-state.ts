@@ -7,7 +7,7 @@ import type { Installation, LogPosition, StorageEngine } from "@rookery/storage"
 import type { Logger } from "../../logger.ts";
 import type { PeerNetwork } from "../base/peers.ts";
 import type { Runtime } from "../base/ports.ts";
-import { Snapshots, type SnapshotsHost } from "./snapshots.ts";
+import { type Carrier, Snapshots } from "./snapshots.ts";
 
 /** How long a server may send nothing, in milliseconds, before another one is asked. */
 const SILENCE_MS = 5000;
@@ -29,38 +29,32 @@ export async function fetchState(
   const ended = new Promise<void>((resolve, reject) => {
     end = { resolve, reject };
   });
-  const host: SnapshotsHost = {
-    engine,
-    runtime,
-    logger,
-    replication: {
-      send: (to, message) => peers.send(to, message),
-      get role() {
-        return { leader: asked, epoch: 0 };
-      },
-      get installing() {
-        return isFinishing;
-      },
-      install: (from: number, installation: Installation, position: LogPosition) => {
-        if (!isUsable(engine, position)) {
-          logger.warn(
-            { peer: from, index: position.index },
-            "that server's state is older than what this one's log begins with",
-          );
-          return false;
-        }
-        isFinishing = true;
-        installation.finish().then(end.resolve, end.reject);
-        return true;
-      },
-      snapshotFailed: () => {},
-      snapshotSent: () => {},
-      core: { epochs: [] },
+  const carrier: Carrier = {
+    send: (to, message) => peers.send(to, message),
+    get role() {
+      return { leader: asked, epoch: 0 };
     },
-    commitNow: () => Promise.reject(new Error("there is no state to send")),
-    fail: (error) => end.reject(error),
+    get installing() {
+      return isFinishing;
+    },
+    install: (from: number, installation: Installation, position: LogPosition) => {
+      if (!isUsable(engine, position)) {
+        logger.warn(
+          { peer: from, index: position.index },
+          "that server's state is older than what this one's log begins with",
+        );
+        return false;
+      }
+      isFinishing = true;
+      installation.finish().then(end.resolve, end.reject);
+      return true;
+    },
+    snapshotFailed: () => {},
+    snapshotSent: () => {},
+    core: { epochs: [] },
   };
-  const snapshots = new Snapshots(host);
+  const base = { engine, runtime, logger, fail: (error: Error) => end.reject(error) };
+  const snapshots = new Snapshots(base, carrier, () => Promise.reject(new Error("there is no state to send")));
   const look = (): void => {
     if (isFinishing || runtime.monotonicMs() - heardMs < SILENCE_MS || linked.size === 0) return;
     heardMs = runtime.monotonicMs();

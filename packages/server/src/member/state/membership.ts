@@ -10,25 +10,14 @@ import {
   type Entry,
   NO_DISK,
 } from "@rookery/consensus";
-import type { Transaction, Tree } from "@rookery/tree";
+import type { Transaction } from "@rookery/tree";
 import { membersOf, newestOf, tellingOf, versionText } from "../../ensemble/configuration-data.ts";
 import { FIRST_VERSION, linesOf } from "../../ensemble/ensemble-text.ts";
-import type { Logger } from "../../logger.ts";
-import type { EnsembleMember, EnsembleOptions, ServerOptions } from "../../options.ts";
-import type { PeerNetwork } from "../base/peers.ts";
+import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
+import type { Base } from "../base/base.ts";
 import { readMembers, writeMembers } from "./boot.ts";
 
-export interface MembershipHost {
-  readonly options: ServerOptions;
-  readonly sid: number;
-  readonly tree: Tree;
-  readonly logger: Logger;
-  readonly stats: { disksReplaced: number };
-}
-
 export class Membership {
-  private readonly host: MembershipHost;
-  private readonly peers: PeerNetwork | undefined;
   /** The settings, with the members that belong now. Undefined for a server that stands alone. */
   ensemble: EnsembleOptions | undefined;
   /** The version that clients read. It is hexadecimal. */
@@ -36,22 +25,20 @@ export class Membership {
   /** Called when {@link ensemble} may be another one than before. */
   onChange: () => void = () => {};
 
-  constructor(host: MembershipHost, peers: PeerNetwork | undefined) {
-    this.host = host;
-    this.peers = peers;
-    this.ensemble = host.options.ensemble;
+  constructor(private readonly base: Base) {
+    this.ensemble = base.options.ensemble;
     this.recall();
   }
 
   /** Whether the log says who belongs, and not the settings. */
   get isLogged(): boolean {
-    const { members } = this.host.tree;
+    const { members } = this.base.tree;
     return members !== undefined && isChange(readMembers(members));
   }
 
   /** Whether a client has asked for the last change of the members, and not a server by itself. */
   get isChangedByClient(): boolean {
-    const { members } = this.host.tree;
+    const { members } = this.base.tree;
     if (members === undefined) return false;
     const { sessionHigh, sessionLow } = tellingOf(readMembers(members));
     return sessionHigh !== 0 || sessionLow !== 0;
@@ -59,14 +46,14 @@ export class Membership {
 
   /** Must be called before the connections are made. */
   begin(configurations: readonly Configuration[]): void {
-    const { ensemble } = this.host.options;
+    const { ensemble } = this.base.options;
     const newest = configurations.at(-1);
     if (ensemble === undefined || newest === undefined || isFirst(newest)) return;
     this.connect(configurations);
     const ours = linesOf(ensemble.members);
     const theirs = linesOf(membersOf(newest));
     if (ours === theirs) return;
-    this.host.logger.warn(
+    this.base.logger.warn(
       { version: versionText(newest.version), settings: ours.split("\n"), ensemble: theirs.split("\n") },
       "the server lines in the settings are not those of the ensemble, which clients have changed since: the ensemble's count, " +
         "and the settings can be brought up to date with what /zookeeper/config says",
@@ -79,17 +66,17 @@ export class Membership {
     // The newest address of a server counts.
     for (const configuration of configurations)
       for (const member of membersOf(configuration)) members.set(member.sid, member);
-    this.peers?.connectTo?.([...members.values()]);
+    this.base.peers?.connectTo?.([...members.values()]);
   }
 
   /** Why these cannot be the members, as far as the connections show it; for people. */
   objectionTo(members: readonly EnsembleMember[]): string | undefined {
-    return this.peers?.objectionToMembers?.(members);
+    return this.base.peers?.objectionToMembers?.(members);
   }
 
   /** Applies an entry that changes who belongs. Returns the transaction that tells clients of it. */
   apply(entry: Entry, applyTransaction: (transaction: Transaction) => void): Transaction {
-    const { tree, logger, stats } = this.host;
+    const { tree, logger, stats } = this.base;
     const telling = tellingOf(entry);
     const begun = entry.kind === ENTRY.reconfig ? entry : tree.members && readMembers(tree.members);
     const isSame = begun !== undefined && keepsMembers(begun);
@@ -117,7 +104,7 @@ export class Membership {
 
   /** Reads from the state who belongs. */
   recall(): void {
-    const { tree, options } = this.host;
+    const { tree, options } = this.base;
     if (tree.members === undefined || options.ensemble === undefined || !this.isLogged) return;
     const newest = newestOf(readMembers(tree.members));
     this.ensemble = { ...options.ensemble, members: membersOf(newest) };

@@ -7,7 +7,7 @@ import { HandRuntime } from "../../../test/harness.ts";
 import { SILENT } from "../../logger.ts";
 import { DEFAULT_OPTIONS } from "../../options.ts";
 import { bootOf, coreConfigOf, foundersId } from "./boot.ts";
-import { Replication, type StateMachine } from "./replication.ts";
+import { Replication, type ReplicationEvents, type StateMachine } from "./replication.ts";
 
 describe("entries", () => {
   it("are applied in order, each once, and only when they are durable", async () => {
@@ -174,7 +174,7 @@ describe("runs of entries", () => {
   });
 });
 
-class Machine implements StateMachine {
+class Machine implements StateMachine, ReplicationEvents {
   readonly applied: string[] = [];
   readonly failures: (Error & { code?: string })[] = [];
   room = Number.POSITIVE_INFINITY;
@@ -238,11 +238,11 @@ async function alone(
   const boot = await bootOf(engine, { consensus: new Uint8Array() }, { bootId: 1, jitterSeed: 1, vouched: false });
   const config = { ...coreConfigOf(DEFAULT_OPTIONS, 1, SILENT), limits: { ...DEFAULT_LIMITS, ...limits } };
   const ports = { engine, runtime, logger: SILENT, peers: undefined };
-  const replication = new Replication(config, boot, ports, machine, foundersId);
+  const replication = new Replication(config, boot, ports, foundersId);
   const settle = async () => {
     for (let round = 0; round < 4; round++) await runtime.settle();
   };
-  await replication.start();
+  await replication.start(machine, machine);
   await settle();
   return { replication, machine, engine, runtime, settle };
 }

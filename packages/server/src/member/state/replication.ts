@@ -41,6 +41,12 @@ export interface StateMachine {
   mayApply(): boolean;
   /** Called before each entry is applied. After a false, the entry waits, and {@link mayApply} says no. */
   makeWayFor?(entry: Entry): boolean;
+  /** The digest of the state after the entry at a recent index; undefined when it is not known. */
+  digestOf(index: number): number | undefined;
+}
+
+/** All else that the driver tells of. */
+export interface ReplicationEvents {
   /** Resolves when no write to the state is under way. No other write begins before {@link replaced}. */
   beforeReplace(): Promise<void>;
   /** The engine now holds another state. */
@@ -64,8 +70,6 @@ export interface StateMachine {
   onFailure(error: Error): void;
   /** @param isAsked - Whether the flush held what clients had asked for. */
   onFlushed(ms: number, isAsked: boolean): void;
-  /** The digest of the state after the entry at a recent index; undefined when it is not known. */
-  digestOf(index: number): number | undefined;
 }
 
 /** Why consensus stopped this member. The message is for operators. */
@@ -98,7 +102,8 @@ export class Replication {
   readonly core: Core;
   readonly timeouts: Timeouts;
   private readonly ports: ReplicationPorts;
-  private readonly machine: StateMachine;
+  private machine!: StateMachine;
+  private events!: ReplicationEvents;
   private readonly ahead: { readonly to: number; readonly message: PeerMessage }[] = [];
   private turnDue = false;
   private turning = false;
@@ -125,12 +130,10 @@ export class Replication {
     config: CoreConfig,
     boot: BootState,
     ports: ReplicationPorts,
-    machine: StateMachine,
     clusterIdOf: (founders: BootState["promises"]["founders"]) => string,
   ) {
     this.timeouts = config.timeouts;
     this.ports = ports;
-    this.machine = machine;
     this.clusterIdOf = clusterIdOf;
     this.delivered = boot.applied.index;
     this.deliverTo = boot.applied.index;
@@ -141,12 +144,12 @@ export class Replication {
         onLinkDown: (sid) => {
           this.input((now) => this.core.linkDown(now, sid));
           if (this.core.missing.includes(sid)) this.parted.add(sid);
-          machine.onLinkDown(sid);
+          this.events.onLinkDown(sid);
         },
         onMessage: (sid, message) => this.onMessage(sid, message),
         onTurnEnd: () => this.schedule(),
         onDrained: (sid) => this.input((now) => this.core.resume(now, sid)),
-        onBulkDown: (sid) => machine.onPeerMessage(sid, BULK_DOWN),
+        onBulkDown: (sid) => this.events.onPeerMessage(sid, BULK_DOWN),
         onRefused: (sid, reason) =>
           ports.logger.warn({ peer: sid, reason }, "a peer and this server do not fit together"),
       };
@@ -161,7 +164,9 @@ export class Replication {
   }
 
   /** Connects to the peers and begins to take part. */
-  async start(): Promise<void> {
+  async start(machine: StateMachine, events: ReplicationEvents): Promise<void> {
+    this.machine = machine;
+    this.events = events;
     await this.ports.peers?.start();
     this.schedule();
   }
@@ -180,7 +185,7 @@ export class Replication {
     return this.ports.peers?.isAbsent?.(sid) ?? false;
   }
 
-  /** Whether a short proposal would be taken now. If not, {@link StateMachine.onRoom} says when. */
+  /** Whether a short proposal would be taken now. If not, {@link ReplicationEvents.onRoom} says when. */
   get canPropose(): boolean {
     return this.mayPropose(1) === "yes";
   }
@@ -188,7 +193,7 @@ export class Replication {
   /**
    * Whether a proposal of so many bytes would be taken now.
    * - `yes`: {@link propose} takes the next proposal of this turn, if it is told the same number of bytes.
-   * - `later`: {@link StateMachine.onRoom} says when.
+   * - `later`: {@link ReplicationEvents.onRoom} says when.
    * - `never`: the proposal is too long for the log.
    */
   mayPropose(bytes: number): Room {
@@ -324,7 +329,7 @@ export class Replication {
     const { stores, sends, role, room, reads, failedReads, logReads, snapshots, snapshotsCancelled, fatal } = effects;
     for (const operation of stores) this.operations.push(operation);
     if (stores.length > 0) this.store();
-    if (effects.configurations !== undefined) this.machine.onConfigurations?.(effects.configurations);
+    if (effects.configurations !== undefined) this.events.onConfigurations?.(effects.configurations);
     const { peers } = this.ports;
     if (peers !== undefined) {
       for (const { to, message } of sends) {
@@ -340,13 +345,13 @@ export class Replication {
       this.deliverTo = effects.deliverTo;
       this.deliver();
     }
-    if (role !== undefined) this.machine.onRole(role);
-    if (room) this.machine.onRoom?.();
+    if (role !== undefined) this.events.onRole(role);
+    if (room) this.events.onRoom?.();
     for (const { cookie, index } of reads) this.readDone(cookie, index);
     for (const cookie of failedReads) this.readDone(cookie, undefined);
     for (const { id, from, to, bytesMax } of logReads) this.readLog(id, from, to, bytesMax);
-    for (const sid of snapshotsCancelled) this.machine.cancelSnapshot(sid);
-    for (const sid of snapshots) this.machine.sendSnapshot(sid);
+    for (const sid of snapshotsCancelled) this.events.cancelSnapshot(sid);
+    for (const sid of snapshots) this.events.sendSnapshot(sid);
   }
 
   private readDone(cookie: number, index: number | undefined): void {
@@ -369,7 +374,7 @@ export class Replication {
         if (this.stopped) return;
         this.guard(() => this.core.tick(this.now()));
         this.turn();
-        this.machine.onLooked?.();
+        this.events.onLooked?.();
       });
     });
   }
@@ -394,7 +399,7 @@ export class Replication {
       if (message.type === "heartbeat" && message.digestIndex > 0 && from === this.core.role.leader)
         this.expectDigest(message.digestIndex, message.digest);
       this.guard(() => this.core.receive(this.now(), from, message));
-    } else if (this.core.admits(from)) this.guard(() => this.machine.onPeerMessage(from, message));
+    } else if (this.core.admits(from)) this.guard(() => this.events.onPeerMessage(from, message));
   }
 
   /** B4: the leader tells the digest of its state at an index. This member's digest must be the same there. */
@@ -513,7 +518,7 @@ export class Replication {
       () => {
         this.storing = false;
         if (this.stopped) return;
-        if (next.type === "append") this.machine.onFlushed(this.ports.runtime.monotonicMs() - begunMs, isAsked);
+        if (next.type === "append") this.events.onFlushed(this.ports.runtime.monotonicMs() - begunMs, isAsked);
         if (next.type === "install") this.installed(next.position);
         this.guard(() => this.core.stored(this.now(), last));
         // The disk gets its next batch first. Only then is there work on the entries that have become durable.
@@ -562,7 +567,7 @@ export class Replication {
   }
 
   private async replace(installation: Installation): Promise<void> {
-    await this.machine.beforeReplace();
+    await this.events.beforeReplace();
     await this.whenRoom(() => installation.finish());
   }
 
@@ -637,7 +642,7 @@ export class Replication {
     this.delivered = index;
     this.deliverTo = Math.max(this.deliverTo, index);
     this.guard(() => {
-      this.machine.replaced();
+      this.events.replaced();
       this.core.applied(this.now(), index);
       // Entries that were committed during the installation have waited.
       if (!this.level) this.deliver();
@@ -695,7 +700,7 @@ export class Replication {
     this.timer?.stop();
     this.wake();
     void this.ports.peers?.close();
-    this.machine.onFailure(error);
+    this.events.onFailure(error);
   }
 }
 

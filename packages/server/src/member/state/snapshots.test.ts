@@ -13,7 +13,7 @@ const SHORT_LOG = { ports: { logEntriesKept: 10, limits: { tailEntries: 8 } } };
 describe("a member whose log cannot be continued", () => {
   it("gets the leader's state, then the log behind it", async () => {
     const { cluster, behind, client } = await lagging();
-    const { stats } = cluster.member(cluster.leader);
+    const { stats } = cluster.member(cluster.leader).base;
     const { diffs } = stats;
     await cluster.restart(behind);
     await cluster.untilAllServe();
@@ -34,10 +34,10 @@ describe("a member whose log cannot be continued", () => {
     await cluster.untilAllServe();
     const refused = await cluster.connect(behind, { session: ended });
     expect(refused.take()).toEqual(["refused"]);
-    expect(cluster.member(behind).tree.find("/ended")).toBeUndefined();
+    expect(cluster.member(behind).base.tree.find("/ended")).toBeUndefined();
     const moved = await cluster.open(behind, { session: client });
     expect(await cluster.ask(moved, requests.get(1, "/e"), requests.close(2))).toEqual(['1: "mine"', "2: ok"]);
-    for (const sid of cluster.sids) expect(cluster.member(sid).tree.find("/e"), `server ${sid}`).toBeUndefined();
+    for (const sid of cluster.sids) expect(cluster.member(sid).base.tree.find("/e"), `server ${sid}`).toBeUndefined();
     await expectAlike(cluster);
   });
 
@@ -48,7 +48,7 @@ describe("a member whose log cannot be continued", () => {
     cluster.crash(behind);
     await cluster.restart(behind);
     await cluster.untilAllServe();
-    expect(cluster.member(cluster.leader).stats.snapshots).toBe(1);
+    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(1);
     await expectAlike(cluster);
   });
 
@@ -80,8 +80,8 @@ describe("a member whose log cannot be continued", () => {
     await cluster.settle();
     expect(writes).toBeGreaterThan(3);
     expect(client.take()).toHaveLength(writes);
-    expect(cluster.member(behind).tree.find(`/during${writes}`)).toBeDefined();
-    expect(cluster.member(cluster.leader).stats.snapshots).toBe(1);
+    expect(cluster.member(behind).base.tree.find(`/during${writes}`)).toBeDefined();
+    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(1);
     await expectAlike(cluster);
   });
 
@@ -92,7 +92,7 @@ describe("a member whose log cannot be continued", () => {
     await fill(cluster, client);
     for (const sid of [4, 5]) await cluster.restart(sid);
     await cluster.untilAllServe();
-    expect(cluster.member(cluster.leader).stats.snapshots).toBe(2);
+    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(2);
     await expectAlike(cluster);
   });
 
@@ -106,13 +106,13 @@ describe("a member whose log cannot be continued", () => {
     await fill(cluster, client);
     await cluster.restart(behind);
     await cluster.untilAllServe();
-    expect(cluster.member(cluster.leader).stats.snapshots).toBe(1);
+    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(1);
     await expectAlike(cluster);
   });
 
   it("gets entries instead while the log still has them", async () => {
     const { cluster, behind } = await lagging({ ports: { logEntriesKept: 10_000, limits: { tailEntries: 8 } } });
-    const { stats } = cluster.member(cluster.leader);
+    const { stats } = cluster.member(cluster.leader).base;
     const { diffs } = stats;
     await cluster.restart(behind);
     await cluster.untilAllServe();
@@ -338,7 +338,9 @@ async function expectAlike(cluster: Cluster): Promise<void> {
   const rows = await cluster.rows(first);
   expect(rows.length).toBeGreaterThan(ZNODES);
   for (const sid of others) {
-    expect(cluster.member(sid).tree.applied.chain, `server ${sid}`).toBe(cluster.member(first).tree.applied.chain);
+    expect(cluster.member(sid).base.tree.applied.chain, `server ${sid}`).toBe(
+      cluster.member(first).base.tree.applied.chain,
+    );
     const differ = (await cluster.rows(sid)).findIndex((row, at) => row !== rows[at]);
     expect(differ, `first row of server ${sid} that differs`).toBe(-1);
   }

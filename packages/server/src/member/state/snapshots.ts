@@ -13,28 +13,21 @@ import {
   type Pin,
   type StateChange,
   type StateSnapshot,
-  type StorageEngine,
   StorageError,
 } from "@rookery/storage";
 import { MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
-import type { Logger } from "../../logger.ts";
-import type { Runtime, Timer } from "../base/ports.ts";
+import type { Base } from "../base/base.ts";
+import type { Timer } from "../base/ports.ts";
 import { readMembers } from "./boot.ts";
 import type { Replication } from "./replication.ts";
 import { Checksum, decodeRows, encodeRow } from "./snapshot-rows.ts";
 
-export interface SnapshotsHost {
-  readonly engine: StorageEngine;
-  readonly runtime: Runtime;
-  readonly logger: Logger;
-  readonly replication: Pick<Replication, "send" | "installing" | "install" | "snapshotFailed" | "snapshotSent"> & {
-    readonly role: Pick<RoleState, "epoch" | "leader">;
-    readonly core: Pick<Replication["core"], "epochs">;
-  };
-  /** Resolves when the store holds all that is applied now. */
-  commitNow(): Promise<void>;
-  fail(error: Error): void;
-}
+/** What carries the snapshots: {@link Replication}, or `lost-state.ts` while a member has no state to start from. */
+export type Carrier = Pick<Replication, "send" | "installing" | "install" | "snapshotFailed" | "snapshotSent"> & {
+  readonly role: Pick<RoleState, "epoch" | "leader">;
+  readonly core: Pick<Replication["core"], "epochs">;
+};
+type Ports = Pick<Base, "engine" | "runtime" | "logger" | "fail">;
 
 /** How many bytes of rows a chunk has, and how many chunks may be on their way at a time. A receiver may have to hold all of these. */
 const CHUNK_BYTES = 256 << 10;
@@ -94,7 +87,6 @@ interface Receiving {
 }
 
 export class Snapshots {
-  private readonly host: SnapshotsHost;
   private readonly sendings = new Map<number, Sending>();
   private readonly preparing = new Set<number>();
   private receiving: Receiving | undefined;
@@ -106,9 +98,12 @@ export class Snapshots {
   private retry: Timer | undefined;
   private stopped = false;
 
-  constructor(host: SnapshotsHost) {
-    this.host = host;
-  }
+  /** @param commitNow - Resolves when the store holds all that is applied now. */
+  constructor(
+    private readonly base: Ports,
+    private readonly replication: Carrier,
+    private readonly commitNow: () => Promise<void>,
+  ) {}
 
   // ── Sender ─────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -118,14 +113,14 @@ export class Snapshots {
       kept.wanted = true;
       kept.finished = false;
       this.rearm(kept);
-      this.host.replication.send(to, this.offerOf(kept.snapshot));
+      this.replication.send(to, this.offerOf(kept.snapshot));
       return;
     }
     if (this.preparing.has(to)) return;
     this.preparing.add(to);
-    this.host.commitNow().then(
+    this.commitNow().then(
       () => this.offer(to),
-      (error: Error) => this.host.fail(error),
+      (error: Error) => this.base.fail(error),
     );
   }
 
@@ -138,10 +133,10 @@ export class Snapshots {
 
   private offer(to: number): void {
     if (!this.preparing.delete(to) || this.stopped) return;
-    const { engine, replication, logger } = this.host;
+    const { engine, logger } = this.base;
     this.makeRoom();
     if (this.sendings.size >= KEPT_MAX) {
-      replication.snapshotFailed(to);
+      this.replication.snapshotFailed(to);
       return;
     }
     const snapshot = engine.state.snapshot();
@@ -165,18 +160,18 @@ export class Snapshots {
     this.sayAgain(sending);
     const offer = this.offerOf(snapshot);
     logger.info({ peer: to, index: position.index, bytes: offer.bytes }, "sending a snapshot");
-    replication.send(to, offer);
+    this.replication.send(to, offer);
   }
 
   private offerOf(snapshot: StateSnapshot): Offer {
-    const { engine, replication } = this.host;
+    const { engine } = this.base;
     const { applied: position } = snapshot;
     const members = snapshot.get(TABLE.meta, MEMBERS_KEY);
     return {
       type: "snapshotOffer",
-      epoch: replication.role.epoch,
+      epoch: this.replication.role.epoch,
       position,
-      epochs: replication.core.epochs.filter(({ startIndex }) => startIndex <= position.index),
+      epochs: this.replication.core.epochs.filter(({ startIndex }) => startIndex <= position.index),
       bytes: engine.sizes().stateBytes,
       ...(members && { members: Uint8Array.from(members) }),
     };
@@ -184,21 +179,21 @@ export class Snapshots {
 
   /** Repeats an offer until it is answered, because an offer may be lost or come too early for its receiver. */
   private sayAgain(sending: Sending): void {
-    this.host.runtime.after(REPEAT_MS, () => {
+    this.base.runtime.after(REPEAT_MS, () => {
       if (this.sendings.get(sending.to) !== sending) return;
       if (sending.wanted && !sending.finished && sending.cursor === undefined)
-        this.host.replication.send(sending.to, this.offerOf(sending.snapshot));
+        this.replication.send(sending.to, this.offerOf(sending.snapshot));
       this.sayAgain(sending);
     });
   }
 
   private rearm(sending: Sending): void {
-    const { runtime, logger, replication } = this.host;
+    const { runtime, logger } = this.base;
     sending.timer.stop();
     sending.timer = runtime.after(STALLED_MS, () => {
       logger.warn({ peer: sending.to, index: sending.position.index }, "the receiver of a snapshot stalls");
       this.close(sending);
-      replication.snapshotFailed(sending.to);
+      this.replication.snapshotFailed(sending.to);
     });
   }
 
@@ -210,7 +205,7 @@ export class Snapshots {
     sending.wanted = false;
     sending.cursor = undefined;
     sending.timer.stop();
-    sending.timer = this.host.runtime.after(KEPT_MS, () => this.close(sending));
+    sending.timer = this.base.runtime.after(KEPT_MS, () => this.close(sending));
   }
 
   private close(sending: Sending): void {
@@ -229,7 +224,7 @@ export class Snapshots {
     }
     const sending = this.sendings.get(from);
     if (sending === undefined || !samePosition(sending.position, position) || !sending.wanted) {
-      this.host.replication.send(from, { type: "snapshotGone", position });
+      this.replication.send(from, { type: "snapshotGone", position });
       return;
     }
     sending.finished = false;
@@ -251,13 +246,13 @@ export class Snapshots {
       sending.flightBytes += rows.length;
       const { rows: count, value: checksum } = sending.checksum;
       const { position, to } = sending;
-      this.host.replication.send(to, { type: "snapshotChunk", position, rows, count, checksum, done });
+      this.replication.send(to, { type: "snapshotChunk", position, rows, count, checksum, done });
       if (!done) continue;
-      this.host.logger.info({ peer: to, index: position.index, rows: count }, "a snapshot was sent");
+      this.base.logger.info({ peer: to, index: position.index, rows: count }, "a snapshot was sent");
       sending.finished = true;
       sending.timer.stop();
-      sending.timer = this.host.runtime.after(KEPT_MS, () => this.close(sending));
-      this.host.replication.snapshotSent(to, position);
+      sending.timer = this.base.runtime.after(KEPT_MS, () => this.close(sending));
+      this.replication.snapshotSent(to, position);
       return;
     }
   }
@@ -324,7 +319,7 @@ export class Snapshots {
   }
 
   private offered(from: number, offer: Offer): void {
-    if (this.host.replication.role.leader !== from || this.stopped) return;
+    if (this.replication.role.leader !== from || this.stopped) return;
     const { receiving } = this;
     if (receiving !== undefined && receiving.from === from && samePosition(receiving.offer.position, offer.position)) {
       this.request();
@@ -337,7 +332,6 @@ export class Snapshots {
 
   /** Begins with the newest offer, once the replacement before it is gone. */
   private async begin(): Promise<void> {
-    const { host } = this;
     this.beginning = true;
     try {
       for (let next = this.newest; next !== undefined && !this.stopped; next = this.newest) {
@@ -345,9 +339,9 @@ export class Snapshots {
         await this.aborting;
         const { from, offer } = next;
         // The offer is of no use if a snapshot is being put in force, or if what has been applied here is newer or as good.
-        if (host.replication.installing || offer.position.index <= host.engine.state.applied.index) continue;
-        host.logger.info({ peer: from, index: offer.position.index, bytes: offer.bytes }, "receiving a snapshot");
-        const installation = await host.engine.install(offer.position);
+        if (this.replication.installing || offer.position.index <= this.base.engine.state.applied.index) continue;
+        this.base.logger.info({ peer: from, index: offer.position.index, bytes: offer.bytes }, "receiving a snapshot");
+        const installation = await this.base.engine.install(offer.position);
         this.receiving = {
           from,
           offer,
@@ -362,7 +356,7 @@ export class Snapshots {
         else this.request();
       }
     } catch (error) {
-      host.fail(error as Error);
+      this.base.fail(error as Error);
     } finally {
       this.beginning = false;
     }
@@ -371,7 +365,7 @@ export class Snapshots {
   private request(): void {
     const { receiving } = this;
     if (receiving === undefined || receiving.done) return;
-    this.host.replication.send(receiving.from, {
+    this.replication.send(receiving.from, {
       type: "snapshotRequest",
       position: receiving.offer.position,
       table: receiving.cursor.table,
@@ -384,14 +378,14 @@ export class Snapshots {
 
   private resumeLater(): void {
     if (this.retry !== undefined) return;
-    this.retry = this.host.runtime.after(RETRY_MS, () => {
+    this.retry = this.base.runtime.after(RETRY_MS, () => {
       this.retry = undefined;
       this.request();
     });
   }
 
   private received(from: number, chunk: Chunk): void {
-    const { receiving, host } = this;
+    const { receiving } = this;
     if (receiving === undefined || receiving.from !== from || receiving.done) return;
     if (!samePosition(receiving.offer.position, chunk.position)) return;
     const rows = decodeRows(chunk.rows, STATE_TABLES.length);
@@ -400,7 +394,7 @@ export class Snapshots {
     const before = { rows: receiving.checksum.rows, value: receiving.checksum.value };
     receiving.checksum.addAll(chunk.rows, rows?.length ?? 0);
     if (rows === undefined || receiving.checksum.value !== chunk.checksum) {
-      host.logger.warn(
+      this.base.logger.warn(
         { peer: from, rows: before.rows },
         "a piece of a snapshot was damaged on its way; asking for it again",
       );
@@ -417,10 +411,10 @@ export class Snapshots {
       (error: Error) => {
         if (receiving.over) return;
         if (error instanceof StorageError && error.code === "FULL") {
-          host.logger.error({ error: error.message }, "no room on the disk for a snapshot of the leader's");
+          this.base.logger.error({ error: error.message }, "no room on the disk for a snapshot of the leader's");
           this.giveUp("no room");
         } else {
-          host.fail(error);
+          this.base.fail(error);
         }
       },
     );
@@ -451,33 +445,35 @@ export class Snapshots {
   private written(receiving: Receiving): void {
     receiving.writing--;
     if (receiving.over) return;
-    const { host } = this;
     const { from, offer, installation } = receiving;
     if (!receiving.done) {
-      host.replication.send(from, { type: "snapshotCredit", position: offer.position, credits: 1 });
+      this.replication.send(from, { type: "snapshotCredit", position: offer.position, credits: 1 });
       return;
     }
     if (receiving.writing > 0) return;
     this.receiving = undefined;
     receiving.over = true;
     const members = offer.members && readMembers(offer.members);
-    if (host.replication.install(from, installation, offer.position, offer.epochs, members)) return;
-    host.logger.info({ peer: from, index: offer.position.index }, "a snapshot was overtaken and is thrown away");
+    if (this.replication.install(from, installation, offer.position, offer.epochs, members)) return;
+    this.base.logger.info({ peer: from, index: offer.position.index }, "a snapshot was overtaken and is thrown away");
     this.abort(installation);
   }
 
   private abort(installation: Installation): void {
-    this.aborting = installation.abort().catch((error: Error) => this.host.fail(error));
+    this.aborting = installation.abort().catch((error: Error) => this.base.fail(error));
   }
 
   private giveUp(why: string): void {
-    const { receiving, host } = this;
+    const { receiving } = this;
     if (receiving === undefined) return;
     this.receiving = undefined;
     receiving.over = true;
     this.retry?.stop();
     this.retry = undefined;
-    host.logger.info({ peer: receiving.from, index: receiving.offer.position.index, why }, "a snapshot was given up");
+    this.base.logger.info(
+      { peer: receiving.from, index: receiving.offer.position.index, why },
+      "a snapshot was given up",
+    );
     this.abort(receiving.installation);
   }
 
@@ -490,10 +486,6 @@ export class Snapshots {
       this.preparing.clear();
     }
     if (serves) this.giveUp("it is not needed any more");
-  }
-
-  onLinkDown(sid: number): void {
-    this.cancel(sid);
   }
 
   async stop(): Promise<void> {

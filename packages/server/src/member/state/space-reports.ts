@@ -1,31 +1,17 @@
 /** Tells operators when the disk runs short of room and when there is room again, and which znodes hold the most data. */
 import type { Space } from "@rookery/storage";
-import type { Tree } from "@rookery/tree";
-import type { Logger } from "../../logger.ts";
-import type { ServerOptions } from "../../options.ts";
-import type { Runtime, Timer } from "../base/ports.ts";
+import type { Base } from "../base/base.ts";
+import type { Timer } from "../base/ports.ts";
 
 /** How many subtrees are named when the disk is nearly full, and the pause between two steps of the search for them, in milliseconds. */
 const HEAVIEST_TOLD = 5;
 const WEIGHING_PAUSE_MS = 5;
 
-/** What the reports need of their member. */
-export interface SpaceReportsHost {
-  readonly options: ServerOptions;
-  readonly runtime: Runtime;
-  readonly logger: Logger;
-  readonly tree: Tree;
-}
-
 export class SpaceReports {
-  private readonly host: SpaceReportsHost;
-
-  constructor(host: SpaceReportsHost) {
-    this.host = host;
-  }
+  constructor(private readonly base: Base) {}
 
   tell(space: Space): void {
-    const { options, logger } = this.host;
+    const { options, logger } = this.base;
     const fields = { space, folder: options.dataFolder };
     if (space === "ok") logger.warn(fields, "there is room on the disk again: writes are accepted");
     else {
@@ -37,7 +23,7 @@ export class SpaceReports {
   /** An operator who deletes znodes to make room needs to know where the data is. The walk over the state takes several turns. */
   private tellHeaviest(): void {
     this.stop();
-    const { tree, runtime, logger } = this.host;
+    const { tree, runtime, logger } = this.base;
     const weighing = tree.heaviest(HEAVIEST_TOLD);
     let timer: Timer | undefined;
     this.stop = () => {

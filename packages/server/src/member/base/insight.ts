@@ -7,7 +7,7 @@
  */
 import { OpCode } from "@rookery/protocol/client";
 import type { Transaction } from "@rookery/tree";
-import { Summary } from "../base/stats.ts";
+import { Summary } from "./stats.ts";
 
 const ONE_IN = 64;
 /** How many requests are all looked at after each call of {@link Insight.pass}. */

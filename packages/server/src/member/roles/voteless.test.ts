@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { Cluster } from "../../../test/cluster.ts";
 import { SILENT } from "../../logger.ts";
 import { checksOf } from "../../report/health.ts";
-import { Formats } from "./formats.ts";
+import { Formats } from "../state/formats.ts";
 
 it("a new disk that waits for its vote says so, and holds up whoever stops servers one by one", async () => {
   const upgrading = vi.spyOn(Formats.prototype, "inUse", "get").mockReturnValue(3);
@@ -21,7 +21,7 @@ it("a new disk that waits for its vote says so, and holds up whoever stops serve
   expect(checksOf(cluster.member(sid), "clients").every(({ ok }) => ok)).toBe(true);
   upgrading.mockRestore();
   await cluster.until(() => failing().length === 0);
-  expect(cluster.member(sid).mode).toBe("follower");
+  expect(cluster.member(sid).role.mode).toBe("follower");
 });
 
 it("a server that waits to be added is ready", async () => {

@@ -1,0 +1,94 @@
+/** What every part of a member has: the settings, the ports, the tree, the counters and the time. It knows none of the parts. */
+import type { StorageEngine } from "@rookery/storage";
+import { type AuthConfig, Tree } from "@rookery/tree";
+import type { Logger } from "../../logger.ts";
+import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
+import { Refusals } from "../../refusals.ts";
+import { aclSchemes } from "../../sasl/acl-schemes.ts";
+import { type Bounds, DEFAULT_BOUNDS } from "./bounds.ts";
+import { Insight } from "./insight.ts";
+import { LongWork } from "./long-work.ts";
+import type { PeerNetwork } from "./peers.ts";
+import type { Runtime } from "./ports.ts";
+import { Stats } from "./stats.ts";
+import { Turn } from "./turn.ts";
+
+/** How many watches a connection may have. */
+const WATCHES_MAX = 1 << 20;
+
+export interface BasePorts {
+  readonly engine: StorageEngine;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  /** Undefined for a member that stands alone. */
+  readonly peers?: PeerNetwork;
+  /** Bounds of the member itself that differ from a server's usual ones. */
+  readonly bounds?: Partial<Bounds>;
+}
+
+export class Base {
+  readonly sid: number;
+  readonly options: ServerOptions & Pick<AuthConfig, "schemes">;
+  readonly bounds: Bounds;
+  readonly engine: StorageEngine;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly peers: PeerNetwork | undefined;
+  readonly refusals: Refusals;
+  readonly stats = new Stats();
+  readonly insight = new Insight();
+  readonly turn: Turn;
+  readonly longWork: LongWork;
+  /** When the member started, by the wall clock. */
+  readonly startedMs: number;
+  /** How often the member looks at what is due, in milliseconds. */
+  readonly checkMs: number;
+  /** A snapshot replaces the tree, so no part keeps it. */
+  tree: Tree;
+  isStopping = false;
+  /** Why the member stopped by itself, if it did. */
+  failure: Error | undefined = undefined;
+  /** Ends the parts. It is called once. */
+  onFailure: (error: Error) => void = () => {};
+
+  constructor(options: ServerOptions, { engine, runtime, logger, peers, bounds }: BasePorts) {
+    this.sid = options.ensemble?.sid ?? engine.meta.sid;
+    this.refusals = new Refusals(logger, runtime);
+    this.options = { ...options, schemes: aclSchemes(options, this.refusals) };
+    this.bounds = { ...DEFAULT_BOUNDS, ...bounds };
+    this.engine = engine;
+    this.runtime = runtime;
+    this.logger = logger;
+    this.peers = peers;
+    this.turn = new Turn(runtime);
+    this.longWork = new LongWork(this.turn, (error) => this.fail(error));
+    this.startedMs = runtime.wallMs();
+    this.checkMs = Math.max(5, Math.min(250, options.tickTimeMs / 8));
+    this.tree = this.openTree();
+  }
+
+  openTree(): Tree {
+    const { cacheBytesMax, watchBytesMax: bytesMax = DEFAULT_OPTIONS.watchBytesMax } = this.options;
+    const watches = { bytesMax, perWatcherMax: WATCHES_MAX };
+    return new Tree(this.engine.state, { cacheBytesMax, step: this.bounds.step, watches });
+  }
+
+  /** Whether the member has failed or stops. */
+  get isEnding(): boolean {
+    return this.isStopping || this.failure !== undefined;
+  }
+
+  /** Whether more has changed than the state commits keep up with. */
+  get isOverfull(): boolean {
+    const { tree, bounds } = this;
+    if (tree.dirtyCount <= bounds.dirtyMax && tree.dirtyBytes <= bounds.dirtyBytesMax) return false;
+    // Only the end of a commit makes room. When there is nothing to commit, nothing is held back, because nothing would let it go on.
+    return tree.applied.index !== this.engine.state.applied.index;
+  }
+
+  fail(error: Error): void {
+    if (this.failure !== undefined) return;
+    this.failure = error;
+    this.onFailure(error);
+  }
+}

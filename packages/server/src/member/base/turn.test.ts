@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { HandRuntime } from "../../../test/harness.ts";
+import { BUDGET, type Budget, Turn } from "./turn.ts";
+
+/** A turn that works until it must give way. Returns how many milliseconds it got. */
+function work(runtime: HandRuntime, turn: Turn, budget: Budget): number {
+  const begunMs = runtime.ms;
+  turn.run(() => {
+    while (!turn.isSpent(budget)) runtime.stall(0.25);
+  });
+  return runtime.ms - begunMs;
+}
+
+it("the turns of a pass share its time, each kind gets some, and the next pass has all of it again", async () => {
+  const runtime = new HandRuntime();
+  const turn = new Turn(runtime);
+  const pass = (...budgets: Budget[]) => budgets.map((budget) => work(runtime, turn, budget));
+  expect(pass(BUDGET.longWork, BUDGET.socket, BUDGET.socket, BUDGET.backlog)).toEqual([5, 5, 0.25, 2]);
+  await runtime.settle();
+  expect(pass(BUDGET.backlog, BUDGET.longWork)).toEqual([10, 1]);
+});
+
+it("short turns count for their pass, and the time in which the loop is idle does not", () => {
+  const runtime = new HandRuntime();
+  const turn = new Turn(runtime);
+  const short = () => turn.run(() => runtime.stall(0.5));
+  short();
+  runtime.stall(1000);
+  for (let count = 1; count < 8; count++) short();
+  expect(work(runtime, turn, BUDGET.socket)).toBe(6);
+});

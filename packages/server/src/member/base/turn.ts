@@ -1,0 +1,100 @@
+/**
+ * The member's time. A turn is one piece of work: the requests of a socket, a message of a peer, a run of entries, a tick. A pass through the
+ * event loop has many turns, and they share {@link PASS_MS}. **Invariant**: whoever gives way is called again in the next pass.
+ */
+import { Arrivals, type Arriving } from "./arrivals.ts";
+import type { Runtime } from "./ports.ts";
+
+/** After so many milliseconds of a pass, all work gives way as soon as it has had its least time. */
+const PASS_MS = 10;
+/** The end of a pass is awaited only after so many milliseconds of work, since that costs as much as a read. */
+const TIMED_AFTER_MS = 1;
+
+/** How long one kind of work may go on: `leastMs` however late the pass is, so that no kind starves another, and `mostMs` at most. */
+export interface Budget {
+  readonly leastMs: number;
+  readonly mostMs: number;
+}
+
+export const BUDGET = {
+  /** The requests of one socket. A pass may have thousands of sockets. */
+  socket: { leastMs: 0.25, mostMs: PASS_MS },
+  /** What has waited: clients that were not read, requests that the leader holds, committed entries. */
+  backlog: { leastMs: 2, mostMs: PASS_MS },
+  /** A lane of long work, or an answer of the admin port. */
+  longWork: { leastMs: 1, mostMs: 5 },
+} satisfies Record<string, Budget>;
+
+export class Turn {
+  /** When the turn began, by the monotonic clock. */
+  nowMs: number;
+  /** What the monotonic clock said at the last {@link look}. */
+  clockMs: number;
+  /**
+   * This leader was paused, and does not know yet whether it leads on. Another leader may have ended its clients' sessions, so it answers
+   * nobody until it knows (I14).
+   */
+  overslept = false;
+  /** Says {@link overslept} at the beginning of each turn. */
+  hasOverslept: (nowMs: number) => boolean = () => false;
+  /** Sends what the turn has written. */
+  onEnd: () => void = () => {};
+  private readonly arrivals = new Arrivals();
+  /** When the pass began. Infinite while it is not timed; `untimedMs` then counts the work since the last one that was. */
+  private passBegunMs = Number.POSITIVE_INFINITY;
+  private untimedMs = 0;
+
+  constructor(private readonly runtime: Runtime) {
+    this.clockMs = runtime.monotonicMs();
+    this.nowMs = this.clockMs;
+  }
+
+  run(act: () => void): void {
+    this.begin();
+    act();
+    this.end();
+  }
+
+  /** Gives `act` a turn in the next pass. */
+  runNext(act: () => void): void {
+    this.runtime.defer(() => this.run(act));
+  }
+
+  /** @param reader - The client whose socket is read in this turn, if any. {@link end} must get it, too. */
+  begin(reader?: Arriving): void {
+    this.nowMs = this.look();
+    this.overslept = this.hasOverslept(this.nowMs);
+    if (reader !== undefined) this.arrivals.begin(reader, this.nowMs);
+  }
+
+  end(reader?: Arriving): void {
+    this.onEnd();
+    this.untimedMs += this.tookSince(this.nowMs);
+    if (reader !== undefined) this.arrivals.end(this.clockMs);
+  }
+
+  look(): number {
+    this.clockMs = this.runtime.monotonicMs();
+    return this.clockMs;
+  }
+
+  /** Whether work that began at `sinceMs` must give way. This reads the clock, which costs more than most requests do. */
+  isSpent({ leastMs, mostMs }: Budget, sinceMs: number = this.nowMs): boolean {
+    const tookMs = this.tookSince(sinceMs);
+    return tookMs >= mostMs || (tookMs >= leastMs && this.clockMs - this.passBegunMs >= PASS_MS);
+  }
+
+  private tookSince(sinceMs: number): number {
+    const tookMs = this.look() - sinceMs;
+    if (this.passBegunMs === Number.POSITIVE_INFINITY && this.untimedMs + tookMs >= TIMED_AFTER_MS) {
+      this.passBegunMs = sinceMs - this.untimedMs;
+      this.runtime.defer(this.endPass);
+    }
+    return tookMs;
+  }
+
+  private readonly endPass = () => {
+    this.passBegunMs = Number.POSITIVE_INFINITY;
+    this.untimedMs = 0;
+  };
+}

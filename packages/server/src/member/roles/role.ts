@@ -1,0 +1,57 @@
+/** What this member is now: the leader, a follower, or neither. Parts ask here at each use, since `role-changes.ts` exchanges the two. */
+import type { Base } from "../base/base.ts";
+import { Fitness } from "../state/fitness.ts";
+import type { Replication } from "../state/replication.ts";
+import type { Forwarding } from "./forwarding.ts";
+import type { Leading } from "./leading.ts";
+
+export class Role {
+  /** Set while this member leads and may decide requests. */
+  leading: Leading | undefined = undefined;
+  /** Set while this member serves clients and another member leads. */
+  forwarding: Forwarding | undefined = undefined;
+  /** There is no quorum, and the member serves reads to clients that accept that. */
+  isReadOnly = false;
+  /** When this member began to lead or to follow, by the wall clock; 0 while it does neither. */
+  sinceMs = 0;
+  /** When this member began to serve for the first time, by the monotonic clock. */
+  servesFromMs = Number.POSITIVE_INFINITY;
+  /** Since when there is no leader, by the monotonic clock. Means nothing while there is one. */
+  leaderlessSinceMs: number;
+  readonly fitness: Fitness;
+
+  constructor(
+    private readonly base: Base,
+    private readonly replication: Replication,
+  ) {
+    const { options, checkMs, turn } = base;
+    const { electionMs } = replication.timeouts;
+    const syncMs = (options.ensemble?.syncLimit ?? 5) * options.tickTimeMs;
+    // When many clients write large values, a healthy disk may need a second to flush them.
+    this.fitness = new Fitness({ lookMs: checkMs, flushMs: electionMs, syncMs, recoveryMs: electionMs }, turn.nowMs);
+    this.leaderlessSinceMs = turn.nowMs;
+  }
+
+  /** Whether this member leads or follows. */
+  get hasLeader(): boolean {
+    return this.leading !== undefined || this.forwarding !== undefined;
+  }
+
+  /** Whether this member is a follower whose data is too old to be shown. */
+  get isBehind(): boolean {
+    return this.forwarding !== undefined && !this.fitness.follows;
+  }
+
+  /** Whether clients are answered, which includes read-only mode. */
+  get serving(): boolean {
+    return !this.base.isEnding && ((this.hasLeader && !this.isBehind) || this.isReadOnly);
+  }
+
+  /** The member's mode, as ZooKeeper names it in reports. */
+  get mode(): "standalone" | "leader" | "follower" | "observer" | "read-only" {
+    if (this.base.options.ensemble === undefined) return "standalone";
+    if (this.isReadOnly) return "read-only";
+    if (this.leading !== undefined) return "leader";
+    return this.replication.role.role === "observing" ? "observer" : "follower";
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * A voter whose new disk does not have the vote of the lost one. It serves clients like any other, so nothing else shows that the ensemble
+ * bears one loss less than its operator thinks.
+ */
+import { quorumSystemOf } from "@rookery/consensus";
+import type { Base } from "../base/base.ts";
+import { toldBy } from "../state/belonging.ts";
+import type { Replication } from "../state/replication.ts";
+import type { Role } from "./role.ts";
+
+/** How long a vote may take before a warning says so, and how long until the next warning, in milliseconds. */
+const WARN_AFTER_MS = 10_000;
+const WARN_EVERY_MS = 600_000;
+
+export class Voteless {
+  /** When the next warning is due. Undefined while all is well. */
+  private warnAtMs: number | undefined;
+
+  constructor(
+    private readonly base: Base,
+    private readonly role: Role,
+    private readonly replication: Replication,
+  ) {}
+
+  /** What is the matter, and what helps. Undefined unless this server serves without a vote that it should have. */
+  get why(): string | undefined {
+    const { sid, tree } = this.base;
+    if (!this.role.serving || this.role.mode !== "observer") return undefined;
+    if (!this.replication.core.lostDisks.some((lost) => lost.sid === sid)) return undefined;
+    // A server that waits for its reconfig is a voter by its own lines alone.
+    const members = toldBy(tree)?.configuration.members;
+    if (members === undefined || !quorumSystemOf(members).voters.includes(sid)) return undefined;
+    return (
+      "This server's new disk has no vote yet, so stop no other server. While an upgrade can be taken back, the vote does not come by itself: " +
+      "send finish_upgrade to the leader, or restart this server with an empty file initialize in its data folder."
+    );
+  }
+
+  /** Must be called now and then. */
+  look(): void {
+    const { nowMs } = this.base.turn;
+    const { why } = this;
+    if (why === undefined) this.warnAtMs = undefined;
+    else if (this.warnAtMs === undefined) this.warnAtMs = nowMs + WARN_AFTER_MS;
+    else if (nowMs >= this.warnAtMs) {
+      this.warnAtMs = nowMs + WARN_EVERY_MS;
+      this.base.logger.warn({}, why);
+    }
+  }
+}
