@@ -1,13 +1,14 @@
 /**
- * Makes long texts over several turns of the event loop, so that clients of the server do not wait while an operator's question is
- * answered. A short text is made at once.
+ * Makes long texts and walks long lists over several turns, so that clients of the server do not wait while an operator's question is
+ * answered. The work shares the time of a pass through the event loop with the member's. A short text is made at once.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
+import { beginSlice } from "@rookery/server/internal";
 
-/** The longest time that one turn works on a text, in milliseconds. */
-const TURN_MS = 5;
-/** How many pieces are made between two looks at the clock. */
-const PIECES = 256;
+/** The pause between two turns of a walk, in milliseconds. */
+const PAUSE_MS = 4;
+/** How many pieces of text are made, or items visited, between two looks at the clock. */
+const STEP = 64;
 
 /** Returns the whole text if it takes only one turn, and otherwise a stream. */
 export function textOf(pieces: Iterator<string>): string | ReadableStream<Uint8Array> {
@@ -35,12 +36,36 @@ export function textOf(pieces: Iterator<string>): string | ReadableStream<Uint8A
 
 /** Makes as much text as one turn allows. */
 function some(pieces: Iterator<string>): { readonly text: string; readonly done: boolean } {
-  const untilMs = performance.now() + TURN_MS;
+  const isOver = beginSlice();
   let text = "";
   for (let count = 1; ; count++) {
     const next = pieces.next();
     if (next.done === true) return { text, done: true };
     text += next.value;
-    if (count % PIECES === 0 && performance.now() > untilMs) return { text, done: false };
+    if (count % STEP === 0 && isOver()) return { text, done: false };
+  }
+}
+
+/** Calls `visit` for each item until it returns false. */
+export function inTurns<T>(items: Iterable<T>, visit: (item: T) => boolean | void): Promise<void> {
+  function* steps(): Generator<undefined, void> {
+    let count = 0;
+    for (const item of items) {
+      if (visit(item) === false) return;
+      if (++count % STEP === 0) yield;
+    }
+  }
+  return stepsInTurns(steps());
+}
+
+/** Runs the steps of a generator, some milliseconds per turn. */
+export async function stepsInTurns<T>(steps: Generator<undefined, T>): Promise<T> {
+  for (;;) {
+    const isOver = beginSlice();
+    do {
+      const step = steps.next();
+      if (step.done === true) return step.value;
+    } while (!isOver());
+    await pause(PAUSE_MS);
   }
 }

@@ -17,4 +17,5 @@ export { keepsMembers } from "./member/state/membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
+export { beginSlice } from "./runtime.ts";
 export { type ReservedPorts, reservePorts } from "./testing/reserved-ports.ts";

@@ -1,5 +1,6 @@
 /** The time and the turns of this process. */
 import type { Runtime } from "./member/base/ports.ts";
+import { BUDGET, Turn } from "./member/base/turn.ts";
 
 export const RUNTIME: Runtime = {
   wallMs: () => Date.now(),
@@ -16,3 +17,9 @@ export const RUNTIME: Runtime = {
     return { stop: () => clearInterval(timer) };
   },
 };
+
+/** Begins a slice of long work that is no member's. The returned function says when the work must give way. */
+export function beginSlice(): () => boolean {
+  const turn = new Turn(RUNTIME);
+  return () => turn.isSpent(BUDGET.longWork);
+}

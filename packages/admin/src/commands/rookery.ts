@@ -1,7 +1,7 @@
 /** Commands that ZooKeeper 3.9 does not have. They show where the load comes from, and let an operator do something about it. */
 import type { AdminPort } from "@rookery/server";
-import { stepsInTurns } from "../console/in-turns.ts";
 import { type JsonObject, List } from "../json.ts";
+import { stepsInTurns } from "../turns.ts";
 import { addressText } from "./addresses.ts";
 import { type Answer, type Asked, type Command, Refusal, telling } from "./command.ts";
 

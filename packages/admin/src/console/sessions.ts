@@ -3,9 +3,9 @@
  * other servers.
  */
 import type { AdminPort, ConnectionFacts, SessionFacts } from "@rookery/server";
+import { inTurns } from "../turns.ts";
 import { EPHEMERALS_MAX, SESSIONS_MAX, type SessionAnswer, type SessionRow, type SessionsAnswer } from "./api.ts";
 import { fieldsOf, textIn } from "./asked.ts";
-import { inTurns } from "./in-turns.ts";
 import { Refused } from "./refusal.ts";
 import type { Visitor } from "./visitors.ts";
 

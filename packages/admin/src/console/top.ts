@@ -1,7 +1,7 @@
 /** Where the load comes from: the busiest sessions, the most watched paths, the largest znodes and the heaviest parts of the tree. */
 import type { AdminPort } from "@rookery/server";
+import { inTurns, stepsInTurns } from "../turns.ts";
 import type { TopAnswer } from "./api.ts";
-import { inTurns, stepsInTurns } from "./in-turns.ts";
 
 const SHOWN = 20;
 /** How long the results are kept that need a look at everything, in milliseconds. */

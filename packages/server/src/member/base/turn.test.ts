@@ -11,10 +11,9 @@ function work(runtime: HandRuntime, turn: Turn, budget: Budget): number {
   return runtime.ms - begunMs;
 }
 
-it("the turns of a pass share its time, each kind gets some, and the next pass has all of it again", async () => {
+it("all turns on one event loop share the time of a pass, each kind gets some, and the next pass has all of it again", async () => {
   const runtime = new HandRuntime();
-  const turn = new Turn(runtime);
-  const pass = (...budgets: Budget[]) => budgets.map((budget) => work(runtime, turn, budget));
+  const pass = (...budgets: Budget[]) => budgets.map((budget) => work(runtime, new Turn(runtime), budget));
   expect(pass(BUDGET.longWork, BUDGET.socket, BUDGET.socket, BUDGET.backlog)).toEqual([5, 5, 0.25, 2]);
   await runtime.settle();
   expect(pass(BUDGET.backlog, BUDGET.longWork)).toEqual([10, 1]);

@@ -25,6 +25,16 @@ export const BUDGET = {
   longWork: { leastMs: 1, mostMs: 5 },
 } satisfies Record<string, Budget>;
 
+interface Pass {
+  /** When the pass began. Infinite while it is not timed; `untimedMs` then counts the work since the last one that was. */
+  begunMs: number;
+  untimedMs: number;
+}
+
+const UNTIMED: Readonly<Pass> = { begunMs: Number.POSITIVE_INFINITY, untimedMs: 0 };
+/** A runtime stands for an event loop. All members and admin ports on it share its passes. */
+const passes = new WeakMap<Runtime, Pass>();
+
 export class Turn {
   /** When the turn began, by the monotonic clock. */
   nowMs: number;
@@ -40,11 +50,11 @@ export class Turn {
   /** Sends what the turn has written. */
   onEnd: () => void = () => {};
   private readonly arrivals = new Arrivals();
-  /** When the pass began. Infinite while it is not timed; `untimedMs` then counts the work since the last one that was. */
-  private passBegunMs = Number.POSITIVE_INFINITY;
-  private untimedMs = 0;
+  private readonly pass: Pass;
 
   constructor(private readonly runtime: Runtime) {
+    this.pass = passes.get(runtime) ?? { ...UNTIMED };
+    passes.set(runtime, this.pass);
     this.clockMs = runtime.monotonicMs();
     this.nowMs = this.clockMs;
   }
@@ -69,7 +79,7 @@ export class Turn {
 
   end(reader?: Arriving): void {
     this.onEnd();
-    this.untimedMs += this.tookSince(this.nowMs);
+    this.pass.untimedMs += this.tookSince(this.nowMs);
     if (reader !== undefined) this.arrivals.end(this.clockMs);
   }
 
@@ -81,20 +91,16 @@ export class Turn {
   /** Whether work that began at `sinceMs` must give way. This reads the clock, which costs more than most requests do. */
   isSpent({ leastMs, mostMs }: Budget, sinceMs: number = this.nowMs): boolean {
     const tookMs = this.tookSince(sinceMs);
-    return tookMs >= mostMs || (tookMs >= leastMs && this.clockMs - this.passBegunMs >= PASS_MS);
+    return tookMs >= mostMs || (tookMs >= leastMs && this.clockMs - this.pass.begunMs >= PASS_MS);
   }
 
   private tookSince(sinceMs: number): number {
     const tookMs = this.look() - sinceMs;
-    if (this.passBegunMs === Number.POSITIVE_INFINITY && this.untimedMs + tookMs >= TIMED_AFTER_MS) {
-      this.passBegunMs = sinceMs - this.untimedMs;
-      this.runtime.defer(this.endPass);
+    const { pass } = this;
+    if (pass.begunMs === UNTIMED.begunMs && pass.untimedMs + tookMs >= TIMED_AFTER_MS) {
+      pass.begunMs = sinceMs - pass.untimedMs;
+      this.runtime.defer(() => Object.assign(pass, UNTIMED));
     }
     return tookMs;
   }
-
-  private readonly endPass = () => {
-    this.passBegunMs = Number.POSITIVE_INFINITY;
-    this.untimedMs = 0;
-  };
 }
