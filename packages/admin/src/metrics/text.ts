@@ -17,7 +17,7 @@ export function* metricsText(metrics: Iterable<Metric>, samples: Iterable<Sample
       continue;
     }
     const { name } = metric;
-    if (name !== last) yield heading(name, metric.kind);
+    if (name !== last) yield heading(metric);
     last = name;
     const key = metric.key === undefined ? undefined : `key="${escaped(metric.key)}"`;
     if (metric.kind !== "summary") {
@@ -39,8 +39,8 @@ export function* metricsText(metrics: Iterable<Metric>, samples: Iterable<Sample
   }
 }
 
-function heading(name: string, type: string): string {
-  return `# HELP ${name} ${HELP[name] ?? name.replaceAll("_", " ")}\n# TYPE ${name} ${type}\n`;
+function heading({ name, kind, help = HELP[name] }: Metric): string {
+  return `# HELP ${name} ${help ?? name.replaceAll("_", " ")}\n# TYPE ${name} ${kind}\n`;
 }
 
 function versionInfo(version: string): string {

@@ -82,12 +82,12 @@ export class Applying implements StateMachine {
   endRun(): void {
     if (this.base.failure !== undefined) return;
     if (this.appliedInRun > 0) {
-      if (this.role.leading === undefined) this.base.stats.commitsReceived += this.appliedInRun;
-      else this.base.stats.commits += this.appliedInRun;
-      this.base.stats.batchSize.add(this.appliedInRun);
+      if (this.role.leading === undefined) this.base.stats.metrics.learner_commit_received_count += this.appliedInRun;
+      else this.base.stats.metrics.commit_count += this.appliedInRun;
+      this.base.stats.metrics.sync_processor_batch_size.add(this.appliedInRun);
       // Entries that are applied again after a start do not count.
       if (this.decidedMs > 0 && this.role.serving)
-        this.base.stats.propagationLatency.add(Math.max(0, this.base.runtime.wallMs() - this.decidedMs));
+        this.base.stats.metrics.propagation_latency.add(Math.max(0, this.base.runtime.wallMs() - this.decidedMs));
       this.decidedMs = 0;
       this.syncs.wake();
       this.role.leading?.resume();
@@ -200,17 +200,17 @@ export class Applying implements StateMachine {
   ): void {
     const { client, session, opcode } = proposal;
     const { change } = transaction;
-    if (opcode === OpCode.createTTL && change.type === "create") this.base.stats.ttlCreated++;
+    if (opcode === OpCode.createTTL && change.type === "create") this.base.stats.metrics.ttl_node_created_count++;
     if (session !== undefined && session.inFlight > 0) session.inFlight--;
     this.throttle?.ended(proposal);
     this.audit?.done(proposal, transaction);
     const latencyMs = this.base.turn.nowMs - proposal.receivedMs;
-    if (this.role.leading !== undefined) this.base.stats.proposalLatency.add(latencyMs);
+    if (this.role.leading !== undefined) this.base.stats.metrics.proposal_latency.add(latencyMs);
     this.sessionsAfter(transaction, client);
     // The member that forwarded the request counts it.
     if (client === undefined) return;
     this.base.stats.latency.add(latencyMs);
-    this.base.stats.updateLatency.add(latencyMs);
+    this.base.stats.metrics.updatelatency.add(latencyMs);
     if (latencyMs >= this.base.insight.slowMs) this.tellSlow(client, opcode, latencyMs, transaction);
     if (client.state === "closed") return;
     if (client.waiting.shift() !== proposal)

@@ -415,7 +415,7 @@ describe("sessions in an ensemble (specification §2)", () => {
       const { tree, stats } = cluster.member(sid).base;
       expect(tree.find("/heard"), `server ${sid}`).toBeDefined();
       expect(tree.find("/silent"), `server ${sid}`).toBeUndefined();
-      expect(stats.sessionsExpired, `server ${sid}`).toBe(sid === cluster.leader ? 1 : 0);
+      expect(stats.metrics.stale_sessions_expired, `server ${sid}`).toBe(sid === cluster.leader ? 1 : 0);
     }
   });
 
@@ -1044,7 +1044,7 @@ describe("a server that must not go on", () => {
     await cluster.ask(client, requests.create(2, "/b"));
     await cluster.until(() => cluster.failure(follower) !== undefined, 5000);
     expect(cluster.failure(follower)).toMatchObject({ name: "ConsensusError", code: "diverged" });
-    expect(stats.digestMismatches).toBe(1);
+    expect(stats.metrics.digest_mismatches_count).toBe(1);
     expect(await cluster.ask(client, requests.create(3, "/c"))).toEqual(["3: /c"]);
   });
 

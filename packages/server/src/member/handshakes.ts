@@ -68,11 +68,11 @@ export class Handshakes {
       return false;
     }
     if (!this.isAdmitted(asked.id)) {
-      this.base.stats.connectionsRejected++;
+      this.base.stats.metrics.connection_rejected++;
       this.connections.drop(client, "too many sessions are opened at once (connection_throttle_tokens)");
       return false;
     }
-    this.base.stats.connectionRequests++;
+    this.base.stats.metrics.connection_request_count++;
     const { epoch, counter } = this.base.tree.applied;
     if (asked.high !== (epoch | 0) ? asked.high > (epoch | 0) : asked.low > counter) {
       this.connections.drop(client, "client has seen a later zxid");
@@ -90,7 +90,7 @@ export class Handshakes {
     if (throttle === undefined) return true;
     const isLocal = this.base.options.ensemble?.localSessions === true;
     if (!throttle.admits(id !== 0n ? "renew" : isLocal ? "local" : "global", this.base.turn.nowMs)) return false;
-    this.base.stats.tokenDeficit.add(throttle.deficit);
+    this.base.stats.metrics.connection_token_deficit.add(throttle.deficit);
     return true;
   }
 
@@ -142,7 +142,7 @@ export class Handshakes {
 
   /** The client comes back with a session that it opened at this server or at another. */
   private oldSession(client: Client, id: bigint, password: Uint8Array | null, timeoutMs: number): void {
-    this.base.stats.revalidations++;
+    this.base.stats.metrics.connection_revalidate_count++;
     const known = this.sessions.all.get(id);
     // A session that is unknown here may be a global one from the other side of a broken network. It is gone for certain only if it can
     // only have been local to this server.

@@ -197,8 +197,8 @@ describe("sessions", () => {
     // How many sessions had expired when the last turn was asked for.
     let before = 0;
     runtime.defer = (task) => {
-      most = Math.max(most, member.base.stats.sessionsExpired - before);
-      before = member.base.stats.sessionsExpired;
+      most = Math.max(most, member.base.stats.metrics.stale_sessions_expired - before);
+      before = member.base.stats.metrics.stale_sessions_expired;
       defer.call(runtime, task);
     };
     await runtime.advance(6000);
@@ -506,14 +506,14 @@ describe("what one client may cost the others", () => {
       out.bool(true);
       out.int(-1);
     });
-    const sentBefore = member.base.stats.responseBytes;
+    const sentBefore = member.base.stats.metrics.response_bytes;
     client.take();
     send(client, many);
     const [line] = client.take();
     const bytes = Number(/\+(\d+)$/.exec(line ?? "")?.[1]);
     expect(bytes).toBeGreaterThan(32 << 20);
     expect(bytes).toBeLessThan(35 << 20);
-    expect(member.base.stats.responseBytes).toBeGreaterThan(sentBefore);
+    expect(member.base.stats.metrics.response_bytes).toBeGreaterThan(sentBefore);
   });
 
   it("lets the others have a turn when a client's requests have taken ten milliseconds, and comes back to it", async () => {
@@ -678,7 +678,7 @@ describe("a log with little room", () => {
     engine.hold();
     send(client, ask.create(1, "/a"), ...Array.from({ length: 299 }, (_, at) => ask.set(at + 2, "/a", "x")));
     await runtime.settle();
-    member.base.stats.batchSize.reset();
+    member.base.stats.metrics.sync_processor_batch_size.reset();
     runtime.monotonicMs = () => {
       runtime.stall(20);
       return runtime.ms;
@@ -686,6 +686,6 @@ describe("a log with little room", () => {
     engine.release();
     await runtime.settle();
     expect(client.take().length).toBe(300);
-    expect(member.base.stats.batchSize).toMatchObject({ sum: 300, max: 64 });
+    expect(member.base.stats.metrics.sync_processor_batch_size).toMatchObject({ sum: 300, max: 64 });
   });
 });

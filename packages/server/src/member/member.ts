@@ -201,12 +201,12 @@ export class Member {
         if (turn.overslept) turn.run(() => this.replies.resume());
       },
       onFlushed: (ms, isAsked) => {
-        stats.flushTime.add(ms);
+        stats.metrics.fsynctime.add(ms);
         this.pauses?.flushed(ms, isAsked);
         commits.commitWhenDue();
       },
       sendSnapshot: (to) => {
-        stats.snapshots++;
+        stats.metrics.snap_count++;
         snapshots.sendTo(to);
       },
       cancelSnapshot: (to) => snapshots.cancel(to),
@@ -216,7 +216,7 @@ export class Member {
       },
       replaced: () => this.replaced(),
       onFailure: (error) => {
-        if (error instanceof ConsensusError && error.code === "diverged") stats.digestMismatches++;
+        if (error instanceof ConsensusError && error.code === "diverged") stats.metrics.digest_mismatches_count++;
         base.fail(error);
       },
     };

@@ -38,8 +38,8 @@ export class Requests {
     const { stats, isEnding } = this.base;
     if (isEnding || client.state === "closed") return false;
     client.received++;
-    stats.packetsReceived++;
-    stats.bytesReceived += end - start + 4;
+    stats.metrics.packets_received++;
+    stats.metrics.bytes_received_count += end - start + 4;
     if (client.state !== "open") return this.handshakes.receive(client, buffer, start, end);
     return this.throttle === undefined
       ? this.handle(client, buffer, start, end)

@@ -127,7 +127,7 @@ export class Sessions {
   /** Must be called every `checkMs`. */
   expireLocal(): void {
     for (const session of this.localClock.expire(this.base.turn.nowMs, LOCAL_EXPIRED_AT_ONCE)) {
-      this.base.stats.sessionsExpired++;
+      this.base.stats.metrics.stale_sessions_expired++;
       this.forgetLocal(session, "session expired");
     }
   }

@@ -196,8 +196,7 @@ export class StateCommits {
     if (commit.changes.length > LONG * tree.step && this.mayCommit) await longWork.run("keep", tree.endingCommit());
     else tree.commitDone();
     this.base.turn.begin();
-    this.base.stats.commitSize.add(commit.changes.length);
-    this.base.stats.commitTime.add(this.base.turn.nowMs - begunMs);
+    this.base.stats.metrics.snapshottime.add(this.base.turn.nowMs - begunMs);
     this.base.stats.committedMs = this.base.runtime.wallMs();
     this.connections.unstall();
     this.base.turn.end();

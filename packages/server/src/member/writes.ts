@@ -102,7 +102,7 @@ export class Writes {
 
   /** The disk has no room. The write is answered in its turn, with an error that says that it was not done. */
   private refuse(client: Client, xid: number, opcode: number): void {
-    this.base.stats.throttled++;
+    this.base.stats.metrics.throttled_ops++;
     this.replies.answerLater(client, xid, opcode, ErrorCode.SYSTEMERROR, "applied", false);
   }
 

@@ -59,7 +59,7 @@ export class Listener {
       const before = runtime.monotonicMs() - sessionlessTimeoutMs;
       for (const { client } of this.connections) {
         if (client.state !== "new" || client.acceptedMs > before) continue;
-        member.base.stats.sessionlessExpired++;
+        member.base.stats.metrics.sessionless_connections_expired++;
         member.connections.closed(client);
         client.transport.destroy();
       }
@@ -182,7 +182,7 @@ export class Listener {
   /** Returns false when the connection took one of the last descriptors; it has then been closed. */
   private leavesFiles(socket: Socket): boolean {
     if (this.hasFileFor(descriptorOf(socket) ?? 0)) return true;
-    this.member.base.stats.connectionsRejected++;
+    this.member.base.stats.metrics.connection_rejected++;
     this.tellNoDescriptors();
     socket.destroy();
     return false;
@@ -208,7 +208,7 @@ export class Listener {
     const reached = this.limitFor(held);
     if (reached !== undefined) {
       const [setting, limit] = reached;
-      this.member.base.stats.connectionsRejected++;
+      this.member.base.stats.metrics.connection_rejected++;
       this.refusals.tell(setting, { address, held, limit }, `connection refused: ${setting} is reached`);
       socket.destroy();
       return false;
@@ -231,13 +231,13 @@ export class Listener {
       runtime,
       checksAddresses: true,
       outstandingMax: options.outstandingHandshakesMax ?? 0,
-      onExceeded: () => this.member.base.stats.handshakesExceeded++,
+      onExceeded: () => this.member.base.stats.metrics.tls_handshake_exceeded++,
       onRefused: (address, reason) => this.onRefused(address, reason),
     });
   }
 
   private onRefused(address: string, reason: string): void {
-    this.member.base.stats.failedHandshakes++;
+    this.member.base.stats.metrics.unsuccessful_handshake++;
     const kind = reason.replace(/;.*| \(.*/, "");
     this.refusals.tell(`TLS: ${kind}`, { address, reason }, "a client's connection was refused");
   }

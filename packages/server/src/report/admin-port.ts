@@ -235,16 +235,16 @@ class ReportingPort implements AdminPort {
       zxid: zxidOf(tree.applied.epoch, tree.applied.counter),
       startedMs: member.base.startedMs,
       uptimeMs: report.runtime.wallMs() - member.base.startedMs,
-      packetsReceived: stats.packetsReceived,
-      packetsSent: stats.packetsSent,
+      packetsReceived: stats.metrics.packets_received,
+      packetsSent: stats.metrics.packets_sent,
       outstanding: member.connections.outstanding,
       connections: member.connections.clients.size,
       latencyMs: { min: stats.latency.min, average: stats.latency.average, max: stats.latency.max },
       responseBytes: { last: stats.responseBytesLast, min: stats.responseBytesMin, max: stats.responseBytesMax },
       proposalBytes:
         member.role.leading === undefined || options.ensemble === undefined ? undefined : { last, min, max },
-      authFailures: stats.authFailures,
-      slowFlushes: stats.slowFlushes,
+      authFailures: stats.metrics.auth_failed_count,
+      slowFlushes: stats.metrics.slow_flush_count,
       znodes: nodeCount(report),
       ...member.base.engine.sizes(),
     };
@@ -361,11 +361,11 @@ class ReportingPort implements AdminPort {
   }
 
   count(event: AdminEvent): void {
-    this.member.base.stats[event]++;
+    this.member.base.stats.metrics[COUNTER_OF[event]]++;
   }
 
   countRestore(ms: number): void {
-    this.member.base.stats.restoreTime.add(Math.round(ms));
+    this.member.base.stats.metrics.restore_time.add(Math.round(ms));
   }
 
   resetStatistics(): void {
@@ -396,6 +396,13 @@ class ReportingPort implements AdminPort {
     return shedConnections(this.member, percentage, Math.random);
   }
 }
+
+const COUNTER_OF = {
+  snapshotErrors: "snapshot_error_count",
+  snapshotsLimited: "snapshot_rate_limited_count",
+  restoreErrors: "restore_error_count",
+  restoresLimited: "restore_rate_limited_count",
+} as const;
 
 const NO_PATHS: ReadonlySet<string> = new Set();
 

@@ -1,16 +1,18 @@
 /** Everything that is measured, under ZooKeeper's names and our own. `mntr`, the admin port and Prometheus all show the same. */
+
 import { OPERATION_CODES } from "@rookery/protocol/client";
+import { MEASURES } from "../member/base/measures.ts";
 import { Latency, type Stats, Summary } from "../member/base/stats.ts";
-import { COUNTERS, LATENCIES, SUMMARIES } from "./metric-names.ts";
 import type { Report } from "./report.ts";
 import { nodeCount, proposalSizes } from "./srvr.ts";
 import { VERSION } from "./version.ts";
+import { ZERO_COUNTERS, ZERO_LATENCIES, ZERO_SUMMARIES } from "./zero-metrics.ts";
 
 /**
  * One metric under ZooKeeper's name. `key` distinguishes metrics with the same name, for example by the first name of a path. A decimal
- * value is printed with a point even when it is whole.
+ * value is printed with a point even when it is whole. `help` explains a counter to people.
  */
-export type Metric = { readonly name: string; readonly key?: string } & (
+export type Metric = { readonly name: string; readonly key?: string; readonly help?: string } & (
   | { readonly kind: "text"; readonly value: string }
   | { readonly kind: "gauge" | "counter"; readonly value: number; readonly decimal?: true }
   | {
@@ -43,22 +45,26 @@ export function* metrics(report: Report): Generator<Metric> {
     yield DECIMAL.has(name) ? { name, kind: "gauge", value, decimal: true } : { name, kind: "gauge", value };
   for (const [name, value] of Object.entries(ensembleGauges(report))) yield { name, kind: "gauge", value };
   yield* quotaGauges(report);
-  const counted = counters(stats);
-  for (const name of COUNTERS) yield { name, kind: "counter", value: counted[name] ?? 0 };
+  yield* measured(stats);
   for (const [name, value] of operationCounters(stats)) yield { name, kind: "counter", value };
   for (const [key, value] of stats.quotaExceeded)
     yield { name: "quota_exceeded_error_per_namespace", key, kind: "counter", value };
-  const summed = summaries(report);
-  for (const name of SUMMARIES) {
-    const value = summed[name] ?? NO_SUMMARY;
-    yield value instanceof Latency ? { name, kind: "summary", value, median: value } : { name, kind: "summary", value };
-  }
-  const timed = latencies(stats);
-  for (const name of LATENCIES) {
-    const value = timed[name] ?? NO_LATENCY;
-    yield { name, kind: "summary", value, quantiles: value };
-  }
+  for (const [name, value] of Object.entries(summaries(report))) yield { name, kind: "summary", value };
   yield* summarySets(report);
+  for (const name of ZERO_COUNTERS) yield { name, kind: "counter", value: 0 };
+  for (const name of ZERO_SUMMARIES) yield { name, kind: "summary", value: NO_SUMMARY };
+  for (const name of ZERO_LATENCIES) yield { name, kind: "summary", value: NO_LATENCY, quantiles: NO_LATENCY };
+}
+
+function* measured(stats: Stats): Generator<Metric> {
+  for (const [kind, helps] of Object.entries(MEASURES)) {
+    for (const [name, help] of Object.entries(helps)) {
+      const value = stats.metrics[name as keyof Stats["metrics"]];
+      if (typeof value === "number") yield { name, help, kind: kind === "gauge" ? kind : "counter", value };
+      else if (!(value instanceof Latency)) yield { name, help, kind: "summary", value };
+      else yield { name, help, kind: "summary", value, [kind === "median" ? kind : "quantiles"]: value };
+    }
+  }
 }
 
 /** Summaries with a key: the first name of a path, or the id of another server. Source: ZooKeeper 3.9, ServerMetrics. */
@@ -83,8 +89,6 @@ function gauges(report: Report): Record<string, number> {
     avg_latency: stats.latency.average,
     max_latency: Math.ceil(stats.latency.max),
     min_latency: Math.floor(stats.latency.min),
-    packets_received: stats.packetsReceived,
-    packets_sent: stats.packetsSent,
     num_alive_connections: member.connections.clients.size,
     outstanding_requests: member.connections.outstanding,
     uptime: runtime.wallMs() - member.base.startedMs,
@@ -101,7 +105,6 @@ function gauges(report: Report): Record<string, number> {
     max_client_response_size: stats.responseBytesMax,
     min_client_response_size: stats.responseBytesMin,
     outstanding_tls_handshake: report.outstandingHandshakes(),
-    auth_failed_count: stats.authFailures,
     ...withoutCertificate(report),
     // ZooKeeper does not have these.
     serving: member.role.serving ? 1 : 0,
@@ -109,9 +112,7 @@ function gauges(report: Report): Record<string, number> {
     fit: member.role.fitness.fit ? 1 : 0,
     disk_low: member.base.engine.space === "ok" ? 0 : 1,
     format: member.formats.inUse,
-    slow_flush_count: stats.slowFlushes,
     behind_ms: Math.round(member.role.fitness.behindMs),
-    disks_replaced: stats.disksReplaced,
     flushing_ms: Math.round(member.role.fitness.flushingMs),
     watch_memory_bytes: tree.watches.bytes,
     ...roomOf(member.base.engine.sizes().freeBytes),
@@ -183,44 +184,6 @@ function* quotaGauges({ member }: Report): Generator<Metric> {
   for (const [name, byKey] of sums) for (const [key, value] of byKey) yield { name, key, kind: "gauge", value };
 }
 
-function counters(stats: Stats): Partial<Record<(typeof COUNTERS)[number], number>> {
-  return {
-    snapshot_error_count: stats.snapshotErrors,
-    snapshot_rate_limited_count: stats.snapshotsLimited,
-    restore_error_count: stats.restoreErrors,
-    restore_rate_limited_count: stats.restoresLimited,
-    commit_count: stats.commits,
-    learner_commit_received_count: stats.commitsReceived,
-    learner_proposal_received_count: stats.proposalsReceived,
-    proposal_count: stats.proposals,
-    looking_count: stats.lookings,
-    diff_count: stats.diffs,
-    snap_count: stats.snapshots,
-    connection_request_count: stats.connectionRequests,
-    connection_rejected: stats.connectionsRejected,
-    connection_drop_count: stats.connectionsDropped,
-    connection_revalidate_count: stats.revalidations,
-    bytes_received_count: stats.bytesReceived,
-    response_bytes: stats.responseBytes,
-    watch_bytes: stats.watchBytes,
-    sessionless_connections_expired: stats.sessionlessExpired,
-    stale_sessions_expired: stats.sessionsExpired,
-    throttled_ops: stats.throttled,
-    request_throttle_wait_count: stats.throttleWaits,
-    stale_requests: stats.stale,
-    stale_requests_dropped: stats.staleDropped,
-    large_requests_rejected: stats.largeRejected,
-    digest_mismatches_count: stats.digestMismatches,
-    ensemble_auth_success: stats.ensembleAuthSuccesses,
-    ensemble_auth_fail: stats.ensembleAuthFailures,
-    ensemble_auth_skip: stats.ensembleAuthSkips,
-    unsuccessful_handshake: stats.failedHandshakes,
-    tls_handshake_exceeded: stats.handshakesExceeded,
-    ttl_node_created_count: stats.ttlCreated,
-    ttl_node_deleted_count: stats.ttlDeleted,
-  };
-}
-
 function* operationCounters(stats: Stats): Iterable<readonly [string, number]> {
   let total = stats.sessionsOpened + stats.sessionsClosed;
   const lines: [string, number][] = [
@@ -237,37 +200,17 @@ function* operationCounters(stats: Stats): Iterable<readonly [string, number]> {
   yield* lines;
 }
 
-function summaries({ member, tellsStart }: Report): Partial<Record<(typeof SUMMARIES)[number], Counted>> {
-  const { stats, tree, engine } = member.base;
+/** Summaries that the engine and the tree keep. */
+function summaries({ member, tellsStart }: Report): Record<string, Counted> {
+  const { tree, engine } = member.base;
   const { created, deleted, changed, children } = tree.watches.fired;
   return {
-    // A state commit corresponds to a snapshot in ZooKeeper: after it, the log before it is no longer needed.
-    fsynctime: stats.flushTime,
-    snapshottime: stats.commitTime,
     dbinittime: tellsStart ? once(engine.recovery.elapsedMs) : NO_SUMMARY,
     startup_txns_loaded: tellsStart ? once(engine.recovery.replayEntries) : NO_SUMMARY,
-    sync_processor_batch_size: stats.batchSize,
-    restore_time: stats.restoreTime,
-    election_time: stats.electionTime,
-    // ZooKeeper measures the vote alone as the election.
-    unavailable_time: stats.electionTime,
-    leader_unavailable_time: stats.electionTimeOfLeader,
-    connection_token_deficit: stats.tokenDeficit,
     node_created_watch_count: created,
     node_deleted_watch_count: deleted,
     node_changed_watch_count: changed,
     node_children_watch_count: children,
-  };
-}
-
-function latencies(stats: Stats): Partial<Record<(typeof LATENCIES)[number], Latency>> {
-  return {
-    readlatency: stats.readLatency,
-    updatelatency: stats.updateLatency,
-    proposal_latency: stats.proposalLatency,
-    propagation_latency: stats.propagationLatency,
-    jvm_pause_time_ms: stats.pauseTime,
-    request_throttle_queue_time_ms: stats.throttleQueueTime,
   };
 }
 

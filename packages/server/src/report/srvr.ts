@@ -20,8 +20,8 @@ function serverLines(report: Report): string {
   return [
     // The values were measured with fractions. The least is rounded down and the most is rounded up, so that the average lies between them.
     `Latency min/avg/max: ${Math.floor(min)}/${javaAverage(average)}/${Math.ceil(max)}`,
-    `Received: ${stats.packetsReceived}`,
-    `Sent: ${stats.packetsSent}`,
+    `Received: ${stats.metrics.packets_received}`,
+    `Sent: ${stats.metrics.packets_sent}`,
     `Connections: ${member.connections.clients.size}`,
     `Outstanding: ${member.connections.outstanding}`,
     `Zxid: 0x${hex64(tree.applied.epoch, tree.applied.counter)}`,

@@ -82,13 +82,13 @@ export function wordArgumentBytes(word: string, options: ServerOptions): number 
 export function answerWord(word: string, argument: Buffer, asker: Client, report: Report): Text | undefined {
   const { stats } = report.member.base;
   asker.received++;
-  stats.packetsReceived++;
-  stats.bytesReceived += 4;
+  stats.metrics.packets_received++;
+  stats.metrics.bytes_received_count += 4;
   if (word === TELNET_CLOSE) return undefined;
   const text = answer(word, argument, asker, report);
   if (text !== "") {
     asker.sent++;
-    stats.packetsSent++;
+    stats.metrics.packets_sent++;
   }
   return text;
 }

@@ -44,7 +44,7 @@ export class MeasuredPeers implements PeerNetwork {
 
   send(to: number, message: PeerMessage): void {
     if (this.joining.size > 0 && (message.type === "append" || message.type === "snapshotOffer")) {
-      if (this.joining.delete(to) && message.type === "append") this.stats.diffs++;
+      if (this.joining.delete(to) && message.type === "append") this.stats.metrics.diff_count++;
     }
     if (message.type === "append" && message.entries.length > 0) {
       const times = this.timesOf(to);
@@ -61,7 +61,7 @@ export class MeasuredPeers implements PeerNetwork {
 
   private received(from: number, message: PeerMessage): void {
     if (message.type === "append") {
-      this.stats.proposalsReceived += message.entries.length;
+      this.stats.metrics.learner_proposal_received_count += message.entries.length;
     } else if (message.type === "ackEpoch") {
       this.joining.add(from);
     } else if (message.type === "appendAck") {

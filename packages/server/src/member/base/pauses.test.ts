@@ -12,7 +12,7 @@ it("warns of a slow disk when clients have waited for it, and counts it in any c
   const stats = new Stats();
   const pauses = new Pauses({ ...DEFAULT_OPTIONS, pauseMonitor: false, slowFlushMs: 100 }, runtime, logger, stats);
   pauses.flushed(500, false);
-  expect([stats.slowFlushes, warned.length]).toEqual([1, 0]);
+  expect([stats.metrics.slow_flush_count, warned.length]).toEqual([1, 0]);
   pauses.flushed(500, true);
-  expect([stats.slowFlushes, warned]).toEqual([2, [{ flushMs: 500, limit: 100 }]]);
+  expect([stats.metrics.slow_flush_count, warned]).toEqual([2, [{ flushMs: 500, limit: 100 }]]);
 });

@@ -40,7 +40,7 @@ export class Pauses {
     const pauseMs = nowMs - this.dueMs;
     this.dueMs = nowMs + this.limits.pauseLookMs;
     if (pauseMs < LEAST_MS) return;
-    this.stats.pauseTime.add(pauseMs);
+    this.stats.metrics.jvm_pause_time_ms.add(pauseMs);
     const { pauseInfoMs, pauseWarnMs } = this.limits;
     if (pauseMs < pauseInfoMs) return;
     const fields = { pauseMs: Math.round(pauseMs) };
@@ -52,7 +52,7 @@ export class Pauses {
   /** @param isAsked - Whether clients have waited for it. If nobody has, it is counted, and is no reason for a warning. */
   flushed(ms: number, isAsked: boolean): void {
     if (ms < this.limits.slowFlushMs) return;
-    this.stats.slowFlushes++;
+    this.stats.metrics.slow_flush_count++;
     if (!isAsked) return;
     const nowMs = this.runtime.monotonicMs();
     if (nowMs - this.toldMs < REPEAT_MS) {

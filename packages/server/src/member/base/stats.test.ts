@@ -6,7 +6,7 @@ const MINUTE_MS = 60_000;
 describe("percentiles", () => {
   it("are of the last one to two intervals, and of everything since the last reset", () => {
     const stats = new Stats();
-    const { readLatency } = stats;
+    const readLatency = stats.metrics.readlatency;
     stats.pass(MINUTE_MS, MINUTE_MS);
     for (let count = 0; count < 99; count++) readLatency.add(100);
     stats.pass(2 * MINUTE_MS, MINUTE_MS);
@@ -25,10 +25,13 @@ describe("percentiles", () => {
 
 it("a reset forgets every figure but failed authentications and moments", () => {
   const stats = new Stats();
-  for (const [name, value] of Object.entries(stats)) {
-    if (value instanceof Summary) value.add(7);
-    else if (typeof value === "number") Object.assign(stats, { [name]: 7 });
+  for (const figures of [stats, stats.metrics]) {
+    for (const [name, value] of Object.entries(figures)) {
+      if (value instanceof Summary) value.add(7);
+      else if (typeof value === "number") Object.assign(figures, { [name]: 7 });
+    }
   }
   stats.reset();
-  expect(stats).toEqual({ ...new Stats(), authFailures: 7, committedMs: 7, proposedMs: 7, passedMs: 7 });
+  const metrics = { ...new Stats().metrics, auth_failed_count: 7 };
+  expect(stats).toEqual({ ...new Stats(), metrics, committedMs: 7, proposedMs: 7, passedMs: 7 });
 });

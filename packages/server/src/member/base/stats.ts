@@ -1,6 +1,8 @@
 /** The counters of a member. They are plain numbers, because the path of requests writes them. Reports read them. */
+
 import { OPERATION_CODES } from "@rookery/protocol/client";
 import { LatencyCounts } from "./latency-counts.ts";
+import { MEASURES } from "./measures.ts";
 
 /** The count, sum, minimum and maximum of measured values. */
 export class Summary {
@@ -86,94 +88,34 @@ export class FollowerTimes {
   }
 }
 
+type Names<Kind extends keyof typeof MEASURES> = keyof (typeof MEASURES)[Kind];
+type Metrics = Record<Names<"gauge"> | Names<"counter">, number> &
+  Readonly<Record<Names<"summary">, Summary> & Record<Names<"median"> | Names<"latency">, Latency>>;
+
+function newMetrics(): Metrics {
+  const all = Object.entries(MEASURES).flatMap(([kind, helps]) => {
+    const make = () =>
+      kind === "gauge" || kind === "counter" ? 0 : kind === "summary" ? new Summary() : new Latency();
+    return Object.keys(helps).map((name) => [name, make()]);
+  });
+  return Object.fromEntries(all);
+}
+
 export class Stats {
-  /** Frames from and to clients. */
-  packetsReceived = 0;
-  packetsSent = 0;
+  /** One figure for each line of {@link MEASURES}. The other fields are figures that reports show in a way of their own. */
+  readonly metrics = newMetrics();
   /** From a request's arrival to its reply, in milliseconds. */
   readonly latency = new Summary();
-  readonly readLatency = new Latency();
-  readonly updateLatency = new Latency();
-  /** How long the log took to make a batch durable, in milliseconds. */
-  readonly flushTime = new Latency();
-  /** Flushes that took longer than `fsync.warningthresholdms`. */
-  slowFlushes = 0;
   /** When the state was last committed, by the wall clock; 0 before the first time. */
   committedMs = 0;
-  /** How long a state commit took, in milliseconds, and how many changes it had. */
-  readonly commitTime = new Latency();
-  readonly commitSize = new Summary();
-  /** How many transactions were applied in one run. */
-  readonly batchSize = new Summary();
-  connectionRequests = 0;
-  connectionsRejected = 0;
-  connectionsDropped = 0;
-  sessionlessExpired = 0;
-  sessionsExpired = 0;
-  revalidations = 0;
-  authFailures = 0;
-  /** TLS connections whose handshake failed. */
-  failedHandshakes = 0;
-  /** TLS connections that were closed because too many handshakes were under way. */
-  handshakesExceeded = 0;
-  /** Clients that named this ensemble as the one they mean, that named another, and that named none. */
-  ensembleAuthSuccesses = 0;
-  ensembleAuthFailures = 0;
-  ensembleAuthSkips = 0;
-  digestMismatches = 0;
-  /** How many servers got another disk in the place of a lost one. */
-  disksReplaced = 0;
-  throttled = 0;
-  /** What the throttles did: how many requests waited or were dropped, and how many connections were closed for large requests. */
-  throttleWaits = 0;
-  readonly throttleQueueTime = new Latency();
-  stale = 0;
-  staleDropped = 0;
-  largeRejected = 0;
-  /** How many tokens the connection throttle lacked, at each new connection. */
-  readonly tokenDeficit = new Summary();
-  bytesReceived = 0;
-  /** Bytes of replies and of events, without their length prefixes. */
-  responseBytes = 0;
-  watchBytes = 0;
-  proposals = 0;
   /** When the last proposal was made, by the monotonic clock. */
   proposedMs = 0;
-  /**
-   * `proposalLatency` is from a proposal to its application here, on the leader. `propagationLatency` is from the leader's decision to its
-   * application on any member, measured once per run.
-   */
-  readonly proposalLatency = new Latency();
-  readonly propagationLatency = new Latency();
-  /** Entries that came from a leader. */
-  proposalsReceived = 0;
-  /** What the leader measures of each other member, by sid. */
-  readonly followers = new Map<number, FollowerTimes>();
-  /** How long the event loop stood still each time, in milliseconds. */
-  readonly pauseTime = new Latency();
   readonly proposalBytes = new Summary();
   proposalBytesLast = -1;
-  /** How often this member began to look for a leader, and how long it was without one, in milliseconds. */
-  lookings = 0;
-  readonly electionTime = new Summary();
-  /** Those of these times after which this member led. */
-  readonly electionTimeOfLeader = new Summary();
-  /** How many members this one, as the leader, has brought in line with entries, and how many with a snapshot. */
-  diffs = 0;
-  snapshots = 0;
-  /** How many transactions this member committed as the leader, and how many it heard of from a leader. */
-  commits = 0;
-  commitsReceived = 0;
-  /** The admin commands `snapshot` and `restore`: how many failed, how many came too soon, and how long each restore took. */
-  snapshotErrors = 0;
-  snapshotsLimited = 0;
-  restoreErrors = 0;
-  restoresLimited = 0;
-  readonly restoreTime = new Summary();
+  /** What the leader measures of each other member, by sid. */
+  readonly followers = new Map<number, FollowerTimes>();
   /** Writes refused by a hard quota, by the first name in their path. */
   readonly quotaExceeded = new Map<string, number>();
-  ttlCreated = 0;
-  ttlDeleted = 0;
   /** Sessions that were granted to a client, and sessions that were closed at their client's request. */
   sessionsOpened = 0;
   sessionsClosed = 0;
@@ -189,7 +131,7 @@ export class Stats {
   pass(nowMs: number, intervalMs: number): void {
     if (nowMs - this.passedMs < intervalMs) return;
     this.passedMs = nowMs;
-    for (const value of Object.values(this)) if (value instanceof Latency) value.pass();
+    for (const value of Object.values(this.metrics)) if (value instanceof Latency) value.pass();
     for (const { ack, queueTime } of this.followers.values()) {
       ack.pass();
       queueTime.pass();
@@ -199,20 +141,20 @@ export class Stats {
   /** Counts a transaction that was proposed, with its length in bytes. */
   proposed(bytes: number, nowMs: number): void {
     this.proposedMs = nowMs;
-    this.proposals++;
+    this.metrics.proposal_count++;
     this.proposalBytes.add(bytes);
     this.proposalBytesLast = bytes;
   }
 
   /** Counts a reply. `frameBytes` includes the length prefix. */
   responded(frameBytes: number): void {
-    this.responseBytes += frameBytes - 4;
+    this.metrics.response_bytes += frameBytes - 4;
     this.sized(frameBytes - 4);
   }
 
   /** Counts an event. `frameBytes` includes the length prefix. */
   notified(frameBytes: number): void {
-    this.watchBytes += frameBytes - 4;
+    this.metrics.watch_bytes += frameBytes - 4;
     this.sized(frameBytes - 4);
   }
 
@@ -229,15 +171,21 @@ export class Stats {
 
   /** Resets what `srst` resets: everything but failed authentications, as in ZooKeeper. */
   reset(): void {
-    for (const [name, first] of Object.entries(new Stats())) {
-      if (first instanceof Summary) (this[name as keyof Stats] as Summary).reset();
-      else if (typeof first === "number" && !KEPT.has(name)) Object.assign(this, { [name]: first });
-    }
+    const first = new Stats();
+    resetTo(this, first);
+    resetTo(this.metrics, first.metrics);
     for (const times of this.followers.values()) times.reset();
     for (const name of this.quotaExceeded.keys()) this.quotaExceeded.set(name, 0);
     this.requests.fill(0);
   }
 }
 
+function resetTo<T extends object>(figures: T, first: T): void {
+  for (const [name, value] of Object.entries(figures)) {
+    if (value instanceof Summary) value.reset();
+    else if (typeof value === "number" && !KEPT.has(name)) figures[name as keyof T] = first[name as keyof T];
+  }
+}
+
 /** A reset keeps the failed authentications, and the numbers that are moments. */
-const KEPT: ReadonlySet<string> = new Set(["authFailures", "committedMs", "proposedMs", "passedMs"]);
+const KEPT: ReadonlySet<string> = new Set(["auth_failed_count", "committedMs", "proposedMs", "passedMs"]);

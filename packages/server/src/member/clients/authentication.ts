@@ -81,22 +81,22 @@ export class Authentication {
     const name = Buffer.from(meant).toString("utf8");
     const { stats } = this.base;
     if (name !== "" && names.length > 0 && !names.includes(name)) {
-      stats.ensembleAuthFailures++;
+      stats.metrics.ensemble_auth_fail++;
       const { address } = client.transport;
       const fields = { address, meant: name.slice(0, NAME_LENGTH_SHOWN), names };
       this.base.refusals.tell("ensembleAuthName", fields, "a client means another ensemble: its connection was closed");
       this.connections.drop(client, "the client means another ensemble");
       return false;
     }
-    if (name === "" || names.length === 0) stats.ensembleAuthSkips++;
-    else stats.ensembleAuthSuccesses++;
+    if (name === "" || names.length === 0) stats.metrics.ensemble_auth_skip++;
+    else stats.metrics.ensemble_auth_success++;
     return this.answer(client, xid, []);
   }
 
   /** @param added - Undefined if the client has proved nothing. The client is then told so, and the connection is closed. */
   private answer(client: Client, xid: number, added: readonly Identity[] | undefined): boolean {
     if (added === undefined || !this.add(client, added)) {
-      this.base.stats.authFailures++;
+      this.base.stats.metrics.auth_failed_count++;
       this.replies.answerLater(client, xid, OpCode.auth, ErrorCode.AUTHFAILED, "zero", true);
       return false;
     }
@@ -228,7 +228,7 @@ export class Authentication {
     const { options, stats, logger } = this.base;
     const { address } = client.transport;
     const isRequired = options.enforceAuthSchemes?.includes("sasl") ?? false;
-    stats.authFailures++;
+    stats.metrics.auth_failed_count++;
     logger.debug({ address, reason }, "a SASL login failed");
     this.base.refusals.tell("sasl", { address, reason }, "a SASL login failed");
     if (this.login?.admitFailed === true && !isRequired) return ErrorCode.OK;

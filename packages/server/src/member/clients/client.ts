@@ -203,7 +203,7 @@ export class Client implements KeeperReader {
   /** Counts a frame and asks for a flush. It asks once per turn, and again when much output has collected within the turn. */
   wrote(): void {
     this.sent++;
-    this.stats.packetsSent++;
+    this.stats.metrics.packets_sent++;
     if (this.unflushed && this.out.position <= this.outputBytesHeld) return;
     this.unflushed = true;
     this.onOutput(this);

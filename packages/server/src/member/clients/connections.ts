@@ -98,7 +98,7 @@ export class Connections {
   }
 
   private leave(client: Client, reason: string): void {
-    this.base.stats.connectionsDropped++;
+    this.base.stats.metrics.connection_drop_count++;
     this.base.logger.debug(
       { address: client.transport.address, session: client.session?.id.toString(16), reason },
       "connection closed",

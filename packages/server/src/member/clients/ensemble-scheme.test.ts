@@ -11,8 +11,8 @@ it("closes a client that means another ensemble, and no other", async () => {
   wrong.take();
   send(wrong, ask.auth(1, "ensemble", "payments"));
   expect([wrong.closed, wrong.take()]).toEqual(["destroyed", []]);
-  const { ensembleAuthSuccesses, ensembleAuthFailures, ensembleAuthSkips } = member.base.stats;
-  expect([ensembleAuthSuccesses, ensembleAuthFailures, ensembleAuthSkips]).toEqual([1, 1, 1]);
+  const { ensemble_auth_success, ensemble_auth_fail, ensemble_auth_skip } = member.base.stats.metrics;
+  expect([ensemble_auth_success, ensemble_auth_fail, ensemble_auth_skip]).toEqual([1, 1, 1]);
 });
 
 it("is no scheme where the ensemble has no name", async () => {

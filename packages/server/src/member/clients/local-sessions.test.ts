@@ -53,7 +53,7 @@ describe("local sessions (specification §2.6)", () => {
     expect(client.closed).toBe("");
     await cluster.advance(11_500);
     expect(client.closed).toBe("destroyed");
-    expect(cluster.member(sid).base.stats.sessionsExpired).toBe(1);
+    expect(cluster.member(sid).base.stats.metrics.stale_sessions_expired).toBe(1);
     const late = await cluster.connect(sid, { session: client });
     expect(late.take()).toEqual(["refused"]);
   });

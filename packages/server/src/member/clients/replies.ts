@@ -154,7 +154,7 @@ export class Replies {
       const path = kin === OpCode.multiRead || kin >= OpCode.setWatches ? undefined : pathIn(frame, start);
       insight.slow({ atMs: nowMs, latencyMs, opcode, path, sessionHigh, sessionLow });
     }
-    if (opcode !== OpCode.ping) stats.readLatency.add(latencyMs);
+    if (opcode !== OpCode.ping) stats.metrics.readlatency.add(latencyMs);
     client.answered(opcode, xid, epoch, counter, nowMs, latencyMs);
   }
 

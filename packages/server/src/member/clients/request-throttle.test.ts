@@ -28,17 +28,17 @@ describe("a request that waits for its turn", () => {
     engine.release();
     await runtime.advance(100);
     expect(other.take().map(outcome)).toEqual(["1 -127", "-2 0", "2 0"]);
-    expect(stats).toMatchObject({ throttled: 1, throttleWaits: 3 });
+    expect(stats.metrics).toMatchObject({ throttled_ops: 1, request_throttle_wait_count: 3 });
   });
 
   it("is dropped with its connection when it has waited longer than its session lives", async () => {
     const { send, runtime, engine, other, stats } = await busy({ staleByLatency: true });
     send(other, ask.get(1, "/"));
     await alive(runtime, send, other, 11_000);
-    expect([other.closed, other.take(), stats.staleDropped]).toEqual(["destroyed", [], 11]);
+    expect([other.closed, other.take(), stats.metrics.stale_requests_dropped]).toEqual(["destroyed", [], 11]);
     engine.release();
     await runtime.settle();
-    expect(stats.stale).toBe(0);
+    expect(stats.metrics.stale_requests).toBe(0);
   });
 
   it("is answered all the same, and counted, if request_throttle_drop_stale is off", async () => {
@@ -48,8 +48,8 @@ describe("a request that waits for its turn", () => {
     engine.release();
     await runtime.advance(1000);
     expect([other.closed, other.take()[0]].join()).toMatch(/^,1: zxid \d+ err 0/);
-    expect(stats.staleDropped).toBe(0);
-    expect(stats.stale).toBeGreaterThan(0);
+    expect(stats.metrics.stale_requests_dropped).toBe(0);
+    expect(stats.metrics.stale_requests).toBeGreaterThan(0);
   });
 
   it("is never stale when it ends its session", async () => {
@@ -57,7 +57,7 @@ describe("a request that waits for its turn", () => {
     send(other, close(1));
     // A session lives on to the end of the tick in which it expires.
     await runtime.advance(10_100);
-    expect([other.closed, stats.staleDropped]).toEqual(["", 0]);
+    expect([other.closed, stats.metrics.stale_requests_dropped]).toEqual(["", 0]);
     engine.release();
     await runtime.settle();
     expect(other.take().map(outcome)).toEqual(["1 0"]);
@@ -68,7 +68,7 @@ describe("a request that waits for its turn", () => {
     send(other, ask.get(1, "/"), ask.get(2, "/"));
     member.connections.closed(other.client);
     await runtime.advance(1000);
-    expect(stats.staleDropped).toBe(2);
+    expect(stats.metrics.stale_requests_dropped).toBe(2);
   });
 });
 

@@ -52,13 +52,13 @@ export class RequestThrottle {
     const bytes = end - start;
     const { largeRequestBytes, largeRequestBytesMax } = this.options;
     if (largeRequestBytes > 0 && bytes > largeRequestBytes && this.largeBytes + bytes > largeRequestBytesMax) {
-      stats.largeRejected++;
+      stats.metrics.large_requests_rejected++;
       this.connections.drop(client, "large requests hold more than largeRequestMaxBytes");
       return false;
     }
     if (!this.isFull && !this.held.has(client))
       return this.pass(client, buffer, start, end, client.arrivedMs || turn.nowMs);
-    stats.throttleWaits++;
+    stats.metrics.request_throttle_wait_count++;
     this.held.set(client, (this.held.get(client) ?? 0) + 1);
     this.waiting.push({ client, frame: buffer.subarray(start, end), sinceMs: turn.nowMs });
     this.connections.held(client, bytes);
@@ -81,17 +81,17 @@ export class RequestThrottle {
       if (left === 0) this.held.delete(client);
       else this.held.set(client, left);
       if (client.state === "closed") {
-        this.base.stats.staleDropped++;
+        this.base.stats.metrics.stale_requests_dropped++;
         continue;
       }
       this.connections.held(client, -frame.length);
-      this.base.stats.throttleQueueTime.add(this.base.turn.nowMs - sinceMs);
+      this.base.stats.metrics.request_throttle_queue_time_ms.add(this.base.turn.nowMs - sinceMs);
       if (isStale && this.options.dropStaleRequests) {
-        this.base.stats.staleDropped++;
+        this.base.stats.metrics.stale_requests_dropped++;
         this.connections.drop(client, "its request has waited longer than its session lives");
         continue;
       }
-      if (isStale) this.base.stats.stale++;
+      if (isStale) this.base.stats.metrics.stale_requests++;
       this.pass(client, frame, 0, frame.length, sinceMs);
     }
   }
@@ -114,7 +114,7 @@ export class RequestThrottle {
         opcode !== OpCode.auth &&
         opcode !== OpCode.sasl
       ) {
-        stats.throttled++;
+        stats.metrics.throttled_ops++;
         this.replies.answerLater(client, frame.readInt32BE(start), opcode, ErrorCode.THROTTLEDOP, "applied", false);
         return this.connections.hasRoom(client);
       }

@@ -25,7 +25,7 @@ export class Leaderless {
   ) {
     if (base.options.ensemble === undefined) return;
     // The member of an ensemble begins with a search.
-    base.stats.lookings = 1;
+    base.stats.metrics.looking_count = 1;
     this.searchingSinceMs = base.turn.nowMs;
   }
 
@@ -34,11 +34,14 @@ export class Leaderless {
     const { stats } = this.base;
     const { nowMs } = this.base.turn;
     if (role === "looking") {
-      if (this.searchingSinceMs === 0) stats.lookings++;
+      if (this.searchingSinceMs === 0) stats.metrics.looking_count++;
       this.searchingSinceMs ||= nowMs;
     } else if (canServe && this.searchingSinceMs > 0) {
-      stats.electionTime.add(nowMs - this.searchingSinceMs);
-      if (role === "leading") stats.electionTimeOfLeader.add(nowMs - this.searchingSinceMs);
+      const tookMs = nowMs - this.searchingSinceMs;
+      stats.metrics.election_time.add(tookMs);
+      // ZooKeeper measures the vote alone as the election.
+      stats.metrics.unavailable_time.add(tookMs);
+      if (role === "leading") stats.metrics.leader_unavailable_time.add(tookMs);
       this.searchingSinceMs = 0;
     }
   }

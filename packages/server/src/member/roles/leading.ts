@@ -472,7 +472,7 @@ export class Leading {
         this.clock.add(session);
         continue;
       }
-      this.base.stats.sessionsExpired++;
+      this.base.stats.metrics.stale_sessions_expired++;
       this.base.logger.info({ session: session.id.toString(16), timeoutMs: session.timeoutMs }, "session expired");
       this.command(proposalOf(undefined, session, 0, OpCode.closeSession, this.base.turn.nowMs));
     }
@@ -520,7 +520,7 @@ export class Leading {
       const { nextIndex } = this.replication;
       const transaction = this.preparer.prepareCollect(path, nextIndex, this.base.runtime.wallMs());
       if (transaction === undefined) continue;
-      if (this.base.tree.find(path)?.kind === KIND.ttl) this.base.stats.ttlDeleted++;
+      if (this.base.tree.find(path)?.kind === KIND.ttl) this.base.stats.metrics.ttl_node_deleted_count++;
       this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.deleteContainer, this.base.turn.nowMs), 1);
     }
     this.base.turn.end();

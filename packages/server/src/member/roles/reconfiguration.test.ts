@@ -248,7 +248,7 @@ describe("the servers of a changed ensemble", () => {
     await cluster.add(4);
     await cluster.untilAllServe();
     const { membership, replication } = cluster.member(4);
-    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(1);
+    expect(cluster.member(cluster.leader).base.stats.metrics.snap_count).toBe(1);
     expect(membership.ensemble?.members.map(({ sid }) => sid)).toEqual([1, 2, 3, 9]);
     expect(replication.core.configurations.at(-1)?.members.map(({ sid }) => sid)).toEqual([1, 2, 3, 9]);
     const [answer] = await cluster.ask(client, requests.reconfig(50, { joining: line(4) }));

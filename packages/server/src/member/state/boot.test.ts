@@ -79,7 +79,7 @@ describe("a voter whose disk was emptied", () => {
       cluster.crash(emptied);
       cluster.replaceDisk(emptied);
       await cluster.restart(emptied);
-      const isReplaced = () => cluster.member(cluster.leader).base.stats.disksReplaced === times;
+      const isReplaced = () => cluster.member(cluster.leader).base.stats.metrics.disks_replaced === times;
       await cluster.until(() => isReplaced() && cluster.member(emptied).role.mode === "follower", 10_000);
     }
     expect(told).toContain("a server had lost its disk: the new one has all data and the vote of the old one now");

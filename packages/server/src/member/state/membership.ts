@@ -88,7 +88,7 @@ export class Membership {
     if (entry.kind === ENTRY.reconfigDone && isSame) {
       const replaced = replacedDisks(begun);
       if (replaced.length === 0) return telling;
-      stats.disksReplaced += replaced.length;
+      stats.metrics.disks_replaced += replaced.length;
       logger.info(
         { servers: replaced },
         "a server had lost its disk: the new one has all data and the vote of the old one now",

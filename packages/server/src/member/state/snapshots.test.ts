@@ -14,10 +14,10 @@ describe("a member whose log cannot be continued", () => {
   it("gets the leader's state, then the log behind it", async () => {
     const { cluster, behind, client } = await lagging();
     const { stats } = cluster.member(cluster.leader).base;
-    const { diffs } = stats;
+    const diffs = stats.metrics.diff_count;
     await cluster.restart(behind);
     await cluster.untilAllServe();
-    expect(stats).toMatchObject({ snapshots: 1, diffs });
+    expect(stats.metrics).toMatchObject({ snap_count: 1, diff_count: diffs });
     await cluster.ask(client, requests.create(1000, "/after"));
     const reader = await cluster.open(behind);
     expect(await cluster.ask(reader, requests.exists(1, `/n${ZNODES}`), requests.exists(2, "/after"))).toEqual([
@@ -48,7 +48,7 @@ describe("a member whose log cannot be continued", () => {
     cluster.crash(behind);
     await cluster.restart(behind);
     await cluster.untilAllServe();
-    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(1);
+    expect(cluster.member(cluster.leader).base.stats.metrics.snap_count).toBe(1);
     await expectAlike(cluster);
   });
 
@@ -81,7 +81,7 @@ describe("a member whose log cannot be continued", () => {
     expect(writes).toBeGreaterThan(3);
     expect(client.take()).toHaveLength(writes);
     expect(cluster.member(behind).base.tree.find(`/during${writes}`)).toBeDefined();
-    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(1);
+    expect(cluster.member(cluster.leader).base.stats.metrics.snap_count).toBe(1);
     await expectAlike(cluster);
   });
 
@@ -92,7 +92,7 @@ describe("a member whose log cannot be continued", () => {
     await fill(cluster, client);
     for (const sid of [4, 5]) await cluster.restart(sid);
     await cluster.untilAllServe();
-    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(2);
+    expect(cluster.member(cluster.leader).base.stats.metrics.snap_count).toBe(2);
     await expectAlike(cluster);
   });
 
@@ -106,17 +106,17 @@ describe("a member whose log cannot be continued", () => {
     await fill(cluster, client);
     await cluster.restart(behind);
     await cluster.untilAllServe();
-    expect(cluster.member(cluster.leader).base.stats.snapshots).toBe(1);
+    expect(cluster.member(cluster.leader).base.stats.metrics.snap_count).toBe(1);
     await expectAlike(cluster);
   });
 
   it("gets entries instead while the log still has them", async () => {
     const { cluster, behind } = await lagging({ ports: { logEntriesKept: 10_000, limits: { tailEntries: 8 } } });
     const { stats } = cluster.member(cluster.leader).base;
-    const { diffs } = stats;
+    const diffs = stats.metrics.diff_count;
     await cluster.restart(behind);
     await cluster.untilAllServe();
-    expect(stats).toMatchObject({ snapshots: 0, diffs: diffs + 1 });
+    expect(stats.metrics).toMatchObject({ snap_count: 0, diff_count: diffs + 1 });
     await expectAlike(cluster);
   });
 });
