@@ -49,6 +49,9 @@ it("status and the shell say of a server that runs why it serves nobody, as its 
   const ensemble = await startTestEnsemble();
   onTestFinished(() => ensemble.stop());
   const [one, two, three] = ensemble.servers;
+  await using open = openShell(`${one?.connectString}`, { quiet: false });
+  await open.says("ls /");
+  const killedMs = Math.floor(Date.now() / 1000) * 1000;
   await Promise.all([two?.kill(), three?.kill()]);
   const told =
     /^Client port found: .*\nError contacting service\. It is running, and does not serve clients\.\n(?<why>.*)\n$/;
@@ -59,11 +62,18 @@ it("status and the shell say of a server that runs why it serves nobody, as its 
     why = told.exec(out)?.groups?.why;
     expect(why === undefined ? 0 : 1).toBe(code);
   }
-  expect(why).toBe("There is no leader, so clients are not served. There is no connection to server 2, 3.");
+  expect(why).toMatch(
+    /^There is no leader, so clients are not served\. There is no connection to server 2, 3\. .* Start/,
+  );
+  expect(Date.parse(/Server 3 has been missing since (\S+Z)/.exec(why)?.[1] ?? "")).toBeGreaterThanOrEqual(killedMs);
 
+  const waiting = open.says("ls /");
   await using heard = openShell(`${one?.connectString},${two?.connectString}`, { timeoutMs: 6000, quiet: false });
   const reason = `${one?.connectString} is running, and says: ${why}`;
   expect(await heard.says("get /")).toBe(
     `Waiting for a session. ${reason}\nKeeperErrorCode = ConnectionLoss for /\n${reason}\n`,
   );
+  open.shell.interrupt();
+  // A shell whose session has lost its server says it, too.
+  expect(await waiting).toContain(`Waiting for a session. ${reason}\n`);
 });

@@ -40,14 +40,16 @@ export async function status(server: string | undefined, config: string | undefi
     const options = isSecure ? { tls: typeof tls === "object" ? tls : {} } : {};
     const answer = await ask(address, "srvr", { timeoutMs: ANSWER_MS, ...options });
     const figures = ofSrvr(answer);
+    const lacksLeader = figures === undefined || figures.mode === "read-only";
+    const why = lacksLeader ? await whyNotServing(address, { timeoutMs: ANSWER_MS, ...options }) : undefined;
     if (figures === undefined) {
-      const why = await whyNotServing(address, { timeoutMs: ANSWER_MS, ...options });
       process.stdout.write(
         `Error contacting service. It is running, and does not serve clients.\n${why ?? answer.trim()}\n`,
       );
       return 1;
     }
     process.stdout.write(`Mode: ${figures.mode}\n`);
+    if (why !== undefined) process.stdout.write(`${why}\n`);
     const [format] = /^Format: .*$/m.exec(answer) ?? [];
     if (format !== undefined) process.stdout.write(`${format}\n`);
     return 0;

@@ -17,6 +17,8 @@ export function healthOf(name: "livez" | "readyz", checks: readonly Check[], ver
   const status = failed.length === 0 ? 200 : 503;
   if (!verbose && status === 200) return { status, text: "ok\n" };
   const shown = verbose ? checks : failed;
-  const lines = shown.map(({ name, ok, why }) => (ok ? `[+]${name} ok\n` : `[-]${name} failed: ${why}\n`));
+  const lines = shown.map(({ name, ok, why }) =>
+    ok ? `[+]${name} ok${why === undefined ? "" : `: ${why}`}\n` : `[-]${name} failed: ${why}\n`,
+  );
   return { status, text: `${lines.join("")}${name} check ${status === 200 ? "passed" : "failed"}\n` };
 }

@@ -123,6 +123,7 @@ export class Link {
         this.client = client;
         const tell = (state: SessionState) => {
           const { event } = STATES[state];
+          this.refusal = undefined;
           if (event !== undefined) onState(event);
           if (state === "connected" && options.sasl !== undefined) onState("SaslAuthenticated");
         };
@@ -140,12 +141,26 @@ export class Link {
         if (!mayPass) throw error;
         // An election is over by the second attempt, and is no news.
         if (!isOver && lookMs === LOOK_MS) continue;
-        const before = this.refusal;
-        this.refusal = refusedByAll(error) ? undefined : await this.askWhy();
-        if (isOver) throw error;
-        if (this.refusal !== undefined && this.refusal !== before) this.options.onRefusal(this.refusal);
+        const why = refusedByAll(error) ? undefined : await this.askWhy();
+        if (isOver) {
+          this.refusal = why;
+          throw error;
+        }
+        this.tellRefusal(why);
       }
     }
+  }
+
+  /** A command waits. If the session has lost its server, this finds out why no other one takes it. */
+  async explain(): Promise<void> {
+    if (this.client === undefined) return;
+    const why = await this.askWhy();
+    if (this.state === "CONNECTING") this.tellRefusal(why);
+  }
+
+  private tellRefusal(why: string | undefined): void {
+    if (why !== undefined && why !== this.refusal) this.options.onRefusal(why);
+    this.refusal = why;
   }
 
   private async askWhy(): Promise<string | undefined> {

@@ -112,8 +112,9 @@ export class Shell implements ShellControl {
     this.current = stop;
     this.needsServer = false;
     const waiting = setInterval(() => {
-      if (this.needsServer && this.link.state === "CONNECTING")
-        output.progress(`Waiting for a server at ${this.servers}; Ctrl+C stops.`);
+      if (!this.needsServer || this.link.state !== "CONNECTING") return;
+      output.progress(`Waiting for a server at ${this.servers}; Ctrl+C stops.`);
+      void this.link.explain();
     }, WAIT_SHOWN_MS);
     try {
       const command = this.find(name);

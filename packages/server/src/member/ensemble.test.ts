@@ -1,7 +1,6 @@
 /** What clients see of several servers, on a clock and a network that the test moves by hand. */
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../test/cluster.ts";
-import { whyNoLeader } from "../report/no-leader.ts";
 
 const EPHEMERAL = 1;
 const SEQUENTIAL = 2;
@@ -1188,8 +1187,6 @@ describe("two of three disks that are lost", () => {
     await cluster.advance(30_000);
     expect(cluster.leader).toBe(0);
     for (const sid of cluster.sids)
-      expect(whyNoLeader(cluster.member(sid).replication.core)).toMatch(
-        /data of server 2, 3 is gone.*data of server 1:/,
-      );
+      expect(cluster.member(sid).leaderless.why).toMatch(/data of server 2, 3 is gone.*data of server 1:/);
   });
 });

@@ -5,6 +5,7 @@
  * **Invariant**: proposals are applied in the order in which they were proposed, each once. A client's replies leave in the order of its
  * requests. The events of a transaction leave before the reply to it, and before the reply to any read after it.
  */
+
 import type { BootState, Limits } from "@rookery/consensus";
 import { Audit } from "../audit/audit.ts";
 import type { AuditLog } from "../audit/event.ts";
@@ -23,6 +24,7 @@ import { Requests } from "./requests.ts";
 import { RoleChanges } from "./role-changes.ts";
 import { AutoJoin } from "./roles/auto-join.ts";
 import { lookAtFitness } from "./roles/fitness-look.ts";
+import { Leaderless } from "./roles/leaderless.ts";
 import { Role } from "./roles/role.ts";
 import { Syncs } from "./roles/syncs.ts";
 import { Voteless } from "./roles/voteless.ts";
@@ -73,6 +75,7 @@ export class Member {
   readonly commits: StateCommits;
   readonly applying: Applying;
   readonly roleChanges: RoleChanges;
+  readonly leaderless: Leaderless;
   readonly voteless: Voteless;
   /** Called once, when the member cannot go on. */
   onFailed: (error: Error) => void = () => {};
@@ -133,6 +136,7 @@ export class Member {
       : undefined;
     this.syncs = new Syncs(base, role, replication, connections, replies, inFlight);
     this.autoJoin = new AutoJoin(base, role, replication, membership);
+    this.leaderless = new Leaderless(base, role, replication);
     this.voteless = new Voteless(base, role, replication);
 
     this.sessions = new Sessions(base, role, connections);
@@ -145,7 +149,7 @@ export class Member {
     this.requests = new Requests(base, role, connections, replies, syncs, writes, handshakes, throttle);
     const both = [base, role, replication, membership, formats, connections, syncs, sessions, handshakes] as const;
     this.applying = new Applying(...both, replies, inFlight.proposed, commits, throttle, audit);
-    this.roleChanges = new RoleChanges(...both, snapshots, inFlight, writes, autoJoin);
+    this.roleChanges = new RoleChanges(...both, snapshots, inFlight, writes, autoJoin, this.leaderless);
     turn.hasOverslept = (nowMs) => role.leading !== undefined && replication.isOverdue(nowMs);
     turn.onEnd = () => {
       role.forwarding?.flush();
@@ -237,7 +241,7 @@ export class Member {
     base.stats.pass(nowMs, base.options.quantileIntervalMs ?? DEFAULT_OPTIONS.quantileIntervalMs);
     this.throttle?.release();
     lookAtFitness(base, role, replication, connections, commits.committingMs);
-    this.roleChanges.leaderless.look();
+    this.leaderless.look();
     this.autoJoin.look();
     this.voteless.look();
     commits.commitWhenDue();

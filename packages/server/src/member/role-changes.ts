@@ -13,7 +13,7 @@ import type { AutoJoin } from "./roles/auto-join.ts";
 import { EarlyMessages } from "./roles/early-messages.ts";
 import { Forwarding, type Numbers } from "./roles/forwarding.ts";
 import { HandOver } from "./roles/hand-over.ts";
-import { Leaderless } from "./roles/leaderless.ts";
+import type { Leaderless } from "./roles/leaderless.ts";
 import { Leading } from "./roles/leading.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
@@ -26,7 +26,6 @@ import type { Writes } from "./writes.ts";
 
 export class RoleChanges {
   readonly handOver: HandOver;
-  readonly leaderless: Leaderless;
   /** Resolves when clients are served for the first time. Stays pending if that never happens. */
   readonly firstServing: Promise<void>;
   private markServing: () => void = () => {};
@@ -47,9 +46,9 @@ export class RoleChanges {
     private readonly inFlight: InFlight,
     private readonly writes: Writes,
     private readonly autoJoin: AutoJoin,
+    private readonly leaderless: Leaderless,
   ) {
     this.handOver = new HandOver(base.runtime, replication);
-    this.leaderless = new Leaderless(base, role, replication);
     this.early = new EarlyMessages(base, replication);
     this.firstServing = new Promise((resolve) => {
       this.markServing = resolve;

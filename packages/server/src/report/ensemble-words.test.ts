@@ -81,6 +81,7 @@ describe("isro (specification §2.6)", () => {
     for (const sid of [leader, follower, observer]) expect(ask(cluster, sid, "isro")).toBe("rw");
     const readOnly = await withoutQuorum({ readOnly: true });
     expect(ask(readOnly.cluster, readOnly.alone, "isro")).toBe("ro");
+    expect(ask(readOnly.cluster, readOnly.alone, "well")).toMatch(/clients can only read\..* missing since \d{4}-/);
     const none = await withoutQuorum({});
     expect(ask(none.cluster, none.alone, "isro")).toBe("null");
   });

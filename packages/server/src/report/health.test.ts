@@ -23,6 +23,7 @@ function readiness(
     base: { options: { ensemble: { sid: 3 } }, turn: { nowMs: 60_000 } },
     role: { fitness: {}, serving: leads, servesFromMs, leaderlessSinceMs: 60_000 - forMs },
     voteless: {},
+    leaderless: { why: "There is no leader" },
     replication: { core, unmet: missing, isAbsent: (sid: number) => absent.includes(sid) },
   };
   return checksOf(member as unknown as Member, asker).find(({ ok }) => !ok)?.why;

@@ -6,9 +6,8 @@
  */
 import { Membership } from "@rookery/consensus";
 import type { Member } from "../member/member.ts";
-import { whyNoLeader } from "./no-leader.ts";
 
-/** One thing that must be true. `why` says what is wrong; it is not part of a longer sentence. */
+/** One thing that must be true. `why` says what is wrong, in whole sentences. A check that passes has one if clients can only read. */
 export interface Check {
   readonly name: string;
   readonly ok: boolean;
@@ -31,9 +30,10 @@ export function checksOf(member: Member, asker: Asker = "clients"): readonly Che
   const { fitness } = member.role;
   const waits = asker === "members" && waitsForOthers(member);
   const voteless = asker === "members" ? member.voteless.why : undefined;
+  const leader = check("leader", waits ? undefined : (unserved(member) ?? unacquainted(member) ?? voteless));
   return [
     check("process", failure === undefined ? undefined : `the server has failed: ${failure.message}`),
-    check("leader", waits ? undefined : (unserved(member) ?? unacquainted(member) ?? voteless)),
+    member.role.serving && member.role.isReadOnly ? { ...leader, why: member.leaderless.why } : leader,
     // If a server stands alone, no other server could take its clients.
     check("fit", fitness.why === undefined || options.ensemble === undefined ? undefined : `not fit: ${fitness.why}`),
   ];
@@ -48,7 +48,7 @@ function unserved(member: Member): string | undefined {
   if (member.role.serving) return undefined;
   if (member.base.isStopping) return "the server is stopping";
   if (member.role.isBehind) return "this server's data is behind the leader's";
-  return whyNoLeader(member.replication.core);
+  return member.leaderless.why;
 }
 
 /**

@@ -9,34 +9,43 @@ const WHOLE: Situation = {
   configurations: [{ version: { epoch: 0, counter: 0 }, members }],
 };
 
+const TIMES = { startedMs: Date.UTC(2030, 0, 2, 3), parted: new Map([[2, Date.UTC(2030, 0, 2, 4, 5, 6, 7)]]) };
+const why = (situation: Partial<Situation>) => whyNoLeader({ ...WHOLE, ...situation }, TIMES);
+
 describe("a server without a leader", () => {
-  it("says which servers it misses", () => {
-    expect(whyNoLeader({ ...WHOLE, missing: [2, 3] })).toBe(
-      "There is no leader, so clients are not served. There is no connection to server 2, 3.",
-    );
-    expect(whyNoLeader({ ...WHOLE, belongs: false, missing: [3] })).toMatch(/^A new ensemble begins .* server 3\.$/);
+  it("says which servers it misses, since when, and what to do", () => {
+    expect(why({ missing: [2, 3] }).split(/(?<=\.) /)).toEqual([
+      "There is no leader, so clients are not served.",
+      "There is no connection to server 2, 3.",
+      "Server 2 has been missing since 2030-01-02T04:05:06Z.",
+      "Server 3 has been missing since this server started, at 2030-01-02T03:00:00Z.",
+      "Start the missing servers.",
+      expect.stringMatching(/^If one runs, read its log/),
+    ]);
+    expect(why({ belongs: false, missing: [3] })).toMatch(/^A new ensemble begins .* server 3\. .* Start the missing/);
+    expect(why({})).toMatch(/not served\. All voters are connected\./);
   });
 
   it("says whose disks are lost, and which commands help, if the rest is no majority", () => {
-    const text = whyNoLeader({ ...WHOLE, lostDisks: [{ sid: 2 }, { sid: 3 }] });
+    const text = why({ lostDisks: [{ sid: 2 }, { sid: 3 }] });
     expect(text).toMatch(/data of server 2, 3 is gone.*data of server 1: "rookery backup .*"rookery restore /);
   });
 
   it("that has lost its own disk gets its data from the others", () => {
-    expect(whyNoLeader({ ...WHOLE, lostDisks: [{ sid: 2 }] })).toMatch(/server 2 is gone.*comes back from the others/);
+    expect(why({ lostDisks: [{ sid: 2 }] })).toMatch(/server 2 is gone.*comes back from the others/);
   });
 
   it("does not wait for a server that cannot help", () => {
-    expect(whyNoLeader({ ...WHOLE, missing: [3], lostDisks: [{ sid: 2 }, { sid: 3 }] })).toMatch(/data of server 1: /);
+    expect(why({ missing: [3], lostDisks: [{ sid: 2 }, { sid: 3 }] })).toMatch(/data of server 1: /);
   });
 
   it("waits for the other old disks while their servers are away", () => {
-    const text = whyNoLeader({ ...WHOLE, missing: [3], lostDisks: [{ sid: 2 }] });
+    const text = why({ missing: [3], lostDisks: [{ sid: 2 }] });
     expect(text).toMatch(/server 2 is gone.* no connection to server 3\..*majority of the old disks is there\.$/);
   });
 
   it("says every step of a new beginning, also where it knows of no old disk", () => {
-    const lost = (...sids: number[]) => whyNoLeader({ ...WHOLE, lostDisks: sids.map((sid) => ({ sid })) });
+    const lost = (...sids: number[]) => why({ lostDisks: sids.map((sid) => ({ sid })) });
     expect(lost(1, 2)).toMatch(/NEW-FOLDER --myid 3".* each other one with a new folder .* initialize/);
     expect(lost(1, 2, 3)).toMatch(/data of a server that has any: .* --myid ITS-ID/);
   });

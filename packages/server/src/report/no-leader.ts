@@ -8,8 +8,21 @@ export type Situation = Pick<Core, "belongs" | "missing" | "configurations"> & {
   readonly lostDisks?: readonly { readonly sid: number }[];
 };
 
-export function whyNoLeader({ belongs, missing, configurations, lostDisks = [] }: Situation): string {
-  const absent = missing.length === 0 ? "" : ` There is no connection to server ${missing.join(", ")}.`;
+/** Times by the wall clock. The text names moments and no durations, so that it stays the same while nothing happens. */
+export interface Times {
+  readonly startedMs: number;
+  /** When the connection to a voter ended. One that is missing and not here has never had one. */
+  readonly parted: ReadonlyMap<number, number>;
+}
+
+export function whyNoLeader(
+  { belongs, missing, configurations, lostDisks = [] }: Situation,
+  times: Times,
+  isReadOnly = false,
+): string {
+  const nobodyLeads = `There is no leader, so ${isReadOnly ? "clients can only read" : "clients are not served"}.`;
+  const absent =
+    missing.length === 0 ? "" : ` There is no connection to server ${missing.join(", ")}.${sinceWhen(missing, times)}`;
   const lost = lostDisks.map(({ sid }) => sid);
   if (lost.length > 0) {
     const disks = ` The data of server ${lost.join(", ")} is gone: another disk is there in its place.`;
@@ -20,14 +33,24 @@ export function whyNoLeader({ belongs, missing, configurations, lostDisks = [] }
       : membership.isQuorum(isWhole)
         ? WAITS
         : remedy(membership.voters.filter(isWhole));
-    return `${NOBODY_LEADS}${disks}${absent}${help}`;
+    return `${nobodyLeads}${disks}${absent}${help}`;
   }
-  return belongs
-    ? `${NOBODY_LEADS}${absent}`
-    : `A new ensemble begins when all its voters have been there once.${absent}`;
+  const news = belongs ? nobodyLeads : "A new ensemble begins when all its voters have been there once.";
+  return `${news}${absent}${missing.length === 0 ? ELECTS : START}`;
 }
 
-const NOBODY_LEADS = "There is no leader, so clients are not served.";
+function sinceWhen(missing: readonly number[], { startedMs, parted }: Times): string {
+  const moment = (ms: number) => new Date(ms).toISOString().replace(/\.\d+/, "");
+  const since = (sid: number) => {
+    const partedMs = parted.get(sid);
+    return partedMs === undefined ? `since this server started, at ${moment(startedMs)}` : `since ${moment(partedMs)}`;
+  };
+  return missing.map((sid) => ` Server ${sid} has been missing ${since(sid)}.`).join("");
+}
+
+const START =
+  " Start the missing servers. If one runs, read its log, and check that the first port of its server line can be reached.";
+const ELECTS = " All voters are connected. If they elect nobody within seconds, read their logs.";
 const COMES = " It comes back from the others, which have a majority.";
 const WAITS = " Clients are served again when a majority of the old disks is there.";
 

@@ -32,7 +32,7 @@ const ALWAYS = {
     return report.traceMask.toString();
   },
   // ZooKeeper has no such word. `rookery status` says with it why clients are not served.
-  well: ({ member }) => `${checksOf(member).find(({ ok }) => !ok)?.why ?? "yes"}\n`,
+  well: ({ member }) => `${checksOf(member).find(({ why }) => why !== undefined)?.why ?? "yes"}\n`,
   hash: ({ member }) => (member.role.serving ? hash(member.base.tree.digestLog) : NOT_SERVING),
 } satisfies Partial<Answers>;
 

@@ -29,6 +29,12 @@ export class Leaderless {
     this.searchingSinceMs = base.turn.nowMs;
   }
 
+  /** Who is missing, since when, and what helps. Means nothing while there is a leader. */
+  get why(): string {
+    const { core, parted } = this.replication;
+    return whyNoLeader(core, { startedMs: this.base.startedMs, parted }, this.role.isReadOnly);
+  }
+
   /** Counts the searches for a leader, and how long they take. */
   onRole({ role, canServe }: RoleState): void {
     const { stats } = this.base;
@@ -66,7 +72,6 @@ export class Leaderless {
     const { nowMs } = this.base.turn;
     if (nowMs < Math.max(this.role.leaderlessSinceMs + EXPLAIN_AFTER_MS, this.explainedMs + EXPLAIN_EVERY_MS)) return;
     this.explainedMs = nowMs;
-    const { core } = this.replication;
-    this.base.logger.warn({ missing: core.missing }, whyNoLeader(core));
+    this.base.logger.warn({ missing: this.replication.core.missing }, this.why);
   }
 }

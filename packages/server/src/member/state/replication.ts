@@ -117,8 +117,8 @@ export class Replication {
   private deliverTo: number;
   private readingBack = false;
   private readonly reads = new Map<number, (index: number | undefined) => void>();
-  /** The voters to which a connection has ended. */
-  private readonly parted = new Set<number>();
+  /** The voters to which a connection has ended, and when it last did, by the wall clock. */
+  readonly parted = new Map<number, number>();
   private nextRead = 1;
   private drainers: (() => void)[] = [];
   private stopped = false;
@@ -143,7 +143,7 @@ export class Replication {
         onLinkUp: (sid) => this.input((now) => this.core.linkUp(now, sid)),
         onLinkDown: (sid) => {
           this.input((now) => this.core.linkDown(now, sid));
-          if (this.core.missing.includes(sid)) this.parted.add(sid);
+          if (this.core.missing.includes(sid)) this.parted.set(sid, ports.runtime.wallMs());
           this.events.onLinkDown(sid);
         },
         onMessage: (sid, message) => this.onMessage(sid, message),
