@@ -2,9 +2,9 @@ apiVersion: v2
 name: rookery
 description: A coordination service that ZooKeeper's clients use unchanged
 type: application
-# `pnpm release` puts the binary's version in the place of both.
-version: 0.0.0
-appVersion: 0.0.0
+# `pnpm release:version` sets both to the binary's version.
+version: 1.0.0
+appVersion: 1.0.0
 # A server's id is the label apps.kubernetes.io/pod-index.
 kubeVersion: ">=1.28.0-0"
 keywords: [zookeeper, coordination]

@@ -8,7 +8,7 @@ export const FORMATS = [
   { format: 1, peerProtocol: 1 },
   /** Commit ed334a1: records of the state have checksums, and the log has entries that change the members. */
   { format: 3, peerProtocol: 2 },
-  /** The vote of a disk that is lost goes to the one that takes its place. */
+  /** Release 1.0: the vote of a disk that is lost goes to the one that takes its place. */
   { format: 4, peerProtocol: 3 },
 ] as const;
 

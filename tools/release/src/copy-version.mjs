@@ -1,0 +1,12 @@
+/** The second half of `pnpm release:version`: writes the version that changesets gave the binary into the files that repeat it. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { packageIn } from "./packages.mjs";
+import { COPIES, withVersion } from "./versions.mjs";
+
+process.chdir(fileURLToPath(new URL("../../..", import.meta.url)));
+const { version } = packageIn("apps/rookery");
+for (const [path, copy] of Object.entries(COPIES)) {
+  writeFileSync(path, withVersion(readFileSync(path, "utf8"), copy, version, new Date()));
+}
+console.log(`rookery ${version}`);

@@ -1,0 +1,23 @@
+/** The files that repeat the binary's version, which changesets does not know. */
+
+/** In each file, the pattern matches the version alone. @type {Readonly<Record<string, RegExp>>} */
+export const COPIES = {
+  // npm installs this manifest from a git URL.
+  "package.json": /(?<=^ {2}"version": ")[^"]+/gm,
+  // The chart is installed from a clone, too. Its `appVersion` is the default tag of the image.
+  "packaging/helm/rookery/Chart.yaml": /(?<=^(?:version|appVersion): ).+/gm,
+  // Clients see this one.
+  "packages/server/src/report/version.ts": /(?<=PACKAGE_VERSION = ")[^"]+/g,
+};
+
+const DATE = /(?<=VERSIONED_AT = ")[^"]+/;
+
+/**
+ * The text with `version` in the place of each copy. A date beside the version becomes `now` if the version changes.
+ *
+ * @param {string} text @param {RegExp} copy @param {string} version @param {Date} now
+ */
+export function withVersion(text, copy, version, now) {
+  const changed = text.replace(copy, version);
+  return changed === text ? text : changed.replace(DATE, `${now.toISOString().slice(0, 16).replace("T", " ")} UTC`);
+}
