@@ -44,12 +44,12 @@ export const DIFFERENCES = {
     title: "A session that is resumed with a wrong password",
     zookeeper: "closes the connection that has the session, then refuses the newcomer",
     rookery: "refuses the newcomer and leaves the connection alone",
-    why: "otherwise whoever guesses a session id can cut its owner off without knowing the password",
+    why: "a guessed session id must not be enough to cut its owner off",
   },
   F11: {
     subject: "sessions",
-    title: "Requests behind closeSession",
-    zookeeper: "may answer requests pipelined behind closeSession with SESSIONEXPIRED before it closes the connection",
+    title: "Requests after closeSession",
+    zookeeper: "may answer requests pipelined after closeSession with SESSIONEXPIRED before it closes the connection",
     rookery: "answers nothing after the reply to closeSession",
     why: "whether ZooKeeper answers is a race between its threads; no client waits for it",
   },
@@ -121,7 +121,7 @@ export const DIFFERENCES = {
     subject: "words",
     title: "Four-letter words by default",
     zookeeper: "answers srvr alone unless 4lw.commands.whitelist says otherwise",
-    rookery: "answers srvr, ruok, mntr and isro",
+    rookery: "answers srvr, ruok, mntr, isro and well",
     why: "health checks, monitoring and clients in search of a full server need them, and they tell no secrets",
   },
   hash: {
@@ -150,7 +150,7 @@ export const DIFFERENCES = {
     title: "Counts of operations in mntr",
     zookeeper: "has no zk_op_count_* in mntr",
     rookery: "has them, as ZooKeeper's development branch does",
-    why: "they are what one wants to know of a server",
+    why: "they show what a server is busy with",
   },
   sequence: {
     subject: "znodes",
@@ -173,8 +173,7 @@ export const DIFFERENCES = {
     title: "Bounds of what one client can ask for",
     zookeeper:
       "answers a multiRead of any size, and keeps any number of watches, identities and ACL bytes a connection",
-    rookery:
-      "answers THROTTLEDOP to the reads of a multiRead beyond 32 MiB, answers THROTTLEDOP to what would set a watch when a connection has 1,048,576 or all together take more than `watchBytesMax`, fails the auth above 256 identities and answers INVALIDACL above 1 MiB of ACL",
+    rookery: "has [a limit](../../apps/docs/pages/limits.md) for each",
     why: "one frame of one client must not take all memory",
     untested: "unit tests of the packages reach the bounds; ZooKeeper has none to reach",
   },
@@ -182,7 +181,7 @@ export const DIFFERENCES = {
     subject: "limits",
     title: "A full disk",
     zookeeper: "stops when its disk is full",
-    rookery: "answers writes with SYSTEMERROR, done nothing, while room is short; reads and sessions go on",
+    rookery: "refuses writes with SYSTEMERROR while room is short; deletes, reads and sessions go on",
     why: "an operator can make room without losing the service",
     untested: "shown by the tests of the storage engine and of the member, on a small file system of their own",
   },
@@ -198,7 +197,8 @@ export const DIFFERENCES = {
     subject: "ensembles",
     title: "A server whose disk was emptied or put back to an older copy",
     zookeeper: "lets it vote, so that acknowledged writes can be lost",
-    rookery: "lets it take part only when an operator vouches for it with an empty file named initialize",
+    rookery:
+      "refuses an older copy. An empty disk votes only after it has the leader's data, and only if a majority of the others has kept its data",
     why: "an acknowledged write must outlive a lost disk",
     untested: ENSEMBLE,
   },
@@ -207,7 +207,7 @@ export const DIFFERENCES = {
     title: "sync",
     zookeeper: "answers a sync without asking a quorum, so that a deposed leader can answer with old data",
     rookery: "answers a sync when a quorum has confirmed the leader",
-    why: "a read behind a sync must see every write that was acknowledged before",
+    why: "a read after a sync must see every write that was acknowledged before",
     untested: ENSEMBLE,
   },
   "leader-timeout": {
@@ -232,7 +232,7 @@ export const DIFFERENCES = {
     title: "The ports of a server line",
     zookeeper: "uses the first port for replication and the second for elections",
     rookery: "uses the first port for both, and tells clients the second",
-    why: "one connection that fails is one thing to look for",
+    why: "there is only one port to open and to check",
     untested: ENSEMBLE,
   },
   mixed: {
@@ -248,14 +248,13 @@ export const DIFFERENCES = {
     title: "New voters in a reconfig",
     zookeeper:
       "takes a voter that has never connected, if enough others are in line, and writes the new members into files beside zoo.cfg",
-    rookery:
-      "takes a voter that follows already, and answers NEWCONFIGNOQUORUM for any other; the new members are kept with the data",
-    why: "a voter that is not there makes an ensemble weaker, and files can differ from what was agreed",
+    rookery: "takes such a voter too, and keeps the new members with the data",
+    why: "files can differ from what was agreed",
     untested: ENSEMBLE,
   },
   "unknown-key": {
     subject: "configuration",
-    title: "Keys that nobody knows",
+    title: "Unknown keys",
     zookeeper: "makes a system property of any key, and says nothing",
     rookery: "warns of a key that neither server knows, and refuses it with strictConfig",
     why: "a typing error should not go unnoticed",
@@ -290,7 +289,7 @@ export const DIFFERENCES = {
     subject: "configuration",
     title: "Names in the certificates of servers",
     zookeeper: "takes any certificate of a trusted authority for a server's, unless fips-mode is off",
-    rookery: "wants the one that is for the host in the server.N line, whoever calls",
+    rookery: "demands one for the host in the server.N line, in both directions",
     why: "a certificate of any client would open the port that can do everything",
     untested: "packages/server/src/peer/peer-security.test.ts has both directions",
   },
@@ -332,7 +331,7 @@ export const DIFFERENCES = {
     title: "Who may change something over the admin port",
     zookeeper: "lets anybody do it who has any one permission at the root, such as READ",
     rookery: "wants all permissions, and refuses a wrong password of super also where the root is open to everybody",
-    why: "who may read must not be able to end others' sessions",
+    why: "a reader must not be able to end others' sessions",
     untested: OPERATORS,
   },
   adminAddress: {
@@ -340,7 +339,7 @@ export const DIFFERENCES = {
     title: "Where the admin port listens",
     zookeeper: "listens on all addresses",
     rookery: "listens on 127.0.0.1 unless admin.serverAddress says otherwise",
-    why: "what it tells is for operators",
+    why: "its answers are for operators",
     untested: OPERATORS,
   },
   adminExpiry: {
@@ -348,7 +347,7 @@ export const DIFFERENCES = {
     title: "Expiry times of the admin port's dump",
     zookeeper: "tells milliseconds since a moment that it does not name",
     rookery: "tells milliseconds since 1970",
-    why: "nobody can use the others",
+    why: "a time without an origin is of no use",
     untested: OPERATORS,
   },
   auditTtl: {
@@ -380,7 +379,7 @@ export const DIFFERENCES = {
     subject: "tools",
     title: "zkServer.sh and zkServer-initialize.sh",
     zookeeper: "starts and stops a server in the background, with a file for its process id, and makes its folders",
-    rookery: "runs in the foreground, makes missing folders, and has the command status of that script",
+    rookery: "runs in the foreground, and makes missing folders. The archive and the Debian package have a zkServer.sh",
     why: "systemd, containers and other supervisors start, stop and restart services",
     untested: TOOLS,
   },
@@ -388,7 +387,7 @@ export const DIFFERENCES = {
     subject: "tools",
     title: "zkCleanup.sh and autopurge",
     zookeeper: "keeps each snapshot and log until a script or a timer removes it",
-    rookery: "removes what is not needed any more by itself; `rookery backup --keep` does so for backups",
+    rookery: "removes old data by itself; `rookery backup --keep` does so for backups",
     why: "a disk must not fill up because a script was forgotten",
     untested: TOOLS,
   },
@@ -429,31 +428,47 @@ export function differs<Z, R>(_id: DifferenceId, expected: { readonly zookeeper:
   return expected[TARGET];
 }
 
+/** ZooKeeper's metrics of parts that Rookery does not have. */
+const METRICS_AT_ZERO = {
+  "request processors and their queues":
+    "all with `processor`, `commitproc`, `commit_proc`, `final_proc` or `session_queue` in them, except `sync_processor_batch_size`; " +
+    "`prep_process_time`, `close_session_prep_time`, `outstanding_changes_*`, `sync_process_time`, `commit_process_time`, " +
+    "`proposal_process_time`, `om_*`, `request_commit_queued`, `*_write_committed_time_ms`",
+  "the cache of replies, the cleaner of watches": "`response_packet_*`, `*dead_watcher*`",
+  "reading the whole tree at the start": "`startup_txns_load_time`, `startup_snap_load_time`",
+  "bringing followers up to date":
+    "`follower_sync_time`, `observer_sync_time`, `inflight_*_count`. `diff_count` and `snap_count` are real",
+  others:
+    "`quorum_ack_latency`, `proposal_ack_creation_latency`, `commit_propagation_latency`, `unrecoverable_error_count`, " +
+    "`revalidate_count`, `stale_replies`, `quit_leading_due_to_disloyal_voter`, `insecure_admin_count`, " +
+    "`cnxn_closed_without_zk_server_running`, `netty_queued_buffer_capacity`, `socket_closing_time`",
+} as const;
+
 /** DIFFERENCES.md, made of the table. */
 export function renderDifferences(): string {
   const all = Object.entries<Difference>(DIFFERENCES);
-  const sections = Object.entries(SUBJECTS).map(([subject, heading]) => {
-    const differences = all.filter(([, difference]) => difference.subject === subject).map(renderDifference);
-    return [`## ${heading}`, "", ...differences].join("\n");
+  const sections = Object.entries(SUBJECTS).flatMap(([subject, heading]) => {
+    const rows = all.filter(([, difference]) => difference.subject === subject).map(renderDifference);
+    return [`## ${heading}`, "", "| | ZooKeeper | Rookery | Why |", "| --- | --- | --- | --- |", ...rows, ""];
   });
   return [
     "# Where Rookery and Apache ZooKeeper 3.9.5 differ",
     "",
-    "Everything else that the behaviour suite looks at is the same on both.",
-    "This file is made from `src/differences.ts`. The tests use the ids in brackets.",
+    "Both behave the same in everything else that the behaviour suite checks. This file is made from `src/differences.ts`.",
+    "A row with an id in brackets has a test in the suite. For the other rows, that file says why there is none.",
     "",
     ...sections,
+    "## Metrics that stay at 0",
+    "",
+    "Dashboards find every name of ZooKeeper's. These names measure parts that Rookery does not have, so raise no alert on them.",
+    "",
+    "| Part of ZooKeeper | Names |",
+    "| --- | --- |",
+    ...Object.entries(METRICS_AT_ZERO).map(([part, names]) => `| ${part} | ${names} |`),
+    "",
   ].join("\n");
 }
 
 function renderDifference([id, { title, zookeeper, rookery, why, untested }]: readonly [string, Difference]): string {
-  return [
-    `### ${title} (${id})`,
-    "",
-    `- **ZooKeeper** ${zookeeper}.`,
-    `- **Rookery** ${rookery}.`,
-    `- Why: ${why}.`,
-    ...(untested === undefined ? [] : [`- Not shown by a test here: ${untested}.`]),
-    "",
-  ].join("\n");
+  return `| **${title}**${untested === undefined ? ` (${id})` : ""} | ${zookeeper} | ${rookery} | ${why} |`;
 }
