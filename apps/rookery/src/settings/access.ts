@@ -39,7 +39,7 @@ export const ACCESS = {
       group: "Access",
       to: "superDigest",
       fallback: "none",
-      help: "Who may do everything: super:DIGEST, DIGEST = base64 of digestAlg over super:PASSWORD.",
+      help: "The user who may do everything: super:DIGEST, DIGEST = base64 of digestAlg over super:PASSWORD.",
       secret: true,
     },
   ),
@@ -65,7 +65,7 @@ export const ACCESS = {
     group: "Access",
     to: "ensembleNames",
     fallback: "none",
-    help: "Names of this ensemble. A client that says, by the scheme ensemble, that it means another is closed.",
+    help: "Names of this ensemble. A client that names another in the scheme ensemble is closed.",
   }),
   "4lw.commands.whitelist": setting(fourLetterWords(), {
     group: "Access",
@@ -80,6 +80,6 @@ export const ACCESS = {
     fallback: `${DEFAULT_OPTIONS.reconfigEnabled}`,
     help:
       "Whether clients with the right to write /zookeeper/config may change the ensemble while it runs, and whether servers that it " +
-      "does not name yet may follow it. Say the same on all servers.",
+      "does not name yet may follow it. Set it alike on all servers.",
   }),
 };

@@ -14,19 +14,19 @@ export const ADMIN = {
     group: "Admin port",
     to: "program",
     fallback: "127.0.0.1",
-    help: "Address that the admin port listens on. 0.0.0.0 is all; then keep it from those who are not to see it.",
+    help: "Address that the admin port listens on. 0.0.0.0 is all; protect it with a firewall then.",
   }),
   "admin.serverPort": setting(wholeNumber("port", 0, 65_535), {
     group: "Admin port",
     to: "program",
     fallback: "8080",
-    help: "The admin port. 0 takes any free one. One that is taken is warned of, and the server serves without.",
+    help: "The admin port. 0 takes any free one. If it is taken, the server warns and goes on without it.",
   }),
   "admin.commandURL": setting(kind(z.string().regex(/^(\/[\w.~-]+)+$/), "a path such as /commands", "path"), {
     group: "Admin port",
     to: "program",
     fallback: "/commands",
-    help: "Where the commands stand.",
+    help: "The path of the commands.",
   }),
   "admin.idleTimeout": setting(wholeNumber("ms", 1), {
     group: "Admin port",
@@ -52,7 +52,7 @@ export const ADMIN = {
     group: "Admin port",
     to: "program",
     fallback: "false",
-    help: "Whether who comes over HTTPS must show a certificate that the trust store beside that key store knows.",
+    help: "Whether a caller over HTTPS must show a certificate that the trust store beside that key store knows.",
   }),
   "admin.rateLimiterIntervalInMS": setting(wholeNumber("ms", 0), {
     group: "Admin port",
@@ -64,15 +64,15 @@ export const ADMIN = {
     group: "Admin port",
     to: "program",
     fallback: "true",
-    help: "Whether the admin command snapshot gives the whole state away, to who may do everything at the root.",
+    help: "Whether the admin command snapshot gives the whole state to a login with all permissions at the root.",
   }),
   "admin.restore.enabled": setting(trueOrFalse(), {
     group: "Admin port",
     to: "program",
     fallback: "true",
     help:
-      "Whether the admin command restore puts a snapshot in the place of the data of a server that runs alone, for who may do " +
-      "everything at the root.",
+      "Whether the admin command restore replaces the data of a single server with a snapshot. It needs a login with all " +
+      "permissions at the root.",
   }),
   "IPAuthenticationProvider.usexforwardedfor": setting(trueOrFalse(), {
     group: "Admin port",

@@ -75,7 +75,7 @@ export const CONNECTIONS = {
     to: "unreadBytesMax",
     fallback: inBytes(DEFAULT_OPTIONS.unreadBytesMax),
     help:
-      "Bytes that all clients together may leave unread. Above half of it, who has replies unread is not read either; above it, the " +
+      "Bytes that all clients together may leave unread. Above half of it, clients with unread replies are not read; above it, the " +
       "client with the most unread is closed.",
     ours: true,
   }),

@@ -59,7 +59,7 @@ export const ENSEMBLE = {
     group: "Ensemble",
     to: "program",
     fallback: "what the server.N line says",
-    help: "Whether this server votes. The server.N line counts; what contradicts it is warned of.",
+    help: "Whether this server votes. The server.N line counts; a different value here causes a warning.",
   }),
   standaloneEnabled: setting(trueOrFalse(), {
     group: "Ensemble",
@@ -75,7 +75,7 @@ export const ENSEMBLE = {
     fallback: `${DEFAULT_OPTIONS.replaceDisks}`,
     help:
       "Whether a server with an empty disk comes back by itself, when a majority of the others has its data. Otherwise it needs the file " +
-      "initialize. Say the same on all servers.",
+      "initialize. Set it alike on all servers.",
     ours: true,
   }),
   autoJoin: setting(trueOrFalse(), {
@@ -83,7 +83,7 @@ export const ENSEMBLE = {
     to: "autoJoin",
     fallback: "false",
     help:
-      "Whether servers join by themselves that the others' server.N lines do not name, as the next pods of a StatefulSet. Say the same on " +
+      "Whether a server joins by itself if the others' server.N lines do not name it, like a new pod of a StatefulSet. Say the same on " +
       "all servers.",
     ours: true,
   }),
@@ -91,7 +91,7 @@ export const ENSEMBLE = {
     group: "Ensemble",
     to: "autoLeaveMs",
     fallback: `${DEFAULT_OPTIONS.autoLeaveMs}`,
-    help: "After how long an absence such a server is taken out again. It comes back by itself. Servers that the lines name stay.",
+    help: "How long such a server may be away before it is removed. It comes back by itself. Servers that the lines name stay.",
     ours: true,
   }),
   initLimit: setting(wholeNumber("ticks", 1), {
@@ -104,20 +104,20 @@ export const ENSEMBLE = {
     group: "Ensemble",
     to: "ensemble.syncLimit",
     fallback: `${ENSEMBLE_DEFAULTS.syncLimit}`,
-    help: "After how much silence a server is given up, in ticks. electionTimeout is shorter.",
+    help: "How long a server may be silent before it is given up, in ticks. electionTimeout is shorter.",
   }),
   electionTimeout: setting(wholeNumber("ms", ELECTION_TIMEOUT_MIN_MS), {
     group: "Ensemble",
     to: "ensemble.electionTimeoutMs",
     fallback: "2000, or less when syncLimit ticks are short",
-    help: "After how much silence the leader is taken for dead and another is elected. Less than syncLimit ticks.",
+    help: "How long the leader may be silent before another is elected. Less than syncLimit ticks.",
     ours: true,
   }),
   quorumListenOnAllIPs: setting(trueOrFalse(), {
     group: "Ensemble",
     to: "ensemble.listenOnAllIps",
     fallback: "false",
-    help: "Listen for the other servers on every address instead of the host's of the own server.N line.",
+    help: "Listen for the other servers on every address and not only on that of the own server.N line.",
   }),
   "multiAddress.enabled": setting(trueOrFalse(), {
     group: "Ensemble",
@@ -150,6 +150,6 @@ export const ENSEMBLE = {
     group: "Ensemble",
     to: "ensemble.localSessionsUpgrading",
     fallback: "false",
-    help: "Make a local session one that all know when it creates an ephemeral znode, instead of refusing that.",
+    help: "Make a local session global when it creates an ephemeral znode, instead of refusing that.",
   }),
 };

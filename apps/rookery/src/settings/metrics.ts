@@ -78,7 +78,7 @@ export const METRICS = {
     group: "Metrics",
     to: "program",
     fallback: "true",
-    help: "Whether they are asked for one where they need not have any. One that is shown and not trusted is refused.",
+    help: "Whether callers are asked for an optional certificate. One that is shown and not trusted is refused.",
   }),
   "metricsProvider.ssl.enabledProtocols": setting(versions, {
     group: "Metrics",
@@ -115,24 +115,24 @@ export const METRICS = {
     group: "Metrics",
     to: "pauseMonitor",
     fallback: `${DEFAULT_OPTIONS.pauseMonitor}`,
-    help: "Whether times in which the process stood still are counted and told.",
+    help: "Whether pauses of the process are counted and logged.",
   }),
   "jvm.pause.sleep.time.ms": setting(wholeNumber("ms", 1), {
     group: "Metrics",
     to: "pauseLookMs",
     fallback: `${DEFAULT_OPTIONS.pauseLookMs}`,
-    help: "How often that is looked at.",
+    help: "How often the server checks for a pause.",
   }),
   "jvm.pause.info-threshold.ms": setting(wholeNumber("ms", 1), {
     group: "Metrics",
     to: "pauseInfoMs",
     fallback: `${DEFAULT_OPTIONS.pauseInfoMs}`,
-    help: "From which pause on the log tells it, at level info.",
+    help: "The shortest pause that is logged at level info.",
   }),
   "jvm.pause.warn-threshold.ms": setting(wholeNumber("ms", 1), {
     group: "Metrics",
     to: "pauseWarnMs",
     fallback: `${DEFAULT_OPTIONS.pauseWarnMs}`,
-    help: "From which pause on the log warns of it.",
+    help: "The shortest pause that causes a warning.",
   }),
 };

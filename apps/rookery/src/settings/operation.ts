@@ -57,7 +57,7 @@ export const OPERATION = {
     group: "Operation",
     to: "program",
     fallback: "false",
-    help: "Refuse keys, variables and four-letter words that nobody knows, instead of warning of them.",
+    help: "Refuse unknown keys, variables and four-letter words, instead of warning of them.",
     ours: true,
   }),
   logLevel: setting(oneOf(LOG_LEVELS), {

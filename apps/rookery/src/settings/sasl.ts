@@ -95,7 +95,7 @@ export const SASL = {
       group: "SASL",
       to: "program",
       fallback: "DEFAULT",
-      help: "How Kerberos principals get their short names. Whom no rule fits cannot log in.",
+      help: "How Kerberos principals get their short names. A principal that matches no rule cannot log in.",
     },
   ),
   "kerberos.removeHostFromPrincipal": setting(trueOrFalse(), {
@@ -121,7 +121,7 @@ export const SASL = {
     group: "Ensemble",
     to: "program",
     fallback: "false",
-    help: "Whether the other servers may log in by SASL, with who is in the login file. The first step of a switch.",
+    help: "Whether the other servers may log in by SASL, as users of the login file. The first step of a switch.",
   }),
   "quorum.auth.learnerRequireSasl": setting(trueOrFalse(), {
     group: "Ensemble",

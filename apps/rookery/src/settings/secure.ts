@@ -73,7 +73,7 @@ const BOTH = {
     group: "TLS",
     to: "tls.clientAuth",
     fallback: TLS_DEFAULTS.clientAuth,
-    help: "Whether who connects must show a certificate. One that is shown and not trusted is always refused, but with none.",
+    help: "Whether a caller must show a certificate. An untrusted one is refused, unless this is none.",
   }),
   protocol: setting(kind(z.enum([...VERSIONS, "TLS"]), `${VERSIONS.join(", ")} or TLS`, "version"), {
     group: "TLS",
@@ -98,13 +98,13 @@ const BOTH = {
     group: "TLS",
     to: "tls.checkHostNames",
     fallback: `${TLS_DEFAULTS.checkHostNames}`,
-    help: "Whether a certificate must be for the name of who shows it. false also turns off clientHostnameVerification.",
+    help: "Whether a certificate must be for the name of its host. false also turns off clientHostnameVerification.",
   }),
   clientHostnameVerification: setting(trueOrFalse(), {
     group: "TLS",
     to: "tls.checkClientHostNames",
     fallback: `${TLS_DEFAULTS.checkClientHostNames}; true between servers`,
-    help: "Whether that goes for who connects, too: a client's certificate must be for its address.",
+    help: "Whether that also holds for callers: a client's certificate must be for its address.",
   }),
   crl: setting(trueOrFalse(), {
     group: "TLS",
@@ -194,7 +194,7 @@ export const SECURE = {
       group: "TLS",
       to: "x509SuperUser",
       fallback: "none",
-      help: "Whose certificate allows everything, as in CN=admin,O=Trial: last part first, commas without blanks.",
+      help: "The subject of a certificate that allows everything, as in CN=admin,O=Trial: last part first, commas without blanks.",
     },
   ),
   ...under("ssl", "tls", "TLS"),

@@ -98,7 +98,7 @@ export const THROTTLES = {
     group,
     to: "staleByLatency",
     fallback: `${DEFAULT_OPTIONS.staleByLatency}`,
-    help: "Whether a request is stale that has waited longer than its session's timeout.",
+    help: "Whether a request is stale when it has waited longer than its session's timeout.",
   }),
   request_stale_connection_check: setting(trueOrFalse(), {
     group,
@@ -116,12 +116,12 @@ export const THROTTLES = {
     group,
     to: "largeRequestBytes",
     fallback: `${DEFAULT_OPTIONS.largeRequestBytes}`,
-    help: "From which length on a request counts as large. -1: none does.",
+    help: "The length from which a request counts as large. -1: none does.",
   }),
   largeRequestMaxBytes: setting(wholeNumber("bytes", 1), {
     group,
     to: "largeRequestBytesMax",
     fallback: `${DEFAULT_OPTIONS.largeRequestBytesMax}`,
-    help: "What all large writes on their way may take. The connection of a client that sends one beyond it is closed.",
+    help: "Bytes that all large writes under way may take. The connection of a client that sends one beyond it is closed.",
   }),
 };
