@@ -4,7 +4,7 @@ packages:
   - tools/*
 
 catalog:
-  "@arethetypeswrong/cli": 0.18.5
+  "@arethetypeswrong/core": 0.18.5
   "@microsoft/api-extractor": 7.60.1
   "@types/node": 20.19.43
   age-encryption: 0.3.1

@@ -1,14 +1,12 @@
 /**
- * Keeps a package's public surface in `api/*.api.md`, one file an entry point, so that a change of it is a diff
- * someone reviews. Run in a package's folder after its build: without arguments it fails when the declarations no
+ * Keeps each package's public surface in `api/*.api.md`, one file an entry point, so that a change of it is a diff
+ * someone reviews. Run it after a build: without arguments it fails when the declarations no
  * longer match the reports; with `--update` it rewrites them. Left to others: whether the change is a good one.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { basename, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { basename, join, relative } from "node:path";
 import { CompilerState, Extractor, ExtractorConfig } from "@microsoft/api-extractor";
-
-/** @typedef {{ readonly name: string, readonly exports: Readonly<Record<string, { readonly types?: string } | string>> }} Manifest */
+import { entriesOf, published, root } from "./published.mjs";
 
 /** What a user of the package compiles with: no condition of ours, so that siblings are read as they are published. */
 const compilerOptions = {
@@ -21,33 +19,29 @@ const compilerOptions = {
   exactOptionalPropertyTypes: true,
   skipLibCheck: true,
 };
-const folder = process.cwd();
 const update = process.argv.includes("--update");
-const base = fileURLToPath(new URL("../../../api-extractor.base.json", import.meta.url));
-/** @type {Manifest} */
-const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-
-mkdirSync(join(folder, "api"), { recursive: true });
-const reports = Object.entries(manifest.exports).flatMap(([entry, conditions]) =>
-  entry === "./package.json" || typeof conditions === "string" || conditions.types === undefined
-    ? []
-    : [{ file: reportName(basename(folder), entry), types: join(folder, conditions.types) }],
-);
-const stale = readdirSync(join(folder, "api")).filter((name) => !reports.some(({ file }) => file === name));
-/** One program has all entry points, since most of its time goes into reading the libraries. @type {CompilerState | undefined} */
+const { $schema: _, ...shared } = JSON.parse(readFileSync(join(root, "api-extractor.base.json"), "utf8"));
+const packages = published().filter((one) => entriesOf(one).length > 0);
+const entryPoints = packages.flatMap(entriesOf).map(({ types }) => types);
+/** One program has all entry points of all packages. @type {CompilerState | undefined} */
 let compilerState;
-let failed = false;
-for (const name of stale) {
-  if (update) rmSync(join(folder, "api", name));
-  else failed = complain(`api/${name} belongs to no entry point of package.json`);
-}
-for (const { file, types } of reports) if (!report(file, types)) failed = true;
-if (failed) process.exit(1);
 
-/** Compares, or writes, one report. @param {string} file @param {string} types @returns {boolean} whether it is right now */
-function report(file, types) {
-  if (!existsSync(types)) return !complain(`${types} is missing: run \`pnpm build\` first`);
-  const { $schema: _, ...shared } = JSON.parse(readFileSync(base, "utf8"));
+for (const one of packages) {
+  const { folder } = one;
+  const reports = new Map(entriesOf(one).map(({ entry, types }) => [reportName(basename(folder), entry), types]));
+  mkdirSync(join(folder, "api"), { recursive: true });
+  for (const name of readdirSync(join(folder, "api")).filter((name) => !reports.has(name))) {
+    if (update) rmSync(join(folder, "api", name));
+    else complain(folder, `api/${name} belongs to no entry point of package.json`);
+  }
+  for (const [file, types] of reports) {
+    if (existsSync(types)) report(folder, file, types);
+    else complain(folder, `${types} is missing: run \`pnpm build\` first`);
+  }
+}
+
+/** Compares, or writes, one report. @param {string} folder @param {string} file @param {string} types */
+function report(folder, file, types) {
   const config = ExtractorConfig.prepare({
     configObject: {
       ...shared,
@@ -65,7 +59,7 @@ function report(file, types) {
     configObjectFullPath: undefined,
     packageJsonFullPath: join(folder, "package.json"),
   });
-  compilerState ??= CompilerState.create(config, { additionalEntryPoints: reports.map((each) => each.types) });
+  compilerState ??= CompilerState.create(config, { additionalEntryPoints: entryPoints.filter(existsSync) });
   const result = Extractor.invoke(config, {
     compilerState,
     localBuild: update,
@@ -74,13 +68,9 @@ function report(file, types) {
       if (message.messageId.startsWith("console-")) message.handled = true;
     },
   });
-  if (result.succeeded || (update && result.errorCount === 0)) return true;
-  if (result.apiReportChanged) {
-    return !complain(
-      `api/${file} no longer matches the declarations: if that is meant, run \`pnpm api:update\` and commit it`,
-    );
-  }
-  return false;
+  if (result.succeeded || (update && result.errorCount === 0)) return;
+  const changed = "no longer matches the declarations: if that is meant, run `pnpm api:update` and commit it";
+  complain(folder, `api/${file} ${result.apiReportChanged ? changed : "has the problems above"}`);
 }
 
 /** @param {string} name @param {string} entry */
@@ -88,8 +78,8 @@ function reportName(name, entry) {
   return entry === "." ? `${name}.api.md` : `${name}-${entry.slice(2).replaceAll("/", "-")}.api.md`;
 }
 
-/** @param {string} problem @returns {true} */
-function complain(problem) {
-  console.error(`${manifest.name}: ${problem}`);
-  return true;
+/** @param {string} folder @param {string} problem */
+function complain(folder, problem) {
+  console.error(`${relative(root, folder)}: ${problem}`);
+  process.exitCode = 1;
 }

@@ -147,10 +147,9 @@ export function manifests(members, root) {
       "files must hold dist and src",
     );
     must(manifest.exports === undefined || manifest.sideEffects === false, "sideEffects must be false");
-    for (const script of ["build", "types", "publishable"]) {
+    for (const script of ["build", "types"]) {
       must(manifest.scripts?.[script] !== undefined, `script ${script} is missing`);
     }
-    must(manifest.exports === undefined || manifest.scripts?.api !== undefined, "script api is missing");
     const own = manifest.exports?.["./package.json"];
     must(
       manifest.exports === undefined || (typeof own === "object" && own.default === "./package.json"),

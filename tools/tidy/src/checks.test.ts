@@ -36,7 +36,7 @@ function member(folder: string, sources: Record<string, string>, manifest: Parti
         ".": { "@rookery/source": "s", types: "t", default: "d" },
         "./package.json": { types: "./package.json", default: "./package.json" },
       },
-      scripts: { build: "", types: "", api: "", publishable: "" },
+      scripts: { build: "", types: "" },
       ...manifest,
     },
     readme: `# @rookery/${short}\n`,

@@ -6,15 +6,14 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { fileURLToPath } from "node:url";
 import { documentsHold, importDirection, manifests, mapNamesAll, versionsAgree } from "./checks.mjs";
 import { importCircles } from "./circles.mjs";
 import { citationsLead } from "./citations.mjs";
 import { declarationProblems } from "./declarations.mjs";
+import { entriesOf, published, root } from "./published.mjs";
 
 /** @import { Manifest, Member } from "./checks.mjs" */
 
-const root = fileURLToPath(new URL("../../..", import.meta.url));
 const SKIPPED = new Set(["node_modules", "dist", "temp", "coverage", "rookery-data", ".cache", ".git", ".turbo"]);
 
 const members = ["packages", "apps", "tools"]
@@ -37,23 +36,16 @@ const problems = [
   ...mapNamesAll(members, text("ARCHITECTURE.md")),
   ...citationsLead(members, documents),
   ...documentsHold(documents, (path) => existsSync(join(root, path)), rootManifest),
-  ...declarationProblems(declarations()),
+  ...declarationProblems(
+    published()
+      .flatMap(entriesOf)
+      .map(({ types }) => types),
+  ),
   ...generatedDrift(),
 ];
 for (const problem of problems) console.error(problem);
 console.log(problems.length === 0 ? "tidy" : `tidy: ${problems.length} to put right`);
 process.exitCode = problems.length === 0 ? 0 : 1;
-
-/** The declarations of each entry point that is published. They must have been built. @returns {readonly string[]} */
-function declarations() {
-  return members.flatMap(({ folder, manifest }) =>
-    Object.entries(manifest.exports ?? {}).flatMap(([entry, conditions]) =>
-      entry === "./package.json" || typeof conditions === "string" || conditions.types === undefined
-        ? []
-        : [join(root, folder, conditions.types)],
-    ),
-  );
-}
 
 /** Runs every `generate` script; a file that changes was not what its generator makes. @returns {readonly string[]} */
 function generatedDrift() {

@@ -1,0 +1,33 @@
+/** The packages that are published. Tools take all of them in one process, since most of a tool's time goes into starting and reading libraries. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+/** @typedef {{ readonly folder: string, readonly manifest: import("./checks.mjs").Manifest }} Published */
+
+export const root = fileURLToPath(new URL("../../..", import.meta.url));
+
+/** Each stands behind those that it depends on. Folders are absolute. @returns {readonly Published[]} */
+export function published() {
+  /** @type {Published[]} */
+  const all = ["packages", "apps"]
+    .flatMap((shelf) => readdirSync(join(root, shelf)).map((name) => join(root, shelf, name)))
+    .filter((folder) => existsSync(join(folder, "package.json")))
+    .map((folder) => ({ folder, manifest: JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) }))
+    .filter(({ manifest }) => manifest.private !== true);
+  /** @param {Published} one @returns {Published[]} */
+  const withBelow = (one) => [
+    ...all.filter(({ manifest }) => one.manifest.dependencies?.[manifest.name] !== undefined).flatMap(withBelow),
+    one,
+  ];
+  return [...new Set(all.flatMap(withBelow))];
+}
+
+/** The entry points of a package, each with the path of its declarations. @param {Published} one */
+export function entriesOf({ folder, manifest }) {
+  return Object.entries(manifest.exports ?? {}).flatMap(([entry, conditions]) =>
+    entry === "./package.json" || typeof conditions === "string" || conditions.types === undefined
+      ? []
+      : [{ entry, types: join(folder, conditions.types) }],
+  );
+}
