@@ -23,6 +23,9 @@ const alone = [
   "packages/storage-lmdb/src/parts.test.ts",
 ];
 
+/** A project's own number would count in place of `--maxWorkers`. With 0 it takes the number of the whole run. */
+const inherited = { maxWorkers: 0 };
+
 /** Where .ci/run wants the results as well. */
 const results = process.env.VITEST_RESULTS;
 
@@ -47,9 +50,10 @@ export default defineConfig({
           include: ["{packages,apps,tools}/*/**/*.test.ts"],
           exclude: [...configDefaults.exclude, ...alone],
           isolate: false,
+          ...inherited,
         },
       },
-      { extends: true, test: { name: "alone", include: alone } },
+      { extends: true, test: { name: "alone", include: alone, ...inherited } },
     ],
   },
 });
