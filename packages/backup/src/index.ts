@@ -19,16 +19,32 @@ export { type FolderReport, verifyFolder } from "./folder/verify-folder.ts";
 export { type Block, type End, endIn, type Head, readBlocks } from "./format.ts";
 export { type Clock, firstEpoch } from "./new-life.ts";
 export { zxidOf, zxidText } from "./positions.ts";
-export { replay } from "./replay.ts";
+export { applyEpochStart, replay } from "./replay.ts";
 export { Check, checked, type Part, type Restored, restore, type Until, type Verified, verify } from "./restore.ts";
 export { ENCRYPTED, type EncryptionKeys, encryptedStore } from "./store/encrypted.ts";
 export { localFolder } from "./store/local-folder.ts";
 export type { ObjectStore, StoredObject } from "./store/object-store.ts";
 export { type S3Credentials, type S3Options, s3Bucket } from "./store/s3.ts";
 export { takeFull, takeIncrement } from "./take.ts";
-export { readZooKeeper, type ZooKeeperData, type ZooKeeperFolders } from "./zookeeper/folder.ts";
-export { importTree, replaceTree } from "./zookeeper/import.ts";
-export { readLog } from "./zookeeper/log.ts";
+export { digestBehind, digestOfContents } from "./zookeeper/digest.ts";
+export {
+  BLOCKING_LOG,
+  type NumberedFile,
+  type ZooKeeperFiles,
+  type ZooKeeperFolders,
+  zooKeeperFiles,
+} from "./zookeeper/files.ts";
+export { readZooKeeper, type ZooKeeperData, type ZooKeeperRange } from "./zookeeper/folder.ts";
+export { importTree, installTree, replaceTree } from "./zookeeper/import.ts";
+export { readLog, writeLog } from "./zookeeper/log.ts";
+export { LogTail } from "./zookeeper/log-tail.ts";
 export { readSnapshot } from "./zookeeper/snapshot.ts";
+export {
+  epochStartBehind,
+  fromZooKeeper,
+  type Translated,
+  toZooKeeper,
+  transactionBehind,
+} from "./zookeeper/translate.ts";
 export type { ZkTransaction, ZkTree } from "./zookeeper/tree.ts";
 export { type SnapshotParts, writeSnapshot, writeTree } from "./zookeeper/write.ts";

@@ -8,7 +8,7 @@ import {
   writeEpochs,
   writeMembers,
 } from "@rookery/server/internal";
-import { EPOCH_START, type StorageEngine } from "@rookery/storage";
+import { EPOCH_START, type LogEntry, type StorageEngine } from "@rookery/storage";
 import { applyTransaction, decodeTransaction, Tree } from "@rookery/tree";
 
 const CACHE_BYTES = 64 << 20;
@@ -22,15 +22,11 @@ const READ = { entriesMax: 4096, bytesMax: 4 << 20 };
 export async function replay(engine: StorageEngine, index: number, withMembers = false): Promise<void> {
   if (engine.state.applied.index >= index) return;
   const tree = new Tree(engine.state, { cacheBytesMax: CACHE_BYTES });
-  let epochs = readEpochs(tree.consensus);
   while (tree.applied.index < index) {
     for (const entry of await engine.log.read(tree.applied.index + 1, READ)) {
       if (entry.index > index) break;
       if (entry.kind === EPOCH_START) {
-        tree.advance(entry);
-        epochs = [...epochs, rowOf(entry)];
-        tree.setConsensus(writeEpochs(epochs));
-        if (entry.payload.length > 1) tree.setEpochMembers(writeEpochMembers(entry));
+        applyEpochStart(tree, entry);
       } else if (entry.kind === ENTRY.reconfig || entry.kind === ENTRY.reconfigDone) {
         if (entry.kind === ENTRY.reconfig && !keepsMembers(entry)) applyTransaction(tree, entry, tellingOf(entry));
         else tree.advance(entry);
@@ -43,4 +39,10 @@ export async function replay(engine: StorageEngine, index: number, withMembers =
     await engine.state.commit(changes, applied);
     tree.commitDone();
   }
+}
+
+export function applyEpochStart(tree: Tree, entry: LogEntry): void {
+  tree.advance(entry);
+  tree.setConsensus(writeEpochs([...readEpochs(tree.consensus), rowOf(entry)]));
+  if (entry.payload.length > 1) tree.setEpochMembers(writeEpochMembers(entry));
 }

@@ -115,6 +115,7 @@ export function* rowsOfState({ root, sessions, consensus }: NewState): Generator
     return lastText;
   };
   const listOf = (acl: Uint8Array): AclList => lists.get(textOf(acl)) ?? OPEN;
+  const uses = new Map<string, number>();
   let nodeCount = 0;
   let ephemeralCount = 0;
   let dataBytes = 0;
@@ -124,12 +125,13 @@ export function* rowsOfState({ root, sessions, consensus }: NewState): Generator
     dataBytes += path.length + znode.dataLength;
     const key = textOf(znode.acl);
     if (key === OPEN_KEY) continue;
-    let list = lists.get(key);
-    if (list === undefined) {
-      list = new AclList(lists.size + 2, Uint8Array.from(znode.acl));
-      lists.set(key, list);
-    }
-    list.uses++;
+    uses.set(key, (uses.get(key) ?? 0) + 1);
+  }
+  // The ids must not depend on the order in which the znodes were read.
+  for (const key of [...uses.keys()].sort()) {
+    const list = new AclList(lists.size + 2, Uint8Array.from(Buffer.from(key, "latin1")));
+    list.uses = uses.get(key) as number;
+    lists.set(key, list);
   }
   yield { table: TABLE.meta, key: CONSENSUS_KEY, value: consensus };
   const meta = Buffer.alloc(51);

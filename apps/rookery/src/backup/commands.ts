@@ -95,11 +95,12 @@ function addCopying(program: Command, done: (code: number) => void): void {
         "the server that the new folder is for, written into its myid; else as its myid says",
       ).argParser(count),
     )
+    .addOption(new Option("--until <zxid>", "the last transaction to take, such as 0x100000abc").argParser(zxid))
     .addHelpText("after", IMPORT_NOTES)
-    .action(async (dataDir: string, options: Place & { logDir?: string; myid?: number }) => {
+    .action(async (dataDir: string, options: Place & { logDir?: string; myid?: number; until?: bigint }) => {
       const { importData } = await import("./import.ts");
       await run(options, done, async (folder, signal) => {
-        const from = { dataDir, dataLogDir: options.logDir };
+        const from = { dataDir, dataLogDir: options.logDir, until: options.until };
         for (const line of await importData({ ...from, folder, sid: options.myid, signal })) say(line);
       });
     });
@@ -119,14 +120,15 @@ function addCopying(program: Command, done: (code: number) => void): void {
     .description("read every checksum of a backup, a folder of backups, or the data folder of a stopped server")
     .argument("<path...>", "what to read")
     .addOption(identityOption())
+    .addOption(new Option("--log-dir <folder>", "for a data folder of ZooKeeper's: its dataLogDir"))
     .addHelpText("after", VERIFY_NOTES)
-    .action(async (paths: string[], keys: { identity?: string }) => {
+    .action(async (paths: string[], { logDir, ...keys }: { identity?: string; logDir?: string }) => {
       const { verify } = await import("./restore.ts");
       await run(
         { dataDir: "." },
         done,
         async () => {
-          for (const path of paths) await verify(path, say, keys);
+          for (const path of paths) await verify(path, say, keys, logDir);
         },
         "at once",
       );
@@ -317,6 +319,7 @@ all of them were stopped. ZooKeeper's files are only read.
 
 Example:
   rookery import /var/lib/zookeeper --data-dir /var/lib/rookery
+  rookery import /var/lib/zookeeper --data-dir then --until 0x100000abc     as it was; ZooKeeper may run
   rookery import snapshot.100000abc --data-dir /var/lib/rookery     what the admin command snapshot gives
 `;
 
@@ -350,4 +353,5 @@ const VERIFY_NOTES = `
 Examples:
   rookery verify /backups/
   rookery verify /var/lib/rookery                while the server is stopped
+  rookery verify /var/lib/zookeeper              ZooKeeper's own, and whether the tree has the digest that it wrote
 `;

@@ -1,9 +1,9 @@
 /** `rookery import`: makes a data folder from the data of a stopped ZooKeeper server. */
-import { importTree, readZooKeeper, type ZooKeeperFolders, zxidText } from "@rookery/backup";
+import { importTree, readZooKeeper, type ZooKeeperRange, zxidText } from "@rookery/backup";
 import { fillFolder } from "./new-folder.ts";
 import { Progress } from "./progress.ts";
 
-export interface ImportRequest extends ZooKeeperFolders {
+export interface ImportRequest extends ZooKeeperRange {
   /** The data folder to make. */
   readonly folder: string;
   readonly sid: number | undefined;

@@ -1,9 +1,11 @@
 /** `rookery restore` and `rookery verify`. */
 import { existsSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
 import {
   BackupFolder,
   type Part,
   type Range,
+  readZooKeeper,
   restoreFolder,
   restore as restoreInto,
   type Until,
@@ -68,11 +70,27 @@ function notReached(parts: readonly Part[]): string {
 }
 
 /** Checks every checksum at `path`: of a backup, of a folder of backups, or of the data folder of a stopped server. */
-export async function verify(path: string, say: (line: string) => void, keys: Keys = {}): Promise<void> {
+export async function verify(
+  path: string,
+  say: (line: string) => void,
+  keys: Keys = {},
+  logDir?: string,
+): Promise<void> {
   if (!isBucket(path) && !existsSync(path)) throw new Refusal(`${path} does not exist.`);
   if (!isFolderName(path)) return say(await verifyFile(path, keys));
   if (!isBucket(path) && ownerOf(path) !== undefined) return say(await verifyData(path));
+  const isZooKeepers = basename(path) === "version-2" || existsSync(join(path, "version-2"));
+  if (!isBucket(path) && isZooKeepers) return say(await verifyZooKeeper(path, logDir));
   await verifyBackups(path, say, keys);
+}
+
+async function verifyZooKeeper(dataDir: string, dataLogDir: string | undefined): Promise<string> {
+  const progress = new Progress("reading");
+  const { tree, transactions, warnings, isDigestRight } = await readZooKeeper({ dataDir, dataLogDir }, progress.add);
+  progress.end();
+  if (warnings.length > 0) throw new Refusal(warnings.join("\n"));
+  const digest = isDigestRight ? "the tree has ZooKeeper's digest" : "ZooKeeper has written no digest to compare";
+  return `${dataDir}: whole; a snapshot and ${transactions} transactions, up to zxid 0x${tree.zxid.toString(16)}; ${digest}`;
 }
 
 /** Says to which moments a folder of backups leads, and where there are gaps. */

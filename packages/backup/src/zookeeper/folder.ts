@@ -1,14 +1,17 @@
 /**
- * Reads the data folder of a stopped ZooKeeper server, as the server itself does at its start. It takes the newest snapshot that is
- * whole, and all transactions behind it. Source: ZooKeeper 3.9, FileTxnSnapLog.
+ * Reads the data folder of a ZooKeeper server, as the server itself does at its start. It takes the newest snapshot that is
+ * whole, and the transactions behind it. Source: ZooKeeper 3.9, FileTxnSnapLog.
  */
 import { createReadStream } from "node:fs";
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { BackupError } from "../backup-error.ts";
+import { digestOfZooKeeper } from "./digest.ts";
+import { isGap, type NumberedFile, type ZooKeeperFiles, type ZooKeeperFolders, zooKeeperFiles } from "./files.ts";
 import { readLog } from "./log.ts";
 import { readSnapshot } from "./snapshot.ts";
-import { ZkTree } from "./tree.ts";
+import { fromZooKeeper } from "./translate.ts";
+import { type ZkTransaction, ZkTree } from "./tree.ts";
 
 export interface ZooKeeperData {
   readonly tree: ZkTree;
@@ -16,93 +19,144 @@ export interface ZooKeeperData {
   readonly epoch: number;
   /** Number of transactions read from the logs. */
   readonly transactions: number;
-  /** Says which snapshots were passed over and why, and whether the log is missing. */
+  /** Says which snapshots were passed over and why, whether the log is missing, and whether the digest differs. */
   readonly warnings: readonly string[];
+  /** Whether the tree has the digest that ZooKeeper has written for it. Undefined if ZooKeeper has written none. */
+  readonly isDigestRight?: boolean | undefined;
 }
 
-export interface ZooKeeperFolders {
-  /** `dataDir` of zoo.cfg, or the folder `version-2` in it, or a single snapshot. */
-  readonly dataDir: string;
-  /** `dataLogDir` of zoo.cfg, if there is one. */
-  readonly dataLogDir?: string | undefined;
+export interface ZooKeeperRange extends ZooKeeperFolders {
+  /** The zxid of the last transaction that is wanted. With it, the server may be running. Default: the end of the log. */
+  readonly until?: bigint | undefined;
 }
 
-interface Numbered {
-  readonly path: string;
-  readonly zxid: bigint;
-}
+/** The type of a request that failed. It has no digest. */
+const FAILED = -1;
+
+type Progress = (bytes: number) => void;
 
 /** @throws {@link BackupError}; the system's errors for folders that cannot be read. */
-export async function readZooKeeper(
-  { dataDir, dataLogDir }: ZooKeeperFolders,
-  onProgress: (bytes: number) => void = () => {},
-): Promise<ZooKeeperData> {
-  if ((await stat(dataDir)).isFile()) return oneSnapshot(dataDir, onProgress);
-  const folder = await versionFolder(dataDir);
-  const logFolder = dataLogDir === undefined ? folder : await versionFolder(dataLogDir);
-  const snapshots = await numbered(folder, "snapshot");
-  const logs = await numbered(logFolder, "log");
+export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress = () => {}): Promise<ZooKeeperData> {
+  const { dataDir, until } = range;
+  if ((await stat(dataDir)).isFile()) {
+    if (until === undefined) return oneSnapshot(dataDir, onProgress);
+    throw new BackupError("OUT_OF_RANGE", `${dataDir} is one snapshot. A zxid can be chosen only from a data folder.`);
+  }
+  const files = await zooKeeperFiles(range);
+  const { folder, logFolder, logs } = files;
   const warnings: string[] = [];
-  let found: { readonly tree: ZkTree; readonly zxid: bigint } | undefined;
-  for (const { path, zxid } of snapshots.reverse()) {
-    try {
-      found = { tree: await readSnapshot(createReadStream(path), path, onProgress), zxid };
-      break;
-    } catch (error) {
-      if (!(error instanceof BackupError)) throw error;
-      warnings.push(`${error.message} The one before it is used, with more of the log.`);
-    }
-  }
-  if (found === undefined) {
-    const isNew = logs[0] === undefined || logs[0].zxid <= 1n;
-    if (snapshots.length > 0 || !isNew || logs.length === 0) {
-      const why = warnings[0] ?? `There is no snapshot in ${folder}.`;
-      throw new BackupError(
-        "DAMAGED",
-        `${why} So the data cannot be read: use the folder of another server of the ensemble.`,
-      );
-    }
-    found = { tree: new ZkTree(), zxid: 0n };
-  }
+  const { tree, transactions } = await readNewest(files, until, warnings, onProgress);
   if (logs.length === 0) {
     warnings.push(
       `There is no log in ${logFolder}, so any writes after the snapshot are missing. Is there a dataLogDir? Say it with --log-dir.`,
     );
   }
-  const { tree, zxid: from } = found;
-  // A snapshot's name contains a zxid. The snapshot has all transactions up to that zxid. It may also have some later ones, which
-  // the log repeats.
-  tree.zxid = from;
-  const first = Math.max(
-    0,
-    logs.findLastIndex(({ zxid }) => zxid <= from + 1n),
-  );
-  let transactions = 0;
-  let last = from;
-  for (const { path, zxid } of logs.slice(first)) {
-    if (transactions === 0 && zxid > from + 1n && isGap(from, zxid)) {
-      throw new BackupError(
-        "DAMAGED",
-        `The log between the snapshot at 0x${from.toString(16)} and ${path} is missing. Is there a dataLogDir? Say it with --log-dir.`,
-      );
-    }
-    for await (const transaction of readLog(createReadStream(path, { highWaterMark: 256 * 1024 }), path)) {
-      if (transaction.zxid <= last) continue;
-      if (isGap(last, transaction.zxid)) {
-        throw new BackupError(
-          "DAMAGED",
-          `${path} goes on at 0x${transaction.zxid.toString(16)}, and what is before it ends at 0x${last.toString(16)}: a part of the log is missing.`,
-        );
-      }
-      tree.apply(transaction);
-      last = transaction.zxid;
-      transactions++;
-      onProgress(transaction.body.length);
-    }
+  const isDigestRight = tree.written?.zxid === tree.zxid ? tree.written.digest === digestOfZooKeeper(tree) : undefined;
+  if (isDigestRight === false) {
+    warnings.push(
+      `The tree at ${hex(tree.zxid)} has another digest than ZooKeeper has written for it. Compare it with the data of another server.`,
+    );
   }
   tree.settle();
   const epochs = await Promise.all(["acceptedEpoch", "currentEpoch"].map((name) => epochIn(join(folder, name))));
-  return { tree, epoch: Math.max(Number(tree.zxid >> 32n), ...epochs), transactions, warnings };
+  return { tree, epoch: Math.max(Number(tree.zxid >> 32n), ...epochs), transactions, warnings, isDigestRight };
+}
+
+interface Replayed {
+  readonly tree: ZkTree;
+  readonly transactions: number;
+  /** The last transaction that was applied. */
+  readonly last: ZkTransaction | undefined;
+}
+
+/** Begins with the newest snapshot that is whole, and that has nothing from behind `until`. */
+async function readNewest(
+  files: ZooKeeperFiles,
+  until: bigint | undefined,
+  warnings: string[],
+  onProgress: Progress,
+): Promise<Replayed> {
+  const { folder, snapshots, logs } = files;
+  const wanted = snapshots.filter(({ zxid }) => until === undefined || zxid <= until);
+  for (const snapshot of wanted.toReversed()) {
+    const { path, zxid } = snapshot;
+    const tree = await readSnapshot(createReadStream(path), path, onProgress).catch((error) => {
+      if (!(error instanceof BackupError)) throw error;
+      warnings.push(`${error.message} The one before it is used, with more of the log.`);
+    });
+    if (tree === undefined || (until !== undefined && tree.snapshotReach > until)) continue;
+    // A server writes one snapshot at a time. So an older one was whole when the next one began.
+    const isBefore = until === undefined || tree.zxid > 0n || snapshot !== wanted.at(-1);
+    // A snapshot's name contains a zxid. The snapshot has all transactions up to that zxid. It may also have some later ones, which
+    // the log repeats.
+    tree.zxid = zxid;
+    const replayed = await replayLogs(tree, files, until, onProgress);
+    if (isBefore || (await wasWholeBefore(snapshot, replayed.last))) return replayed;
+  }
+  const isWhole = logs[0] !== undefined && logs[0].zxid <= 1n;
+  if (isWhole && snapshots.length === 0) return replayLogs(new ZkTree(), files, until, onProgress);
+  if (until !== undefined && warnings.length === 0)
+    throw new BackupError("OUT_OF_RANGE", `${folder} has no snapshot that was whole before ${hex(until)}.`);
+  const why = warnings[0] ?? `There is no snapshot in ${folder}.`;
+  throw new BackupError(
+    "DAMAGED",
+    `${why} So the data cannot be read: use the folder of another server of the ensemble.`,
+  );
+}
+
+/** A snapshot of ZooKeeper 3.5 does not say where it ends, so the time of its file must. The very first one is written before any client comes. */
+async function wasWholeBefore({ path, zxid }: NumberedFile, last: ZkTransaction | undefined): Promise<boolean> {
+  return zxid === 0n || (last !== undefined && (await stat(path)).mtimeMs < Number(last.timeMs));
+}
+
+async function replayLogs(
+  tree: ZkTree,
+  { logs, snapshots }: ZooKeeperFiles,
+  until: bigint | undefined,
+  onProgress: Progress,
+): Promise<Replayed> {
+  const from = tree.zxid;
+  const first = logs.findLastIndex(({ zxid }) => zxid <= from + 1n);
+  let transactions = 0;
+  let last: ZkTransaction | undefined;
+  let changed: ZkTransaction | undefined;
+  for (const { path, zxid: begins } of logs.slice(Math.max(0, first))) {
+    if (until !== undefined && (tree.zxid === until || begins > until)) break;
+    if (transactions === 0 && begins > from + 1n && isGap(from, begins)) {
+      throw new BackupError(
+        "DAMAGED",
+        `The log between the snapshot at ${hex(from)} and ${path} is missing. Is there a dataLogDir? Say it with --log-dir.`,
+      );
+    }
+    for await (const transaction of readLog(createReadStream(path, { highWaterMark: 256 * 1024 }), path)) {
+      const { zxid } = transaction;
+      if (zxid <= tree.zxid) continue;
+      if (until !== undefined && zxid > until) break;
+      // A server that took the whole state from its leader has a snapshot where its log lacks the end of an epoch.
+      const isBridged = zxid > tree.zxid + 1n && snapshots.some((one) => one.zxid > tree.zxid && one.zxid < zxid);
+      if (isGap(tree.zxid, zxid) || (until !== undefined && isBridged)) {
+        throw new BackupError(
+          "DAMAGED",
+          `${path} goes on at ${hex(zxid)}, and what is before it ends at ${hex(tree.zxid)}: a part of the log is missing.`,
+        );
+      }
+      tree.apply(transaction);
+      last = transaction;
+      if (transaction.type !== FAILED) changed = transaction;
+      transactions++;
+      onProgress(transaction.body.length);
+      if (zxid === until) break;
+    }
+  }
+  if (until !== undefined && tree.zxid !== until)
+    throw new BackupError(
+      "OUT_OF_RANGE",
+      `The log has no transaction ${hex(until)}. The last before is ${hex(tree.zxid)}.`,
+    );
+  const digest = changed && fromZooKeeper(changed).digest;
+  // A follower's snapshot can be ahead of its own log.
+  if (digest !== undefined && tree.snapshotReach <= tree.zxid) tree.written = { zxid: tree.zxid, digest };
+  return { tree, transactions, last };
 }
 
 async function oneSnapshot(path: string, onProgress: (bytes: number) => void): Promise<ZooKeeperData> {
@@ -113,24 +167,8 @@ async function oneSnapshot(path: string, onProgress: (bytes: number) => void): P
   return { tree, epoch: Number(tree.zxid >> 32n), transactions: 0, warnings: [] };
 }
 
-/** Zxids are dense: the next zxid is one more, or it is the first of a later epoch. */
-function isGap(before: bigint, next: bigint): boolean {
-  return next >> 32n === before >> 32n ? next !== before + 1n : (next & 0xffff_ffffn) > 1n;
-}
-
-async function versionFolder(path: string): Promise<string> {
-  const names = await readdir(path);
-  return names.includes("version-2") ? join(path, "version-2") : path;
-}
-
-/** Files with names like `snapshot.100000abc`, in the order of their zxids. */
-async function numbered(folder: string, kind: string): Promise<Numbered[]> {
-  const found: Numbered[] = [];
-  for (const name of await readdir(folder)) {
-    const [, zxid] = new RegExp(`^${kind}\\.([0-9a-f]{1,16})(?:\\.(?:gz|snappy))?$`).exec(name) ?? [];
-    if (zxid !== undefined) found.push({ path: join(folder, name), zxid: BigInt(`0x${zxid}`) });
-  }
-  return found.sort((a, b) => (a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : 0));
+function hex(zxid: bigint): string {
+  return `0x${zxid.toString(16)}`;
 }
 
 async function epochIn(path: string): Promise<number> {

@@ -20,6 +20,20 @@ export async function importTree(
   onProgress: (bytes: number) => void = () => {},
   clock: Clock = SYSTEM_CLOCK,
 ): Promise<LogPosition> {
+  const position = await installTree(engine, tree, onProgress);
+  await beginLife(engine, Math.max(epoch, position.epoch), clock);
+  return position;
+}
+
+/**
+ * Puts the data into an empty engine, and opens no epoch. State and position follow from the tree alone, whichever files it was read from.
+ * So ZooKeeper's later transactions make the same log on every server.
+ */
+export async function installTree(
+  engine: StorageEngine,
+  tree: ZkTree,
+  onProgress: (bytes: number) => void = () => {},
+): Promise<LogPosition> {
   const { zxid } = tree;
   const last = { epoch: Number(zxid >> 32n), counter: Number(zxid & 0xffff_ffffn) };
   // The ensemble may have no transaction at all. The log here still begins with the start of an epoch.
@@ -29,7 +43,6 @@ export async function importTree(
   const epochs = lastEpoch === 0 ? [GENESIS_ROW] : [{ epoch: lastEpoch, leader: 0, startIndex: 1 }];
   const position = positionAt(index, lastEpoch, counter);
   await install(engine, tree, position, epochs, onProgress);
-  await beginLife(engine, Math.max(epoch, lastEpoch), clock);
   return position;
 }
 

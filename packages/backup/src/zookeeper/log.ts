@@ -1,8 +1,8 @@
 /**
- * Reads ZooKeeper's transaction logs, `log.<zxid>`. Each transaction has a checksum before it and a "B" behind it. The file ends
+ * Reads and writes ZooKeeper's transaction logs, `log.<zxid>`. Each transaction has a checksum before it and a "B" behind it. The file ends
  * with zeros, in room that was allocated and never used. Source: ZooKeeper 3.9, FileTxnLog.
  */
-import { JuteReader } from "@rookery/protocol/client";
+import { JuteReader, JuteWriter } from "@rookery/protocol/client";
 import { BackupError } from "../backup-error.ts";
 import { ByteSource } from "../byte-source.ts";
 import { adler32 } from "./adler.ts";
@@ -10,7 +10,8 @@ import type { ZkTransaction } from "./tree.ts";
 
 const MAGIC = 0x5a4b_4c47;
 const VERSION = 2;
-const HEADER_BYTES = 16;
+export const LOG_HEADER_BYTES = 16;
+const TRANSACTION_HEADER_BYTES = 32;
 const LENGTH_BYTES = 12;
 const END_OF_RECORD = 0x42;
 
@@ -19,17 +20,30 @@ const END_OF_RECORD = 0x42;
  * does: nobody was told that it had succeeded.
  * @throws {@link BackupError} `DAMAGED` for a transaction that is whole and has the wrong checksum.
  */
-export async function* readLog(bytes: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<ZkTransaction, void> {
+export function readLog(bytes: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<ZkTransaction, void> {
+  return readRecords(bytes, name, 0);
+}
+
+/** Like {@link readLog}. @param offset - Where the bytes begin in their file: at 0, or at a record. */
+export async function* readRecords(
+  bytes: AsyncIterable<Uint8Array>,
+  name: string,
+  offset: number,
+): AsyncGenerator<ZkTransaction, void> {
   const source = new ByteSource(bytes);
   try {
-    const header = await source.take(HEADER_BYTES);
-    // The file was created, and nothing was written to it.
-    if (header.length < HEADER_BYTES || header.every((byte) => byte === 0)) return;
-    if (header.readUInt32BE(0) !== MAGIC || header.readUInt32BE(4) !== VERSION) {
-      throw new BackupError("UNKNOWN_FORMAT", `${name} is no transaction log of ZooKeeper's (of version ${VERSION}).`);
+    if (offset === 0) {
+      const header = await source.take(LOG_HEADER_BYTES);
+      // The file was created, and nothing was written to it.
+      if (header.length < LOG_HEADER_BYTES || header.every((byte) => byte === 0)) return;
+      if (header.readUInt32BE(0) !== MAGIC || header.readUInt32BE(4) !== VERSION)
+        throw new BackupError(
+          "UNKNOWN_FORMAT",
+          `${name} is no transaction log of ZooKeeper's (of version ${VERSION}).`,
+        );
     }
     for (;;) {
-      const at = source.position;
+      const at = offset + source.position;
       const fields = await source.take(LENGTH_BYTES);
       if (fields.length < LENGTH_BYTES) return;
       const length = fields.readInt32BE(8);
@@ -37,7 +51,7 @@ export async function* readLog(bytes: AsyncIterable<Uint8Array>, name: string): 
       const record = length > 0 ? await source.take(length + 1) : Buffer.alloc(0);
       if (length < 0 || record.length <= length || record[length] !== END_OF_RECORD) {
         // The server was writing this transaction when it died, unless a whole transaction follows.
-        const rest = Buffer.concat([record, await source.take(REST_BYTES_MAX)]);
+        const rest = Buffer.concat([record, ...(await writtenRest(source))]);
         if (holdsTransaction(rest)) throw damaged(name, at, "a transaction is not whole, and others follow it");
         return;
       }
@@ -48,6 +62,53 @@ export async function* readLog(bytes: AsyncIterable<Uint8Array>, name: string): 
   } finally {
     await source.close();
   }
+}
+
+/** How many bytes of its file a transaction takes. */
+export function recordBytesOf({ body }: ZkTransaction): number {
+  return LENGTH_BYTES + TRANSACTION_HEADER_BYTES + body.length + 1;
+}
+
+/** Yields a log file in pieces. Its name must be `log.` and the zxid of its first transaction. */
+export async function* writeLog(
+  transactions: AsyncIterable<ZkTransaction> | Iterable<ZkTransaction>,
+): AsyncGenerator<Buffer, void> {
+  const out = new JuteWriter();
+  out.int(MAGIC);
+  out.int(VERSION);
+  out.long(0n);
+  let bytes = 0;
+  for await (const { session, cxid, zxid, timeMs, type, body } of transactions) {
+    const record = Buffer.allocUnsafe(TRANSACTION_HEADER_BYTES + body.length);
+    record.writeBigInt64BE(session, 0);
+    record.writeInt32BE(cxid, 8);
+    record.writeBigInt64BE(zxid, 12);
+    record.writeBigInt64BE(timeMs, 20);
+    record.writeInt32BE(type, 28);
+    record.set(body, TRANSACTION_HEADER_BYTES);
+    out.long(BigInt(adler32(record)));
+    out.buffer(record);
+    out.raw(END);
+    bytes += record.length;
+    if (bytes < ZEROS.length) continue;
+    bytes = 0;
+    yield out.take();
+  }
+  yield out.take();
+}
+
+const END = Uint8Array.of(END_OF_RECORD);
+const ZEROS = Buffer.alloc(1 << 20);
+
+/** What follows, up to the room that was allocated and never used. */
+async function writtenRest(source: ByteSource): Promise<readonly Buffer[]> {
+  const pieces: Buffer[] = [];
+  while (pieces.length * ZEROS.length < REST_BYTES_MAX) {
+    const piece = await source.take(ZEROS.length);
+    if (piece.equals(ZEROS.subarray(0, piece.length))) break;
+    pieces.push(piece);
+  }
+  return pieces;
 }
 
 /** Whether a whole transaction begins anywhere in these bytes. */

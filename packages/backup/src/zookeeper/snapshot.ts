@@ -57,11 +57,18 @@ export async function readSnapshot(
     };
     for (let next = await input.need(take); next !== undefined; next = await input.need(take)) {
       if (!tree.put(next.path, next.node)) throw input.damaged(`${next.path} comes before its parent`);
+      for (const field of [STORED.mzxid, STORED.pzxid]) {
+        const zxid = next.node.stored.readBigInt64BE(field);
+        if (zxid > tree.snapshotReach) tree.snapshotReach = zxid;
+      }
     }
     await input.seal();
-    for (let part = await input.take(zxidIn); part !== undefined; part = await input.take(zxidIn)) {
+    for (let part = await input.take(partIn); part !== undefined; part = await input.take(partIn)) {
       await input.seal();
-      tree.zxid = part;
+      const { zxid, digest } = part;
+      tree.zxid = zxid;
+      if (zxid > tree.snapshotReach) tree.snapshotReach = zxid;
+      if (digest !== undefined && zxid > 0n) tree.written = { zxid, digest };
     }
     return tree;
   } finally {
@@ -73,13 +80,13 @@ export async function readSnapshot(
  * Reads one of the parts that may follow the state. Since 3.6 there is a digest with the zxid that it belongs to, unless `digest.enabled` is
  * false. Since 3.9 there is also the zxid of the last transaction, unless `serializeLastProcessedZxid.enabled` is false.
  */
-function zxidIn(r: JuteReader): bigint {
+function partIn(r: JuteReader): { readonly zxid: bigint; readonly digest?: bigint } {
   const zxid = r.long();
   const at = r.position;
   // A digest has its version here, which is 2. A zxid alone is followed by the checksum, whose upper half is zero.
-  if (r.int() === 0) r.reset(r.source, at);
-  else r.long();
-  return zxid;
+  if (r.int() !== 0) return { zxid, digest: BigInt.asUintN(64, r.long()) };
+  r.reset(r.source, at);
+  return { zxid };
 }
 
 /** Decompresses the snapshot if need be. The first bytes tell whether it is compressed, whatever the file's name says. */

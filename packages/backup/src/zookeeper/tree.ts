@@ -103,6 +103,10 @@ export class ZkTree {
   readonly sessions = new Map<bigint, number>();
   /** Zxid of the last transaction that was applied, or of the snapshot. */
   zxid = 0n;
+  /** The highest zxid of which the snapshot showed a trace. A deleted znode or a new ACL need not leave one. */
+  snapshotReach = 0n;
+  /** The digest that ZooKeeper has written for the tree as of a zxid. Undefined if it has written none. */
+  written: { readonly zxid: bigint; readonly digest: bigint } | undefined;
   /** The ephemeral znodes of each session. A closeSession without a list of paths deletes them all. */
   readonly #ephemerals = new Map<bigint, Set<string>>();
 
@@ -275,6 +279,8 @@ export class ZkTree {
     const config = this.find("/zookeeper/config") as ZkNode;
     config.data = new Uint8Array(0);
     config.acl = READ_ONLY_ACL;
+    // Each server has written these at its own start.
+    for (const field of [STORED.mzxid, STORED.mtime]) config.stored.writeBigInt64BE(0n, field);
     this.#recount(this.find(QUOTA) as ZkNode, QUOTA);
   }
 
@@ -297,7 +303,7 @@ function weightOf(top: ZkNode | undefined): { readonly count: number; readonly b
   for (let node = open.pop(); node !== undefined; node = open.pop()) {
     count++;
     bytes += node.dataLength;
-    if (node.children !== undefined) open.push(...node.children.values());
+    for (const child of node.children?.values() ?? []) open.push(child);
   }
   return { count, bytes };
 }
@@ -337,7 +343,7 @@ function worldAcl(rights: number): Uint8Array {
 export const OPEN_ACL: Uint8Array = worldAcl(31);
 const READ_ONLY_ACL: Uint8Array = worldAcl(1);
 
-function parentOf(path: string): string {
+export function parentOf(path: string): string {
   return path.slice(0, Math.max(path.lastIndexOf("/"), 0));
 }
 

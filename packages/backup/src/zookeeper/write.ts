@@ -2,15 +2,15 @@
  * Writes a state as a ZooKeeper server writes a snapshot, so that ZooKeeper's servers can start from it. Older releases read the parts
  * that they know. Source: ZooKeeper 3.9, FileSnap, DataTree, DigestCalculator.
  */
-import { crc32 } from "node:zlib";
 import { JuteWriter } from "@rookery/protocol/client";
 import type { StateSnapshot } from "@rookery/storage";
-import { KIND, STAT, type StoredZnode, TABLE } from "@rookery/tree";
+import { type StoredZnode, TABLE } from "@rookery/tree";
 import { type Contents, contentsOfState, contentsOfZooKeeper } from "../contents.ts";
 import { zxidOf } from "../positions.ts";
 import { adler32 } from "./adler.ts";
+import { checksumOf, storedOf } from "./digest.ts";
 import { MAGIC, VERSION } from "./snapshot.ts";
-import { CONTAINER_OWNER, OPEN_ACL, STORED, TTL_MARK, type ZkTree } from "./tree.ts";
+import { OPEN_ACL, STORED, type ZkTree } from "./tree.ts";
 
 const DIGEST_VERSION = 2;
 const PIECE_BYTES = 256 * 1024;
@@ -23,6 +23,8 @@ export interface SnapshotParts {
    * its name alone. Default true.
    */
   readonly digest?: boolean;
+  /** Is shown each znode before it is written. An error of its own ends the snapshot. */
+  readonly onZnode?: (znode: StoredZnode) => void;
 }
 
 /** Yields the state of the snapshot in pieces. Between two pieces, other work has its turn. The caller closes the snapshot. */
@@ -46,7 +48,7 @@ async function* write(
   { sessions, znodes }: Contents,
   lists: readonly Uint8Array[],
   zxid: bigint,
-  { digest: hasDigest = true }: SnapshotParts,
+  { digest: hasDigest = true, onZnode }: SnapshotParts,
 ): AsyncGenerator<Buffer, void> {
   const ids = new Map([[keyOf(OPEN_ACL), -1n]]);
   for (const [at, acl] of lists.entries()) ids.set(keyOf(acl), BigInt(at + 1));
@@ -81,13 +83,14 @@ async function* write(
   let digest = 0n;
   let bytes = 0;
   for await (const znode of znodes()) {
+    onZnode?.(znode);
     const path = znode.path === "/" ? "" : znode.path;
     const stored = storedOf(znode);
     out.string(path);
     out.buffer(znode.data);
     out.long(ids.get(keyOf(znode.acl)) ?? -1n);
     out.raw(stored);
-    digest = (digest + digestOf(path, znode.data, stored)) & U64;
+    if (hasDigest) digest += checksumOf(path, znode.data, stored);
     bytes += path.length + STORED.bytes + (znode.data?.length ?? 0);
     if (bytes < PIECE_BYTES) continue;
     bytes = 0;
@@ -104,30 +107,6 @@ async function* write(
   yield* sealed();
 }
 
-const U64 = (1n << 64n) - 1n;
-
 function keyOf(acl: Uint8Array): string {
   return Buffer.from(acl).toString("latin1");
-}
-
-/** The Stat as ZooKeeper stores it. Its cversion counts creates, and its owner says what kind of znode this is. */
-function storedOf({ kind, owner, ttlMs, created, stat }: StoredZnode): Buffer {
-  const stored = Buffer.alloc(STORED.bytes);
-  stat.copy(stored, 0, 0, STORED.owner);
-  stored.writeInt32BE(created, STORED.cversion);
-  const marks = { [KIND.container]: CONTAINER_OWNER, [KIND.ttl]: BigInt.asIntN(64, TTL_MARK | BigInt(ttlMs)) };
-  stored.writeBigInt64BE((marks as Record<number, bigint>)[kind] ?? owner, STORED.owner);
-  stat.copy(stored, STORED.pzxid, STAT.pzxid, STAT.pzxid + 8);
-  return stored;
-}
-
-/** The znode's part of the digest that a server checks at its start. Znodes below /zookeeper have no part in it. */
-function digestOf(path: string, data: Uint8Array | null, stored: Buffer): bigint {
-  if (path.startsWith("/zookeeper/")) return 0n;
-  const fields = Buffer.concat([
-    stored.subarray(STORED.czxid, STORED.ctime),
-    stored.subarray(STORED.pzxid, STORED.bytes),
-    stored.subarray(STORED.ctime, STORED.pzxid),
-  ]);
-  return BigInt(crc32(fields, crc32(data ?? new Uint8Array(0), crc32(Buffer.from(path)))));
 }

@@ -1,0 +1,58 @@
+/** The names of the files in a ZooKeeper server's folders. Source: ZooKeeper 3.9, FileTxnSnapLog and Util. */
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+
+export interface ZooKeeperFolders {
+  /** `dataDir` of zoo.cfg, or the folder `version-2` in it, or a single snapshot. */
+  readonly dataDir: string;
+  /** `dataLogDir` of zoo.cfg, if there is one. */
+  readonly dataLogDir?: string | undefined;
+}
+
+export interface NumberedFile {
+  readonly path: string;
+  /** A snapshot has all transactions up to this zxid. A log begins with it. */
+  readonly zxid: bigint;
+}
+
+export interface ZooKeeperFiles {
+  /** The folder of snapshots and epochs. */
+  readonly folder: string;
+  readonly logFolder: string;
+  /** Both lists are in the order of their zxids. */
+  readonly snapshots: readonly NumberedFile[];
+  readonly logs: readonly NumberedFile[];
+}
+
+/** The name of the last log that there can be. A file of this name is no log: it keeps a server from starting. */
+export const BLOCKING_LOG = "log.7fffffffffffffff";
+
+/** @throws The system's errors for folders that cannot be read. */
+export async function zooKeeperFiles({ dataDir, dataLogDir }: ZooKeeperFolders): Promise<ZooKeeperFiles> {
+  const folder = await versionFolder(dataDir);
+  const logFolder = dataLogDir === undefined ? folder : await versionFolder(dataLogDir);
+  // Logs first. A snapshot that covers a gap in them is written before the log behind the gap, so this order cannot miss it.
+  const logs = await numbered(logFolder, "log");
+  return { folder, logFolder, logs, snapshots: await numbered(folder, "snapshot") };
+}
+
+/** Zxids are dense: the next zxid is one more, or it is the first of a later epoch. */
+export function isGap(before: bigint, next: bigint): boolean {
+  return next >> 32n === before >> 32n ? next !== before + 1n : (next & 0xffff_ffffn) > 1n;
+}
+
+async function versionFolder(path: string): Promise<string> {
+  const names = await readdir(path);
+  return names.includes("version-2") ? join(path, "version-2") : path;
+}
+
+async function numbered(folder: string, kind: string): Promise<NumberedFile[]> {
+  const found: NumberedFile[] = [];
+  const pattern = new RegExp(`^${kind}\\.([0-9a-f]{1,16})(?:\\.(?:gz|snappy))?$`);
+  for (const entry of await readdir(folder, { withFileTypes: true })) {
+    const [, zxid] = pattern.exec(entry.name) ?? [];
+    if (zxid === undefined || entry.name === BLOCKING_LOG || entry.isFIFO()) continue;
+    found.push({ path: join(folder, entry.name), zxid: BigInt(`0x${zxid}`) });
+  }
+  return found.sort((a, b) => (a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : 0));
+}

@@ -1,0 +1,217 @@
+import { appendFile, cp, mkdtemp, readFile, rm, utimes, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { JuteWriter, OpCode } from "@rookery/protocol/client";
+import { GENESIS, type LogEntry } from "@rookery/storage";
+import { applyTransaction, type Change, KIND, Tree } from "@rookery/tree";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { bytesOf, openEngine } from "../../test/world.ts";
+import { contentsOfState, contentsOfZooKeeper } from "../contents.ts";
+import { describeZnode } from "../describe.ts";
+import { adler32 } from "./adler.ts";
+import { digestBehind, digestOfContents } from "./digest.ts";
+import { readZooKeeper } from "./folder.ts";
+import { installTree } from "./import.ts";
+import { writeLog } from "./log.ts";
+import { LogTail } from "./log-tail.ts";
+import { fromZooKeeper, toZooKeeper, transactionBehind } from "./translate.ts";
+import { OPEN_ACL, type ZkTransaction, ZkTree } from "./tree.ts";
+import { writeTree } from "./write.ts";
+
+/** Data of ZooKeeper 3.9.5, with its digests. The zxids go from 1 to 14. */
+const GOLDEN = fileURLToPath(new URL("../../test/golden/version-2", import.meta.url));
+let dataDir: string;
+
+beforeEach(async () => {
+  dataDir = await mkdtemp(join(tmpdir(), "rookery-translate-"));
+});
+
+afterEach(() => rm(dataDir, { recursive: true, force: true }));
+
+const at = (epoch: number, counter: number) => (BigInt(epoch) << 32n) | BigInt(counter);
+
+function entryOf(change: Change, zxid = 1n): LogEntry {
+  const last = { ...GENESIS, epoch: Number(zxid >> 32n), counter: Number(zxid & 0xffff_ffffn) - 1 };
+  return transactionBehind(last, {
+    sessionHigh: 0xff00_0001,
+    sessionLow: 7,
+    xid: 3,
+    timeMs: 1_700_000_000_000,
+    change,
+  });
+}
+
+function create(path: string, rest: object = {}): Change & { type: "create" } {
+  const plain = { path, data: Buffer.from("x"), acl: OPEN_ACL, kind: KIND.persistent, ttlMs: 0, parentCversion: 1 };
+  return { type: "create", ...plain, withStat: false, ...rest };
+}
+
+/** Writes a log whose transactions change nothing. */
+async function log(...zxids: bigint[]): Promise<string> {
+  const path = join(dataDir, `log.${zxids[0]?.toString(16)}`);
+  const all = zxids.map((zxid) => toZooKeeper(entryOf({ type: "failure", code: -101 }, zxid)) as ZkTransaction);
+  await writeFile(path, await bytesOf(writeLog(all)));
+  return path;
+}
+
+async function zxidsOf(tail: LogTail, until?: bigint): Promise<bigint[]> {
+  const zxids = [];
+  for await (const { zxid } of tail.read(until)) zxids.push(zxid);
+  return zxids;
+}
+
+describe("ZooKeeper's transactions as entries", () => {
+  it("lead from an import at any zxid to the late import, with ZooKeeper's digest behind each", async () => {
+    const described = async ({ znodes }: ReturnType<typeof contentsOfState>) => {
+      const all = [];
+      for await (const znode of znodes()) all.push(describeZnode(znode));
+      return all.sort((a, b) => (a.path < b.path ? -1 : 1));
+    };
+    const late = await readZooKeeper({ dataDir: GOLDEN });
+    expect(late.isDigestRight).toBe(true);
+    for (let until = 1n; until <= 14n; until++) {
+      await using engine = openEngine();
+      await installTree(engine, (await readZooKeeper({ dataDir: GOLDEN, until })).tree);
+      const tree = new Tree(engine.state, { cacheBytesMax: 1 << 20 });
+      const first = engine.state.snapshot();
+      let sum = await digestOfContents(contentsOfState(first));
+      first.close();
+      for await (const one of new LogTail({ dataDir: GOLDEN }, until).read()) {
+        const { transaction, digest } = fromZooKeeper(one);
+        const entry = transactionBehind(tree.applied, transaction);
+        await engine.log.append([entry], 0);
+        sum = digestBehind(tree, sum, transaction, () => applyTransaction(tree, entry, transaction));
+        expect(digest).toBe(one.zxid === 14n ? undefined : sum);
+      }
+      const { changes, applied } = tree.takeCommit();
+      await engine.state.commit(changes, applied);
+      const snapshot = engine.state.snapshot();
+      expect(await described(contentsOfState(snapshot))).toEqual(await described(contentsOfZooKeeper(late.tree)));
+      expect(contentsOfState(snapshot).sessions).toEqual(late.tree.sessions);
+      snapshot.close();
+    }
+  });
+
+  it.each<Change>([
+    create("/a", { data: null }),
+    create("/é", { kind: KIND.ephemeral }),
+    create("/a", { kind: KIND.container }),
+    create("/a", { kind: KIND.ttl, ttlMs: 2 ** 39 }),
+    { type: "delete", path: "/a" },
+    { type: "setData", path: "/a", data: Buffer.alloc(1000, 2), version: -5 },
+    { type: "setAcl", path: "/a", acl: OPEN_ACL, aversion: 2 },
+    { type: "createSession", timeoutMs: 4000 },
+    { type: "closeSession", paths: [] },
+    { type: "failure", code: -110 },
+    { type: "multi", operations: [create("/a"), { type: "delete", path: "/a" }] },
+  ])("are the same entry after the way there and back: $type", (change) => {
+    const entry = entryOf(change);
+    const { transaction } = fromZooKeeper(toZooKeeper(entry) as ZkTransaction);
+    expect(transactionBehind(GENESIS, transaction).chain).toBe(entry.chain);
+  });
+
+  it("are the same whether or not a server lists a session's ephemerals, or has rewritten a failed multi", () => {
+    const plain = toZooKeeper(entryOf({ type: "closeSession", paths: [] })) as ZkTransaction;
+    const bodyOf = (write: (out: JuteWriter) => void) => {
+      const out = new JuteWriter();
+      write(out);
+      out.int(2);
+      out.long(99n);
+      return out.take();
+    };
+    const listed = bodyOf((out) => {
+      out.int(1);
+      out.string("/e");
+    });
+    const expected = { transaction: fromZooKeeper(plain).transaction, digest: 99n };
+    expect(fromZooKeeper({ ...plain, body: listed })).toEqual(expected);
+    expect(fromZooKeeper({ ...plain, body: bodyOf(() => {}) })).toEqual(expected);
+    const multi = (firstType: number) =>
+      bodyOf((out) => {
+        out.int(2);
+        out.int(firstType);
+        out.buffer(Buffer.from("000000022f61", "hex"));
+        out.int(-1);
+        out.buffer(Buffer.from("ffffff99", "hex"));
+      });
+    const [whole, rewritten] = [OpCode.delete, -1].map((type) =>
+      fromZooKeeper({ ...plain, type: OpCode.multi, body: multi(type) }),
+    );
+    expect(rewritten).toEqual(whole);
+    expect(whole?.transaction.change.type).toBe("failure");
+  });
+
+  it("do not go back as a multi that sets an ACL", () => {
+    const operations = [{ type: "setAcl", path: "/a", acl: OPEN_ACL, aversion: 1 } as const];
+    expect(() => toZooKeeper(entryOf({ type: "multi", operations }))).toThrow("sets an ACL");
+  });
+});
+
+describe("ZooKeeper's data up to a zxid", () => {
+  it("is refused where the log has no such transaction", async () => {
+    await expect(readZooKeeper({ dataDir: GOLDEN, until: 15n })).rejects.toThrow(
+      "no transaction 0xf. The last before is 0xe",
+    );
+  });
+
+  it("comes from a snapshot without a digest only if that was whole before", async () => {
+    const path = join(dataDir, "snapshot.2");
+    await writeFile(path, await bytesOf(writeTree(new ZkTree(), { digest: false })));
+    await log(1n, 2n, 3n, 4n);
+    await expect(readZooKeeper({ dataDir, until: 3n })).rejects.toThrow("no snapshot that was whole before 0x3");
+    await utimes(path, 1_600_000_000, 1_600_000_000);
+    expect((await readZooKeeper({ dataDir, until: 3n })).tree.zxid).toBe(3n);
+  });
+
+  it("says so when the tree has another digest than ZooKeeper has written", async () => {
+    await cp(GOLDEN, dataDir, { recursive: true });
+    const path = join(dataDir, "log.c");
+    const bytes = await readFile(path);
+    const second = 16 + 12 + bytes.readInt32BE(24) + 1;
+    const record = bytes.subarray(second + 12, second + 12 + bytes.readInt32BE(second + 8));
+    record.write("9", record.indexOf("/later3") + 6);
+    bytes.writeBigInt64BE(BigInt(adler32(record)), second);
+    await writeFile(path, bytes);
+    const { isDigestRight, warnings } = await readZooKeeper({ dataDir });
+    expect([isDigestRight, warnings]).toEqual([false, [expect.stringContaining("another digest")]]);
+  });
+});
+
+describe("the tail of a log", () => {
+  it("gives each transaction once, up to the zxid that is asked for, as the files grow", async () => {
+    const path = await log(at(1, 1), at(1, 2), at(1, 3));
+    const whole = await readFile(path);
+    await writeFile(path, whole.subarray(0, -5));
+    const tail = new LogTail({ dataDir }, at(1, 0));
+    expect(await zxidsOf(tail, at(1, 1))).toEqual([at(1, 1)]);
+    expect(await zxidsOf(tail, at(1, 3))).toEqual([at(1, 2)]);
+    await appendFile(path, Buffer.concat([whole.subarray(-5), Buffer.alloc(100)]));
+    await log(at(1, 4), at(3, 1));
+    expect(await zxidsOf(tail)).toEqual([at(1, 3), at(1, 4), at(3, 1)]);
+  });
+
+  it("goes on behind an end that an election has cut, and behind a file that was purged", async () => {
+    const path = await log(at(1, 1), at(1, 2), at(1, 3));
+    const tail = new LogTail({ dataDir }, at(1, 0));
+    expect(await zxidsOf(tail, at(1, 2))).toHaveLength(2);
+    await log(at(1, 1), at(1, 2));
+    await log(at(2, 1));
+    expect(await zxidsOf(tail, at(2, 1))).toEqual([at(2, 1)]);
+    await log(at(2, 2));
+    await rm(path);
+    await rm(join(dataDir, "log.200000001"));
+    expect(await zxidsOf(tail)).toEqual([at(2, 2)]);
+  });
+
+  it.each([
+    { what: "a transaction within an epoch", logs: [[at(1, 1)], [at(1, 3)]], snapshot: undefined },
+    { what: "the end of an epoch, which only a snapshot shows", logs: [[at(1, 1), at(2, 1)]], snapshot: at(2, 0) },
+    { what: "what a stopped server has in a snapshot alone", logs: [[at(1, 1)]], snapshot: at(1, 9) },
+    { what: "files that were purged meanwhile", logs: [[at(2, 1)]], snapshot: undefined },
+  ])("is a gap where it lacks $what", async ({ logs, snapshot }) => {
+    for (const zxids of logs) await log(...zxids);
+    if (snapshot !== undefined) await writeFile(join(dataDir, `snapshot.${snapshot.toString(16)}`), "");
+    await expect(zxidsOf(new LogTail({ dataDir }, at(1, 1)))).rejects.toMatchObject({ code: "GAP" });
+  });
+});
