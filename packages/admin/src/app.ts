@@ -31,14 +31,14 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
   const { commandUrl } = options;
 
   app.use(guard(options.hosts, (path) => commands.find(nameIn(path, commandUrl))?.changes === true));
-  app.get("/metrics", () => answerMetrics(attached.port, options.exportProcess));
+  app.get("/metrics", () => answerMetrics(attached, options.exportProcess));
 
   const health = (name: "livez" | "readyz") => (context: Context<AdminEnv>) => {
-    const { port, stage } = attached;
+    const { port, stage, standby } = attached;
     const asker = context.req.query("for") ?? "clients";
     if (asker !== "clients" && asker !== "members")
       return context.text(`for=${JSON.stringify(asker.slice(0, 100))}: must be clients or members\n`, 400);
-    const starting = { name: "leader", ok: false, why: stage };
+    const starting = { name: "leader", ok: false, why: standby?.().text ?? stage };
     const checks = port?.health(asker) ?? [{ name: "process", ok: true, why: undefined }, starting];
     const { status, text } = healthOf(name, checks, context.req.query("verbose") !== undefined);
     return context.text(text, status);
@@ -68,7 +68,9 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
   app.all(`${commandUrl}/:name`, async (context) => {
     const { req } = context;
     const name = req.param("name");
-    const { port } = attached;
+    const { port, standby } = attached;
+    if (port === undefined && standby !== undefined && commands.find(name) === commands.find("monitor"))
+      return answer(200, { ...standby().figures, command: "monitor", error: null });
     if (port === undefined) return answer(200, { command: name, error: NOT_SERVING });
     const body = req.method === "POST" ? await bodyOf(context) : undefined;
     if (body === TOO_LONG) return answer(413, { command: name, error: `the body is longer than ${BODY_MAX} bytes` });
@@ -80,7 +82,7 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
     return answer(status, json);
   });
 
-  const console = addConsole(app, () => attached.port, options);
+  const console = addConsole(app, attached, options);
   app.notFound((context) => context.text(`Nothing is here. The commands are at ${commandUrl}.\n`, 404));
   return { app, console };
 }

@@ -9,6 +9,14 @@ export interface TakenSnapshot {
   readonly bytes: number;
 }
 
+/** What a program does that has no member yet, such as following a ZooKeeper server. */
+export interface Standby {
+  /** One sentence for people. */
+  readonly text: string;
+  /** Gauges by their names. */
+  readonly figures: Readonly<Record<string, number>>;
+}
+
 export interface AdminEnv {
   readonly Bindings: HttpBindings;
 }
@@ -19,6 +27,8 @@ export interface Attached {
   readonly port: AdminPort | undefined;
   /** What the server does while there is no port, such as "the server is starting". */
   readonly stage: string;
+  /** Tells what the program does in the place of a member, if it does anything. */
+  readonly standby?: (() => Standby) | undefined;
   /** Undefined if the program that runs the server takes no snapshots. */
   readonly takeSnapshot?: (() => Promise<TakenSnapshot>) | undefined;
   readonly restoreSnapshot?: RestoreSnapshot | undefined;

@@ -4,7 +4,7 @@
  */
 import type { AdminPort } from "@rookery/server";
 import { makeApp } from "./app.ts";
-import type { Attached } from "./env.ts";
+import type { Attached, Standby } from "./env.ts";
 import { type HttpServer, serveHttp } from "./http.ts";
 import { makeMetricsApp } from "./metrics/app.ts";
 import { type AdminOptions, DEFAULT_ADMIN_OPTIONS, DEFAULT_METRICS_OPTIONS, type MetricsOptions } from "./options.ts";
@@ -19,6 +19,8 @@ export interface AdminServer {
   attach(port: AdminPort, takeSnapshot?: Attached["takeSnapshot"], restoreSnapshot?: Attached["restoreSnapshot"]): void;
   /** The member has stopped. `stage` tells probes why, such as "the server has stopped". */
   detach(stage: string): void;
+  /** Until a member is attached, metrics, probes and the console tell what this function says. */
+  standBy(standby: () => Standby): void;
   stop(): Promise<void>;
 }
 
@@ -70,6 +72,9 @@ function withMember({ address, stop }: HttpServer, attached: Mutable<Attached>):
     detach(stage) {
       attached.port = undefined;
       attached.stage = stage;
+    },
+    standBy(standby) {
+      attached.standby = standby;
     },
     stop,
   };

@@ -4,7 +4,8 @@
  */
 
 export { addressesOf } from "./ensemble/addresses.ts";
-export { tellingOf } from "./ensemble/configuration-data.ts";
+export { membersOf, newestOf, tellingOf } from "./ensemble/configuration-data.ts";
+export { membersIn } from "./ensemble/ensemble-text.ts";
 export { membership, type Placed, sidOf } from "./ensemble/members.ts";
 export type { Bounds } from "./member/base/bounds.ts";
 export { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "./member/base/peers.ts";
@@ -12,8 +13,8 @@ export type { Runtime, Timer, Transport } from "./member/base/ports.ts";
 export type { Client } from "./member/clients/client.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
 export { othersIn } from "./member/state/belonging.ts";
-export { readEpochs, writeEpochMembers, writeEpochs, writeMembers } from "./member/state/boot.ts";
-export { keepsMembers } from "./member/state/membership.ts";
+export { foundersId, readEpochs, rowsOf, writeEpochMembers, writeEpochs, writeMembers } from "./member/state/boot.ts";
+export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";

@@ -50,6 +50,10 @@ export interface RunningServer extends AsyncDisposable {
   readonly admin: AdminPort;
   /** Takes no more connections, lets what is in flight finish, closes clients and the engine. */
   stop(): Promise<void>;
+  /** Like `stop`, for all members at once: it hands no lead over, and waits for nothing that is in flight. */
+  halt(): Promise<void>;
+  /** Closes the ports for clients for good, and their connections. The member goes on to vote. */
+  sendClientsAway(): void;
 }
 
 /**
@@ -193,16 +197,17 @@ function running(
   // Storage may have failed while the port was being opened. Nobody was listening for that then.
   if (member.base.failure !== undefined) member.onFailed(member.base.failure);
   let stopping: Promise<void> | undefined;
-  const stop = () => {
+  const end = (isGentle: boolean) => {
     stopping ??= (async () => {
       listener.close();
       identity?.close();
-      await member.stop();
+      await member.stop(isGentle);
       await engine.close();
       settle.resolve();
     })();
     return stopping;
   };
+  const stop = () => end(true);
   return {
     address,
     secureAddress: secure,
@@ -212,6 +217,11 @@ function running(
     commitConfirmed: (patienceMs) => member.commits.commitAcknowledged(patienceMs),
     admin,
     stop,
+    halt: () => end(false),
+    sendClientsAway() {
+      listener.close();
+      admin.shedConnections(100);
+    },
     [Symbol.asyncDispose]: stop,
   };
 }

@@ -13,3 +13,4 @@ export { type File, type Files, realFiles } from "./files.ts";
 export { cutStoredLog, readStoredLog } from "./inspect.ts";
 export { type Lock, lockFolder } from "./lock.ts";
 export type { Logger } from "./logger.ts";
+export { removeLmdbData } from "./remove.ts";

@@ -5,7 +5,7 @@
 import type { AdminPort } from "@rookery/server";
 import type { Context, Hono } from "hono";
 import { getCookie } from "hono/cookie";
-import type { AdminEnv } from "../env.ts";
+import type { AdminEnv, Attached } from "../env.ts";
 import { CONSOLE_HEADER, type StateAnswer } from "./api.ts";
 import { fieldsOf, pathIn, textIn } from "./asked.ts";
 import { Ensemble } from "./ensemble.ts";
@@ -40,13 +40,10 @@ export interface Console {
   stop(): void;
 }
 
-/** Adds the console's routes. @param port - Gives the member; undefined before it has started and after it has stopped. */
-export function addConsole(
-  app: Hono<AdminEnv>,
-  port: () => AdminPort | undefined,
-  { consoleFolder }: ConsoleOptions,
-): Console {
+/** Adds the console's routes. */
+export function addConsole(app: Hono<AdminEnv>, attached: Attached, { consoleFolder }: ConsoleOptions): Console {
   const nowMs = () => Date.now();
+  const port = () => attached.port;
   const visitors = new Visitors(nowMs);
   const recorder = new Recorder(port, () => visitors.sweep());
   const { history, samples } = recorder;
@@ -56,7 +53,8 @@ export function addConsole(
 
   const serving = (): AdminPort => {
     const now = port();
-    if (now === undefined) throw new Refused("not serving", "This server is starting, or stops.");
+    if (now === undefined)
+      throw new Refused("not serving", attached.standby?.().text ?? "This server is starting, or stops.");
     return now;
   };
   const visitorOf = (context: Context<AdminEnv>) => visitors.find(getCookie(context, cookieOf(context)));

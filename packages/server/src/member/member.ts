@@ -263,14 +263,14 @@ export class Member {
     base.logger.info({ index: applied.index, znodes: nodeCount }, "a snapshot of the leader's was installed");
   }
 
-  /** Hands the lead over, lets what was proposed finish, closes every client, commits the state. */
-  async stop(): Promise<void> {
+  /** Closes every client and commits the state. @param isGentle - Whether it first hands the lead over and lets what was proposed finish. */
+  async stop(isGentle = true): Promise<void> {
     const { base, role, connections, commits } = this;
     base.isStopping = true;
     this.stopTimers();
     if (base.failure === undefined) {
-      if (role.leading !== undefined) await this.roleChanges.handOver.begin();
-      await this.settled();
+      if (isGentle && role.leading !== undefined) await this.roleChanges.handOver.begin();
+      if (isGentle) await this.settled();
       base.longWork.finishApplying();
     }
     for (const client of [...connections.clients]) connections.finish(client);

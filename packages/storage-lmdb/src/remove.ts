@@ -1,0 +1,39 @@
+/** Removes what the engine has stored in a data folder. Other files there stay, also in the folder of the log. */
+import { promises as fs } from "node:fs";
+import { join } from "node:path";
+import { realFiles } from "./files.ts";
+import { lockFolder } from "./lock.ts";
+import { OWN_NAME } from "./log-place.ts";
+
+const OWN = /^(meta|meta\.tmp|state(\.\w+)?|log\.back)$/;
+
+/**
+ * A removal that is cut short leaves a folder that must be removed again, and not opened.
+ * @throws {@link StorageError} `LOCKED` while a process has the folder open.
+ */
+export async function removeLmdbData(folder: string): Promise<void> {
+  const lock = await lockFolder(folder);
+  try {
+    for (const name of await fs.readdir(folder)) {
+      const path = join(folder, name);
+      if (OWN.test(name)) await fs.rm(path, { recursive: true, force: true });
+      else if (name === "log" || name === "log.moved") await removeLog(path);
+    }
+    await realFiles.syncFolder(folder);
+  } finally {
+    await lock.release();
+  }
+}
+
+/** The link to a log on another disk goes last, so that nothing is left that it led to. */
+async function removeLog(path: string): Promise<void> {
+  const place = await fs.realpath(path);
+  const names = await fs.readdir(place);
+  const own = names.filter((name) => OWN_NAME.test(name));
+  for (const name of own) await fs.rm(join(place, name));
+  await realFiles.syncFolder(place);
+  if (own.length < names.length) return;
+  const isLink = (await fs.lstat(path)).isSymbolicLink();
+  if (isLink) await fs.unlink(path);
+  await fs.rmdir(place);
+}
