@@ -297,6 +297,9 @@ importers:
       '@rookery/storage-lmdb':
         specifier: workspace:^
         version: link:../../packages/storage-lmdb
+      '@rookery/takeover':
+        specifier: workspace:^
+        version: link:../../packages/takeover
       commander:
         specifier: ^14.0.3
         version: 14.0.3
@@ -612,6 +615,43 @@ importers:
       '@rookery/storage':
         specifier: workspace:^
         version: link:../storage
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.60.1(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 6.0.3
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/takeover:
+    dependencies:
+      '@rookery/backup':
+        specifier: workspace:^
+        version: link:../backup
+      '@rookery/client':
+        specifier: workspace:^
+        version: link:../client
+      '@rookery/consensus':
+        specifier: workspace:^
+        version: link:../consensus
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@rookery/server':
+        specifier: workspace:^
+        version: link:../server
+      '@rookery/storage':
+        specifier: workspace:^
+        version: link:../storage
+      '@rookery/tree':
+        specifier: workspace:^
+        version: link:../tree
     devDependencies:
       '@types/node':
         specifier: 'catalog:'

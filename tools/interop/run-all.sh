@@ -49,6 +49,7 @@ kazoo() {
   suite kazoo 30 "$interop/kazoo/run.sh"
   [ "${ENSEMBLE:-1}" != 1 ] || suite kazoo-3 40 env KAZOO_CLUSTER=3 "$interop/kazoo/run.sh"
   suite trust 12 "$interop/trust/run.sh"
+  [ "$TARGET" != rookery ] || suite takeover 30 "$interop/takeover/run.sh"
 }
 
 others() {

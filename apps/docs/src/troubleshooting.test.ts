@@ -9,7 +9,9 @@ const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const PAGE = readFileSync(new URL("../pages/troubleshooting.md", import.meta.url), "utf8");
 
 /** Everything that runs in a server. */
-const SERVER = ["consensus", "credentials", "server", "storage", "storage-lmdb"].map((name) => `packages/${name}/src`);
+const SERVER = ["consensus", "credentials", "server", "storage", "storage-lmdb", "takeover"].map(
+  (name) => `packages/${name}/src`,
+);
 
 function sourcesBelow(folder: string): readonly string[] {
   return readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })

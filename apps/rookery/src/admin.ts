@@ -1,5 +1,12 @@
 /** The ports for operators beside a server. They are opened as the settings say; a port that cannot be had causes a warning. */
-import type { AdminOptions, AdminServer, MetricsOptions, RestoreSnapshot, TakenSnapshot } from "@rookery/admin";
+import type {
+  AdminOptions,
+  AdminServer,
+  MetricsOptions,
+  RestoreSnapshot,
+  Standby,
+  TakenSnapshot,
+} from "@rookery/admin";
 import type { AdminPort, SecurePort, TlsOptions } from "@rookery/server";
 import type { Logger } from "pino";
 import { type SettingKey, type Values, wired } from "./settings.ts";
@@ -12,7 +19,7 @@ export class OperatorPorts {
   /** The address of the console; undefined if it is not open. */
   readonly consoleAddress: AdminServer["address"] | undefined;
   readonly consoleScheme: "http" | "https";
-  private readonly ports: readonly AdminServer[];
+  private ports: readonly AdminServer[];
 
   constructor(ports: readonly AdminServer[], consoleAddress?: AdminServer["address"], isSecure = false) {
     this.ports = ports;
@@ -29,8 +36,14 @@ export class OperatorPorts {
     for (const server of this.ports) server.detach(stage);
   }
 
+  standBy(standby: () => Standby): void {
+    for (const server of this.ports) server.standBy(standby);
+  }
+
   async stop(): Promise<void> {
-    await Promise.all(this.ports.map((server) => server.stop()));
+    const { ports } = this;
+    this.ports = [];
+    await Promise.all(ports.map((server) => server.stop()));
   }
 }
 

@@ -67,8 +67,20 @@ export function holdsData(folder: string): boolean {
   return existsSync(join(folder, "log"));
 }
 
-/** Why the folder cannot be used, and what to do. Undefined if it can. */
-export async function prepareFolder(folder: string, make: boolean): Promise<string | undefined> {
+/** The folder in which `@rookery/takeover` keeps its stage. */
+export const TAKEOVER_FOLDER = "takeover";
+/** The folder belongs to a ZooKeeper server, or to a takeover of one. */
+export const TAKEOVER = Symbol("takeover");
+
+/**
+ * Why the folder cannot be used, and what to do. Undefined if it can.
+ * @param hasFile - Whether a file gives the settings. Without ZooKeeper's own, nobody can tell where its server runs.
+ */
+export async function prepareFolder(
+  folder: string,
+  make: boolean,
+  hasFile = false,
+): Promise<string | typeof TAKEOVER | undefined> {
   try {
     if (make) await mkdir(folder, { recursive: true });
     if (!(await stat(folder)).isDirectory())
@@ -81,14 +93,17 @@ export async function prepareFolder(folder: string, make: boolean): Promise<stri
         "Run that command again: it begins anew. Or empty the folder, but for myid."
       );
     }
+    if (existsSync(join(folder, TAKEOVER_FOLDER, "stage.json"))) return TAKEOVER;
     // ZooKeeper may have a folder called log there, too. The image writes taken-over, also for a server that begins empty.
     const isOurs =
       ["log", "log.moved"].some((name) => names.includes(name)) &&
       ["meta", "state", "taken-over"].some((name) => names.includes(name));
     if (names.includes("version-2") && !isOurs) {
+      if (hasFile && (await readdir(join(folder, "version-2"))).length > 0) return TAKEOVER;
       return (
         `The data folder ${folder} holds ZooKeeper's data (version-2), which this server does not serve as it is.\n` +
-        `Copy it into a new folder: rookery import ${folder} --data-dir NEW, with --log-dir if it has a dataLogDir. Then start with --data-dir NEW.`
+        "To take that server over, start with its zoo.cfg: rookery serve --config zoo.cfg.\n" +
+        `Or copy it into a new folder: rookery import ${folder} --data-dir NEW, with --log-dir if it has a dataLogDir. Then start with --data-dir NEW.`
       );
     }
     return undefined;

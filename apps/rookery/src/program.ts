@@ -14,6 +14,7 @@ import type { Setting } from "./settings/setting.ts";
 import { flagOf, NUMBERED, NUMBERED_KEYS, type NumberedKey, SETTING_KEYS, SETTINGS } from "./settings.ts";
 import { addShell } from "./shell/program.ts";
 import { addStatus } from "./status.ts";
+import { addTakeover } from "./takeover/program.ts";
 
 /** Runs any command but `shell`. `words` have neither the program nor the script in front. Resolves to the exit code. */
 export async function run(words: readonly string[]): Promise<number> {
@@ -43,6 +44,7 @@ function makeProgram(done: (code: number) => void): Command {
   addServe(program, done);
   addDev(program, done);
   addBackupCommands(program, done);
+  addTakeover(program, done);
   addShell(program);
   addStatus(program, done);
   addDigest(program, done);
@@ -208,6 +210,7 @@ Examples:
   rookery serve                                  a server on 127.0.0.1:2181, data in ./rookery-data
   rookery serve --data-dir /var/lib/rookery --client-port-address 0.0.0.0
   rookery serve --config zoo.cfg                 with an existing ZooKeeper configuration
+  rookery takeover check --config zoo.cfg        whether a running ZooKeeper can be taken over
   rookery certs                                  certificates, to try TLS with
   rookery backup /backups/                       of a server that runs; rookery restore goes back
   rookery dev                                    three servers on this machine, to try an ensemble

@@ -16,12 +16,14 @@ export interface SettingsRequest {
   readonly configPath: string | undefined;
 }
 
+export type ReadSettings = Configuration & { readonly file: Said["file"] };
+
 /** The settings from flags, variables and a file. Undefined if they cannot be used; the operator has been told why then. */
 export async function configurationOf({
   flags,
   numberedFlags = {},
   configPath: said,
-}: SettingsRequest): Promise<(Configuration & { readonly file: Said["file"] }) | undefined> {
+}: SettingsRequest): Promise<ReadSettings | undefined> {
   const configPath = unquoted(said ?? process.env[CONFIG_VARIABLE] ?? "") || undefined;
   let file: Said["file"];
   if (configPath !== undefined) {

@@ -73,7 +73,7 @@ describe("a secret", () => {
   }
 
   it("is a setting that says so", () => {
-    expect(secrets).toEqual(SETTING_KEYS.filter((key) => /password$|superDigest$/i.test(key)));
+    expect(secrets).toEqual(SETTING_KEYS.filter((key) => /password$|^takeover\.login$|superDigest$/i.test(key)));
   });
 
   it.each(secrets)("%s is never shown, whoever gives it, right or wrong", (key) => {

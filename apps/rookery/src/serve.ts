@@ -1,33 +1,15 @@
-/** `rookery serve`: turns settings into a running server, and a signal into a clean stop. */
-import { existsSync } from "node:fs";
-import { rm } from "node:fs/promises";
-import { join, resolve } from "node:path";
-import type { AuditSink, AuthenticationProvider, RunningServer } from "@rookery/server";
-import type { StorageEngine } from "@rookery/storage";
-import type { Logger } from "pino";
-import { type OperatorPorts, openOperatorPorts } from "./admin.ts";
-import { openAudit, tellServer } from "./audit.ts";
-import type { Control } from "./backup/control.ts";
-import type { Replacement } from "./backup/replacement.ts";
-import { prepareFolder } from "./data-folder.ts";
-import { openEngine } from "./engine.ts";
-import { FAILED, INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "./exit-codes.ts";
+import { resolve } from "node:path";
+import { prepareFolder, TAKEOVER } from "./data-folder.ts";
+import { INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "./exit-codes.ts";
 import { openLog } from "./log.ts";
-import { announce, complain, greet, shown } from "./messages.ts";
-import { loadProviders } from "./providers.ts";
+import { announce, complain, shown } from "./messages.ts";
 import { configurationOf, type SettingsRequest } from "./read-settings.ts";
-import { type EnsembleOptions, ownOf } from "./server-line.ts";
+import { serveMember } from "./serve-member.ts";
 import { DEFAULT_DATA_DIR } from "./settings/where.ts";
-import { type Wired, wired } from "./settings.ts";
-import { exitOnSurprise, firstSignal, notifySystemd } from "./signals.ts";
-import { sentence, whyNotStarted, whyRefused } from "./start-failure.ts";
 
 export interface ServeRequest extends SettingsRequest {
   readonly showConfig: boolean;
 }
-
-/** ZooKeeper's name for the file by which an operator vouches that a server with an empty folder may vote. */
-const VOUCHED_FILE = "initialize";
 
 /** Resolves to the exit code when the server has stopped. */
 export async function serve(request: ServeRequest): Promise<number> {
@@ -40,221 +22,15 @@ export async function serve(request: ServeRequest): Promise<number> {
   const logger = openLog(configuration.values.logLevel ?? "warn");
   announce(configuration, logger);
   const folder = resolve(configuration.values.dataDir ?? DEFAULT_DATA_DIR);
-  const obstacle = await prepareFolder(folder, configuration.values["datadir.autocreate"] ?? true);
+  const obstacle = await prepareFolder(
+    folder,
+    configuration.values["datadir.autocreate"] ?? true,
+    configuration.file !== undefined,
+  );
+  if (obstacle === TAKEOVER) return (await import("./takeover/serve.ts")).serveTakeover(request, configuration, logger);
   if (obstacle !== undefined) {
     complain(obstacle);
     return UNABLE_TO_ACCESS_DATADIR;
   }
-  const { values, ensemble } = configuration;
-  const options = wired(values);
-  const { sasl, peers, providers } = configuration.logins;
-  let authenticationProviders: readonly AuthenticationProvider[];
-  try {
-    authenticationProviders = await loadProviders(providers);
-  } catch (error) {
-    complain(sentence(error));
-    return INVALID_INVOCATION;
-  }
-  // Listen on every address, as ZooKeeper does, unless somebody only tries a server.
-  const everywhere = configuration.file !== undefined || ensemble !== undefined ? { clientPortAddress: "*" } : {};
-  const server = { ...everywhere, ...portsOf(options.server), ...options.server, sasl, authenticationProviders };
-  const vouched = existsSync(join(folder, VOUCHED_FILE));
-  const own = ensemble === undefined ? undefined : { ...ensemble, vouched, sasl: peers };
-  let audit: AuditSink | undefined;
-  try {
-    audit = await openAudit(values, logger);
-  } catch (error) {
-    complain(`The audit log cannot be written: ${(error as Error).message}. Choose another file with audit.file.`);
-    return FAILED;
-  }
-  const admin = await openOperatorPorts(values, shown(configuration), logger);
-  try {
-    return await runServer(folder, { ...options, server }, own, logger, {
-      admin,
-      audit,
-      storageEngine: values.storageEngine,
-    });
-  } finally {
-    await admin.stop();
-    await audit?.close();
-  }
-}
-
-/** As with ZooKeeper, a server with a port for TLS and no other has no port without TLS. */
-function portsOf({ clientPort, secureClientPort }: Wired["server"]): Wired["server"] {
-  return clientPort === undefined && secureClientPort !== undefined ? { clientPort: -1 } : {};
-}
-
-interface Surroundings {
-  readonly admin: OperatorPorts;
-  readonly audit: AuditSink | undefined;
-  readonly storageEngine: string | undefined;
-}
-
-/** Resolves to the exit code. A server whose data is replaced stops, and starts again in the same process. */
-async function runServer(
-  folder: string,
-  options: Wired,
-  ensemble: EnsembleOptions | undefined,
-  logger: Logger,
-  surroundings: Surroundings,
-): Promise<number> {
-  const stopping = firstSignal();
-  exitOnSurprise(logger);
-  let ended: number | Replacement | undefined;
-  while (typeof ended !== "number")
-    ended = await runOnce(folder, options, ensemble, logger, surroundings, stopping, ended);
-  return ended;
-}
-
-/**
- * @param replacement - Takes the place of the data before the server starts.
- * @returns The exit code, or what is to take the place of the data now.
- */
-async function runOnce(
-  folder: string,
-  { server: options, engine: engineOptions }: Wired,
-  ensemble: EnsembleOptions | undefined,
-  logger: Logger,
-  { admin, audit, storageEngine }: Surroundings,
-  stopping: Promise<"SIGTERM" | "SIGINT">,
-  replacement: Replacement | undefined,
-): Promise<number | Replacement> {
-  const { DEFAULT_OPTIONS, STATE_TABLES, startServer } = await import("@rookery/server");
-  const { Backed, openControl } = await import("./backup/control.ts");
-  const { takeSnapshot, watchCopies } = await import("./backup/snapshots.ts");
-  const { restoreSnapshot } = await import("./backup/replacement.ts");
-  let server: RunningServer;
-  let control: Control | undefined;
-  let onWanted: (replacement: Replacement) => void = () => {};
-  const wanted = new Promise<Replacement>((resolve) => {
-    onWanted = resolve;
-  });
-  try {
-    // A server that runs alone is member 1. So its folder can later become that of an ensemble's first server, and of no other.
-    const sid = ensemble?.sid ?? 1;
-    const stateElsewhere = (ensemble?.members.length ?? 1) > 1;
-    const engine = await openEngine(storageEngine, {
-      ...engineOptions,
-      folder,
-      tables: STATE_TABLES,
-      sid,
-      stateElsewhere,
-      logger,
-    });
-    const { tornAt, tornBytes, ...recovery } = engine.recovery;
-    logger.info({ folder, ...recovery }, "storage is open");
-    if (tornAt !== undefined) {
-      logger.warn({ tornAt, tornBytes }, "cut an unfinished write off the log; nobody was told that it had succeeded");
-    }
-    if (replacement !== undefined) await install(replacement, folder, engine, logger);
-    const starting = startServer(
-      engine,
-      { ...options, dataFolder: folder, logFolder: engineOptions.logFolder, ensemble },
-      logger,
-      { audit },
-    );
-    // The server may wait for its own name or port without end, so a signal must end that wait. The data on the disk is whole at any
-    // moment.
-    const started = await Promise.race([starting, stopping]);
-    if (typeof started === "string") {
-      logger.info({ signal: started }, "stopped before it served");
-      return OK;
-    }
-    server = started;
-    const backed = new Backed(engine, (patienceMs) => started.commitConfirmed(patienceMs));
-    control = await openControl(folder, backed).catch((error: Error) => {
-      logger.warn({ error: error.message }, "backups of this server can only be taken while it is stopped");
-      return undefined;
-    });
-    const endWatching = watchCopies(folder, engine, logger);
-    server.stopped.then(endWatching, endWatching);
-    admin.attach(
-      server.admin,
-      () => takeSnapshot(folder, backed),
-      ensemble === undefined ? (bytes) => restoreSnapshot(bytes, onWanted) : undefined,
-    );
-    replacement?.succeeded();
-    await tellServer(audit, "serverStart", "success");
-    if (ensemble?.vouched === true) void forgetVouching(server, folder, logger);
-  } catch (error) {
-    replacement?.failed(error as Error);
-    await tellServer(audit, "serverStart", "failure");
-    const { code, message } = whyNotStarted(error, {
-      folder,
-      host: options.clientPortAddress ?? DEFAULT_OPTIONS.clientPortAddress,
-      port: options.clientPort ?? DEFAULT_OPTIONS.clientPort,
-      own: ownOf(ensemble),
-    });
-    if (message === undefined) logger.error({ err: error }, "the server could not start");
-    else complain(message);
-    return code;
-  }
-  if (replacement === undefined) {
-    greet(server, folder, ensemble, admin);
-    notifySystemd("READY=1");
-  }
-  logger.info(server.address, "serving");
-  const ended = await Promise.race([stopping, server.stopped.then(none, asFailure), wanted]);
-  if (typeof ended !== "string") {
-    if (ended === undefined) return OK;
-    if (!("failure" in ended)) {
-      admin.detach("the server's data is being replaced");
-      await control?.close();
-      await server.stop();
-      return ended;
-    }
-    const refusal = whyRefused(ended.failure, folder);
-    if (refusal !== undefined) {
-      complain(refusal);
-      return FAILED;
-    }
-    logger.error({ err: ended.failure }, "the server failed and has stopped; what was acknowledged is on disk");
-    return FAILED;
-  }
-  logger.info({ signal: ended }, "stopping");
-  await tellServer(audit, "serverStop", "invoked");
-  notifySystemd("STOPPING=1");
-  try {
-    await control?.close();
-    await server.stop();
-    await server.stopped;
-  } catch (error) {
-    logger.error({ err: error }, "the server failed while it stopped");
-    return FAILED;
-  }
-  logger.info({}, "stopped");
-  return OK;
-}
-
-/** Without room on the disk the data stays as it was, and the server goes on with it. */
-async function install(replacement: Replacement, folder: string, engine: StorageEngine, logger: Logger): Promise<void> {
-  try {
-    const { path } = await replacement.install(folder, engine);
-    logger.warn({ before: path }, "the data was replaced over the admin port; this snapshot has what was there before");
-  } catch (error) {
-    replacement.failed(error as Error);
-    logger.error({ error: (error as Error).message }, "the data could not be replaced, and stays as it was");
-  }
-}
-
-/** Removes the file with which the operator vouched for the server. Once the server takes part, its disk speaks for itself. */
-async function forgetVouching({ serving }: RunningServer, folder: string, logger: Logger): Promise<void> {
-  await serving;
-  try {
-    await rm(join(folder, VOUCHED_FILE), { force: true });
-  } catch (error) {
-    logger.warn(
-      { error: (error as Error).message },
-      `remove ${VOUCHED_FILE} from the data folder: it is not needed any more`,
-    );
-  }
-}
-
-function none(): undefined {
-  return undefined;
-}
-
-function asFailure(failure: unknown): { readonly failure: unknown } {
-  return { failure };
+  return serveMember(configuration, logger);
 }

@@ -16,6 +16,7 @@ import { OPERATION } from "./settings/operation.ts";
 import { SASL } from "./settings/sasl.ts";
 import { SECURE } from "./settings/secure.ts";
 import type { Destination, EnsembleDefaults, Options, Setting } from "./settings/setting.ts";
+import { TAKEOVER } from "./settings/takeover.ts";
 import { THROTTLES } from "./settings/throttles.ts";
 import { WHERE } from "./settings/where.ts";
 import { ZNODES } from "./settings/znodes.ts";
@@ -32,6 +33,7 @@ export const SETTINGS = {
   ...METRICS,
   ...AUDIT,
   ...THROTTLES,
+  ...TAKEOVER,
   ...OPERATION,
 };
 

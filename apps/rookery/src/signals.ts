@@ -4,14 +4,16 @@ import type { Logger } from "pino";
 import { FAILED } from "./exit-codes.ts";
 import { DEV_VARIABLE } from "./sources/variables.ts";
 
+export type Signal = "SIGTERM" | "SIGINT";
+
 /**
  * Resolves with the first SIGTERM or SIGINT. A second one ends the process at once, since somebody who asks twice wants that. A server that
  * `rookery dev` has started stops with it, however that ended.
  */
-export function firstSignal(): Promise<"SIGTERM" | "SIGINT"> {
+export function firstSignal(): Promise<Signal> {
   return new Promise((resolve) => {
     let asked = false;
-    const onSignal = (signal: "SIGTERM" | "SIGINT") => {
+    const onSignal = (signal: Signal) => {
       if (asked) process.exit(signal === "SIGTERM" ? 143 : 130);
       asked = true;
       resolve(signal);

@@ -18,6 +18,7 @@ export interface Mend {
 const MEMBER = "packages/server/src/member";
 const PEER = "packages/server/src/peer";
 const CONSENSUS = "packages/consensus/src";
+const TAKEOVER = "packages/takeover/src";
 
 export const MENDS: readonly Mend[] = [
   {
@@ -225,6 +226,60 @@ export const MENDS: readonly Mend[] = [
     edits: [edit(`${CONSENSUS}/election.ts`, "!this.standsByChance && this.blocks(notify.vote)", "false")],
     file: "tools/simulator/src/members/world.test.ts",
     test: "elect the newest log at once beside a lost disk",
+  },
+  {
+    name: "the end of ZooKeeper's log is left out when its vote is taken",
+    edits: [
+      edit(
+        `${TAKEOVER}/vote.ts`,
+        "await appendRest(engine, tail ?? new LogTail(settings, zxidOf(engine.log.last)), current);",
+        "",
+      ),
+    ],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "serve what ZooKeeper's own election would have kept",
+  },
+  {
+    name: "a taken log does not end in ZooKeeper's current epoch",
+    edits: [edit(`${TAKEOVER}/live-copy.ts`, "  batch.begin(epoch);\n", "")],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "serve what ZooKeeper's own election would have kept",
+  },
+  {
+    name: "a vote that is taken a second time forgets its promises",
+    edits: [edit(`${TAKEOVER}/vote.ts`, "if (engine.meta.belongs) return;", "")],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "keeps what the member has promised since",
+  },
+  {
+    name: "a copy applies what ZooKeeper may still cut",
+    edits: [edit(`${TAKEOVER}/live-copy.ts`, "this.#tail.read(applied)", "this.#tail.read()")],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "has only what its server has applied",
+  },
+  {
+    name: "a vote is released after it has promised an epoch",
+    edits: [edit(`${TAKEOVER}/vote.ts`, "engine !== undefined && hasPromised(engine)", "false")],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "is refused once the member has promised an epoch",
+  },
+  {
+    name: "ZooKeeper may start while the stage still lets a member start",
+    edits: [
+      edit(
+        `${TAKEOVER}/way-back.ts`,
+        'await writeRecord(files, settings.dataDir, { ...record, stage: "returning" });',
+        "",
+      ),
+    ],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "brings ZooKeeper the whole log and both epochs",
+  },
+  {
+    name: "votes are counted by members that have changed",
+    edits: [edit(`${TAKEOVER}/live-copy.ts`, "from.type === OpCode.reconfig", "false")],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "goes back at once when the log has",
   },
 ];
 

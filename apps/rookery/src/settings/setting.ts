@@ -31,6 +31,7 @@ export type Group =
   | "Metrics"
   | "Audit log"
   | "Overload"
+  | "Takeover"
   | "Operation";
 
 export type EnsembleDefaults = Required<Omit<EnsembleOptions, "sid" | "members" | "vouched" | "tls" | "sasl">>;

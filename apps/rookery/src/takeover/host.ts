@@ -1,0 +1,193 @@
+/** Gives `@rookery/takeover` this host: its settings, its engine, its ports and its member. */
+import { resolve } from "node:path";
+import { connect } from "@rookery/client";
+import { DEFAULT_OPTIONS, type RunningServer, STATE_TABLES } from "@rookery/server";
+import type { StorageEngine } from "@rookery/storage";
+import { removeLmdbData } from "@rookery/storage-lmdb";
+import { type Host, type Member, oldServer, REAL_FILES, type Settings, TakeoverError } from "@rookery/takeover";
+import type { Logger } from "pino";
+import type { OperatorPorts } from "../admin.ts";
+import { Backed, openControl } from "../backup/control.ts";
+import { openEngine } from "../engine.ts";
+import { isSetting } from "../given.ts";
+import { propertyOf } from "../jvm-flags.ts";
+import { configurationOf, type ReadSettings, type SettingsRequest } from "../read-settings.ts";
+import { serveMember } from "../serve-member.ts";
+import { listOfKey } from "../settings/sasl.ts";
+import { DEFAULT_DATA_DIR, DEFAULT_ENGINE } from "../settings/where.ts";
+import { wired } from "../settings.ts";
+import { connectOptionsOf } from "../shell/client-configuration.ts";
+import { addressesOf, ask } from "../shell/four-letter.ts";
+import type { Signal } from "../signals.ts";
+import { isPropertyName } from "../system-properties.ts";
+import { importElsewhere } from "./importer.ts";
+import { showProgress } from "./ports.ts";
+
+const ANSWER_MS = 1500;
+/** Long enough to outlast the way back with a large tree, as far as the servers grant it. */
+const SESSION_MS = 20_000;
+
+/** @param stopping - Resolves when the program is asked to stop. */
+export async function hostOf(
+  request: SettingsRequest,
+  first: ReadSettings,
+  logger: Logger,
+  stopping: Promise<Signal>,
+): Promise<Host> {
+  let configuration = first;
+  let settings = settingsOf(first);
+  const { values } = first;
+  if ((values.storageEngine ?? DEFAULT_ENGINE) !== DEFAULT_ENGINE)
+    throw new TakeoverError(
+      "REFUSED",
+      "A takeover needs the default storage engine. Leave storageEngine out, or use `rookery import`.",
+    );
+  const client = await connectOptionsOf(values["takeover.clientConfig"], process.env).catch((error: Error) => {
+    throw new TakeoverError("REFUSED", error.message);
+  });
+  const isSecure = client.tls !== undefined;
+  if (isSecure) settings = settingsOf(first, true);
+  else if (values.clientPort === undefined && values.secureClientPort !== undefined) {
+    throw new TakeoverError(
+      "REFUSED",
+      "ZooKeeper takes clients with TLS alone, and Rookery must be one of them. Name a client's settings in takeover.clientConfig.",
+    );
+  }
+  const engineOptions = () => ({
+    ...wired(configuration.values).engine,
+    folder: settings.dataDir,
+    tables: STATE_TABLES,
+    sid: settings.sid,
+  });
+  return {
+    get settings() {
+      return settings;
+    },
+    files: REAL_FILES,
+    old: oldServer(() => settings),
+    logger,
+    say: (line) => void process.stdout.write(`${line}\n`),
+    async reread() {
+      const read = await configurationOf(request);
+      const next = read && settingsOf(read, isSecure);
+      if (read === undefined || next === undefined)
+        throw new Error("the settings have become wrong. Rookery's output says how");
+      if (next.dataDir !== settings.dataDir || next.sid !== settings.sid || next.login !== settings.login)
+        throw new Error("dataDir, myid or takeover.login has changed. Restart Rookery");
+      [configuration, settings] = [read, next];
+    },
+    flagsMissing: (command) => flagsMissing(command, configuration),
+    openEngine: () => openEngine(undefined, { ...engineOptions(), stateElsewhere: false, logger }),
+    removeData: () => removeLmdbData(settings.dataDir),
+    importBase: (mark, signal) => importElsewhere({ settings, mark, engine: engineOptions() }, signal),
+    connect(addresses, signal) {
+      const auth = settings.login === undefined ? [] : [{ scheme: "digest", credentials: settings.login }];
+      return connect([...addresses], { ...client, auth, sessionTimeoutMs: SESSION_MS, signal });
+    },
+    ask(address, word) {
+      const [place = { host: address, port: 0 }] = addressesOf(address);
+      return ask(place, word, { timeoutMs: ANSWER_MS, tls: typeof client.tls === "object" ? client.tls : undefined });
+    },
+    show: (progress) => showProgress(configuration, progress, logger),
+    async offer(engine, commit) {
+      const control = await openControl(settings.dataDir, new Backed(engine, commit));
+      return () => control.close();
+    },
+    startMember: (engine) => startMember(configuration, engine, logger, stopping),
+  };
+}
+
+/** @param isSecure - Whether Rookery speaks TLS as a client. */
+function settingsOf({ values, ensemble, withoutEffect, logins }: ReadSettings, isSecure = false): Settings {
+  const { clientPort = DEFAULT_OPTIONS.clientPort, clientPortAddress = "*", secureClientPort } = values;
+  const hasTls = secureClientPort !== undefined || wired(values).server.clientPortUnification === true;
+  const providers = logins.providers.length === 0 ? [] : ["*"];
+  return {
+    dataDir: resolve(values.dataDir ?? DEFAULT_DATA_DIR),
+    dataLogDir: values.dataLogDir && resolve(values.dataLogDir),
+    sid: ensemble?.sid ?? 1,
+    members: ensemble?.members ?? [],
+    clientPlace:
+      isSecure && secureClientPort !== undefined
+        ? { host: values.secureClientPortAddress ?? "*", port: secureClientPort }
+        : { host: clientPortAddress, port: clientPort },
+    dynamicConfigFile: values.dynamicConfigFile && resolve(values.dynamicConfigFile),
+    login: values["takeover.login"],
+    stopCommand: values["takeover.stopCommand"],
+    startCommand: values["takeover.startCommand"],
+    comparesDigests: values["takeover.compareDigests"] ?? true,
+    flushes: !withoutEffect.some(({ key, value }) => key === "forceSync" && value === "no"),
+    hasTtl: values.extendedTypesEnabled === true,
+    isQuorumSecure: ensemble?.secure === true,
+    schemes: [
+      "world",
+      "digest",
+      "ip",
+      ...(hasTls ? ["x509"] : []),
+      ...(logins.sasl === undefined ? [] : ["sasl"]),
+      ...providers,
+    ],
+    frameBytesMax: wired(values).server.frameBytesMax ?? DEFAULT_OPTIONS.frameBytesMax,
+  };
+}
+
+function flagsMissing(command: readonly string[], { origins }: ReadSettings): readonly string[] {
+  return command.flatMap((word) => {
+    const [name = ""] = propertyOf(word) ?? [];
+    const bare = name.replace(/^zookeeper\./, "");
+    const key = listOfKey(bare) ?? bare;
+    // Rookery has times to live without being told.
+    if (!isSetting(key) || !isPropertyName(name) || origins.has(key) || key === "extendedTypesEnabled") return [];
+    return [`-D${name}`];
+  });
+}
+
+async function startMember(
+  configuration: ReadSettings,
+  engine: StorageEngine,
+  logger: Logger,
+  stopping: Promise<Signal>,
+): Promise<Member | number> {
+  let halt = () => {};
+  const halted = new Promise<"halt">((resolve) => {
+    halt = () => resolve("halt");
+  });
+  type Started = { readonly server: RunningServer; readonly ports: OperatorPorts };
+  let onStarted: (started: Started) => void = () => {};
+  const started = new Promise<Started>((resolve) => {
+    onStarted = resolve;
+  });
+  // A server closes its engine when it stops. The way back reads the log after that, and opening it again would lengthen the pause.
+  const { close } = engine;
+  engine.close = async () => {};
+  const attended = { engine, onStarted: (server: RunningServer, ports: OperatorPorts) => onStarted({ server, ports }) };
+  const ended = serveMember(configuration, logger, Promise.race([stopping, halted]), attended).finally(() => {
+    engine.close = close;
+  });
+  const first = await Promise.race([started, ended]);
+  if (typeof first === "number") return first;
+  const { server, ports } = first;
+  const { admin } = server;
+  return {
+    ended,
+    facts() {
+      const { mode, zxid, znodes, connections } = admin.server();
+      return {
+        mode: admin.serving && mode !== "read-only" ? mode : undefined,
+        zxid,
+        znodes,
+        connections,
+        sessions: admin.sessions(),
+      };
+    },
+    commit: () => server.commit(),
+    async closePorts() {
+      server.sendClientsAway();
+      await ports.stop();
+    },
+    async stop() {
+      halt();
+      await ended;
+    },
+  };
+}

@@ -1,0 +1,58 @@
+/** Reads ZooKeeper's data in a process of its own. The whole tree is in memory meanwhile, and that memory goes with the process. */
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { totalmem } from "node:os";
+import type { EngineOptions } from "@rookery/storage";
+import { type Base, importBase, type Mark, type Settings, TakeoverError } from "@rookery/takeover";
+import { openEngine } from "../engine.ts";
+
+/** The word behind `rookery takeover` by which the process is started. */
+const IMPORTER = "read-for-parent";
+
+interface Request {
+  readonly settings: Settings;
+  readonly mark: Mark | "stored" | "end";
+  readonly engine: EngineOptions;
+}
+
+type Reply = { readonly base: Base } | { readonly code: string | undefined; readonly message: string };
+
+export async function importElsewhere(request: Request, signal: AbortSignal): Promise<Base> {
+  // Node's own limit is too low for some million znodes. NODE_OPTIONS may name another.
+  const megabytes = Math.floor((0.6 * Math.min(totalmem(), process.constrainedMemory() || totalmem())) / 2 ** 20);
+  const heap = process.env.NODE_OPTIONS?.includes("--max-old-space-size") ? [] : [`--max-old-space-size=${megabytes}`];
+  const child = fork(process.argv[1] as string, ["takeover", IMPORTER], {
+    execArgv: heap,
+    stdio: ["ignore", "ignore", "inherit", "ipc"],
+    signal,
+    killSignal: "SIGKILL",
+  });
+  let reply: Reply | undefined;
+  child.once("message", (message) => {
+    reply = message as Reply;
+  });
+  child.send(request);
+  const [code, killedBy] = await once(child, "close");
+  signal.throwIfAborted();
+  if (reply === undefined) {
+    throw new TakeoverError(
+      "REFUSED",
+      `Reading ZooKeeper's data has ended with ${killedBy ?? `code ${code}`}. It needs about 1 GB of memory for a million znodes.`,
+    );
+  }
+  if ("base" in reply) return reply.base;
+  throw Object.assign(new Error(reply.message), { code: reply.code });
+}
+
+/** The other end. It ends with its parent, so that it never holds the folder for nobody. */
+export async function importForParent(): Promise<void> {
+  if (process.send === undefined) throw new TakeoverError("REFUSED", "Only `rookery serve` starts this command.");
+  process.once("disconnect", () => process.exit(1));
+  const [{ settings, mark, engine: options }] = (await once(process, "message")) as [Request];
+  const read = async (): Promise<Reply> => {
+    await using engine = await openEngine(undefined, { ...options });
+    return { base: await importBase(engine, settings, mark) };
+  };
+  const reply = await read().catch(({ code, message }: NodeJS.ErrnoException) => ({ code, message }));
+  await new Promise((resolve) => process.send?.(reply, resolve));
+}

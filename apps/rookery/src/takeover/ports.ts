@@ -1,0 +1,64 @@
+/** The ports that show how following goes. ZooKeeper has the usual ones meanwhile. */
+import { createServer, type Socket } from "node:net";
+import type { Progress } from "@rookery/takeover";
+import type { Logger } from "pino";
+import { openOperatorPorts } from "../admin.ts";
+import { shown } from "../messages.ts";
+import type { ReadSettings } from "../read-settings.ts";
+import { notifySystemd } from "../signals.ts";
+
+const WORD_MS = 5000;
+const CONNECTIONS_MAX = 64;
+
+/** Resolves to the function that closes the ports. */
+export async function showProgress(
+  configuration: ReadSettings,
+  progress: () => Progress,
+  logger: Logger,
+): Promise<() => Promise<void>> {
+  const { values } = configuration;
+  const { "takeover.adminPort": adminPort, "takeover.wordPort": wordPort } = values;
+  const own = {
+    ...values,
+    "admin.enableServer": adminPort !== undefined,
+    "admin.serverPort": adminPort ?? 0,
+    "metricsProvider.className": false,
+  };
+  const admin = await openOperatorPorts(own, shown(configuration), logger);
+  admin.standBy(progress);
+  const open = new Set<Socket>();
+  const words = createServer((socket) => {
+    open.add(socket.once("close", () => open.delete(socket)));
+    answerWord(socket, progress);
+  });
+  words.maxConnections = CONNECTIONS_MAX;
+  words.on("error", ({ message }) => {
+    logger.warn(
+      { key: "takeover.wordPort", port: wordPort },
+      `port ${wordPort} (takeover.wordPort) cannot be had, and the server goes on without: ${message}`,
+    );
+  });
+  const host = values.clientPortAddress === "*" ? undefined : values.clientPortAddress;
+  if (wordPort !== undefined) words.listen({ port: wordPort, ...(host !== undefined && { host }) });
+  notifySystemd("READY=1");
+  return async () => {
+    words.close();
+    for (const socket of open) socket.destroy();
+    await admin.stop();
+  };
+}
+
+function answerWord(socket: Socket, progress: () => Progress): void {
+  let asked = "";
+  socket.on("error", () => {}).setTimeout(WORD_MS, () => socket.destroy());
+  socket.on("data", (bytes) => {
+    if (asked.length >= 4) return;
+    asked += bytes.toString("latin1", 0, 4 - asked.length);
+    if (asked.length < 4) return;
+    const { text, figures } = progress();
+    const lines = Object.entries({ server_state: "shadow", ...figures }).map(
+      ([name, value]) => `zk_${name}\t${value}\n`,
+    );
+    socket.end(asked === "mntr" ? lines.join("") : asked === "ruok" ? "imok" : `${text}\n`);
+  });
+}

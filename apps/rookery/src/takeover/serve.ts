@@ -1,0 +1,51 @@
+/** `rookery serve` on the data of a ZooKeeper server. */
+import { mkdir, rmdir } from "node:fs/promises";
+import { join } from "node:path";
+import { lockFolder } from "@rookery/storage-lmdb";
+import { runTakeover } from "@rookery/takeover";
+import type { Logger } from "pino";
+import { TAKEOVER_FOLDER } from "../data-folder.ts";
+import { FAILED, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
+import { complain } from "../messages.ts";
+import type { ReadSettings, SettingsRequest } from "../read-settings.ts";
+import { exitOnSurprise, firstSignal } from "../signals.ts";
+import { codeOf, sentence } from "../start-failure.ts";
+import { hostOf } from "./host.ts";
+
+/** Resolves to the exit code. */
+export async function serveTakeover(
+  request: SettingsRequest,
+  configuration: ReadSettings,
+  logger: Logger,
+): Promise<number> {
+  const stopping = firstSignal();
+  const asked = new AbortController();
+  void stopping.then(() => asked.abort());
+  exitOnSurprise(logger);
+  // Loading these would otherwise be a part of the pause.
+  await Promise.all([import("@rookery/admin"), import("../backup/snapshots.ts"), import("../backup/replacement.ts")]);
+  try {
+    const host = await hostOf(request, configuration, logger, stopping);
+    return await alone(host.settings.dataDir, () => runTakeover(host, asked.signal));
+  } catch (error) {
+    if (codeOf(error) === "") throw error;
+    complain(sentence(error));
+    return ["REFUSED", "LOCKED", "UNUSABLE", "NEWER_FORMAT"].includes(codeOf(error))
+      ? UNABLE_TO_ACCESS_DATADIR
+      : FAILED;
+  }
+}
+
+/** Runs `act` as the only process that changes who has this server's vote. The engine's own lock is not held all the time. */
+export async function alone<T>(dataDir: string, act: () => Promise<T>): Promise<T> {
+  const folder = join(dataDir, TAKEOVER_FOLDER);
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  const lock = await lockFolder(folder);
+  try {
+    return await act();
+  } finally {
+    await lock.release();
+    // The folder is empty if no takeover is under way.
+    await rmdir(folder).catch(() => {});
+  }
+}

@@ -1,0 +1,277 @@
+/** The stage `taken`: stands by a member until the takeover is finished. It answers questions, and carries out the way back. */
+import { connect } from "node:net";
+import type { StorageEngine } from "@rookery/storage";
+import type { Board, View } from "./board.ts";
+import { Gate } from "./gate.ts";
+import type { Member } from "./host.ts";
+import { type Order, sessionsOf } from "./order.ts";
+import { isUnanswered, type Seat } from "./seat.ts";
+import { idOf, localAddress, ownId } from "./settings.ts";
+import { hex, messageOf } from "./takeover-error.ts";
+import { hasPromised } from "./vote.ts";
+import { loadEarly, type Prepared, prepare } from "./way-back.ts";
+
+/** How often the orders are read without a reason, in milliseconds: usually, and while something is under way. Watches tell of changes. */
+const LOOK_MS = 5000;
+const LOOK_MS_BUSY = 100;
+/** A member whose ports are closed decides by itself when it has not reached the orders for this long. */
+const CUT_OFF_MS = 8000;
+/** A preparation is called off when one of its servers is missing for this long. */
+const MISSING_MS = 60_000;
+/** Clients that were sent away have this long to find another server, before ZooKeeper opens the port and lets them wait there. */
+const MOVE_MS = 2500;
+/**
+ * The others learn of the order to return in this time, before they lose their leader. They stop a little later than the leader, so that no log
+ * has more than theirs: ZooKeeper would send the whole state to its server.
+ */
+const SPREAD_MS = { leader: 80, others: 130 };
+/** How often the other hosts are asked whether a ZooKeeper server runs there. */
+const GUARD_MS = 30_000;
+
+/** Why the member is to stop. */
+export type Attended =
+  /** It has stopped by itself, or the takeover is finished and the member goes on without an attendant. */
+  | { readonly next: "end" | "finish" }
+  | { readonly next: "release" | "restart" }
+  | { readonly next: "return"; readonly order: string };
+
+type Prepare = Extract<Order, { kind: "prepare" }>;
+
+interface Preparation {
+  readonly order: Prepare;
+  readonly abort: AbortController;
+  /** Never rejects. */
+  ended: Promise<void>;
+  state: "preparing" | "prepared" | "failed";
+  missingSinceMs: number | undefined;
+}
+
+export class Attendant {
+  /** The snapshot for ZooKeeper. The caller gives it back or abandons it. */
+  prepared: Prepared | undefined;
+  readonly #seat: Seat;
+  readonly #member: Member;
+  readonly #engine: StorageEngine;
+  /** Orders up to this zxid are from before the vote was taken. */
+  readonly #takenAt: bigint;
+  #preparation: Preparation | undefined;
+  #hasClosedPorts = false;
+  #hasEnded = false;
+  #heardMs = performance.now();
+  #guardedMs = performance.now();
+  #isDue = false;
+  #wake: () => void = () => {};
+  readonly #onChange = (): void => {
+    this.#isDue = true;
+    this.#wake();
+  };
+
+  constructor(seat: Seat, member: Member, engine: StorageEngine) {
+    this.#seat = seat;
+    this.#member = member;
+    this.#engine = engine;
+    const { epoch, counter } = engine.log.last;
+    this.#takenAt = (BigInt(epoch) << 32n) | BigInt(counter);
+    void member.ended.then(() => {
+      this.#hasEnded = true;
+      this.#onChange();
+    });
+  }
+
+  /** No preparation runs any more when this resolves. */
+  async attend(): Promise<Attended> {
+    const seat = this.#seat;
+    seat.board?.client.updateServers(this.#addresses());
+    try {
+      while (!this.#hasEnded && !seat.signal.aborted) {
+        this.#isDue = false;
+        const outcome = await this.#look().catch((error) => this.#failed(error));
+        if (typeof outcome !== "number") return outcome;
+        await this.#nextLook(outcome);
+      }
+      return { next: "end" };
+    } finally {
+      this.#preparation?.abort.abort();
+      await this.#preparation?.ended;
+    }
+  }
+
+  #addresses(): readonly string[] {
+    return [...(this.#hasClosedPorts ? [] : [localAddress(this.#seat.host.settings)]), ...this.#seat.others];
+  }
+
+  #nextLook(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, this.#isDue ? 0 : ms);
+      this.#wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+
+  async #look(): Promise<Attended | number> {
+    const seat = this.#seat;
+    const board = await seat.connect(this.#addresses());
+    const view = await board.read(this.#onChange);
+    this.#heardMs = performance.now();
+    const { order } = view;
+    const isServing = this.#member.facts().mode !== undefined;
+    if (!hasPromised(this.#engine) && (await this.#isReleased(board, view))) return { next: "release" };
+    if (view.mark === undefined) {
+      if (isServing) await board.open();
+      return isServing ? 0 : LOOK_MS;
+    }
+    const isNew = order !== undefined && order.id !== seat.record.doneWith;
+    if (order?.kind === "finish") return { next: "finish" };
+    if (order?.kind === "return" && isNew && hasPromised(this.#engine)) {
+      await seat.pause(this.#member.facts().mode === "leader" ? SPREAD_MS.leader : SPREAD_MS.others);
+      return { next: "return", order: order.id };
+    }
+    const preparation = this.#preparation;
+    if (preparation !== undefined && (order?.kind !== "prepare" || order.id !== preparation.order.id))
+      return { next: "restart" };
+    if (order?.kind === "prepare" && isServing && order.servers.includes(seat.id)) {
+      if (preparation === undefined) this.#preparation = this.#prepare(order);
+      else await this.#goOn(board, view, preparation);
+    } else if (view.question !== undefined && seat.answer?.question !== view.question) this.#answer(view.question);
+    const state = this.#preparation?.state;
+    const stage = state === undefined || state === "failed" ? (isServing ? "serving" : "member") : state;
+    if (state === undefined) seat.problem = undefined;
+    await seat.say(stage, order?.id, view);
+    if (state === undefined && isServing) this.#guard();
+    return state === undefined && isServing ? LOOK_MS : LOOK_MS_BUSY;
+  }
+
+  /** Whether ZooKeeper goes on without this server, and no order wants its vote. */
+  async #isReleased(board: Board, first: View): Promise<boolean> {
+    const { base, order: takenUnder } = this.#seat.record;
+    const isOver = ({ mark, order, orderZxid }: View): boolean => {
+      if (base === undefined) return false;
+      if (mark?.zxid !== base.mark.zxid) return true;
+      if (order?.kind === "go") return false;
+      // A vote that was taken without an order waits for one. Any other order shows that the ensemble has been Rookery's, or is.
+      return takenUnder === undefined
+        ? order?.kind === "release" && orderZxid > this.#takenAt
+        : order === undefined || order.kind === "release";
+    };
+    const { order } = first;
+    if (order?.kind === "go" && order.isDry && order.id === takenUnder) return true;
+    if (order?.kind === "return" && base !== undefined) return true;
+    if (!isOver(first)) return false;
+    // The server that has answered may be behind.
+    await board.client.sync("/", { timeoutMs: 2000 });
+    return isOver(await board.read());
+  }
+
+  #answer(question: string): void {
+    const seat = this.#seat;
+    const { host, record } = seat;
+    const { mode, zxid, znodes, connections, sessions } = this.#member.facts();
+    const role = mode === undefined ? "and waits for a majority" : mode === "standalone" ? "alone" : `as ${mode}`;
+    seat.answer = {
+      question,
+      mode,
+      zxid: hex(zxid),
+      clusterId: this.#engine.meta.clusterId,
+      text: `Rookery has the vote of server ${seat.id}, ${role}, at zxid ${hex(zxid)}.`,
+      findings: [],
+      canStart: host.old.canStart(record.launch),
+      znodes,
+      stateBytes: this.#engine.sizes().stateBytes,
+      connections,
+      sessions: sessionsOf(sessions),
+    };
+  }
+
+  #prepare(order: Prepare): Preparation {
+    const seat = this.#seat;
+    const { host, record } = seat;
+    const abort = new AbortController();
+    const run = async (): Promise<void> => {
+      host.say("Rookery writes its data for ZooKeeper, and serves meanwhile.");
+      await host.reread();
+      await this.#member.commit();
+      this.prepared = await prepare(host, this.#engine, record, abort.signal);
+      if (!order.early.includes(seat.id) || !(await Gate.isPossible())) return;
+      this.#hasClosedPorts = true;
+      seat.board?.client.updateServers(this.#addresses());
+      await this.#member.closePorts();
+      await seat.pause(MOVE_MS);
+      abort.signal.throwIfAborted();
+      if (!host.old.canStart(record.launch))
+        seat.problem = "start ZooKeeper on this host now. It loads the data, and waits";
+      await loadEarly(host, this.prepared, record, abort.signal);
+      seat.problem = undefined;
+    };
+    const preparation: Preparation = {
+      order,
+      abort,
+      ended: Promise.resolve(),
+      state: "preparing",
+      missingSinceMs: undefined,
+    };
+    preparation.ended = run()
+      .then(
+        () => {
+          preparation.state = "prepared";
+        },
+        (error) => {
+          preparation.state = "failed";
+          if (!abort.signal.aborted) seat.trouble(error);
+        },
+      )
+      .then(this.#onChange);
+    return preparation;
+  }
+
+  /** Any server turns the order into the next one. The first change of the znode decides between going and staying. */
+  async #goOn(board: Board, view: View, preparation: Preparation): Promise<void> {
+    const seat = this.#seat;
+    const { id, servers } = preparation.order;
+    const missing = servers.filter((one) => !view.statuses.has(one));
+    preparation.missingSinceMs = missing.length === 0 ? undefined : (preparation.missingSinceMs ?? performance.now());
+    const isPrepared = (one: number) =>
+      view.statuses.get(one)?.stage === "prepared" && view.statuses.get(one)?.order === id;
+    if (preparation.state === "failed") {
+      await board.give({ kind: "stay", id, why: `server ${seat.id}: ${seat.problem}` }, view);
+    } else if (performance.now() - (preparation.missingSinceMs ?? Number.POSITIVE_INFINITY) > MISSING_MS) {
+      await board.give({ kind: "stay", id, why: `server ${missing.join(", ")} does not answer` }, view);
+    } else if (preparation.state === "prepared" && servers.every(isPrepared)) {
+      await board.give({ kind: "return", id, servers }, view);
+    }
+  }
+
+  #failed(error: unknown): Attended | number {
+    if (!isUnanswered(error)) {
+      this.#seat.trouble(error);
+      return 1000;
+    }
+    const preparation = this.#preparation;
+    if (preparation === undefined || performance.now() - this.#heardMs < CUT_OFF_MS) return LOOK_MS_BUSY;
+    // With a leader, the servers whose ports are open have failed, and clients need these ports. Without one, the others have gone back.
+    if (this.#member.facts().mode !== undefined) return this.#hasClosedPorts ? { next: "restart" } : LOOK_MS_BUSY;
+    return preparation.state === "prepared" ? { next: "return", order: preparation.order.id } : { next: "restart" };
+  }
+
+  /** Warns of a ZooKeeper server at the address of a member. Only ZooKeeper listens on the port for elections. */
+  #guard(): void {
+    if (performance.now() - this.#guardedMs < GUARD_MS) return;
+    this.#guardedMs = performance.now();
+    const { settings, logger } = this.#seat.host;
+    for (const other of settings.members.filter((member) => idOf(member) !== ownId(settings))) {
+      const { host, electionPort: port } = other;
+      const socket = connect({ host, port, timeout: 2000 }, () => {
+        socket.destroy();
+        logger.error(
+          { server: idOf(other), host, port },
+          "a ZooKeeper server runs at the address of a member; a majority of such servers would serve old data: stop it",
+        );
+      });
+      socket
+        .on("timeout", () => socket.destroy())
+        .on("error", (error) => logger.debug({ host, port, error: messageOf(error) }, "no ZooKeeper there"));
+      socket.unref();
+    }
+  }
+}

@@ -1,0 +1,216 @@
+/** Whether the vote of this host's server can be taken. The checks change nothing. Each finding that stops names its remedy. */
+import { existsSync } from "node:fs";
+import { access, constants, stat, statfs } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import { LogTail, zooKeeperFiles } from "@rookery/backup";
+import type { Client } from "@rookery/client";
+import { acls, JuteReader } from "@rookery/protocol/client";
+import { membersIn } from "@rookery/server/internal";
+import type { StateReader } from "@rookery/storage";
+import { TABLE } from "@rookery/tree";
+import { logFolder, snapshotFolder } from "./fence.ts";
+import type { Host, OldProcess } from "./host.ts";
+import type { Finding } from "./order.ts";
+import { idOf, isAlone, type Settings, votesText } from "./settings.ts";
+import type { Srvr } from "./srvr.ts";
+import { hex, messageOf } from "./takeover-error.ts";
+
+/** The engine's own reserve, and two files of its log. */
+const ROOM_BYTES = 256 << 20;
+/** ZooKeeper's snapshots may be compressed, so a znode counts as at least this much. */
+const ZNODE_BYTES = 250;
+
+export const MAKE_LOGIN = "Give every host the same takeover.login=rookery:PASSWORD, with a long random password";
+
+const ok = (text: string): Finding => ({ level: "ok", text });
+const note = (text: string): Finding => ({ level: "note", text });
+const stop = (text: string): Finding => ({ level: "stop", text });
+
+/**
+ * @param srvr - What this host's server says.
+ * @param client - A session at that server.
+ * @param state - The copy, if there is one.
+ */
+export async function findingsOf(
+  host: Host,
+  srvr: Srvr,
+  client: Client,
+  state: StateReader | undefined,
+): Promise<readonly Finding[]> {
+  const { settings } = host;
+  const found = await host.old.find();
+  const folders = await checkFolders(settings);
+  const isReadable = folders.level === "ok";
+  return [
+    checkVersion(srvr),
+    folders,
+    ...(isReadable && state === undefined ? [await checkLog(settings, srvr)] : []),
+    ...(isReadable ? [await checkRoom(settings, srvr, state !== undefined)] : []),
+    checkFlushes(settings, found),
+    ...(isAlone(settings) === (srvr.mode === "standalone")
+      ? await checkMembers(settings, client)
+      : [
+          stop(
+            `ZooKeeper runs as ${srvr.mode}, and the server lines do not say so. Give Rookery the zoo.cfg of ZooKeeper`,
+          ),
+        ]),
+    ...checkProcess(host, found),
+    ...checkAccess(settings, state),
+  ];
+}
+
+/** Whether orders without a login would let a client do what it cannot do anyway. */
+export function needsLogin(settings: Settings, state: StateReader | undefined): boolean {
+  if (settings.login !== undefined) return false;
+  return settings.isQuorumSecure || (state !== undefined && [...schemesIn(state)].some((scheme) => scheme !== "world"));
+}
+
+function checkVersion({ version }: Srvr): Finding {
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  if (major === 3 && minor >= 6 && minor <= 9) return ok("every transaction can be compared with ZooKeeper's digest");
+  if (major === 3 && minor === 5)
+    return note("ZooKeeper 3.5 writes no digests, so the copies are only compared with each other");
+  return stop(`ZooKeeper ${version} cannot be taken over while it runs, only 3.5 to 3.9. Use \`rookery import\``);
+}
+
+async function checkFolders(settings: Settings): Promise<Finding> {
+  const { dataDir, dataLogDir = dataDir } = settings;
+  for (const folder of [dataDir, dataLogDir, snapshotFolder(settings), logFolder(settings)]) {
+    try {
+      await access(folder, constants.R_OK | constants.W_OK | constants.X_OK);
+    } catch (error) {
+      return stop(`${folder} cannot be used: ${messageOf(error)}. Run Rookery as ZooKeeper's user, with its zoo.cfg`);
+    }
+  }
+  const { uid } = await stat(snapshotFolder(settings));
+  // On the way back, ZooKeeper must be able to read and write what Rookery has made.
+  if (process.geteuid !== undefined && uid !== process.geteuid())
+    return stop(`${snapshotFolder(settings)} belongs to the user ${uid}. Run Rookery as that user`);
+  return ok("dataDir and dataLogDir can be read and written");
+}
+
+/** A follower's log may lag a moment behind what it has applied. */
+async function checkLog(settings: Settings, { zxid }: Srvr): Promise<Finding> {
+  for (let tries = 0; tries < 10; tries++) {
+    const { logs, snapshots } = await zooKeeperFiles(settings);
+    const snapshot = snapshots.at(-1)?.zxid ?? 0n;
+    const tail = new LogTail(
+      settings,
+      logs.findLast((log) => log.zxid > snapshot && log.zxid <= zxid)?.zxid ?? snapshot,
+    );
+    try {
+      for await (const _ of tail.read(zxid));
+    } catch {
+      // The server may be writing a record.
+    }
+    // No transaction has the first zxid of an epoch.
+    if (tail.last >= zxid || (zxid & 0xffff_ffffn) === 0n) return ok("the folders are those of the running server");
+    await sleep(200);
+  }
+  return stop(
+    `the server is at ${hex(zxid)}, and the log in ${logFolder(settings)} is not. Check dataDir and dataLogDir. An observer needs syncEnabled=true`,
+  );
+}
+
+async function checkRoom(settings: Settings, { znodes }: Srvr, hasCopy: boolean): Promise<Finding> {
+  const newest = (await zooKeeperFiles(settings)).snapshots.at(-1);
+  const snapshotBytes = newest === undefined ? 0 : ((await stat(newest.path).catch(() => undefined))?.size ?? 0);
+  // The state takes about twice a snapshot. The way back needs one more snapshot, and ZooKeeper writes another when it starts.
+  const needed = ROOM_BYTES + (hasCopy ? 2 : 4) * Math.max(snapshotBytes, znodes * ZNODE_BYTES);
+  const gigabytes = (bytes: number) => (bytes / 1e9).toFixed(1);
+  const { dataDir, dataLogDir = dataDir } = settings;
+  for (const [folder, bytes] of [
+    [dataLogDir, ROOM_BYTES],
+    [dataDir, needed],
+  ] as const) {
+    const { bavail, bsize } = await statfs(folder);
+    if (bavail * bsize < bytes)
+      return stop(
+        `${folder} has room for ${gigabytes(bavail * bsize)} GB, and ${gigabytes(bytes)} are needed. Make room`,
+      );
+  }
+  return ok(`there is room for Rookery's data and for the way back: ${gigabytes(needed)} GB`);
+}
+
+function checkFlushes({ flushes }: Settings, found: OldProcess | undefined): Finding {
+  if (flushes && found?.launch.command.includes("-Dzookeeper.forceSync=no") !== true)
+    return ok("ZooKeeper flushes its log (forceSync)");
+  return stop(
+    "with forceSync=no, ZooKeeper's disks can lack what it has acknowledged. Remove the setting and restart the server",
+  );
+}
+
+async function checkMembers({ members, dynamicConfigFile }: Settings, client: Client): Promise<readonly Finding[]> {
+  if (members.length === 0) return [];
+  // ZooKeeper keeps a change that is not committed yet beside zoo.cfg.dynamic.VERSION.
+  const next = `${dynamicConfigFile?.replace(/\.[0-9a-f]+$/, "")}.next`;
+  if (dynamicConfigFile !== undefined && existsSync(next))
+    return [stop(`a reconfiguration is under way (${next}). Wait until it has ended`)];
+  if (members.some((member) => idOf(member) % 256 === 255))
+    return [stop("the sessions of a server with the id 255 cannot be told from times to live. Give it another id")];
+  const { data } = await client.getConfig({ timeoutMs: 2000 });
+  const lines = data
+    .toString()
+    .split("\n")
+    .filter((line) => /^(server|group|weight)\./.test(line));
+  const [ours, theirs] = [votesText(members), votesText(membersIn(lines.join("\n")))];
+  if (ours === theirs) return [ok(`the settings name the ${members.length} servers that ZooKeeper has`)];
+  return [
+    stop(
+      `ZooKeeper counts other votes (${theirs}) than the settings (${ours}). Correct the server lines, or restart ZooKeeper`,
+    ),
+  ];
+}
+
+function checkProcess(host: Host, found: OldProcess | undefined): readonly Finding[] {
+  const { settings, old } = host;
+  const starts = old.canStart(found?.launch)
+    ? []
+    : [note("on the way back you start ZooKeeper yourself, unless takeover.startCommand says how")];
+  const missing = found === undefined ? [] : host.flagsMissing(found.launch.command);
+  const flags =
+    missing.length === 0
+      ? []
+      : [
+          stop(
+            `ZooKeeper runs with ${missing.join(", ")}, and Rookery would not. Give Rookery the same flags in SERVER_JVMFLAGS`,
+          ),
+        ];
+  const remedy = "Say in takeover.stopCommand how to stop it for good";
+  if (settings.stopCommand !== undefined) return [ok("takeover.stopCommand stops ZooKeeper"), ...starts, ...flags];
+  if (found === undefined) return [stop(`ZooKeeper's process is not found. ${remedy}`), ...starts];
+  if (!found.maySignal)
+    return [stop(`ZooKeeper's process ${found.pid} is another user's. ${remedy}`), ...starts, ...flags];
+  if (found.supervisor === undefined)
+    return [ok(`ZooKeeper's process ${found.pid} can be stopped`), ...starts, ...flags];
+  const { unit } = found.launch;
+  const or = unit === undefined ? "" : `, or set Restart=no with \`systemctl edit ${unit}\``;
+  return [stop(`${found.supervisor} would start ZooKeeper again. ${remedy}${or}`), ...starts, ...flags];
+}
+
+function checkAccess(settings: Settings, state: StateReader | undefined): readonly Finding[] {
+  const unknown =
+    state === undefined || settings.schemes.includes("*")
+      ? []
+      : [...schemesIn(state)].filter((scheme) => !settings.schemes.includes(scheme));
+  const schemes =
+    unknown.length === 0
+      ? []
+      : [
+          stop(
+            `ACLs name the scheme ${unknown.join(", ")}, which Rookery cannot prove with these settings. Give it the login file or a provider`,
+          ),
+        ];
+  if (settings.login !== undefined) return [ok("a login guards the orders"), ...schemes];
+  if (needsLogin(settings, state))
+    return [stop(`the ensemble shuts some out, and any client could give orders. ${MAKE_LOGIN}`), ...schemes];
+  return [note(`any client can give orders, which is refused once the tree has ACLs. ${MAKE_LOGIN}`)];
+}
+
+function schemesIn(state: StateReader): ReadonlySet<string> {
+  const schemes = new Set<string>();
+  state.scan(TABLE.acl, { from: Buffer.alloc(1), to: Buffer.of(1) }, (_key, value) => {
+    for (const { scheme } of acls.decode(new JuteReader(Buffer.from(value.subarray(4))))) schemes.add(scheme);
+  });
+  return schemes;
+}

@@ -1,0 +1,74 @@
+/**
+ * Keeps a ZooKeeper server from starting on its folders (T1). Two files do that, one in each folder:
+ *
+ * - A last log that is none. It can be written while the server runs, since no file of the server changes for it.
+ * - Words in `currentEpoch`, where a server of an ensemble expects a number. They hold also if the disk of the log is not mounted.
+ *
+ * `version-2` is never renamed or removed: a server without it would start with an empty tree, and vote.
+ */
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { BLOCKING_LOG } from "@rookery/backup";
+import type { Disks } from "./host.ts";
+import { isAlone, type Settings } from "./settings.ts";
+import { codeOf, refusal } from "./takeover-error.ts";
+
+type Folders = Pick<Disks, "settings" | "files">;
+
+const BLOCKING_TEXT = "Rookery has taken the vote of this server. `rookery takeover return` gives it back.\n";
+/** ZooKeeper quotes these words in its log when it refuses to start. */
+const FENCED = /^0 \(Rookery has taken the vote of this server in epoch (\d+)\)/;
+
+export function snapshotFolder({ dataDir }: Settings): string {
+  return join(dataDir, "version-2");
+}
+
+export function logFolder({ dataDir, dataLogDir = dataDir }: Settings): string {
+  return join(dataLogDir, "version-2");
+}
+
+export function block({ settings, files }: Folders): Promise<void> {
+  return files.write(join(logFolder(settings), BLOCKING_LOG), BLOCKING_TEXT);
+}
+
+export function unblock({ settings, files }: Folders): Promise<void> {
+  return files.remove(join(logFolder(settings), BLOCKING_LOG));
+}
+
+/** The server must have stopped. */
+export async function fenceEpoch({ settings, files }: Folders): Promise<void> {
+  if (isAlone(settings) || FENCED.test(await epochText(settings, "currentEpoch"))) return;
+  const epoch = await epochOf(settings, "currentEpoch");
+  const text = `0 (Rookery has taken the vote of this server in epoch ${epoch})\n`;
+  await files.write(join(snapshotFolder(settings), "currentEpoch"), text);
+}
+
+/** Lets the server start again. @param epoch - Its `currentEpoch`. Default: the one that it had. */
+export async function lift(folders: Folders, epoch?: number): Promise<void> {
+  const { settings, files } = folders;
+  await unblock(folders);
+  const [, had] = FENCED.exec(await epochText(settings, "currentEpoch")) ?? [];
+  if (had !== undefined) await files.write(join(snapshotFolder(settings), "currentEpoch"), `${epoch ?? had}`);
+}
+
+export async function isFenced(settings: Settings): Promise<boolean> {
+  return existsSync(join(logFolder(settings), BLOCKING_LOG)) || FENCED.test(await epochText(settings, "currentEpoch"));
+}
+
+/** The epoch as ZooKeeper has last written it. 0 if it has written none. */
+export async function epochOf(settings: Settings, name: "currentEpoch" | "acceptedEpoch"): Promise<number> {
+  const text = await epochText(settings, name);
+  const [, digits] = FENCED.exec(text) ?? /^(\d{1,10})\s*$/.exec(text) ?? [];
+  if (digits === undefined) throw refusal(`${join(snapshotFolder(settings), name)} holds no number.`);
+  return Number(digits);
+}
+
+async function epochText(settings: Settings, name: string): Promise<string> {
+  try {
+    return await readFile(join(snapshotFolder(settings), name), "utf8");
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return "0";
+    throw error;
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * Holds a ZooKeeper server between its snapshot and its log. The gate is a named pipe in the place of its first log, so the server waits for
+ * the bytes of that file. The gate carries no transactions: a crash could cut them short.
+ */
+import { execFile } from "node:child_process";
+import { constants, existsSync } from "node:fs";
+import { type FileHandle, open, readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { writeLog } from "@rookery/backup";
+import type { Disks } from "./host.ts";
+import { codeOf } from "./takeover-error.ts";
+
+const LOOK_MS = 50;
+
+export class Gate {
+  readonly #path: string;
+  #writer: FileHandle | undefined;
+
+  /** Whether this system makes named pipes. Node cannot, so a program must. */
+  static isPossible(): Promise<boolean> {
+    return promisify(execFile)("mkfifo", []).then(
+      () => true,
+      (error) => codeOf(error) !== "ENOENT",
+    );
+  }
+
+  static async make(path: string): Promise<Gate> {
+    await promisify(execFile)("mkfifo", [path]);
+    return new Gate(path);
+  }
+
+  /** Resolves to whether the folder had a gate. */
+  static async removeIn({ files }: Pick<Disks, "files">, folder: string): Promise<boolean> {
+    const entries = existsSync(folder) ? await readdir(folder, { withFileTypes: true }) : [];
+    const gates = entries.filter((entry) => entry.isFIFO());
+    for (const { name } of gates) await files.remove(join(folder, name));
+    return gates.length > 0;
+  }
+
+  private constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Resolves when the server waits at the gate. Rejects with the reason of a signal. */
+  async arrival(signals: readonly AbortSignal[]): Promise<void> {
+    while (this.#writer === undefined) {
+      for (const signal of signals) signal.throwIfAborted();
+      // A pipe cannot be opened for writing in this way before somebody reads it. No event tells of that.
+      this.#writer = await open(this.#path, constants.O_WRONLY | constants.O_NONBLOCK).catch((error) => {
+        if (codeOf(error) !== "ENXIO") throw error;
+        return sleep(LOOK_MS, undefined);
+      });
+    }
+  }
+
+  /** Lets the server go on. It has read an empty log. Does nothing if no server has come. */
+  async open(): Promise<void> {
+    const writer = this.#writer;
+    if (writer === undefined) return;
+    await rm(this.#path, { force: true });
+    try {
+      for await (const piece of writeLog([])) await writer.write(piece);
+    } catch (error) {
+      // The server has died meanwhile. The caller starts it again.
+      if (codeOf(error) !== "EPIPE") throw error;
+    }
+    await this.close();
+  }
+
+  async close(): Promise<void> {
+    await this.#writer?.close();
+    this.#writer = undefined;
+  }
+}

@@ -1,0 +1,95 @@
+/** All that a takeover does to the world on one host. The program that runs a server hands it in. */
+import type { Client } from "@rookery/client";
+import type { Logger } from "@rookery/server";
+import type { StorageEngine } from "@rookery/storage";
+import type { Files } from "./files.ts";
+import type { Base, Launch, Mark } from "./record.ts";
+import type { Settings } from "./settings.ts";
+
+/** The way to the servers of the ensemble, whichever kind they are. */
+export interface Network {
+  /** Opens a session, with the login of the settings. */
+  connect(addresses: readonly string[], signal: AbortSignal): Promise<Client>;
+  /** A server's answer to a four-letter word. Rejects if none comes. */
+  ask(address: string, word: string): Promise<string>;
+}
+
+/** A ZooKeeper server that runs. */
+export interface OldProcess {
+  readonly pid: number;
+  readonly launch: Launch;
+  /** What would start it again, or end with it. */
+  readonly supervisor: string | undefined;
+  readonly maySignal: boolean;
+}
+
+/** The ZooKeeper server of this host. */
+export interface OldServer {
+  /** Undefined if no process is found. A server may run all the same: in a container, or within another program. */
+  find(): Promise<OldProcess | undefined>;
+  /** Whether there is any sign of a server: a process, a port that is taken, a file that is open. */
+  isRunning(): Promise<boolean>;
+  /** Resolves when the process has ended and its ports are free. */
+  stop(): Promise<void>;
+  canStart(launch: Launch | undefined): boolean;
+  /** @param onFailure - Is told if the start fails. */
+  start(launch: Launch | undefined, onFailure: (why: string) => void): Promise<void>;
+}
+
+/** What changes the owner of a vote on the disk. */
+export interface Disks {
+  readonly settings: Settings;
+  readonly files: Files;
+  readonly old: OldServer;
+  readonly logger: Logger;
+  openEngine(): Promise<StorageEngine>;
+  /** Removes all that the engine has stored. The engine is closed. */
+  removeData(): Promise<void>;
+  /** Calls `importBase`, best in a process of its own: the whole tree is in memory meanwhile. The engine is closed and has no data. */
+  importBase(mark: Mark | "stored" | "end", signal: AbortSignal): Promise<Base>;
+}
+
+/** How a server does that follows. */
+export interface Progress {
+  /** One sentence for people. */
+  readonly text: string;
+  /** By the names that `mntr` and `/metrics` give them. */
+  readonly figures: Readonly<Record<string, number>>;
+}
+
+/** A member that runs. */
+export interface Member {
+  /** Resolves to the exit code of its program when it has stopped, for whatever reason. The engine is still open then. */
+  readonly ended: Promise<number>;
+  facts(): MemberFacts;
+  /** Resolves when the engine's state has all that is applied. */
+  commit(): Promise<void>;
+  /** Gives up the ports that ZooKeeper needs for its start. The member goes on to vote. */
+  closePorts(): Promise<void>;
+  /** Stops at once, without handing over the lead. */
+  stop(): Promise<void>;
+}
+
+export interface MemberFacts {
+  /** As `srvr` names it. Undefined without a leader. */
+  readonly mode: string | undefined;
+  readonly zxid: bigint;
+  readonly znodes: number;
+  readonly connections: number;
+  readonly sessions: Iterable<{ readonly id: bigint; readonly timeoutMs: number }>;
+}
+
+export interface Host extends Disks, Network {
+  /** Reads the settings anew, so that {@link Disks.settings} has what the files say now. Rejects if they are wrong. */
+  reread(): Promise<void>;
+  /** Those flags of ZooKeeper's process that set something that the settings lack. Values are left out. */
+  flagsMissing(command: readonly string[]): readonly string[];
+  /** Shows how following goes, until the function that it resolves to is called. */
+  show(progress: () => Progress): Promise<() => Promise<void>>;
+  /** Lets backups be taken of the copy, until the function that it resolves to is called. */
+  offer(engine: StorageEngine, commit: () => Promise<boolean>): Promise<() => Promise<void>>;
+  /** Resolves to an exit code if the member does not start. */
+  startMember(engine: StorageEngine): Promise<Member | number>;
+  /** Tells the operator of a step. */
+  say(line: string): void;
+}

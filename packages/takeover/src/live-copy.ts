@@ -1,0 +1,226 @@
+/**
+ * A copy of a running ZooKeeper server, kept up from its log. The tree stays open, so a takeover has nothing left to do that grows with it.
+ * **Invariant** (T3): the state has only what that server has applied. The end of its log may still be cut by an election.
+ */
+import {
+  applyEpochStart,
+  contentsOfState,
+  digestBehind,
+  digestOfContents,
+  epochStartBehind,
+  fromZooKeeper,
+  LogTail,
+  replay,
+  transactionBehind,
+  type ZkTransaction,
+  zxidOf,
+} from "@rookery/backup";
+import { OpCode } from "@rookery/protocol/client";
+import { EPOCH_START, type LogEntry, type LogPosition, type StorageEngine } from "@rookery/storage";
+import { applyTransaction, decodeTransaction, Tree } from "@rookery/tree";
+import { QUESTION } from "./board.ts";
+import type { Settings } from "./settings.ts";
+import { codeOf, hex, messageOf, refusal, TakeoverError } from "./takeover-error.ts";
+
+const CACHE_BYTES = 64 << 20;
+/** How much goes into one append. */
+const BATCH = { entries: 2048, bytes: 4 << 20 };
+/** The state is committed after so long, or so many changed znodes or bytes. A member replays the rest when it starts. */
+const COMMIT = { ms: 1000, znodes: 4096, bytes: 8 << 20 };
+/** The first leader brings members in line from its log, also those whose votes were taken a while before. */
+const ENTRIES_KEPT = 100_000;
+
+export class LiveCopy {
+  readonly tree: Tree;
+  /** How many transactions have given the digest that ZooKeeper wrote for them. */
+  compared = 0;
+  /** What the copy was when the last question was applied. Copies that fit together have the same text. */
+  atQuestion: { readonly zxid: bigint; readonly fingerprint: string } | undefined;
+  readonly #engine: StorageEngine;
+  readonly #tail: LogTail;
+  /** ZooKeeper's digest of the tree. Undefined if none are compared. */
+  #digest: bigint | undefined;
+  #committedMs = 0;
+  /** Reading and committing take turns. */
+  #busy: Promise<unknown> = Promise.resolve();
+
+  /** The engine's log must have committed entries alone. */
+  static async open(engine: StorageEngine, settings: Settings): Promise<LiveCopy> {
+    await replay(engine, engine.log.last.index);
+    const copy = new LiveCopy(engine, settings);
+    if (!settings.comparesDigests) return copy;
+    const snapshot = engine.state.snapshot();
+    try {
+      copy.#digest = await digestOfContents(contentsOfState(snapshot));
+    } finally {
+      snapshot.close();
+    }
+    return copy;
+  }
+
+  private constructor(engine: StorageEngine, settings: Settings) {
+    this.#engine = engine;
+    this.tree = new Tree(engine.state, { cacheBytesMax: CACHE_BYTES });
+    this.#tail = new LogTail(settings, zxidOf(engine.log.last));
+  }
+
+  get zxid(): bigint {
+    return zxidOf(this.tree.applied);
+  }
+
+  /**
+   * Takes one batch of what the log has up to `applied`. Resolves to whether the log may have more.
+   * @throws {@link TakeoverError} `STALE` or `DIFFERS`: the copy is of no use any more. After any other error it can go on.
+   */
+  readOn(applied: bigint, nowMs: number): Promise<boolean> {
+    return this.#inTurn(async () => {
+      const { tree } = this;
+      if (this.#engine.space !== "ok") throw refusal("the disk has no room for the copy. Make room.");
+      const batch = new Batch(this.#engine.log.last);
+      try {
+        for await (const transaction of staleOnGap(this.#tail.read(applied))) {
+          this.#apply(batch, transaction);
+          if (batch.isFull) break;
+        }
+      } finally {
+        // A record that the server is still writing ends the batch with an error.
+        await batch.appendTo(this.#engine, tree.applied.index);
+      }
+      const isMuch = tree.dirtyCount >= COMMIT.znodes || tree.dirtyBytes >= COMMIT.bytes;
+      if (isMuch || nowMs >= this.#committedMs + COMMIT.ms) {
+        this.#committedMs = nowMs;
+        await this.#commit();
+      }
+      return batch.isFull;
+    });
+  }
+
+  commit(): Promise<void> {
+    return this.#inTurn(() => this.#commit());
+  }
+
+  /** Where reading goes on when the server has stopped. The copy must not be used any more. */
+  get tail(): LogTail {
+    return this.#tail;
+  }
+
+  #inTurn<T>(act: () => Promise<T>): Promise<T> {
+    const turn = this.#busy.then(act);
+    this.#busy = turn.catch(() => {});
+    return turn;
+  }
+
+  #apply(batch: Batch, from: ZkTransaction): void {
+    const { tree } = this;
+    const { entries, digest } = batch.add(from);
+    try {
+      for (const entry of entries) {
+        if (entry.kind === EPOCH_START) applyEpochStart(tree, entry);
+        else this.#applyTransaction(entry);
+      }
+    } catch (cause) {
+      throw new TakeoverError(
+        "DIFFERS",
+        `ZooKeeper's transaction ${hex(from.zxid)} does not fit the copy: ${messageOf(cause)}.`,
+        { cause },
+      );
+    }
+    if (digest === undefined || this.#digest === undefined) return;
+    if (digest !== this.#digest)
+      throw new TakeoverError(
+        "DIFFERS",
+        `Behind ${hex(from.zxid)} the copy has another digest than ZooKeeper has written.`,
+      );
+    this.compared++;
+  }
+
+  #applyTransaction(entry: LogEntry): void {
+    const { tree } = this;
+    // What is applied is what the log has, as on a member.
+    const transaction = decodeTransaction(entry.payload);
+    const apply = () => applyTransaction(tree, entry, transaction);
+    if (this.#digest === undefined) apply();
+    else this.#digest = digestBehind(tree, this.#digest, transaction, apply);
+    const { change } = transaction;
+    if (change.type === "setData" && change.path === QUESTION)
+      this.atQuestion = { zxid: zxidOf(entry), fingerprint: `${entry.index} ${entry.chain} ${tree.digest}` };
+  }
+
+  async #commit(): Promise<void> {
+    const { state, log } = this.#engine;
+    if (state.applied.index === this.tree.applied.index) return;
+    const { changes, applied } = this.tree.takeCommit();
+    await state.commit(changes, applied);
+    this.tree.commitDone();
+    const trimTo = Math.max(applied.index - ENTRIES_KEPT, log.surplus ?? 0);
+    if (trimTo >= log.firstIndex) await log.trim(trimTo);
+  }
+}
+
+/**
+ * Appends all that the log of a stopped server has beyond the engine's. Nothing is applied: the first leader decides what counts.
+ * @param epoch - The server's `currentEpoch`. ZooKeeper compares it before any zxid, so the log ends in it.
+ * @throws {@link TakeoverError} `STALE`.
+ */
+export async function appendRest(engine: StorageEngine, tail: LogTail, epoch: number): Promise<void> {
+  const committed = engine.state.applied.index;
+  let batch = new Batch(engine.log.last);
+  for await (const transaction of staleOnGap(tail.read())) {
+    batch.add(transaction);
+    if (!batch.isFull) continue;
+    await batch.appendTo(engine, committed);
+    batch = new Batch(engine.log.last);
+  }
+  batch.begin(epoch);
+  await batch.appendTo(engine, committed);
+}
+
+/** The entries of one append. */
+class Batch {
+  readonly #entries: LogEntry[] = [];
+  #last: LogPosition;
+  #bytes = 0;
+
+  constructor(last: LogPosition) {
+    this.#last = last;
+  }
+
+  get isFull(): boolean {
+    return this.#entries.length >= BATCH.entries || this.#bytes >= BATCH.bytes;
+  }
+
+  /** Returns the new entries, and the digest that ZooKeeper has written. */
+  add(from: ZkTransaction): { readonly entries: readonly LogEntry[]; readonly digest: bigint | undefined } {
+    // Votes are counted among the servers that the ensemble had at the mark. A majority of them has such a transaction before any other
+    // majority counts, and none of these lets its vote be taken.
+    if (from.type === OpCode.reconfig)
+      throw new TakeoverError("STALE", `The members of the ensemble have changed at ${hex(from.zxid)}.`);
+    const { transaction, digest } = fromZooKeeper(from);
+    const before = this.#entries.length;
+    this.begin(Number(from.zxid >> 32n));
+    this.#push(transactionBehind(this.#last, transaction));
+    return { entries: this.#entries.slice(before), digest };
+  }
+
+  begin(epoch: number): void {
+    if (epoch > this.#last.epoch) this.#push(epochStartBehind(this.#last, epoch));
+  }
+
+  async appendTo({ log }: StorageEngine, committed: number): Promise<void> {
+    if (this.#entries.length > 0) await log.append(this.#entries, committed);
+  }
+
+  #push(entry: LogEntry): void {
+    this.#entries.push(entry);
+    this.#last = entry;
+    this.#bytes += entry.payload.length;
+  }
+}
+
+async function* staleOnGap(transactions: AsyncIterable<ZkTransaction>): AsyncGenerator<ZkTransaction, void> {
+  try {
+    yield* transactions;
+  } catch (cause) {
+    throw codeOf(cause) === "GAP" ? new TakeoverError("STALE", messageOf(cause), { cause }) : cause;
+  }
+}

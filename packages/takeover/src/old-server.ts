@@ -1,0 +1,134 @@
+/** Stops and starts the ZooKeeper server of this host: by the operator's commands, or else by its process. */
+import { spawn } from "node:child_process";
+import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { logFolder } from "./fence.ts";
+import type { OldServer } from "./host.ts";
+import { describeProcess, isAlive, isOpenInJava, serversOn } from "./processes.ts";
+import type { Launch } from "./record.ts";
+import { isEveryAddress, ownLine, type Place, placeText, type Settings } from "./settings.ts";
+import { codeOf, messageOf, refusal } from "./takeover-error.ts";
+
+const STOP_MS = 30_000;
+const LOOK_MS = 5;
+/** `zkServer.sh stop` reads it. */
+const PID_FILE = "zookeeper_server.pid";
+
+/** @param settings - Gives the settings as they are now. */
+export function oldServer(settings: () => Settings): OldServer {
+  return {
+    async find() {
+      const [pid] = await serversOn(settings().dataDir);
+      return pid === undefined ? undefined : describeProcess(pid);
+    },
+    async isRunning() {
+      const now = settings();
+      if ((await serversOn(now.dataDir)).length > 0 || (await takenPort(now)) !== undefined) return true;
+      return isOpenInJava(logFolder(now));
+    },
+    async stop() {
+      const now = settings();
+      const endMs = Date.now() + STOP_MS;
+      let pids = await serversOn(now.dataDir);
+      if (now.stopCommand !== undefined) await run(now.stopCommand);
+      for (;;) {
+        // ZooKeeper has no orderly end: all that it has acknowledged is on its disk.
+        for (const pid of pids) kill(pid);
+        while (Date.now() < endMs && (await Promise.all(pids.map(isAlive))).includes(true)) await sleep(LOOK_MS);
+        const taken = await takenPort(now);
+        if (taken === undefined && Date.now() < endMs) return;
+        if (Date.now() >= endMs) {
+          const what = taken === undefined ? "its process goes on" : `${placeText(taken)} is still taken`;
+          throw refusal(`ZooKeeper has not stopped within ${STOP_MS / 1000} s: ${what}. Check takeover.stopCommand.`);
+        }
+        await sleep(LOOK_MS);
+        // A supervisor may have started it again.
+        pids = await serversOn(now.dataDir);
+      }
+    },
+    canStart(launch) {
+      // systemd ends the children of a service with it.
+      const isService = process.env.INVOCATION_ID !== undefined && process.ppid === 1;
+      return settings().startCommand !== undefined || (launch !== undefined && launch.unit === undefined && !isService);
+    },
+    async start(launch, onFailure) {
+      const { startCommand, dataDir } = settings();
+      if (startCommand === undefined) relaunch(launch as Launch, dataDir, onFailure);
+      else
+        watch(
+          spawn(startCommand, { shell: true, detached: true, stdio: "ignore", env: ownVariables() }),
+          "takeover.startCommand",
+          onFailure,
+        );
+    },
+  };
+}
+
+/** Whether something listens there. Only this host's addresses can be tried. */
+async function isTaken({ host, port }: Place): Promise<boolean> {
+  const tried = (address: string | undefined) =>
+    new Promise<string | undefined>((resolve) => {
+      const server = createServer().once("error", (error) => resolve(codeOf(error)));
+      server.listen({ port, ...(address !== undefined && { host: address }) }, () =>
+        server.close(() => resolve(undefined)),
+      );
+    });
+  const code = await tried(isEveryAddress(host) ? undefined : host);
+  // The name in a server line may be that of a proxy.
+  return code === "EADDRINUSE" || (code !== undefined && (await tried(undefined)) === "EADDRINUSE");
+}
+
+/** ZooKeeper has no lock file. But every server listens for clients, and every member for elections. */
+async function takenPort(settings: Settings): Promise<Place | undefined> {
+  const line = ownLine(settings);
+  const places = [settings.clientPlace, ...(line === undefined ? [] : [{ host: line.host, port: line.electionPort }])];
+  for (const place of places) if (await isTaken(place)) return place;
+  return undefined;
+}
+
+function kill(pid: number): void {
+  try {
+    process.kill(pid, "SIGKILL");
+  } catch (error) {
+    if (codeOf(error) !== "ESRCH")
+      throw refusal(`ZooKeeper's process ${pid} cannot be stopped: ${messageOf(error)}. Run Rookery as its user.`);
+  }
+}
+
+function run(command: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const child = spawn(command, { shell: true, stdio: "ignore", timeout: STOP_MS, env: ownVariables() });
+    child.once("error", reject);
+    // A command may fail because the server has stopped already. The ports tell whether it has.
+    child.once("exit", () => resolve());
+  });
+}
+
+function relaunch({ command, folder, variables, output }: Launch, dataDir: string, onFailure: (why: string) => void) {
+  const [program = "", ...words] = command;
+  try {
+    const to = output === undefined ? "ignore" : openSync(output, "a");
+    const child = spawn(program, words, { cwd: folder, env: variables, detached: true, stdio: ["ignore", to, to] });
+    if (to !== "ignore") closeSync(to);
+    watch(child, output === undefined ? "its process" : `its process (see ${output})`, onFailure);
+    if (child.pid !== undefined && existsSync(join(dataDir, PID_FILE)))
+      writeFileSync(join(dataDir, PID_FILE), `${child.pid}`);
+  } catch (error) {
+    onFailure(messageOf(error));
+  }
+}
+
+function watch(child: ReturnType<typeof spawn>, name: string, onFailure: (why: string) => void): void {
+  child.once("error", (error) => onFailure(error.message));
+  child.once("exit", (code) => {
+    if (code !== 0 && code !== null) onFailure(`${name} ended with code ${code}`);
+  });
+  child.unref();
+}
+
+/** The operator's commands do not need the login. */
+function ownVariables(): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("ROOKERY_")));
+}

@@ -1,0 +1,131 @@
+import { connect } from "@rookery/client";
+import { startTestServer } from "@rookery/server/testing";
+import { describe, expect, it } from "vitest";
+import { Board, MARK } from "./board.ts";
+import {
+  type Answer,
+  earlyOnes,
+  type Go,
+  isDue,
+  objections,
+  plan,
+  type Status,
+  sessionsBelow,
+  sessionsOf,
+} from "./order.ts";
+import type { Voter } from "./settings.ts";
+
+const voters = (...weights: number[]): Voter[] =>
+  weights.map((weight, at) => ({
+    sid: at + 1,
+    role: weight === 0 ? "observer" : "participant",
+    weight: weight || 1,
+    group: 0,
+  }));
+const idsOf = (servers: readonly Voter[]) => servers.map(({ sid }) => sid);
+const statusesOf = (stages: Record<number, Partial<Status>>) =>
+  new Map(
+    Object.entries(stages).map(([id, rest]) => [
+      Number(id),
+      { id: Number(id), address: "", stage: "following", ...rest } as const,
+    ]),
+  );
+
+describe("the order of a takeover", () => {
+  it.each([
+    { servers: voters(1), leader: 1, first: [], rest: [] },
+    { servers: voters(1, 1), leader: 1, first: [], rest: [2] },
+    { servers: voters(1, 1, 1), leader: 1, first: [2], rest: [3] },
+    { servers: voters(1, 1, 1, 1, 1), leader: 3, first: [1, 2], rest: [4, 5] },
+    { servers: voters(0, 1, 1, 1), leader: 4, first: [2], rest: [1, 3] },
+    { servers: voters(3, 1, 1), leader: 3, first: [2], rest: [1] },
+  ])(
+    "leaves ZooKeeper its quorum until the rest goes at once: $first, then $rest",
+    ({ servers, leader, first, rest }) => {
+      expect(plan(servers, idsOf(servers), [], leader)).toEqual({ first, rest, leader });
+    },
+  );
+
+  it("counts servers that are left out, or taken already, as gone", () => {
+    expect(plan(voters(1, 1, 1), [1, 2], [], 2)).toEqual({ first: [], rest: [1], leader: 2 });
+    expect(plan(voters(1, 1, 1), [1, 2, 3], [3], 2)).toEqual({ first: [3], rest: [1], leader: 2 });
+  });
+
+  it("lets each go when those before it are members, and the leader behind a follower", () => {
+    const order: Go = { kind: "go", id: "", first: [1, 2], rest: [4, 5], leader: 3, isDry: false };
+    const due = (stages: Record<number, Partial<Status>>) =>
+      [1, 2, 3, 4, 5, 6].filter((id) => isDue(order, id, voters(1, 1, 1, 1, 1, 1), statusesOf(stages)));
+    expect(due({ 1: { stage: "taking" } })).toEqual([1]);
+    expect(due({ 1: { stage: "member" } })).toEqual([1, 2]);
+    expect(due({ 1: { stage: "member" }, 2: { stage: "member" } })).toEqual([1, 2, 4, 5]);
+    expect(due({ 1: { stage: "member" }, 2: { stage: "member" }, 5: { stage: "taking" } })).toEqual([1, 2, 3, 4, 5]);
+  });
+
+  it("is refused for a server that is missing, behind or unfit, and for copies that differ", () => {
+    const answer = (rest: Partial<Answer> = {}) => ({
+      answer: { question: "q", clusterId: "c", fingerprint: "f", findings: [], ...rest } as Answer,
+    });
+    const found = (stages: Record<number, Partial<Status>>, present = [1, 2, 3]) =>
+      objections(voters(1, 1, 1), present, statusesOf({ 1: answer(), 2: answer(), ...stages }), "q").join();
+    expect(found({ 3: answer() })).toBe("");
+    expect(found({}, [1, 2])).toBe("");
+    expect(found({}, [1])).toContain("no majority");
+    expect(found({})).toContain("server 3 does not follow");
+    expect(found({ 3: answer({ question: "earlier" }) })).toContain("server 3 is behind");
+    expect(found({ 3: answer({ findings: [{ level: "stop", text: "no room" }] }) })).toBe("server 3: no room");
+    expect(found({ 3: answer({ fingerprint: "g" }) })).toContain("copies of the servers differ");
+    expect(found({ 3: answer({ clusterId: "d" }) })).toContain("copies of the servers differ");
+  });
+});
+
+describe("the way back", () => {
+  it("starts ZooKeeper early on a quorum without the leader, or nowhere", () => {
+    expect(earlyOnes(voters(1, 1, 1, 1, 1), [1, 2, 3, 4, 5], 2)).toEqual([1, 3, 4]);
+    expect(earlyOnes(voters(1, 1, 1), [1, 2], 2)).toEqual([]);
+  });
+
+  it("counts the sessions below a timeout, in a report of bounded size", () => {
+    const sessions = sessionsOf(Array.from({ length: 5000 }, (_, at) => ({ id: BigInt(at), timeoutMs: 9000 - at })));
+    expect([sessionsBelow(sessions, 4011), sessionsBelow(sessions), sessions.shortest[0]]).toEqual([
+      10,
+      5000,
+      ["0x1387", 4001],
+    ]);
+    expect(JSON.stringify(sessions).length).toBeLessThan(2000);
+  });
+});
+
+describe("the znodes of a takeover", () => {
+  const FINISH = { kind: "finish", id: "1" } as const;
+  const boardOf = async (address: string, login: string | undefined) =>
+    new Board(
+      await connect(address, { auth: login === undefined ? [] : [{ scheme: "digest", credentials: login }] }),
+      login,
+    );
+
+  it("shut out those without the login, and carry no order of theirs", async () => {
+    await using server = await startTestServer();
+    const [stranger, operator] = [
+      await boardOf(server.connectString, undefined),
+      await boardOf(server.connectString, "ann:secret"),
+    ];
+    await stranger.open();
+    expect(await stranger.give(FINISH, await stranger.read())).toBe(true);
+    expect([(await stranger.read()).order, (await operator.read()).order]).toEqual([FINISH, undefined]);
+    await operator.open();
+    await expect(stranger.client.set(`${MARK}/order`, "")).rejects.toMatchObject({ code: "NO_AUTH" });
+    await Promise.all([stranger.close(), operator.close()]);
+  });
+
+  it("take an order or a new mark, and never both from one look", async () => {
+    await using server = await startTestServer();
+    const board = await boardOf(server.connectString, "ann:secret");
+    await board.open();
+    const first = await board.read();
+    expect([await board.give(FINISH, first), await board.renew(first)]).toEqual([true, false]);
+    const second = await board.read();
+    expect([await board.renew(second), await board.give(FINISH, second)]).toEqual([true, false]);
+    expect((await board.read()).mark?.secret).not.toBe(first.mark?.secret);
+    await board.close();
+  });
+});

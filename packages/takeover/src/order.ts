@@ -1,0 +1,208 @@
+/** What servers and commands tell each other, and what follows from it. Nothing here has an effect. Servers are named by their ids. */
+import { hasVote, idOf, isQuorum, type Voter } from "./settings.ts";
+
+/** Safety does not depend on an order. It only keeps the pause short. */
+export type Order =
+  /**
+   * Votes are taken. Those of `first` go one after the other, and ZooKeeper keeps its quorum. Then all of `rest` go at once, and right
+   * behind them `leader`. In a dry run there is only `first`, and its vote goes back at once.
+   */
+  | {
+      readonly kind: "go";
+      readonly id: string;
+      readonly first: readonly number[];
+      readonly rest: readonly number[];
+      readonly leader: number | undefined;
+      readonly isDry: boolean;
+    }
+  /** Members that have promised nothing give their votes back. */
+  | { readonly kind: "release"; readonly id: string; readonly why: string }
+  /** All of `servers` write a snapshot. Those of `early` send their clients away, and let ZooKeeper load it. */
+  | {
+      readonly kind: "prepare";
+      readonly id: string;
+      readonly servers: readonly number[];
+      readonly early: readonly number[];
+    }
+  /** All members give their votes back with their logs. Nothing takes this order back. */
+  | { readonly kind: "return"; readonly id: string; readonly servers: readonly number[] }
+  /** A preparation is called off. */
+  | { readonly kind: "stay"; readonly id: string; readonly why: string }
+  /** ZooKeeper's old files go, and the members take no more orders. */
+  | { readonly kind: "finish"; readonly id: string };
+
+export type Go = Extract<Order, { kind: "go" }>;
+
+/** What a server says of itself. */
+export interface Status {
+  readonly id: number;
+  /** Where it takes clients. */
+  readonly address: string;
+  /** `member`: the vote is Rookery's, and there is no leader. `serving`: there is one. */
+  readonly stage: "importing" | "following" | "taking" | "member" | "serving" | "preparing" | "prepared";
+  /** The order that the stage belongs to, or that the server is done with. */
+  readonly order?: string | undefined;
+  /** What is in the way, or what the operator must do. */
+  readonly problem?: string | undefined;
+  readonly answer?: Answer | undefined;
+}
+
+export interface Finding {
+  /** `stop` refuses a takeover. */
+  readonly level: "ok" | "note" | "stop";
+  readonly text: string;
+}
+
+/** What a server has found when it was last asked. */
+export interface Answer {
+  /** The zxid of the question. */
+  readonly question: string;
+  /** Of the server that has the vote, as `srvr` names it. */
+  readonly mode: string | undefined;
+  readonly zxid: string;
+  /** The ensemble that this disk founds or has founded. */
+  readonly clusterId: string;
+  /** Of a copy, at the question. */
+  readonly fingerprint?: string | undefined;
+  readonly text: string;
+  readonly findings: readonly Finding[];
+  /** Whether this server can start ZooKeeper. */
+  readonly canStart: boolean;
+  readonly znodes: number;
+  readonly stateBytes: number;
+  readonly connections: number;
+  readonly sessions: Sessions;
+}
+
+export interface Sessions {
+  /** How many sessions have each timeout, the shortest first. */
+  readonly timeouts: readonly (readonly [ms: number, count: number])[];
+  /** Some of those with the shortest timeouts. */
+  readonly shortest: readonly (readonly [id: string, ms: number])[];
+}
+
+const TIMEOUTS_MAX = 100;
+const SHORTEST_MAX = 10;
+
+export function sessionsOf(all: Iterable<{ readonly id: bigint; readonly timeoutMs: number }>): Sessions {
+  const sorted = [...all].sort((a, b) => a.timeoutMs - b.timeoutMs);
+  const timeouts: [number, number][] = [];
+  for (const { timeoutMs } of sorted) {
+    const last = timeouts.at(-1);
+    if (last !== undefined && (last[0] === timeoutMs || timeouts.length === TIMEOUTS_MAX)) last[1]++;
+    else timeouts.push([timeoutMs, 1]);
+  }
+  const shortest = sorted.slice(0, SHORTEST_MAX);
+  return {
+    timeouts,
+    shortest: shortest.map(({ id, timeoutMs }) => [`0x${BigInt.asUintN(64, id).toString(16)}`, timeoutMs]),
+  };
+}
+
+export function sessionsBelow({ timeouts }: Sessions, ms = Number.POSITIVE_INFINITY): number {
+  return timeouts.reduce((sum, [timeoutMs, count]) => sum + (timeoutMs < ms ? count : 0), 0);
+}
+
+export function isMember(status: Status | undefined): boolean {
+  return status !== undefined && !["importing", "following", "taking"].includes(status.stage);
+}
+
+export function serversIn({ first, rest, leader }: Go): readonly number[] {
+  return [...first, ...rest, ...(leader === undefined ? [] : [leader])];
+}
+
+/**
+ * Who goes when.
+ * @param present - The servers that take part.
+ * @param taken - Those of them whose votes are Rookery's already.
+ */
+export function plan(
+  servers: readonly Voter[],
+  present: readonly number[],
+  taken: readonly number[],
+  leader: number,
+): Pick<Go, "first" | "rest" | "leader"> {
+  const first = [...taken];
+  const followers = present.filter((id) => id !== leader && !taken.includes(id));
+  for (const id of followers.filter((one) => votes(servers, one))) {
+    const left = present.filter((one) => one !== id && !first.includes(one));
+    if (isQuorum(servers, left)) first.push(id);
+  }
+  return { first, rest: followers.filter((id) => !first.includes(id)), leader };
+}
+
+/** Whether it is this server's turn. */
+export function isDue(
+  order: Go,
+  own: number,
+  servers: readonly Voter[],
+  statuses: ReadonlyMap<number, Status>,
+): boolean {
+  const { first, rest, leader } = order;
+  if (!serversIn(order).includes(own)) return false;
+  const before = first.includes(own) ? first.slice(0, first.indexOf(own)) : first;
+  if (!before.every((id) => isMember(statuses.get(id)))) return false;
+  // A follower learns of its turn from the leader. So the leader stays until one of them has.
+  const voters = rest.filter((id) => votes(servers, id));
+  const hasGone = (id: number) => statuses.get(id)?.stage === "taking" || isMember(statuses.get(id));
+  return own !== leader || voters.length === 0 || voters.some(hasGone);
+}
+
+/** The followers on which ZooKeeper starts early: a quorum, or none. The leader serves the clients meanwhile. */
+export function earlyOnes(servers: readonly Voter[], present: readonly number[], leader: number): readonly number[] {
+  const early: number[] = [];
+  for (const id of present.filter((one) => one !== leader && votes(servers, one))) {
+    early.push(id);
+    if (isQuorum(servers, early)) return early;
+  }
+  return [];
+}
+
+/** Why the votes of these servers must not be taken now. Each reason names its remedy. */
+export function objections(
+  servers: readonly Voter[],
+  present: readonly number[],
+  statuses: ReadonlyMap<number, Status>,
+  question: string,
+): readonly string[] {
+  const found: string[] = [];
+  const answers = new Map<number, Answer>();
+  for (const id of present) {
+    const status = statuses.get(id);
+    const answer = status?.answer?.question === question ? status.answer : undefined;
+    if (answer === undefined) found.push(`server ${id} ${silenceOf(status)}`);
+    else answers.set(id, answer);
+    for (const { level, text } of answer?.findings ?? []) if (level === "stop") found.push(`server ${id}: ${text}`);
+  }
+  const kinds = (of: (answer: Answer) => string | undefined) =>
+    new Set([...answers.values()].flatMap((one) => of(one) ?? []));
+  if (kinds(({ clusterId }) => clusterId).size > 1 || kinds(({ fingerprint }) => fingerprint).size > 1) {
+    found.push(
+      "the copies of the servers differ. Check that all have the same server lines and takeover.login, then begin anew: rookery takeover release --anew",
+    );
+  }
+  if (!isQuorum(servers, present)) found.push(`the servers ${present.join(", ")} have no majority of the votes`);
+  return found;
+}
+
+export function silenceOf(status: Status | undefined): string {
+  if (status === undefined)
+    return "does not follow. Run `rookery serve` beside it. If it is down, leave it out with --without";
+  if (status.problem !== undefined) return `is not ready: ${status.problem}`;
+  return status.stage === "importing"
+    ? "still reads ZooKeeper's data. Wait for it"
+    : "is behind. Wait until it has caught up";
+}
+
+/**
+ * About how long no write is acknowledged on the way back, in milliseconds. A JVM starts, loads the tree, and writes a snapshot once it leads.
+ * The figures are from `tools/interop/takeover`, with room for a machine that is half as fast.
+ */
+export function pauseOfReturn({ znodes, stateBytes }: Pick<Answer, "znodes" | "stateBytes">, isEarly: boolean): number {
+  const millions = Math.max(znodes / 1e6, stateBytes / 400e6);
+  return Math.round(isEarly ? 3000 + 6000 * millions : 6000 + 20_000 * millions);
+}
+
+function votes(servers: readonly Voter[], id: number): boolean {
+  return servers.some((server) => idOf(server) === id && hasVote(server));
+}

@@ -1,0 +1,122 @@
+/** Finds the process of a ZooKeeper server by its data folder, as Linux shows it in /proc. Other systems show none. */
+import { execFile } from "node:child_process";
+import { readdir, readFile, readlink, stat } from "node:fs/promises";
+import { basename, isAbsolute, join } from "node:path";
+import { promisify } from "node:util";
+import type { OldProcess } from "./host.ts";
+
+/** A server within another program, such as Solr, has another main class. It is never killed. */
+const MAIN_CLASSES = [
+  "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+  "org.apache.zookeeper.server.ZooKeeperServerMain",
+];
+const SUPERVISORS = /^(supervisord|runsv|s6-supervise|supervise|daemon|circusd)$/;
+
+/** The pids of the servers whose `dataDir` is this folder. */
+export async function serversOn(dataDir: string): Promise<readonly number[]> {
+  const own = await identityOf(dataDir);
+  const found: number[] = [];
+  for (const [pid, command] of await javaProcesses()) {
+    const main = command.findIndex((word) => MAIN_CLASSES.includes(word));
+    if (main < 0) continue;
+    // The arguments are a file of settings, or a port and a folder.
+    const [first = "", second] = command.slice(main + 1);
+    const settings = second === undefined ? await textOf(seenBy(pid, first)) : "";
+    const folder = second ?? [...settings.matchAll(/^[ \t]*dataDir[ \t]*[=:][ \t]*(.*?)\s*$/gm)].at(-1)?.[1];
+    if (folder !== undefined && own !== undefined && (await identityOf(seenBy(pid, folder))) === own) found.push(pid);
+  }
+  return found;
+}
+
+/** Whether a Java program has a file in this folder open. A server keeps its newest log open. */
+export async function isOpenInJava(folder: string): Promise<boolean> {
+  const own = await identityOf(folder);
+  for (const [pid] of await javaProcesses()) {
+    for (const descriptor of await readdir(`/proc/${pid}/fd`).catch(() => [])) {
+      const target = await readlink(`/proc/${pid}/fd/${descriptor}`).catch(() => "");
+      if (basename(target).startsWith("log.") && (await identityOf(seenBy(pid, join(target, "..")))) === own)
+        return true;
+    }
+  }
+  return false;
+}
+
+export async function describeProcess(pid: number): Promise<OldProcess> {
+  const [, ...words] = wordsOf(await textOf(`/proc/${pid}/cmdline`));
+  const link = (name: string) => readlink(`/proc/${pid}/${name}`).catch(() => "");
+  const variables = wordsOf(await textOf(`/proc/${pid}/environ`)).map((word) => word.split(/=(.*)/s, 2));
+  const output = await link("fd/1");
+  const status = await textOf(`/proc/${pid}/status`);
+  const parent = Number(/^PPid:\s*(\d+)/m.exec(status)?.[1] ?? 0);
+  const unit = await unitOf(pid, parent);
+  const launch = {
+    // Java may have been upgraded since its start.
+    command: [(await link("exe")).replace(/ \(deleted\)$/, ""), ...words],
+    folder: await link("cwd"),
+    variables: Object.fromEntries(variables) as Record<string, string>,
+    output: (await stat(output).catch(() => undefined))?.isFile() ? output : undefined,
+    unit: unit?.name,
+  };
+  const parentName = (await textOf(`/proc/${parent}/comm`)).trim();
+  const isFirst = /^NSpid:.*\s1$/m.test(status) || /^(tini|dumb-init|docker-init)$/.test(parentName);
+  const above = SUPERVISORS.test(parentName) ? parentName : isFirst ? "the runtime of its container" : undefined;
+  const supervisor = unit?.restarts === true ? `systemd (${unit.name})` : above;
+  return { pid, launch, supervisor, maySignal: maySignal(pid) };
+}
+
+/** False also for a process that has ended and that its parent has not waited for. */
+export async function isAlive(pid: number): Promise<boolean> {
+  const state = /\) (\S)/.exec(await textOf(`/proc/${pid}/stat`))?.[1];
+  // The first thread of a process may end before the others.
+  return state !== undefined && (state !== "Z" || (await readdir(`/proc/${pid}/task`).catch(() => [])).length > 1);
+}
+
+function maySignal(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
+/** The service of systemd whose main process this is. A shell's processes lie in some unit, too. */
+async function unitOf(pid: number, parent: number): Promise<{ name: string; restarts: boolean } | undefined> {
+  const name = /\/([^/\s]+\.service)$/m.exec(await textOf(`/proc/${pid}/cgroup`))?.[1];
+  if (name === undefined) return undefined;
+  const asked = promisify(execFile)("systemctl", ["show", "-p", "Restart", "-p", "MainPID", "--", name], {
+    timeout: 5000,
+  });
+  const { stdout } = await asked.catch(() => ({ stdout: "" }));
+  const main = Number(/^MainPID=(\d+)$/m.exec(stdout)?.[1]);
+  if (main !== pid && main !== parent) return undefined;
+  return { name, restarts: !/^Restart=no$/m.test(stdout) };
+}
+
+async function javaProcesses(): Promise<readonly (readonly [pid: number, command: readonly string[]])[]> {
+  const pids = (await readdir("/proc").catch(() => [])).filter((name) => /^\d+$/.test(name));
+  const found: (readonly [number, readonly string[]])[] = [];
+  for (const pid of pids) {
+    const command = wordsOf(await textOf(`/proc/${pid}/cmdline`));
+    if (basename(command[0] ?? "") === "java") found.push([Number(pid), command]);
+  }
+  return found;
+}
+
+/** A path as that process sees it. */
+function seenBy(pid: number, path: string): string {
+  return `/proc/${pid}/${isAbsolute(path) ? "root" : "cwd"}/${path}`;
+}
+
+async function identityOf(path: string): Promise<string | undefined> {
+  const found = await stat(path, { bigint: true }).catch(() => undefined);
+  return found && `${found.dev} ${found.ino}`;
+}
+
+/** Empty if the process has ended, or is another user's. */
+function textOf(path: string): Promise<string> {
+  return readFile(path, "utf8").catch(() => "");
+}
+
+function wordsOf(text: string): readonly string[] {
+  return text.split("\0").slice(0, -1);
+}

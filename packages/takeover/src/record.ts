@@ -1,0 +1,98 @@
+/** What a server has written down of its takeover. After a crash, it finds its step from this and from its engine's meta record. */
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Files } from "./files.ts";
+import { codeOf, messageOf, refusal } from "./takeover-error.ts";
+
+/** The folder in the data folder. */
+const TAKEOVER_FOLDER = "takeover";
+
+export type Stage =
+  /** ZooKeeper did not run at the first look, and its files are being read. Nothing is decided. */
+  | "reading"
+  /** The vote is ZooKeeper's. Rookery's data is a copy, and has only what ZooKeeper has committed. */
+  | "following"
+  /** ZooKeeper may have been stopped. The vote is Rookery's if the meta record says that the disk belongs. */
+  | "taking"
+  /** The vote is Rookery's. */
+  | "taken"
+  /** The member has promised nothing, and takes part no more. */
+  | "releasing"
+  /** The member takes part no more. Its log becomes ZooKeeper's. */
+  | "returning"
+  /** The vote is ZooKeeper's again, and Rookery's data is out of date. */
+  | "returned";
+
+const STAGES: readonly Stage[] = ["reading", "following", "taking", "taken", "releasing", "returning", "returned"];
+
+/** The point in ZooKeeper's history at which all copies begin. */
+export interface Mark {
+  /** In hexadecimal digits behind `0x`. */
+  readonly zxid: string;
+  readonly timeMs: number;
+  /** Random. The identities of the founders' disks follow from it. */
+  readonly secret: string;
+}
+
+/** The state with which a copy has begun. */
+export interface Base {
+  readonly mark: Mark;
+  /** Rookery's own digest of that state. */
+  readonly digest: number;
+  /** Whether ZooKeeper writes digests. */
+  readonly hasDigests: boolean;
+}
+
+/** How a ZooKeeper server was started. */
+export interface Launch {
+  readonly command: readonly string[];
+  readonly folder: string;
+  readonly variables: Readonly<Record<string, string>>;
+  /** The file that has its output. */
+  readonly output: string | undefined;
+  /** The unit of systemd that it belongs to. Only systemd should start it again. */
+  readonly unit: string | undefined;
+}
+
+export interface TakeoverRecord {
+  readonly stage: Stage;
+  /** Whether the server runs alone. With other settings, it would count its votes wrongly. */
+  readonly isAlone: boolean;
+  /** Undefined while there is no copy. A member without one has begun with an empty disk. */
+  readonly base?: Base | undefined;
+  /** Where the other servers take clients, as they have said it. */
+  readonly addresses?: readonly string[] | undefined;
+  readonly launch?: Launch | undefined;
+  /** The order under which the vote was taken. Undefined if it was taken without one. */
+  readonly order?: string | undefined;
+  /** An order that this server is done with. */
+  readonly doneWith?: string | undefined;
+}
+
+/** Undefined if no takeover has begun in this data folder. */
+export async function readRecord(dataDir: string): Promise<TakeoverRecord | undefined> {
+  const path = pathIn(dataDir);
+  try {
+    const record = JSON.parse(await readFile(path, "utf8")) as TakeoverRecord;
+    if (!STAGES.includes(record.stage)) throw new Error(`the stage ${JSON.stringify(record.stage)} is not known`);
+    return record;
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return undefined;
+    throw refusal(
+      `${path} cannot be read: ${messageOf(error)}. It says whether this server's vote is ZooKeeper's or Rookery's, so nothing is started.`,
+    );
+  }
+}
+
+/** Only its owner may read the file: ZooKeeper's flags and variables can hold passwords. */
+export function writeRecord(files: Files, dataDir: string, record: TakeoverRecord): Promise<void> {
+  return files.write(pathIn(dataDir), `${JSON.stringify(record, undefined, 2)}\n`, 0o600);
+}
+
+export function removeRecord(files: Files, dataDir: string): Promise<void> {
+  return files.remove(pathIn(dataDir));
+}
+
+function pathIn(dataDir: string): string {
+  return join(dataDir, TAKEOVER_FOLDER, "stage.json");
+}

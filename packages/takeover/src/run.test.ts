@@ -1,0 +1,327 @@
+import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { join } from "node:path";
+import { readZooKeeper, zxidOf } from "@rookery/backup";
+import { connect, retry } from "@rookery/client";
+import { OpCode } from "@rookery/protocol/client";
+import { type EnsembleMember, type RunningServer, startServer } from "@rookery/server";
+import { reservePorts } from "@rookery/server/internal";
+import { KIND } from "@rookery/tree";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { at, MARKED, membersOf, StoppedHost, transactionOf, written } from "../test/stopped-host.ts";
+import { isFenced, logFolder, snapshotFolder } from "./fence.ts";
+import { LiveCopy } from "./live-copy.ts";
+import { readRecord, type TakeoverRecord, writeRecord } from "./record.ts";
+import { finishHere, giveBackHere, runTakeover } from "./run.ts";
+import { abandon, giveBack, loadEarly, prepare } from "./way-back.ts";
+
+const GOES_ON = new AbortController().signal;
+/** With this signal `serve` ends where it would begin to follow. */
+const STOPPED = AbortSignal.abort();
+const LOG = [...MARKED, written(at(1, 3)), written(at(2, 1))];
+
+const serve = (host: StoppedHost, signal = GOES_ON) => runTakeover(host, signal);
+const recordOf = async ({ settings }: StoppedHost) => (await readRecord(settings.dataDir)) as TakeoverRecord;
+
+async function taken(...all: Parameters<typeof StoppedHost.with>): Promise<StoppedHost> {
+  const host = await StoppedHost.with(...all);
+  await serve(host);
+  return host;
+}
+
+/** The member has promised an epoch to a leader. */
+async function promised(host: StoppedHost, acceptedEpoch: number): Promise<StoppedHost> {
+  const engine = await host.openEngine();
+  await engine.writeMeta({ ...engine.meta, acceptedEpoch, acceptedLeader: 2 });
+  await engine.close();
+  await writeRecord(host.files, host.settings.dataDir, { ...(await recordOf(host)), stage: "taken" });
+  return host;
+}
+
+/** T1. */
+async function expectOneOwner(host: StoppedHost): Promise<void> {
+  const stage = (await readRecord(host.settings.dataDir))?.stage;
+  const mayBeMember = (stage === "taking" || stage === "taken") && host.engine?.disk.meta?.belongs === true;
+  if (mayBeMember)
+    expect({ stage, isFenced: await isFenced(host.settings), runs: host.isZooKeeperRunning }).toEqual({
+      stage,
+      isFenced: true,
+      runs: false,
+    });
+}
+
+/** Cuts the power before each write of `act` in turn, on a new host each time. `then` goes on with that host. */
+async function atEachWrite(
+  begin: () => Promise<StoppedHost>,
+  act: (host: StoppedHost) => Promise<unknown>,
+  then: (host: StoppedHost) => Promise<void>,
+): Promise<number> {
+  for (let writes = 0; ; writes++) {
+    const host = await begin();
+    const isDone = await host.withPowerFor(writes, () => act(host));
+    await expectOneOwner(host);
+    await then(host);
+    if (isDone) return writes;
+  }
+}
+
+async function pathsFor({ settings }: StoppedHost): Promise<string[]> {
+  return [...((await readZooKeeper(settings)).tree.root.children?.keys() ?? [])]
+    .filter((name) => name !== "zookeeper")
+    .sort();
+}
+
+describe("a vote that is taken", () => {
+  it("gives the same disk wherever the power is cut", async () => {
+    const diskOf = ({ engine }: StoppedHost) => ({ meta: engine?.disk.meta, last: engine?.log.last });
+    const whole = await taken(LOG, 3);
+    expect(diskOf(whole)).toMatchObject({ meta: { belongs: true, acceptedLeader: 0 }, last: { epoch: 3, counter: 0 } });
+    const writes = await atEachWrite(
+      () => StoppedHost.with(LOG, 3),
+      serve,
+      async (host) => {
+        await serve(host);
+        await expectOneOwner(host);
+        expect(diskOf(host)).toEqual(diskOf(whole));
+        expect(host.epochText("currentEpoch")).toMatch(/^0 .* in epoch 3/);
+      },
+    );
+    expect(writes).toBeGreaterThan(6);
+  });
+
+  it("keeps what the member has promised since, though the stage was not written", async () => {
+    const host = await promised(await taken(LOG, 2), 2 ** 30);
+    await writeRecord(host.files, host.settings.dataDir, { ...(await recordOf(host)), stage: "taking" });
+    await serve(host);
+    expect(host.engine?.meta).toMatchObject({ acceptedEpoch: 2 ** 30, acceptedLeader: 2 });
+  });
+
+  it("goes on in an epoch far above ZooKeeper's, so that old servers turn its clients away", async () => {
+    expect((await taken(LOG, 2)).engine?.meta.acceptedEpoch).toBeGreaterThan(1_000_000);
+  });
+
+  it("founds another ensemble with another state at the mark, other votes or another login", async () => {
+    const others = [
+      await taken([written(at(1, 1), "/other"), ...LOG.slice(1)], 2),
+      await taken(LOG, 2, { members: membersOf([1, 2, 3]).map((member) => ({ ...member, weight: member.sid })) }),
+      await taken(LOG, 2, { login: "a:c" }),
+      await taken(LOG, 2),
+      await taken(LOG.slice(0, 2), 1, { sid: 2 }),
+    ].map(({ engine }) => engine?.meta.clusterId);
+    expect(new Set(others).size).toBe(4);
+    expect(others[3]).toBe(others[4]);
+  });
+
+  it.each([
+    {
+      what: "a change of the members",
+      log: [
+        ...LOG,
+        {
+          ...transactionOf(at(2, 2), { type: "setData", path: "/zookeeper/config", data: null, version: -1 }),
+          type: OpCode.reconfig,
+        },
+      ],
+      says: "members of the ensemble have changed",
+    },
+    { what: "a state that it lacks", log: LOG, snapshot: "snapshot.200000009", says: "has a later state" },
+  ])("goes back at once when the log has $what behind the mark", async ({ log, snapshot, says }) => {
+    const host = await StoppedHost.with(log, 2);
+    if (snapshot !== undefined) writeFileSync(join(snapshotFolder(host.settings), snapshot), "");
+    await expect(serve(host)).rejects.toThrow(says);
+    expect([await isFenced(host.settings), host.epochText("currentEpoch"), host.starts]).toEqual([false, "2", 1]);
+    expect(host.engine?.disk.meta?.belongs).toBe(false);
+  });
+
+  it("is not taken without a mark, with other server lines, or a second time after its data was removed", async () => {
+    const unmarked = await StoppedHost.with([written(at(1, 1))], 1);
+    await expect(serve(unmarked)).rejects.toThrow("rookery import");
+    expect([await readRecord(unmarked.settings.dataDir), await isFenced(unmarked.settings)]).toEqual([
+      undefined,
+      false,
+    ]);
+    const host = await taken(LOG, 2);
+    const alone = Object.assign(await StoppedHost.with(LOG, 2), { settings: { ...host.settings, members: [] } });
+    await expect(serve(alone)).rejects.toThrow("was one of an ensemble");
+    rmSync(join(host.settings.dataDir, "takeover"), { recursive: true });
+    await expect(serve(host)).rejects.toThrow("must not vote again");
+  });
+});
+
+describe("the votes of a majority", () => {
+  async function memberOf(host: StoppedHost, members: readonly EnsembleMember[]): Promise<RunningServer> {
+    const limits = { initLimit: 100, syncLimit: 50, electionTimeoutMs: undefined };
+    const rest = {
+      listenOnAllIps: false,
+      readOnly: false,
+      localSessions: false,
+      localSessionsUpgrading: false,
+      leaderServes: true,
+      vouched: false,
+    };
+    const ensemble = { sid: host.settings.sid, members, ...limits, ...rest };
+    const server = await startServer(await host.openEngine(), { clientPort: 0, tickTimeMs: 2000, ensemble });
+    onTestFinished(() => server.stop());
+    return server;
+  }
+
+  // Server 1 led epoch 1 and has a write that nobody else has. Server 3 led epoch 2, and acknowledged a write with server 2.
+  // In the second case server 2 and 3 had begun epoch 2 without a write, so ZooKeeper would have cut that of server 1, too.
+  it.each([
+    { present: [1, 2], later: 3, second: [written(at(2, 1))], names: ["100000001", "100000003", "200000001"] },
+    { present: [1, 3], later: 2, second: [], names: ["100000001", "100000003"] },
+  ])(
+    "serve what ZooKeeper's own election would have kept: servers $present",
+    async ({ present, later, second, names }) => {
+      const { ports, release } = await reservePorts(3);
+      onTestFinished(release);
+      const members = membersOf(ports);
+      const common = [...MARKED, written(at(1, 3))];
+      const hosts = [
+        await taken([...common, written(at(1, 4))], 1, { members, sid: 1 }),
+        await taken([...common, ...second], 2, { members, sid: 2 }),
+        await taken([...common, ...second], 2, { members, sid: 3 }),
+      ];
+      const servers = await Promise.all(present.map((sid) => memberOf(hosts[sid - 1] as StoppedHost, members)));
+      await Promise.all(servers.map(({ serving }) => serving));
+      servers.push(await memberOf(hosts[later - 1] as StoppedHost, members));
+      for (const server of servers) {
+        await server.serving;
+        await using zk = await connect(`127.0.0.1:${server.address.port}`);
+        await retry(() => zk.sync());
+        const { children } = await retry(() => zk.getChildren("/"));
+        expect(children.filter((name) => name !== "zookeeper").sort()).toEqual(names);
+      }
+    },
+  );
+});
+
+describe("a copy", () => {
+  it("has only what its server has applied, though the log has more", async () => {
+    const host = await StoppedHost.with(LOG, 2);
+    await host.importBase("stored", GOES_ON);
+    await using engine = await host.openEngine();
+    const copy = await LiveCopy.open(engine, host.settings);
+    await copy.readOn(at(1, 3), 5000);
+    expect([zxidOf(engine.log.last), zxidOf(engine.state.applied)]).toEqual([at(1, 3), at(1, 3)]);
+  });
+
+  it("is given up at the first transaction behind which ZooKeeper has another digest", async () => {
+    const last = written(at(1, 3));
+    const host = await StoppedHost.with(
+      [...MARKED, { ...last, body: Buffer.concat([last.body, Buffer.from("000000020000000000000007", "hex")]) }],
+      1,
+    );
+    await host.importBase({ zxid: "0x100000002", timeMs: 0, secret: "5".repeat(32) }, GOES_ON);
+    await using engine = await host.openEngine();
+    const copy = await LiveCopy.open(engine, host.settings);
+    await expect(copy.readOn(at(1, 3), 0)).rejects.toMatchObject({
+      code: "DIFFERS",
+      message: expect.stringContaining("0x100000003"),
+    });
+  });
+});
+
+describe("a vote that is released", () => {
+  it("is ZooKeeper's as it was, wherever the power is cut, and the copy has lost the end that may be cut", async () => {
+    await atEachWrite(
+      () => taken(LOG, 3),
+      (host) => giveBackHere(host, "release"),
+      async (host) => {
+        if ((await recordOf(host)).stage === "taking") await giveBackHere(host, "release");
+        await serve(host, STOPPED);
+        expect([(await recordOf(host)).stage, await isFenced(host.settings), host.starts]).toEqual([
+          "following",
+          false,
+          1,
+        ]);
+        expect(host.epochText("currentEpoch")).toBe("3");
+        expect([host.engine?.meta.belongs, host.engine && zxidOf(host.engine.log.last)]).toEqual([false, at(1, 2)]);
+      },
+    );
+  });
+
+  it("is refused once the member has promised an epoch", async () => {
+    const host = await promised(await taken(LOG, 2), 2 ** 30);
+    await expect(giveBackHere(host, "release")).rejects.toThrow("rookery takeover return");
+    expect(await isFenced(host.settings)).toBe(true);
+  });
+});
+
+describe("a vote that is returned", () => {
+  const member = async (log = LOG) => promised(await taken(log, 3), 2 ** 30);
+
+  it("brings ZooKeeper the whole log and both epochs, wherever the power is cut", async () => {
+    await atEachWrite(
+      member,
+      (host) => giveBackHere(host, "return"),
+      async (host) => {
+        if ((await recordOf(host)).stage === "taken") await giveBackHere(host, "return");
+        else if ((await recordOf(host)).stage === "returning") await serve(host);
+        expect([host.epochText("currentEpoch"), host.epochText("acceptedEpoch")]).toEqual(["3", `${2 ** 30}`]);
+        expect(await pathsFor(host)).toEqual(["100000001", "100000003", "200000001"]);
+        expect([await isFenced(host.settings), host.starts]).toEqual([false, 1]);
+        expect(readdirSync(`${logFolder(host.settings)}.before-rookery`)).toEqual(["log.100000001"]);
+        await expect(serve(host)).rejects.toThrow("rookery takeover finish");
+      },
+    );
+  });
+
+  it("leaves ZooKeeper's files alone once ZooKeeper may have gone on", async () => {
+    const host = await member();
+    await giveBackHere(host, "return");
+    writeFileSync(join(snapshotFolder(host.settings), "acceptedEpoch"), "2000000000");
+    await writeRecord(host.files, host.settings.dataDir, { ...(await recordOf(host)), stage: "returning" });
+    await serve(host);
+    expect(host.epochText("acceptedEpoch")).toBe("2000000000");
+  });
+
+  it("is refused with a time to live that ZooKeeper would not know, and stays the member's", async () => {
+    const host = await member([...LOG, written(at(2, 2), "/ttl", "", KIND.ttl)]);
+    await expect(giveBackHere(host, "return")).rejects.toThrow("/ttl has a time to live");
+    expect((await recordOf(host)).stage).toBe("taken");
+    await expectOneOwner(host);
+  });
+
+  it.skipIf(process.platform === "win32").each(["given back", "abandoned"])(
+    "holds ZooKeeper before its log until it is %s",
+    async (end) => {
+      const host = await member();
+      const record = await recordOf(host);
+      await using engine = await host.openEngine();
+      const prepared = await prepare(host, engine, record, GOES_ON);
+      const gate = join(logFolder(host.settings), "log.100000002");
+      let read: Promise<unknown> = Promise.resolve();
+      host.old.start = async () => {
+        host.isZooKeeperRunning = true;
+        read = open(gate).then(async (file) => {
+          const { length } = await file.readFile().finally(() => file.close());
+          return {
+            length,
+            runs: host.isZooKeeperRunning,
+            ...(length > 0 && { epoch: host.epochText("currentEpoch"), paths: await pathsFor(host) }),
+          };
+        });
+      };
+      await loadEarly(host, prepared, record, GOES_ON);
+      expect(await isFenced(host.settings)).toBe(true);
+      if (end === "abandoned") await abandon(host, prepared);
+      else await giveBack(host, engine, record, prepared);
+      const whole = { length: 16, runs: true, epoch: "3", paths: ["100000001", "100000003", "200000001"] };
+      expect(await read).toEqual(end === "abandoned" ? { length: 0, runs: false } : whole);
+      expect(existsSync(gate)).toBe(false);
+    },
+  );
+});
+
+describe("the end of a takeover", () => {
+  it("removes ZooKeeper's old files and keeps it from starting, and the vote can still go back", async () => {
+    const host = await promised(await taken(LOG, 3), 2 ** 30);
+    expect(await finishHere(host)).toBe("Rookery");
+    expect(readdirSync(snapshotFolder(host.settings)).sort()).toEqual(["acceptedEpoch", "currentEpoch"]);
+    expect(await isFenced(host.settings)).toBe(true);
+    await giveBackHere(host, "return");
+    expect(await finishHere(host)).toBe("ZooKeeper");
+    expect([await pathsFor(host), host.engine]).toEqual([["100000001", "100000003", "200000001"], undefined]);
+  });
+});

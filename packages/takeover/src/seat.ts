@@ -1,0 +1,123 @@
+/** What one server holds through all stages of its takeover: its record, its engine, and its session. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { isCoordinationError } from "@rookery/client";
+import type { StorageEngine } from "@rookery/storage";
+import { Board, MARK, type View } from "./board.ts";
+import { MAKE_LOGIN } from "./checks.ts";
+import type { Host } from "./host.ts";
+import type { Answer, Status } from "./order.ts";
+import { type TakeoverRecord, writeRecord } from "./record.ts";
+import { othersAddresses, ownAddress, ownId } from "./settings.ts";
+import { messageOf } from "./takeover-error.ts";
+
+const CONNECT_MS = 2000;
+
+export class Seat {
+  readonly host: Host;
+  /** The program is asked to stop. */
+  readonly signal: AbortSignal;
+  record: TakeoverRecord;
+  engine: StorageEngine | undefined;
+  board: Board | undefined;
+  /** What is in the way, as the other hosts are told. */
+  problem: string | undefined;
+  /** Why the vote that was taken last went back by itself. */
+  failure: string | undefined;
+  answer: Answer | undefined;
+
+  constructor(host: Host, signal: AbortSignal, record: TakeoverRecord) {
+    this.host = host;
+    this.signal = signal;
+    this.record = record;
+  }
+
+  get id(): number {
+    return ownId(this.host.settings);
+  }
+
+  /** Where the other servers take clients. */
+  get others(): readonly string[] {
+    const { settings } = this.host;
+    const said = this.record.addresses ?? [];
+    const all = said.length >= settings.members.length - 1 ? said : [...said, ...othersAddresses(settings)];
+    return [...new Set(all)].filter((address) => address !== ownAddress(settings));
+  }
+
+  async write(change: Partial<TakeoverRecord>): Promise<void> {
+    const record = { ...this.record, ...change };
+    await writeRecord(this.host.files, this.host.settings.dataDir, record);
+    this.record = record;
+  }
+
+  async open(): Promise<StorageEngine> {
+    this.engine ??= await this.host.openEngine();
+    return this.engine;
+  }
+
+  async closeEngine(): Promise<void> {
+    const { engine } = this;
+    this.engine = undefined;
+    await engine?.close();
+  }
+
+  /** Rejects if none of the servers gives a session soon. */
+  async connect(addresses: readonly string[]): Promise<Board> {
+    if (this.board?.client.state === "auth-failed") await this.disconnect();
+    if (this.board !== undefined) return this.board;
+    const patience = new AbortController();
+    const giveUp = () => patience.abort();
+    const timer = setTimeout(giveUp, CONNECT_MS * addresses.length);
+    this.signal.addEventListener("abort", giveUp);
+    try {
+      this.board = new Board(await this.host.connect(addresses, patience.signal), this.host.settings.login);
+      return this.board;
+    } finally {
+      clearTimeout(timer);
+      this.signal.removeEventListener("abort", giveUp);
+    }
+  }
+
+  async disconnect(): Promise<void> {
+    const { board } = this;
+    this.board = undefined;
+    await board?.close();
+  }
+
+  /** Tells the other hosts how this server does, and notes where they are. */
+  async say(stage: Status["stage"], order: string | undefined, view: View, timeoutMs?: number): Promise<void> {
+    const { id, problem, answer } = this;
+    const address = ownAddress(this.host.settings);
+    await this.board?.say({ id, address, stage, order, problem, answer }, view, timeoutMs);
+    const known = this.record.addresses ?? [];
+    const said = [...view.statuses.values()].filter((status) => status.id !== id).map((status) => status.address);
+    if (said.every((one) => known.includes(one))) return;
+    await this.write({ addresses: [...new Set([...said, ...known])].slice(0, this.host.settings.members.length - 1) });
+  }
+
+  /** Logs each problem once. */
+  trouble(error: unknown): void {
+    const problem = isCoordinationError(error, "NO_AUTH")
+      ? `${MARK} belongs to another login. ${MAKE_LOGIN}.`
+      : messageOf(error);
+    if (problem !== this.problem) this.host.logger.warn({ problem }, "the takeover is held up");
+    this.problem = problem;
+  }
+
+  /** Resolves early when the program is asked to stop. */
+  pause(ms: number): Promise<void> {
+    return sleep(ms, undefined, { signal: this.signal }).catch(() => {});
+  }
+}
+
+/** Whether a call failed because no server answered. */
+export function isUnanswered(error: unknown): boolean {
+  return isCoordinationError(
+    error,
+    "CONNECTION_LOSS",
+    "TIMEOUT",
+    "SESSION_EXPIRED",
+    "SESSION_MOVED",
+    "ABORTED",
+    "CLOSED",
+  );
+}

@@ -1,0 +1,106 @@
+/** What a takeover must know of one server's settings. */
+import { quorumSystemOf } from "@rookery/consensus";
+import type { EnsembleMember } from "@rookery/server";
+
+export interface Place {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface Settings {
+  /** Both folders are whole paths. */
+  readonly dataDir: string;
+  readonly dataLogDir: string | undefined;
+  /** 1 for a server that runs alone. */
+  readonly sid: number;
+  /** Empty for a server that runs alone. */
+  readonly members: readonly EnsembleMember[];
+  /** Where the server of this host listens for clients. */
+  readonly clientPlace: Place;
+  readonly dynamicConfigFile: string | undefined;
+  /** `user:password`. It guards the orders, and is the same on all hosts. */
+  readonly login: string | undefined;
+  /** Commands for a shell. Without them, the process is killed, and later started as it was found. */
+  readonly stopCommand: string | undefined;
+  readonly startCommand: string | undefined;
+  readonly comparesDigests: boolean;
+  /** False with `forceSync=no`. */
+  readonly flushes: boolean;
+  /** Whether the settings give ZooKeeper `extendedTypesEnabled=true`. */
+  readonly hasTtl: boolean;
+  /** Whether servers talk to each other over TLS. */
+  readonly isQuorumSecure: boolean;
+  /** The schemes of ACLs that this server knows. `*` stands for those of providers. */
+  readonly schemes: readonly string[];
+  /** `jute.maxbuffer`. */
+  readonly frameBytesMax: number;
+}
+
+/** A server as far as votes go. */
+export type Voter = Pick<EnsembleMember, "sid" | "id" | "role" | "weight" | "group">;
+
+export function isAlone({ members }: Settings): boolean {
+  return members.length === 0;
+}
+
+export function serversOf(settings: Settings): readonly Voter[] {
+  return isAlone(settings) ? [{ sid: settings.sid, role: "participant", weight: 1, group: 0 }] : settings.members;
+}
+
+export function ownLine({ members, sid }: Settings): EnsembleMember | undefined {
+  return members.find((member) => member.sid === sid);
+}
+
+/** N of `server.N`. Operators and orders name a server by it. */
+export function idOf({ sid, id = sid }: Pick<Voter, "sid" | "id">): number {
+  return id;
+}
+
+export function ownId(settings: Settings): number {
+  return idOf(ownLine(settings) ?? settings);
+}
+
+/** Whether these servers have the votes of a quorum, by the ensemble's own rule. */
+export function isQuorum(servers: readonly Voter[], ids: readonly number[]): boolean {
+  const sids = servers.filter((server) => ids.includes(idOf(server))).map(({ sid }) => sid);
+  return quorumSystemOf(servers).isQuorum((sid) => sids.includes(sid));
+}
+
+export function hasVote({ role, weight }: Voter): boolean {
+  return role === "participant" && weight > 0;
+}
+
+/** The same text for the same servers with the same votes. */
+export function votesText(servers: readonly Voter[]): string {
+  const lines = servers.map((server) => {
+    const { role, weight, group } = server;
+    return role === "observer" ? `${idOf(server)} observes` : `${idOf(server)} has ${weight} in group ${group}`;
+  });
+  return lines.sort().join(", ");
+}
+
+export function placeText({ host, port }: Place): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+export function isEveryAddress(host: string): boolean {
+  return host === "*" || host === "0.0.0.0" || host === "::";
+}
+
+/** Where programs of this host reach its server. */
+export function localAddress({ clientPlace: { host, port } }: Settings): string {
+  return placeText({ host: isEveryAddress(host) ? "127.0.0.1" : host, port });
+}
+
+/** Where other hosts reach this host's server. */
+export function ownAddress(settings: Settings): string {
+  const { host, port } = settings.clientPlace;
+  const line = ownLine(settings);
+  return line === undefined || !isEveryAddress(host) ? localAddress(settings) : placeText({ host: line.host, port });
+}
+
+/** Where the other servers take clients, as far as the settings tell. Most ensembles have one port on all hosts. */
+export function othersAddresses(settings: Settings): readonly string[] {
+  const others = settings.members.filter(({ sid }) => sid !== settings.sid);
+  return others.map(({ host, clientPort = settings.clientPlace.port }) => placeText({ host, port: clientPort }));
+}

@@ -1,0 +1,310 @@
+/** The stage `following`: keeps a copy of the ZooKeeper server of this host, answers questions, and waits for its turn. */
+import { isCoordinationError } from "@rookery/client";
+import { identityOf } from "./base.ts";
+import { type Board, MARK, type View, viewOfTree } from "./board.ts";
+import { findingsOf, needsLogin } from "./checks.ts";
+import type { Progress } from "./host.ts";
+import { LiveCopy } from "./live-copy.ts";
+import { type Finding, type Go, isDue, serversIn, sessionsOf } from "./order.ts";
+import type { Mark } from "./record.ts";
+import { isUnanswered, type Seat } from "./seat.ts";
+import { localAddress, serversOf } from "./settings.ts";
+import { srvrOf, whoServes } from "./srvr.ts";
+import { codeOf, hex, messageOf, refusal } from "./takeover-error.ts";
+
+/** How often the log is read, in milliseconds: usually, and while votes are taken. */
+const LOOK_MS = 100;
+const LOOK_MS_ORDERED = 10;
+const RETRY_MS = 1000;
+const IMPORT_AGAIN_MS = 10_000;
+/** While votes are taken, a server that does not serve for so long has lost its quorum. */
+const FENCED_MS = 1500;
+/** An order that is not carried out in this time is taken back. Otherwise it would strike when a missing server comes back. */
+const ORDER_MS = 600_000;
+/** A damaged record is one that is being written, unless it stays so for this long. */
+const DAMAGED_MS = 10_000;
+/** Each new mark makes all servers read everything again. So a server that fails with it waits this long, and then twice as long each time. */
+const RENEW_MS = 2000;
+const RENEW_MS_MAX = 3_600_000;
+/** A copy that has held for so long shows that the trouble before it is over. */
+const HELD_MS = 60_000;
+
+/** How following has ended. */
+export type Followed =
+  | { readonly next: "stop" }
+  /** It is this server's turn. */
+  | { readonly next: "take"; readonly order: Go; readonly copy: LiveCopy; readonly view: View }
+  /** The others are Rookery's, and no order has named this server. */
+  | { readonly next: "join" };
+
+export class Shadow {
+  readonly #seat: Seat;
+  #copy: LiveCopy | undefined;
+  #endOffer: (() => Promise<void>) | undefined;
+  /** The highest zxid that the server beside this one is known to have applied. */
+  #applied = 0n;
+  /** When the copy last had all of that, when the server last answered, and when the copy was opened. */
+  #levelMs = 0;
+  #heardMs = performance.now();
+  #openedMs = 0;
+  #damagedMs: number | undefined;
+  #orderSeen: { readonly id: string; readonly ms: number } | undefined;
+  /** A mark from which this server cannot follow. */
+  #useless: string | undefined;
+  #renewals = 0;
+  #renewMs = 0;
+  #importMs = 0;
+  #differences = 0;
+  #isImporting = false;
+  #isOpen = false;
+  #hasSaid = false;
+
+  constructor(seat: Seat) {
+    this.#seat = seat;
+  }
+
+  async follow(): Promise<Followed> {
+    const seat = this.#seat;
+    const endShow = await seat.host.show(() => this.#progress());
+    try {
+      while (!seat.signal.aborted) {
+        const outcome = await this.#look().catch((error) => this.#failed(error));
+        if (typeof outcome !== "number") return outcome;
+        if (outcome > 0) await seat.pause(outcome);
+      }
+      return { next: "stop" };
+    } finally {
+      await this.#endOffer?.();
+      await endShow();
+    }
+  }
+
+  /** Resolves to the pause before the next look, or to the end of following. */
+  async #look(): Promise<Followed | number> {
+    const seat = this.#seat;
+    const { settings } = seat.host;
+    if (this.#copy === undefined && seat.record.base !== undefined) await this.#openCopy();
+    // The session is at this host's server alone. So the zxid of a reply is one that this server has applied, and its log has nothing else below.
+    const board = await seat.connect([localAddress(settings)]);
+    const stat = await board.client.exists(MARK, { timeoutMs: FENCED_MS });
+    this.#heardMs = performance.now();
+    this.#applied = board.client.lastZxid;
+    if (stat === undefined || !this.#isOpen) {
+      await board.open();
+      this.#isOpen = true;
+      return 0;
+    }
+    const copy = this.#copy;
+    if (copy === undefined || hex(stat.mzxid) !== seat.record.base?.mark.zxid) return this.#begin(board);
+    const askedMs = this.#heardMs;
+    if (await copy.readOn(this.#applied, askedMs)) return 0;
+    this.#damagedMs = undefined;
+    // A leader shows the first zxid of its epoch, which no transaction has.
+    const isLevel = copy.zxid >= this.#applied || (this.#applied & 0xffff_ffffn) === 0n;
+    if (isLevel) this.#levelMs = askedMs;
+    // Under load a follower's log is always a little behind what it has applied.
+    else if (copy.zxid >> 32n === this.#applied >> 32n && this.#applied - copy.zxid < 1000n) this.#levelMs = askedMs;
+    else return LOOK_MS;
+    return this.#act(board, copy);
+  }
+
+  async #act(board: Board, copy: LiveCopy): Promise<Followed | number> {
+    const seat = this.#seat;
+    const { host } = seat;
+    const view = viewOfTree(copy.tree, host.settings.login);
+    if (!this.#hasSaid) host.say(this.#progress().text);
+    this.#hasSaid = true;
+    if (performance.now() - this.#openedMs > HELD_MS) [this.#renewals, this.#differences] = [0, 0];
+    seat.problem = undefined;
+    const order = this.#orderFor(view);
+    if (view.order?.kind === "go" && view.order.id === seat.record.doneWith && seat.failure !== undefined)
+      await this.#cancel(board, view, seat.failure);
+    if (order === undefined && view.question !== undefined && seat.answer?.question !== view.question)
+      await this.#answer(board, copy, view.question);
+    await seat.say("following", seat.record.doneWith, view);
+    if (order === undefined) return LOOK_MS;
+    if (isDue(order, seat.id, serversOf(host.settings), view.statuses)) return { next: "take", order, copy, view };
+    if (this.#orderSeen?.id !== order.id) this.#orderSeen = { id: order.id, ms: performance.now() };
+    if (performance.now() - this.#orderSeen.ms > ORDER_MS)
+      await this.#cancel(board, view, "it has waited for ten minutes");
+    return LOOK_MS_ORDERED;
+  }
+
+  #orderFor({ order }: View): Go | undefined {
+    const { id, record, host, engine } = this.#seat;
+    if (order?.kind !== "go" || order.id === record.doneWith || !serversIn(order).includes(id)) return undefined;
+    return needsLogin(host.settings, engine?.state) ? undefined : order;
+  }
+
+  async #cancel(board: Board, view: View, why: string): Promise<void> {
+    if (view.order?.kind === "go")
+      await board.give({ kind: "release", id: view.order.id, why: `server ${this.#seat.id}: ${why}` }, view);
+  }
+
+  async #answer(board: Board, copy: LiveCopy, question: string): Promise<void> {
+    const seat = this.#seat;
+    const { host, record } = seat;
+    const { atQuestion, tree } = copy;
+    if (atQuestion === undefined || hex(atQuestion.zxid) !== question || record.base === undefined) return;
+    const srvr = await srvrOf(host, localAddress(host.settings));
+    if (srvr === undefined) return;
+    const engine = await seat.open();
+    await copy.commit();
+    const findings = await host
+      .reread()
+      .then(() => findingsOf(host, srvr, board.client, engine.state))
+      .catch((error): readonly Finding[] => [{ level: "stop", text: messageOf(error) }]);
+    seat.answer = {
+      question,
+      mode: srvr.mode,
+      zxid: hex(copy.zxid),
+      clusterId: identityOf(host.settings, record.base).clusterId,
+      fingerprint: atQuestion.fingerprint,
+      text: this.#progress().text,
+      findings,
+      canStart: host.old.canStart((await host.old.find())?.launch),
+      znodes: tree.nodeCount,
+      stateBytes: engine.sizes().stateBytes,
+      connections: srvr.connections,
+      sessions: sessionsOf(tree.sessions.values()),
+    };
+  }
+
+  /** Makes a copy from the mark, or sets a new mark. */
+  async #begin(board: Board): Promise<number> {
+    const seat = this.#seat;
+    await this.#drop();
+    const view = await board.read();
+    const { mark, order } = view;
+    // An ensemble that was given back has a new history.
+    if (mark === undefined || mark.zxid === this.#useless || order?.kind === "return" || order?.kind === "finish") {
+      await seat.say("importing", undefined, view);
+      if (performance.now() < this.#renewMs) return RETRY_MS;
+      // The votes that are Rookery's must go back first. Nobody could join them any more.
+      if (order?.kind === "go") await this.#cancel(board, view, seat.problem ?? "it has no copy");
+      else if (await board.renew(view)) {
+        this.#renewMs = performance.now() + Math.min(RENEW_MS * 2 ** this.#renewals++, RENEW_MS_MAX);
+      }
+      return LOOK_MS;
+    }
+    if (performance.now() < this.#importMs) return RETRY_MS;
+    seat.problem = undefined;
+    await seat.say("importing", undefined, view);
+    await this.#import(mark);
+    return 0;
+  }
+
+  async #import(mark: Mark): Promise<void> {
+    const seat = this.#seat;
+    const { host } = seat;
+    this.#isImporting = true;
+    try {
+      host.logger.info({ mark: mark.zxid }, "reads ZooKeeper's data up to the mark");
+      await host.reread();
+      await host.removeData();
+      await seat.write({ base: await host.importBase(mark, seat.signal) });
+    } catch (error) {
+      if (codeOf(error) === "STALE" || codeOf(error) === "DIFFERS") this.#useless = mark.zxid;
+      // Another mark would not help against a full disk, and reading everything at once again would only load the host.
+      else this.#importMs = performance.now() + IMPORT_AGAIN_MS;
+      throw error;
+    } finally {
+      this.#isImporting = false;
+    }
+  }
+
+  async #openCopy(): Promise<void> {
+    const seat = this.#seat;
+    const engine = await seat.open();
+    const copy = await LiveCopy.open(engine, seat.host.settings);
+    this.#copy = copy;
+    this.#openedMs = performance.now();
+    this.#levelMs = this.#openedMs;
+    this.#hasSaid = false;
+    this.#endOffer = await seat.host.offer(engine, async () => {
+      await copy.commit();
+      return performance.now() - this.#levelMs < RETRY_MS;
+    });
+  }
+
+  async #drop(): Promise<void> {
+    const seat = this.#seat;
+    this.#copy = undefined;
+    await this.#endOffer?.();
+    this.#endOffer = undefined;
+    seat.answer = undefined;
+    await seat.closeEngine().catch(() => {});
+    if (seat.record.base !== undefined) await seat.write({ base: undefined });
+  }
+
+  async #failed(error: unknown): Promise<Followed | number> {
+    const seat = this.#seat;
+    if (seat.signal.aborted) return 0;
+    if (isUnanswered(error)) return this.#unanswered();
+    const code = codeOf(error);
+    if (code === "DAMAGED") {
+      this.#damagedMs ??= performance.now();
+      if (performance.now() - this.#damagedMs < DAMAGED_MS) return LOOK_MS;
+    }
+    if (code === "DIFFERS" && ++this.#differences >= 2) {
+      throw refusal(
+        `${messageOf(error)} That is the second time. ZooKeeper goes on as it is, and Rookery's copy stays in ${seat.host.settings.dataDir} for a report. ` +
+          "If ZooKeeper's own digest is wrong (digest_mismatches_count in its mntr), takeover.compareDigests=false goes on without.",
+      );
+    }
+    seat.trouble(error);
+    if (["STALE", "DIFFERS", "DAMAGED"].includes(code ?? ""))
+      this.#useless = seat.record.base?.mark.zxid ?? this.#useless;
+    // An engine that has failed must be opened anew, and a copy is quickly made again.
+    if (["STALE", "DIFFERS", "DAMAGED", "FAILED", "CORRUPT", "FULL"].includes(code ?? "")) await this.#drop();
+    const board = isCoordinationError(error) ? undefined : seat.board;
+    await board
+      ?.read()
+      .then((view) => seat.say(this.#copy === undefined ? "importing" : "following", undefined, view))
+      .catch(() => {});
+    return code === "STALE" ? LOOK_MS : RETRY_MS;
+  }
+
+  /** The server beside this one does not serve. It may restart, or its ensemble may be Rookery's. */
+  async #unanswered(): Promise<Followed | number> {
+    const seat = this.#seat;
+    const copy = this.#copy;
+    if (performance.now() - this.#heardMs < FENCED_MS) return LOOK_MS;
+    if (copy !== undefined) {
+      const view = viewOfTree(copy.tree, seat.host.settings.login);
+      const order = this.#orderFor(view);
+      if (order?.isDry === false) return { next: "take", order, copy, view };
+    }
+    if ((await whoServes(seat.host, seat.others)) === "Rookery") return { next: "join" };
+    seat.trouble(`ZooKeeper does not serve at ${localAddress(seat.host.settings)}. Rookery waits for it.`);
+    return RETRY_MS;
+  }
+
+  #progress(): Progress {
+    const { id, problem } = this.#seat;
+    const copy = this.#copy;
+    if (copy === undefined) {
+      const text = this.#isImporting
+        ? `Rookery reads the data of ZooKeeper's server ${id}.`
+        : `Rookery has no copy of ZooKeeper's server ${id} yet.`;
+      return { text: problem === undefined ? text : `${text} ${problem}`, figures: { takeover_following: 0 } };
+    }
+    const behindMs = Math.round(performance.now() - this.#levelMs);
+    const isSameEpoch = copy.zxid >> 32n === this.#applied >> 32n;
+    const behind = Math.max(0, Number(isSameEpoch ? this.#applied - copy.zxid : this.#applied & 0xffff_ffffn));
+    const compared =
+      copy.compared === 0 ? "" : `; ${copy.compared.toLocaleString("en")} transactions compared, all alike`;
+    const text = `Rookery follows ZooKeeper's server ${id} at zxid ${hex(copy.zxid)}, ${(behindMs / 1000).toFixed(1)} s behind${compared}.`;
+    return {
+      text: problem === undefined ? text : `${text} ${problem}`,
+      figures: {
+        takeover_following: 1,
+        takeover_behind_ms: behindMs,
+        takeover_behind_transactions: behind,
+        takeover_digests_compared: copy.compared,
+        znode_count: copy.tree.nodeCount,
+        global_sessions: copy.tree.sessions.size,
+      },
+    };
+  }
+}

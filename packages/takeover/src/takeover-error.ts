@@ -1,0 +1,34 @@
+export type TakeoverErrorCode =
+  /** The step cannot be taken as things are. Nothing was lost. */
+  | "REFUSED"
+  /** The server's files do not lead from the mark to the present. A new mark is needed. */
+  | "STALE"
+  /** The copy is not what ZooKeeper has. */
+  | "DIFFERS";
+
+/** Why a step of a takeover was not taken. Programs switch on `code`. `message` says what to do. */
+export class TakeoverError extends Error {
+  override readonly name = "TakeoverError";
+  readonly code: TakeoverErrorCode;
+
+  constructor(code: TakeoverErrorCode, message: string, options?: { readonly cause?: unknown }) {
+    super(message, options);
+    this.code = code;
+  }
+}
+
+export function refusal(message: string): TakeoverError {
+  return new TakeoverError("REFUSED", message);
+}
+
+export function codeOf(error: unknown): string | undefined {
+  return (error as { readonly code?: string } | undefined)?.code;
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+export function hex(zxid: bigint): string {
+  return `0x${BigInt.asUintN(64, zxid).toString(16)}`;
+}

@@ -1,0 +1,240 @@
+/**
+ * Gives a vote back to ZooKeeper together with all that the member has: a snapshot that is written while it serves, and the log behind it.
+ * ZooKeeper's own election then compares the logs.
+ */
+import { existsSync } from "node:fs";
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { BLOCKING_LOG, toZooKeeper, writeLog, writeSnapshot, type ZkTransaction, zxidOf } from "@rookery/backup";
+import { isChange, membersOf, newestOf, rowsOf } from "@rookery/server/internal";
+import { type LogPosition, type Pin, type StorageEngine, TRANSACTION } from "@rookery/storage";
+import { decodeTransaction, KIND, type StoredZnode, Tree } from "@rookery/tree";
+import { block, fenceEpoch, isFenced, lift, logFolder, snapshotFolder, unblock } from "./fence.ts";
+import { DRAFT_PREFIX } from "./files.ts";
+import { Gate } from "./gate.ts";
+import type { Disks } from "./host.ts";
+import { type TakeoverRecord, writeRecord } from "./record.ts";
+import { isAlone, type Settings, votesText } from "./settings.ts";
+import { hex, refusal } from "./takeover-error.ts";
+import { startOld } from "./vote.ts";
+
+/** Behind the name of `version-2`, for the folder that keeps ZooKeeper's files from before the takeover. */
+const ASIDE = ".before-rookery";
+/** A file in that folder. All of the old files are there, so those in `version-2` were written for a way back. */
+const WHOLE = "whole";
+const READ = { entriesMax: 4096, bytesMax: 4 << 20 };
+/** ZooKeeper takes a transaction that is so much longer than `jute.maxbuffer`, from 3.5 on. */
+const EXTRA_BYTES = 1024 - 64;
+
+/** A snapshot in ZooKeeper's folder. */
+export interface Prepared {
+  readonly position: LogPosition;
+  /** Keeps the log behind the snapshot. */
+  readonly pin: Pin;
+  /** Where ZooKeeper waits, if it was started early. */
+  gate?: Gate | undefined;
+}
+
+/** Writes the engine's state as a snapshot. The member may serve meanwhile, and ZooKeeper still cannot start. */
+export async function prepare(
+  disks: Disks,
+  engine: StorageEngine,
+  record: TakeoverRecord,
+  signal: AbortSignal,
+): Promise<Prepared> {
+  const { files, settings } = disks;
+  await refuseOthersVote(settings, engine);
+  await block(disks);
+  await fenceEpoch(disks);
+  await emptyFolders(disks);
+  const hasTtl = takesTtl(settings, record);
+  const onZnode = ({ path, kind, data }: StoredZnode) => {
+    signal.throwIfAborted();
+    if (kind === KIND.ttl && !hasTtl) throw noTtl(path);
+    if ((data?.length ?? 0) > settings.frameBytesMax)
+      throw refusal(`${path} has more data than ZooKeeper reads. Raise jute.maxbuffer for both, or remove the znode.`);
+  };
+  const snapshot = engine.state.snapshot();
+  const position = snapshot.applied;
+  const pin = engine.log.pin(position.index);
+  try {
+    // ZooKeeper checks its whole tree against the digest. A server that writes no digests cannot read one.
+    const pieces = writeSnapshot(snapshot, { digest: record.base?.hasDigests === true, onZnode });
+    await files.write(join(snapshotFolder(settings), `snapshot.${zxidOf(position).toString(16)}`), pieces);
+    return { position, pin };
+  } catch (error) {
+    pin.release();
+    throw error;
+  } finally {
+    snapshot.close();
+  }
+}
+
+/**
+ * Lets ZooKeeper load the snapshot while the member still votes. Resolves when it waits for the log. The member must have closed its ports
+ * for clients. The words in `currentEpoch` keep ZooKeeper from voting, whatever happens to the gate.
+ */
+export async function loadEarly(
+  disks: Disks,
+  prepared: Prepared,
+  { launch }: TakeoverRecord,
+  signal: AbortSignal,
+): Promise<void> {
+  const { files, settings, old } = disks;
+  const zxid = zxidOf(prepared.position);
+  // ZooKeeper lists its logs before it opens the first, so the name of the second must be there.
+  await files.write(logBehind(settings, prepared.position), writeLog([]));
+  const gate = await Gate.make(join(logFolder(settings), `log.${zxid.toString(16)}`));
+  prepared.gate = gate;
+  await unblock(disks);
+  const failed = new AbortController();
+  if (old.canStart(launch)) await old.start(launch, (why) => failed.abort(refusal(`ZooKeeper did not start: ${why}.`)));
+  await gate.arrival([signal, failed.signal]);
+}
+
+/** Takes back what was prepared, also after a crash. The member's ports must be closed if ZooKeeper was started. */
+export async function abandon(disks: Disks, prepared?: Prepared): Promise<void> {
+  const { settings, old } = disks;
+  prepared?.pin.release();
+  if (!existsSync(join(snapshotFolder(settings) + ASIDE, WHOLE))) return;
+  const mayRun = !existsSync(join(logFolder(settings), BLOCKING_LOG));
+  // The process goes first: the fence stays open until then, so a crash here is met again.
+  if (mayRun) await old.stop();
+  await prepared?.gate?.close();
+  await block(disks);
+  await emptyFolders(disks);
+}
+
+/**
+ * Ends the way back. The member must have stopped. If this rejects before the stage is `returning`, the member may start again.
+ * @param prepared - Undefined if there is no snapshot yet.
+ */
+export async function giveBack(
+  disks: Disks,
+  engine: StorageEngine,
+  record: TakeoverRecord,
+  prepared: Prepared | undefined,
+): Promise<TakeoverRecord> {
+  const { files, settings } = disks;
+  // Once the fence is gone, ZooKeeper may have gone on. Its files must stay as they are.
+  if (record.stage !== "returning" || (await isFenced(settings))) {
+    const { position, pin } = await withLog(disks, engine, record, prepared);
+    pin.release();
+    await writeRecord(files, settings.dataDir, { ...record, stage: "returning" });
+    const { epoch } = engine.log.last;
+    const accepted = Math.max(engine.meta.acceptedEpoch, epoch);
+    if (!isAlone(settings)) await files.write(join(snapshotFolder(settings), "acceptedEpoch"), `${accepted}`);
+    await lift(disks, epoch);
+    if (position === prepared?.position) await prepared.gate?.open();
+  }
+  // A crash may have left a gate behind. ZooKeeper would wait there for ever.
+  if (await Gate.removeIn(disks, logFolder(settings))) await disks.old.stop();
+  await startOld(disks, record);
+  const returned = { ...record, stage: "returned" } as const;
+  await writeRecord(files, settings.dataDir, returned);
+  return returned;
+}
+
+/** Removes the files that ZooKeeper had before the takeover. @param isTaken - Whether the vote is Rookery's. The fence stays then. */
+export async function removeOld(disks: Disks, isTaken: boolean): Promise<void> {
+  if (isTaken) await emptyFolders(disks);
+  for (const folder of foldersOf(disks.settings)) await disks.files.remove(folder + ASIDE);
+}
+
+/** Writes the log behind the snapshot. What ZooKeeper cannot read as a transaction, it may read as a part of a later snapshot. */
+async function withLog(
+  disks: Disks,
+  engine: StorageEngine,
+  record: TakeoverRecord,
+  prepared: Prepared | undefined,
+): Promise<Prepared> {
+  const { files, settings } = disks;
+  const write = async (from: Prepared): Promise<Prepared> => {
+    await refuseOthersVote(settings, engine);
+    await files.write(logBehind(settings, from.position), writeLog(behind(engine, from.position, settings, record)));
+    return from;
+  };
+  try {
+    if (prepared !== undefined) return await write(prepared);
+  } catch (error) {
+    if (engine.state.applied.index === prepared?.position.index) throw error;
+  }
+  await abandon(disks, prepared);
+  return write(await prepare(disks, engine, record, new AbortController().signal));
+}
+
+async function* behind(
+  { log }: StorageEngine,
+  position: LogPosition,
+  settings: Settings,
+  record: TakeoverRecord,
+): AsyncGenerator<ZkTransaction, void> {
+  const hasTtl = takesTtl(settings, record);
+  for (let next = position.index + 1; next <= log.last.index; ) {
+    const entries = await log.read(next, READ);
+    next += entries.length;
+    for (const entry of entries) {
+      const transaction = toZooKeeper(entry);
+      if (transaction === undefined) continue;
+      if (transaction.body.length > settings.frameBytesMax + EXTRA_BYTES)
+        throw refusal(`The transaction ${hex(transaction.zxid)} is longer than ZooKeeper reads (jute.maxbuffer).`);
+      const ttl = hasTtl || entry.kind !== TRANSACTION ? undefined : ttlIn(entry.payload);
+      if (ttl !== undefined) throw noTtl(ttl);
+      yield transaction;
+    }
+  }
+}
+
+function takesTtl({ hasTtl }: Settings, { launch }: TakeoverRecord): boolean {
+  return hasTtl || launch?.command.includes("-Dzookeeper.extendedTypesEnabled=true") === true;
+}
+
+function ttlIn(payload: Uint8Array): string | undefined {
+  const { change } = decodeTransaction(payload);
+  for (const one of change.type === "multi" ? change.operations : [change])
+    if (one.type === "create" && one.kind === KIND.ttl) return one.path;
+  return undefined;
+}
+
+function noTtl(path: string): Error {
+  return refusal(
+    `${path} has a time to live, and ZooKeeper would take it for an ephemeral. Write extendedTypesEnabled=true into zoo.cfg, or remove the znode.`,
+  );
+}
+
+/** ZooKeeper counts votes by its settings. So these must name the servers that the log names, and this disk must have its vote. */
+async function refuseOthersVote(settings: Settings, engine: StorageEngine): Promise<void> {
+  if (isAlone(settings)) return;
+  const isVoter = settings.members.some(({ sid, role }) => sid === settings.sid && role === "participant");
+  if (isVoter && !engine.meta.belongs)
+    throw refusal("This server's disk is new and has no vote yet. Try again when it has caught up.");
+  const row = (await rowsOf(engine, new Tree(engine.state, { cacheBytesMax: 1 << 20 }))).configurations.at(-1);
+  if (row === undefined || !isChange(row) || votesText(membersOf(newestOf(row))) === votesText(settings.members))
+    return;
+  throw refusal(
+    "The members of the ensemble have changed. Write the lines of /zookeeper/config into the settings of all servers.",
+  );
+}
+
+function logBehind(settings: Settings, position: LogPosition): string {
+  return join(logFolder(settings), `log.${(zxidOf(position) + 1n).toString(16)}`);
+}
+
+function foldersOf(settings: Settings): readonly string[] {
+  return [...new Set([logFolder(settings), snapshotFolder(settings)])];
+}
+
+/** Leaves the fence alone in ZooKeeper's folders. The first time, the files go aside. Later ones were written here. */
+async function emptyFolders({ files, settings }: Disks): Promise<void> {
+  const whole = join(snapshotFolder(settings) + ASIDE, WHOLE);
+  const isAside = existsSync(whole);
+  for (const folder of foldersOf(settings)) {
+    for (const name of existsSync(folder) ? await readdir(folder) : []) {
+      const path = join(folder, name);
+      if (name.startsWith(DRAFT_PREFIX)) await files.remove(path);
+      if (!/^(log|snapshot)\./.test(name) || name === BLOCKING_LOG) continue;
+      await (isAside ? files.remove(path) : files.move(path, join(folder + ASIDE, name)));
+    }
+  }
+  if (!isAside) await files.write(whole, "");
+}

@@ -1,0 +1,452 @@
+"""The trials. Each is a sentence about what an operator may rely on. Arguments: a folder, the first of fifty ports, and names of trials or groups."""
+import os
+import random
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import time
+import urllib.request
+from pathlib import Path
+
+from hosts import JARS, PATIENCE, ROOKERY, Ensemble, Failed, expect, until, word
+from load import Load, close, connect, everything
+
+WORK, PORT = Path(sys.argv[1]), int(sys.argv[2])
+SEED = int(os.environ.get("SEED", random.randrange(10**6)))
+TRIALS = {}
+
+
+def trial(*groups, **variants):
+    def add(function):
+        for name, arguments in (variants or {"": {}}).items():
+            full = "-".join(filter(None, [function.__name__, name])).replace("_", "-")
+            TRIALS[full] = (function, arguments, (*groups, function.__name__.replace("_", "-"), *arguments.pop("groups", ())))
+        return function
+    return add
+
+
+def ensemble_of(**arguments):
+    folder = WORK / "ensemble"
+    shutil.rmtree(folder, ignore_errors=True)
+    return Ensemble(folder, PORT, **arguments)
+
+
+def go(ensemble, *flags):
+    ensemble[1].takeover("go", *flags, says="The ensemble is Rookery's")
+    ensemble.served_by("Rookery")
+
+
+def back(ensemble, *flags):
+    ensemble[1].takeover("return", "--anyway", *flags, says="The ensemble is ZooKeeper's")
+    ensemble.served_by("ZooKeeper")
+    digest_is_right(ensemble)
+
+
+def digest_is_right(ensemble):
+    """ZooKeeper has compared its tree with the digest in Rookery's snapshot. Only the leader's count tells: a follower also counts the
+    differences that it sees while it takes a whole state from a leader that goes on."""
+    leader = ensemble.leader()
+    expect(not leader.figure("digest_mismatches_count", leader.port), "ZooKeeper finds a wrong digest")
+
+
+def there_and_back(ensemble, load, *flags):
+    there = load.the_same_across(lambda: go(ensemble))
+    load.works()
+    returned = load.the_same_across(lambda: back(ensemble, *flags))
+    print(f"  writes paused for {there:.2f} s, and for {returned:.2f} s on the way back; {load.works()} are all there")
+    ensemble.finish_back()
+
+
+@trial("short")
+def the_manual():
+    """from-zookeeper.md is followed word for word, with an election meanwhile, the way back, and a second takeover to its end."""
+    page = (Path(__file__).parents[3] / "apps/docs/pages/from-zookeeper.md").read_text()
+    blocks = re.findall(r"```sh takeover\n(.*?)```", page, re.S)
+    expect(len(blocks) == 5, "the page has its five blocks")
+    (WORK / "bin").mkdir(exist_ok=True)
+    (WORK / "bin/rookery").write_text(f'#!/bin/sh\nexec {" ".join(ROOKERY)} "$@"\n')
+    (WORK / "bin/rookery").chmod(0o755)
+    with ensemble_of(lines=["snapCount=500"]) as ensemble:
+        def shell(host, block):
+            # Each block is typed into a shell that has seen the first one.
+            script = "\n".join(["set -e", *re.findall(r"^export .*", blocks[0], re.M), block]).replace("/etc/zookeeper/conf/zoo.cfg", str(host.config))
+            env = os.environ | {"PATH": f"{WORK}/bin:{os.environ['PATH']}", "ROOKERY_TAKEOVER_WORD_PORT": str(host.word_port), "ROOKERY_TAKEOVER_ADMIN_PORT": str(host.admin_port)}
+            with open(host.folder / "rookery.out", "a") as out:
+                return subprocess.Popen(["bash", "-c", script], env=env, stdout=out, stderr=out)
+
+        def typed(host, block):
+            expect(shell(host, block).wait(3 * PATIENCE) == 0, f"this fails: {block}")
+
+        def follow():
+            for host in ensemble.hosts:
+                host.rookery = shell(host, "exec " + blocks[1])
+            ensemble.ready()
+
+        ensemble.variables["ROOKERY_TAKEOVER_LOGIN"] = re.search(r"LOGIN=(\S+)", blocks[0])[1]
+        ensemble.start()
+        with Load(ensemble) as load:
+            for host in ensemble.hosts:
+                typed(host, blocks[0])
+            follow()
+            leader = ensemble.leader()
+            leader.kill_zookeeper()
+            leader.start_zookeeper()
+            ensemble.served_by("ZooKeeper")
+            load.works()
+            ensemble.ready()
+            expect(all(host.figure("takeover_digests_compared") > 0 for host in ensemble.hosts), "digests are compared")
+            metrics = urllib.request.urlopen(f"http://127.0.0.1:{ensemble[1].admin_port}/metrics").read().decode()
+            expect(re.search(r"^takeover_behind_ms \d+$", metrics, re.M), "/metrics has the distance")
+            load.the_same_across(lambda: typed(ensemble[1], blocks[2]))
+            ensemble.served_by("Rookery")
+            load.works()
+            old = ensemble[2].start_zookeeper(["-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory"])
+            expect(old.wait(PATIENCE) != 0, "ZooKeeper does not start on a folder whose vote is taken")
+            load.the_same_across(lambda: typed(ensemble[1], blocks[3]))
+            ensemble.served_by("ZooKeeper")
+            load.works()
+            ensemble.finish_back()
+            follow()
+            print(f"  writes paused for {load.the_same_across(lambda: go(ensemble)):.2f} s")
+            typed(ensemble[1], blocks[4])
+            expect(not load.own.retry(load.own.exists, "/zookeeper/rookery"), "the mark is gone")
+            for host in ensemble.hosts:
+                expect(not list(host.folder.glob("*/version-2*/snapshot.*")), "the old files are gone")
+                expect("LOGIN" not in host.output() and ensemble.variables["ROOKERY_TAKEOVER_LOGIN"][8:] not in host.output(), "no secret is in the log")
+            ensemble[3].stop_rookery()
+            ensemble[3].serve()
+            ensemble.served_by("Rookery")
+            print(f"  {load.works()} writes are all there")
+
+
+def secured(how):
+    folder = WORK / "secrets"
+    if how == "tls":
+        subprocess.run([*ROOKERY, "certs", "-d", folder, *[f"--server={n}=localhost,127.0.0.1" for n in range(1, 6)]], check=True, capture_output=True)
+        password = (folder / "password").read_text().strip()
+        stores = lambda host: [f"ssl.quorum.{name}Store.{key}" for name, file in (("key", f"server-{host.id}"), ("trust", "truststore"))
+                               for key in (f"location={folder}/{file}.p12", f"password={password}")]
+        return {"lines": ["sslQuorum=true"], "own": stores}
+    if how == "kerberos":
+        folder.mkdir(exist_ok=True)
+        module = f'''{{ com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true
+            keyTab="{WORK}/kdc/zkquorum.localhost.keytab" principal="zkquorum/localhost@KAZOOTEST.ORG"; }};'''
+        (folder / "jaas.conf").write_text(f"QuorumServer {module}\nQuorumLearner {module}\n")
+        lines = [f"quorum.auth.{key}=true" for key in ("enableSasl", "learnerRequireSasl", "serverRequireSasl")]
+        return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={folder}/jaas.conf", f"-Djava.security.krb5.conf={os.environ['KRB5_CONFIG']}"]}
+    return {}
+
+
+@trial("kinds", **{
+    f"{release}-{size}{'-' + how if how else ''}": {"release": release, "size": size, "how": how}
+    for release in JARS for size, how in ((3, ""), (5, ""), (3, "tls"), (3, "kerberos"))
+})
+def release(how, **arguments):
+    """An ensemble of this release is taken over and given back."""
+    with ensemble_of(**arguments, **secured(how)) as ensemble:
+        ensemble.start()
+        with Load(ensemble) as load:
+            ensemble.follow()
+            there_and_back(ensemble, load)
+
+
+@trial("kinds", observer={"size": 4, "observers": [4]}, two={"size": 2}, alone={"size": 1},
+       weights={"size": 4, "lines": ["group.1=1:2:3:4", "weight.1=3", "weight.2=1", "weight.3=1", "weight.4=2"]},
+       without_digests={"flags": ["-Dzookeeper.digest.enabled=false"]},
+       snappy={"flags": ["-Dzookeeper.snapshot.compression.method=snappy"], "lines": ["snapCount=200", "autopurge.purgeInterval=1"]})
+def shape(**arguments):
+    """An ensemble of this shape is taken over and given back, all servers at once."""
+    with ensemble_of(**arguments) as ensemble:
+        ensemble.start()
+        with Load(ensemble) as load:
+            ensemble.follow()
+            there_and_back(ensemble, load, "--at-once")
+
+
+def with_kills(ensemble, chance, words, who):
+    """Runs a command while processes are killed at random moments. Then it does what an operator would: start them, and run it again."""
+    command = ensemble[1].begin(*words)
+    # The servers begin when the command has printed something, or soon after its start.
+    time.sleep(chance.uniform(0.8, 2.5 if who == "Rookery" else 9))
+    killed = []
+    for _ in range(chance.randint(1, 4)):
+        host = chance.choice(ensemble.hosts)
+        what = chance.choice(["Rookery", "Rookery", "Rookery", "all", "command", "ZooKeeper"])
+        killed.append(f"{what} {host.id}" if what in ("Rookery", "ZooKeeper") else what)
+        if what == "command":
+            command.kill()
+        elif what == "ZooKeeper":
+            if host.zookeeper_pid():
+                host.kill_zookeeper()
+                # As a supervisor does. It fails where the vote is Rookery's.
+                host.start_zookeeper()
+        else:
+            victims = [one for one in (ensemble.hosts if what == "all" else [host]) if one.rookery.poll() is None]
+            for one in victims:
+                one.stop_rookery()
+            for one in victims:
+                one.serve()
+        time.sleep(chance.expovariate(1 / 0.4))
+    text, _ = command.communicate(timeout=3 * PATIENCE)
+    with open(ensemble.folder / "commands.out", "a") as out:
+        out.write(f"$ rookery takeover {words[0]}, while {killed} were killed\n{text}")
+    is_done = lambda: all((host.server() or "-")[0] == who for host in ensemble.hosts)
+    until(lambda: is_done() or ensemble[1].takeover(*words, code=None) == 0, f"{words[0]} succeeds")
+    ensemble.served_by(who)
+    return ", ".join(killed)
+
+
+@trial(short={"release": "3.5", "rounds": 1, "groups": ["short"]},
+       twenty={"release": "3.9", "rounds": 20}, five={"release": "3.8", "size": 5, "rounds": 5}, old={"release": "3.5", "rounds": 5})
+def kills(rounds, **arguments):
+    """Takeovers and returns in a row lose nothing, whenever processes are killed."""
+    chance = random.Random(SEED)
+    with ensemble_of(lines=["snapCount=2000"], **arguments) as ensemble:
+        ensemble.start()
+        with Load(ensemble) as load:
+            for round in range(1, rounds + 1):
+                ensemble.follow()
+                there = with_kills(ensemble, chance, ["go"], "Rookery")
+                load.works()
+                returned = with_kills(ensemble, chance, ["return", "--anyway"], "ZooKeeper")
+                print(f"  round {round}: killed {there}; on the way back {returned}; {load.works()} writes are all there")
+                for host in ensemble.hosts:
+                    # A process that was started again may have found the vote given back.
+                    if host.rookery.wait(PATIENCE) == 3 and "is ZooKeeper's again" in host.output().splitlines()[-1]:
+                        host.rookery.returncode = 0
+                ensemble.finish_back()
+
+
+@trial("ways")
+def refusals():
+    """Each obstacle refuses the takeover with its remedy, and ZooKeeper goes on."""
+    with ensemble_of(lines=["reconfigEnabled=true", "skipACL=yes"]) as ensemble:
+        ensemble[1].start_zookeeper(["-Dzookeeper.forceSync=no", "-Djute.maxbuffer=4000000"])
+        ensemble[3].start_zookeeper()
+        # A supervisor is known by its name.
+        shutil.copy("/bin/bash", WORK / "runsv")
+        java = f"java -Xmx256m -cp '{JARS['3.9']}/*' org.apache.zookeeper.server.quorum.QuorumPeerMain {ensemble[2].config}"
+        ensemble[2].children.append(subprocess.Popen([WORK / "runsv", "-c", f"{java} >/dev/null 2>&1 & echo -n $! >{ensemble[2].data}/zookeeper_server.pid; wait"]))
+        ensemble.served_by("ZooKeeper")
+        ensemble[1].takeover("check", code=1, says=r"(?s)stop with forceSync=no.*stop ZooKeeper runs with -Djute.maxbuffer")
+        ensemble[2].takeover("check", code=1, says="runsv would start ZooKeeper again.*takeover.stopCommand")
+        ensemble[2].takeover("check", ROOKERY_TAKEOVER_STOP_COMMAND="true", says="Rookery can take over")
+        (ensemble[3].folder / "zoo.cfg.dynamic.next").touch()
+        ensemble[3].takeover("check", code=1, says="a reconfiguration is under way")
+        (ensemble[3].folder / "zoo.cfg.dynamic.next").unlink()
+        shutil.copytree(ensemble[3].data, WORK / "copy", dirs_exist_ok=True)
+        client = connect(ensemble.addresses)
+        client.create("/later")
+        ensemble[3].takeover("check", code=1, ROOKERY_DATA_DIR=str(WORK / "copy"), says="Check dataDir and dataLogDir")
+        ensemble[3].takeover("go", code=1, says="No takeover is under way")
+        for host in ensemble.hosts[:2]:
+            host.kill_zookeeper()
+            host.start_zookeeper()
+            ensemble.served_by("ZooKeeper")
+            host.serve()
+            until(lambda: host.figure("takeover_following") == 1, "it follows")
+        ensemble[1].takeover("go", code=1, says="server 3 does not follow")
+        ensemble[3].serve()
+        ensemble.ready()
+        ensemble[3].rookery.send_signal(signal.SIGSTOP)
+        ensemble[1].takeover("go", code=1, says="server 3 (is behind|does not follow)")
+        ensemble[3].rookery.send_signal(signal.SIGCONT)
+        ensemble.ready()
+        # Without ACLs anybody can write the order. It counts only with the proof of the login.
+        ensemble[1].takeover("release", ROOKERY_TAKEOVER_LOGIN="eve:guess", code=None)
+        client.retry(client.set, "/zookeeper/rookery/order", b'0\n{"kind":"go","id":"x","first":[1,2,3],"rest":[]}')
+        ensemble.ready()
+        ensemble.served_by("ZooKeeper")
+        # The members change. All servers begin anew, and count the new votes.
+        mark = client.retry(client.exists, "/zookeeper/rookery").mzxid
+        third = ensemble[3]
+        client.reconfig(f"server.3=localhost:{third.peer_port}:{third.election_port}:observer;127.0.0.1:{third.port}", None, None)
+        until(lambda: client.retry(client.exists, "/zookeeper/rookery").mzxid != mark, "a new mark")
+        ensemble.ready()
+        go(ensemble)
+        expect(third.server() == ("Rookery", "observer"), "the server that became an observer is one")
+        ensemble[1].takeover("release", code=1, says="Use `rookery takeover return`")
+        short = connect(ensemble.addresses, 4)
+        ensemble[1].takeover("return", code=1, says=rf"(?s)may not outlast that: {short.client_id[0]:#x} \(4 s\).*--anyway")
+        back(ensemble)
+        expect(client.retry(client.exists, "/later"), "the data is there")
+        close(short), close(client)
+
+
+@trial("ways")
+def login():
+    """An ensemble with ACLs is taken over only with a login, and only with the right one."""
+    with ensemble_of() as ensemble:
+        del ensemble.variables["ROOKERY_TAKEOVER_LOGIN"]
+        ensemble.start()
+        ensemble.follow()
+        with Load(ensemble) as load:
+            until(lambda: ensemble[1].takeover("status", code=None) == 1, "ACLs come")
+            ensemble[1].takeover("go", code=1, says="any client could give orders.*takeover.login")
+            ensemble.variables["ROOKERY_TAKEOVER_LOGIN"] = "rookery:right"
+            for host in ensemble.hosts:
+                expect(host.stop_rookery(signal.SIGTERM) == 0, "it stops in order")
+            ensemble.follow()
+            ensemble[1].takeover("go", code=1, ROOKERY_TAKEOVER_LOGIN="rookery:wrong", says="belongs to another login")
+            there_and_back(ensemble, load)
+
+
+@trial("ways")
+def away():
+    """A server that has taken the whole state from its leader makes a new mark. One that is down is left out, and joins later, both ways."""
+    with ensemble_of(release="3.5", lines=["snapCount=300"], flags=["-Dzookeeper.forceSnapshotSync=true", "-Dzookeeper.snapshotSizeFactor=-1"]) as ensemble:
+        ensemble.start()
+        with Load(ensemble) as load:
+            ensemble.follow()
+            mark = load.own.exists("/zookeeper/rookery").mzxid
+            late = ensemble.followers()[-1] if ensemble.followers()[-1].id != 1 else ensemble.followers()[0]
+            late.kill_zookeeper()
+            count = len(load.made)
+            until(lambda: len(load.made) > count + 700, "the others go on")
+            late.start_zookeeper()
+            until(lambda: load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid != mark, "a new mark")
+            ensemble.ready()
+            others = [host for host in ensemble.hosts if host is not late]
+            late.stop_rookery(), late.kill_zookeeper()
+            others[0].takeover("go", "--without", str(late.id), says="The ensemble is Rookery's")
+            load.works()
+            late.start_zookeeper()
+            until(lambda: "a ZooKeeper server runs at the address of a member" in others[0].output(), "the old server is noticed")
+            late.serve()
+            ensemble.served_by("Rookery")
+            until(lambda: others[0].figure("disks_replaced", others[0].port) == 1, "the new disk gets the vote")
+            load.works()
+            late.stop_rookery()
+            ensemble.served_by("Rookery", others)
+            others[0].takeover("return", "--anyway", "--without", str(late.id), says="The ensemble is ZooKeeper's")
+            load.works()
+            late.serve()
+            ensemble.served_by("ZooKeeper")
+            print(f"  {load.works()} writes are all there")
+            ensemble.finish_back()
+
+
+@trial("ways")
+def by_hand():
+    """Votes move without orders: `serve` on a stopped server's folder, and `--here`. Old servers from copies turn clients away."""
+    with ensemble_of() as ensemble:
+        ensemble.start()
+        with Load(ensemble) as load:
+            for host in ensemble.hosts:
+                host.kill_zookeeper()
+            ensemble[1].serve()
+            expect(ensemble[1].rookery.wait(PATIENCE) == 3 and "rookery import" in ensemble[1].output(), "without a mark it is refused")
+            ensemble.start()
+            first, second, third = ensemble.followers() + [ensemble.leader()]
+            third.serve()
+            until(lambda: third.figure("takeover_following") == 1, "the mark is set")
+            load.works()
+            first.kill_zookeeper()
+            first.serve()
+            until(lambda: "listens on" in first.output(), "the vote is taken")
+            expect(first.start_zookeeper().wait(PATIENCE) != 0, "ZooKeeper does not start")
+            until(lambda: "Rookery has the vote" in third.takeover("status", code=1), "status tells of it")
+            first.takeover("release", "--here", code=1, says="Stop it first")
+            first.stop_rookery(signal.SIGTERM)
+            first.takeover("release", "--here")
+            first.takeover("finish", "--here")
+            first.start_zookeeper()
+            ensemble.served_by("ZooKeeper")
+            load.works()
+            third.stop_rookery(signal.SIGTERM)
+            third.takeover("finish", "--here")
+            for host in ensemble.hosts:
+                host.kill_zookeeper()
+            for host in ensemble.hosts:
+                shutil.copytree(host.folder, WORK / f"volume-{host.id}", dirs_exist_ok=True)
+                host.serve()
+            ensemble.served_by("Rookery")
+            load.works()
+            for host in ensemble.hosts:
+                host.stop_rookery()
+            for host in ensemble.hosts:
+                host.takeover("return", "--here")
+            ensemble.start()
+            load.works()
+            for host in ensemble.hosts:
+                host.kill_zookeeper()
+                shutil.rmtree(host.folder)
+                shutil.move(WORK / f"volume-{host.id}", host.folder)
+            count = len(load.made)
+            ensemble.start()
+            fresh = connect(ensemble.addresses)
+            fresh.create("/new-clients-are-served")
+            refused = lambda: sum(host.figure("connection_request_count", host.port) for host in ensemble.hosts)
+            until(lambda: refused() > 100, "the old clients try")
+            expect(len(load.made) <= count + 3, "old servers serve clients that have been at Rookery")
+            close(fresh)
+            for host in ensemble.hosts:
+                host.kill_zookeeper()
+
+
+@trial("short", "ways")
+def stopped_alone():
+    """`serve` on the folder of a stopped server that ran alone serves its data and its sessions."""
+    with ensemble_of(size=1) as ensemble:
+        host = ensemble[1]
+        ensemble.start()
+        client = connect(ensemble.addresses)
+        client.create("/still/ephemeral", b"mine", ephemeral=True, makepath=True)
+        before = everything(client, "/still")
+        host.kill_zookeeper()
+        host.serve()
+        ensemble.served_by("Rookery")
+        expect(everything(client, "/still") == before, "the data is the same")
+        client.create("/still/later")
+        before = everything(client, "/still")
+        host.stop_rookery()
+        expect(host.start_zookeeper().wait(PATIENCE) != 0, "ZooKeeper does not start on the old data")
+        host.takeover("return", "--here")
+        ensemble.start()
+        expect(everything(client, "/still") == before, "the data is the same again")
+        close(client)
+
+
+@trial("figures", thousands={"znodes": 10_000}, million={"znodes": 1_000_000}, million_at_once={"znodes": 1_000_000, "flags": ["--at-once"]})
+def size(znodes, flags=()):
+    """The pause does not grow with the tree."""
+    with ensemble_of(heap="3g") as ensemble:
+        ensemble.start()
+        client = connect(ensemble.addresses)
+        for part in range(znodes // 1000):
+            together = client.transaction()
+            together.create(f"/part-{part}")
+            for n in range(999):
+                together.create(f"/part-{part}/znode-{n}", b"x" * 100)
+            together.commit()
+        close(client)
+        with Load(ensemble) as load:
+            for _ in range(int(os.environ.get("ROUNDS", 3))):
+                began = time.monotonic()
+                ensemble.follow()
+                print(f"  all follow after {time.monotonic() - began:.0f} s")
+                there_and_back(ensemble, load, *flags)
+
+
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
+wanted = sys.argv[3:] or ["short"]
+chosen = [name for name, (_, _, groups) in TRIALS.items() if {name, "all", *groups} & set(wanted)]
+if not chosen:
+    sys.exit(f"There is no such trial. These are: {' '.join(TRIALS)}")
+failed = []
+for name in chosen:
+    function, arguments, _ = TRIALS[name]
+    print(f"{name}: {function.__doc__}")
+    began = time.monotonic()
+    try:
+        function(**arguments)
+        print(f"  passed in {time.monotonic() - began:.0f} s")
+    except Failed as error:
+        print(f"FAILED with SEED={SEED}: {error}")
+        failed.append(name)
+        if os.environ.get("KEEP"):
+            break
+print(f"takeover: {len(failed)} of {len(chosen)} trials failed", *failed)
+sys.exit(1 if failed else 0)
