@@ -400,11 +400,15 @@ def stopped_alone():
         ensemble.served_by("Rookery")
         expect(everything(client, "/still") == before, "the data is the same")
         client.create("/still/later")
+        client.delete("/still/ephemeral")
         before = everything(client, "/still")
+        # A ZooKeeper that runs alone never answers some of those who come while it starts.
+        close(client)
         host.stop_rookery()
         expect(host.start_zookeeper().wait(PATIENCE) != 0, "ZooKeeper does not start on the old data")
         host.takeover("return", "--here")
         ensemble.start()
+        client = connect(ensemble.addresses)
         expect(everything(client, "/still") == before, "the data is the same again")
         close(client)
 
