@@ -5,17 +5,46 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { CreateFlag, createRequest, FrameSplitter, JuteWriter, OPEN_ACL, OpCode } from "@rookery/protocol/client";
+import {
+  CreateFlag,
+  createRequest,
+  FrameSplitter,
+  JuteWriter,
+  KEEPER_PATHS,
+  KeeperOpCode,
+  OPEN_ACL,
+  OpCode,
+} from "@rookery/protocol/client";
 
 const MAIN = resolve(process.argv[2] ?? "../../apps/rookery/dist/main.js");
 /** Of the workloads' sizes: 1 is what the README's table has. */
 const SCALE = Number(process.argv[3] ?? 1);
-/** Only workloads whose names contain this. */
-const ONLY = process.argv[4] ?? "";
+/** Only workloads whose names match. */
+const ONLY = new RegExp(process.argv[4] ?? "");
 const PROBE = resolve("bench/probe.mjs");
 const FRAME_BYTES_MAX = 1 << 30;
 const PING_MS = 5000;
 const PING_XID = -2;
+
+type Write = (out: JuteWriter) => void;
+
+function creating(path: string, data = "", flags: number = CreateFlag.PERSISTENT): Write {
+  return (out) => createRequest.encode(out, { path, data: Buffer.from(data), acl: OPEN_ACL, flags });
+}
+
+function path(name: string, watch = false): Write {
+  return (out) => {
+    out.string(name);
+    out.bool(watch);
+  };
+}
+
+function numbered(name: string, number: number): Write {
+  return (out) => {
+    out.string(name);
+    out.int(number);
+  };
+}
 
 /** A client that sends ahead and counts the answers. */
 class Client {
@@ -29,6 +58,8 @@ class Client {
 
   private constructor(socket: Socket) {
     this.socket = socket;
+    // A server that is started again resets its connections.
+    socket.on("error", () => {});
     socket.on("data", (chunk) => {
       this.splitter.push(chunk, (buffer, start) => {
         // Events have the xid −1, and answers to pings −2.
@@ -64,7 +95,7 @@ class Client {
     return client;
   }
 
-  ask(opcode: number, write: (out: JuteWriter) => void): void {
+  ask(opcode: number, write: Write): void {
     const { out } = this;
     const frame = out.beginFrame();
     out.int(++this.asked);
@@ -83,9 +114,19 @@ class Client {
   }
 
   create(path: string, data = "", flags: number = CreateFlag.PERSISTENT): void {
-    this.ask(OpCode.create, (out) =>
-      createRequest.encode(out, { path, data: Buffer.from(data), acl: OPEN_ACL, flags }),
-    );
+    this.ask(OpCode.create, creating(path, data, flags));
+  }
+
+  /** A multi or a multiRead. */
+  several(opcode: number, count: number, each: number, write: (n: number) => Write): void {
+    this.ask(opcode, (out) => {
+      for (let n = 0; n <= count; n++) {
+        out.int(n < count ? each : -1);
+        out.bool(n === count);
+        out.int(-1);
+        if (n < count) write(n)(out);
+      }
+    });
   }
 
   async all(count: number, ask: (n: number) => void): Promise<void> {
@@ -141,26 +182,16 @@ async function report(port: number, word: string): Promise<void> {
 }
 
 const folder = await mkdtemp(join(tmpdir(), "rookery-turns-"));
-const server = fork(
-  MAIN,
-  [
-    "serve",
-    "--data-dir",
-    folder,
-    "--client-port",
-    "0",
-    "--max-client-cnxns",
-    "0",
-    "--admin-server-port=0",
-    "--4lw-commands-whitelist=*",
-  ],
-  {
-    execArgv: ["--import", PROBE],
-    stdio: ["ignore", "pipe", "inherit", "ipc"],
-  },
-);
-try {
-  const port = await new Promise<number>((found) => {
+const FLAGS =
+  "--client-port=0 --max-client-cnxns=0 --admin-server-port=0 --4lw-commands-whitelist=* --clickhouse-extensions=true";
+let server!: ChildProcess;
+let port = 0;
+let other!: Client;
+
+async function start(): Promise<void> {
+  const words = ["serve", "--data-dir", folder, ...FLAGS.split(" ")];
+  server = fork(MAIN, words, { execArgv: ["--import", PROBE], stdio: ["ignore", "pipe", "inherit", "ipc"] });
+  port = await new Promise<number>((found) => {
     let text = "";
     server.stdout?.on("data", (chunk) => {
       text += chunk;
@@ -168,13 +199,29 @@ try {
       if (listening !== undefined) found(Number(listening));
     });
   });
-  const other = await Client.open(port);
+  other = await Client.open(port);
+}
+
+async function stop(): Promise<void> {
+  server.kill();
+  await once(server, "exit");
+}
+
+/** Prepares a workload, and starts the server again, so that no znode is in memory. */
+const cold = (prepare: () => Promise<void>) => async () => {
+  await prepare();
+  await stop();
+  await start();
+};
+
+try {
+  await start();
   /** Commits of the state follow within five seconds. */
-  const settle = () => new Promise((end) => setTimeout(end, 8000));
+  const settle = () => new Promise((end) => setTimeout(end, 6000));
   const size = (count: number) => Math.round(count * SCALE);
   /** @param prepare - What the work needs, and is not measured. */
   const measure = async (name: string, prepare: () => Promise<void>, work: () => Promise<void>) => {
-    if (!name.includes(ONLY)) return;
+    if (!ONLY.test(name)) return;
     await prepare();
     await settle();
     await longest(server);
@@ -183,12 +230,6 @@ try {
     const { turnMs, ranMs, collectionMs, spent } = await longest(server);
     console.log(`| ${name} | ${turnMs.toFixed(0)} | ${ranMs.toFixed(0)} | ${collectionMs.toFixed(0)} | ${spent}`);
   };
-  const path =
-    (name: string, watch = false) =>
-    (out: JuteWriter) => {
-      out.string(name);
-      out.bool(watch);
-    };
   const nothing = async () => {};
   const ready = new Set<string>();
   /** Makes what several workloads need, the first time. */
@@ -272,49 +313,98 @@ try {
     async () => watcher.leave(),
   );
   await measure("a multiRead of 10 lists of 200,000 children", list, async () => {
-    other.ask(OpCode.multiRead, (out) => {
-      for (let n = 0; n < 10; n++) {
-        out.int(OpCode.getChildren);
-        out.bool(false);
-        out.int(-1);
-        path("/list")(out);
-      }
-      out.int(-1);
-      out.bool(true);
-      out.int(-1);
-    });
+    other.several(OpCode.multiRead, 10, OpCode.getChildren, () => path("/list"));
     await other.done();
   });
-  await measure("a setWatches of 30,000 paths", list, async () => {
-    const client = await Client.open(port);
-    client.ask(OpCode.setWatches, (out) => {
-      out.long(0n);
-      out.int(size(30_000));
-      for (let n = 0; n < size(30_000); n++) out.string(`/list/task-${n}`);
-      out.int(0);
-      out.int(0);
+  for (const [kind, at] of [
+    ["data", 0],
+    ["persistent", 3],
+  ] as const) {
+    await measure(`a setWatches of 50,000 ${kind} watches`, list, async () => {
+      const client = await Client.open(port);
+      client.ask(OpCode.setWatches2, (out) => {
+        out.long(0n);
+        for (let table = 0; table < 5; table++) {
+          const count = table === at ? size(50_000) : 0;
+          out.int(count);
+          for (let n = 0; n < count; n++) out.string(`/list/task-${n}`);
+        }
+      });
+      await client.done();
+      client.leave();
     });
-    await client.done();
-    client.leave();
+  }
+  let crowd: Client[] = [];
+  const gather = (count: number, ephemerals: number) => async () => {
+    crowd = [];
+    for (let n = 0; n < size(count); n++) crowd.push(await Client.open(port, 20_000));
+    const own = (client: Client, at: number) =>
+      client.all(ephemerals, (n) => client.create(`/ephemeral/s${at}-${n}`, "", CreateFlag.EPHEMERAL));
+    await Promise.all(crowd.map(own));
+  };
+  const expire = async () => {
+    for (const client of crowd) client.leave();
+    await new Promise((end) => setTimeout(end, 20_000));
+  };
+  await measure("3,000 sessions with 20 ephemerals each close and expire together", gather(3000, 20), expire);
+  await measure("250 sessions with 1,000 ephemerals each expire together", gather(250, 1000), expire);
+  await measure("3,000 connections watch a znode, which is written", gather(3000, 0), async () => {
+    for (const client of crowd) await client.all(1, () => client.ask(OpCode.exists, path("/watched", true)));
+    await other.all(1, () => other.create("/watched"));
   });
-  const leaving: Client[] = [];
-  await measure(
-    "3,000 sessions with 20 ephemerals each expire together",
-    async () => {
-      for (let n = 0; n < size(3000); n++) leaving.push(await Client.open(port, 20_000));
-      await Promise.all(
-        leaving.map((client, at) =>
-          client.all(20, (n) => client.create(`/ephemeral/s${at}-${n}`, "", CreateFlag.EPHEMERAL)),
-        ),
-      );
-    },
-    async () => {
-      for (const client of leaving) client.leave();
-      await new Promise((end) => setTimeout(end, 14_000));
-    },
+  for (const client of crowd) client.leave();
+  await measure("1,000,000 reads are sent at once", nothing, async () => {
+    for (let n = 0; n < size(1_000_000); n++) other.ask(OpCode.exists, path("/list"));
+    await other.done();
+  });
+  await measure("300 writes of 1 MB are sent at once", nothing, async () => {
+    const data = "x".repeat(1_000_000);
+    for (let n = 0; n < size(300); n++) other.create(`/large-${n}`, data);
+    await other.done();
+  });
+  const few = (name: string, count: number) =>
+    made(name, async () => {
+      other.create(name);
+      await other.all(size(count), (n) => other.create(`${name}/${n}`));
+    });
+  await measure("100 lists of 60,000 children wait behind a write", few("/held", 60_000), async () => {
+    other.create("/before");
+    for (let n = 0; n < 100; n++) other.ask(OpCode.getChildren, path("/held"));
+    await other.done();
+  });
+  await measure("a multiRead of 100 lists of 60,000 children", few("/held", 60_000), async () => {
+    other.several(OpCode.multiRead, 100, OpCode.getChildren, () => path("/held"));
+    await other.done();
+  });
+  await measure("a multiRead of 45,000 znodes that are not in memory", cold(few("/m", 45_000)), async () => {
+    other.several(OpCode.multiRead, size(45_000), OpCode.getData, (n) => path(`/m/${n}`));
+    await other.done();
+  });
+  await measure("a multi of 40,000 deletes of znodes that are not in memory", cold(few("/m", 45_000)), async () => {
+    other.several(OpCode.multi, size(40_000), OpCode.delete, (n) => numbered(`/m/${n}`, -1));
+    await other.done();
+  });
+  await measure("ten multis of 18,000 creates are sent at once", nothing, async () => {
+    for (let at = 0; at < 10; at++)
+      other.several(OpCode.multi, size(18_000), OpCode.create, (n) => creating(`/${at}-${n}`));
+    await other.done();
+  });
+  await measure("a recursive remove of 10,000 znodes that are not in memory", cold(few("/r", 9999)), async () => {
+    const keeper = await Client.open(port);
+    keeper.ask(OpCode.getData, path(KEEPER_PATHS.featureFlags));
+    keeper.ask(KeeperOpCode.removeRecursive, numbered("/r", 10_000));
+    await keeper.done();
+  });
+  await measure("600,000 znodes are created whose paths end alike", cold(nothing), () =>
+    other.all(size(600_000), (n) => other.create(`/list/${n}-and-an-end-that-all-of-them-share`)),
   );
+  await measure("a session creates, lists and closes 1,100,000 ephemerals", cold(nothing), async () => {
+    await other.all(size(1_100_000), (n) => other.create(`/ephemeral/${n}`, "", CreateFlag.EPHEMERAL));
+    other.ask(OpCode.getEphemerals, (out) => out.string("/"));
+    other.ask(OpCode.closeSession, () => {});
+    await other.done();
+  });
 } finally {
-  server.kill();
-  await once(server, "exit");
+  await stop();
   await rm(folder, { recursive: true });
 }
