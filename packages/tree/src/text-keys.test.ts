@@ -83,6 +83,31 @@ describe("a map of tens of thousands of texts", () => {
     expect(Math.max(...sizes) / Math.min(...sizes)).toBeGreaterThan(1.6);
     expect(Math.max(...sizes)).toBeLessThan(300_000 / 12);
   });
+
+  it("divides a part again whose keys look alike", () => {
+    const map = new LargeMap<number>();
+    const name = NAMES["names with equal ends and middles"];
+    for (let n = 0; n < 70_000; n++) map.set(name(n), n);
+    const largest = (one: LargeMap<number>): number =>
+      Math.max(...((Reflect.get(one, "parts") as LargeMap<number>[] | undefined)?.map(largest) ?? [one.size]));
+    expect(largest(map)).toBeLessThan(70_000 / 12);
+    expect([...map.entries()].filter(([key, n]) => key === name(n) && map.delete(key))).toHaveLength(70_000);
+    expect(map.size).toBe(0);
+  });
+});
+
+it("a set of very many texts keeps their order, also while they go", () => {
+  const texts = Array.from({ length: 270_000 }, (_, n) => `${n}`);
+  const set = new TextSet();
+  for (const text of texts) set.add(text);
+  // The room that this makes in the first chunk must stay unused.
+  set.delete("0");
+  set.add("0").add("1").add("200000");
+  expect([set.size, Reflect.get(Set.prototype, "size", set)]).toEqual([270_000, 2 ** 17 - 1]);
+  const gone: string[] = [];
+  for (const text of set) if (set.has(text) && set.delete(text)) gone.push(text);
+  expect(gone.join() === [...texts.slice(1), "0"].join()).toBe(true);
+  expect([set.size, [...set.add("a")]]).toEqual([0, ["a"]]);
 });
 
 describe("paths above a path", () => {

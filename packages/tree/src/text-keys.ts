@@ -5,8 +5,10 @@
 import { createHash } from "node:crypto";
 
 const HASHED_CHARS_MAX = 16_383;
-/** How many entries a {@link LargeMap} holds in one Map. */
-const TOGETHER_MAX = 1 << 14;
+/** How many entries a {@link LargeMap} holds in one Map: as a whole, in a part, and in a part of a part. */
+const TOGETHER_MAX = [1 << 14, 1 << 16, Number.POSITIVE_INFINITY] as const;
+/** How many texts a {@link TextSet} holds in one Set. */
+const CHUNK_MAX = 1 << 17;
 const PARTS = 32;
 /** The number of bits of a key's hash. */
 const HASH_BITS = 10;
@@ -37,24 +39,30 @@ function longKey(text: string): string {
 export class LargeMap<V> {
   private all = new Map<string, V>();
   /** Has all entries, if it is there. */
-  private parts: readonly Map<string, V>[] | undefined;
+  private parts: readonly LargeMap<V>[] | undefined;
   private sizeOfParts = 0;
+  private depth = 0;
 
   get(key: string): V | undefined {
-    return this.mapOf(key).get(key);
+    return this.parts === undefined ? this.all.get(key) : this.partOf(key).get(key);
   }
 
   set(key: string, value: V): void {
-    const map = this.mapOf(key);
-    const before = map.size;
-    map.set(key, value);
-    if (map !== this.all) this.sizeOfParts += map.size - before;
-    else if (map.size > TOGETHER_MAX) this.divide();
+    if (this.parts === undefined) {
+      if (this.all.set(key, value).size > (TOGETHER_MAX[this.depth] as number)) this.divide();
+      return;
+    }
+    const part = this.partOf(key);
+    const before = part.size;
+    part.set(key, value);
+    this.sizeOfParts += part.size - before;
   }
 
-  delete(key: string): void {
-    const map = this.mapOf(key);
-    if (map.delete(key) && map !== this.all && --this.sizeOfParts === 0) this.parts = undefined;
+  delete(key: string): boolean {
+    if (this.parts === undefined) return this.all.delete(key);
+    const had = this.partOf(key).delete(key);
+    if (had && --this.sizeOfParts === 0) this.parts = undefined;
+    return had;
   }
 
   get size(): number {
@@ -62,55 +70,65 @@ export class LargeMap<V> {
   }
 
   values(): IterableIterator<V> {
-    return this.parts === undefined ? this.all.values() : new ValuesOfParts(this.parts);
+    return this.parts === undefined ? this.all.values() : new ValuesOfParts(this.parts.values());
   }
 
-  private mapOf(key: string): Map<string, V> {
-    return this.parts === undefined ? this.all : (this.parts[partOf(key)] as Map<string, V>);
+  *entries(): IterableIterator<readonly [string, V]> {
+    if (this.parts === undefined) yield* this.all;
+    else for (const part of this.parts) yield* part.entries();
+  }
+
+  private partOf(key: string): LargeMap<V> {
+    const hash = this.depth === 0 ? quickHash(key) : wholeHash(key);
+    return this.parts?.[PART_OF_HASH[Math.imul(hash, 0x9e3779b1) >>> (32 - HASH_BITS)] as number] as LargeMap<V>;
   }
 
   private divide(): void {
-    const parts = Array.from({ length: PARTS }, () => new Map<string, V>());
-    for (const [key, value] of this.all) parts[partOf(key)]?.set(key, value);
+    this.parts = Array.from({ length: PARTS }, () => new LargeMap<V>());
+    for (const part of this.parts) part.depth = this.depth + 1;
+    for (const [key, value] of this.all) this.partOf(key).all.set(key, value);
     this.sizeOfParts = this.all.size;
-    this.parts = parts;
     // A loop may be going over the old Map.
     this.all = new Map();
   }
 }
 
-/** Names in great number mostly differ at the end, or in the middle, as in `/app/17/state`. If they do not, they share a part. */
-function partOf(key: string): number {
+/** Names in great number mostly differ at the end, or in the middle, as in `/app/17/state`. If they do not, their part is divided again. */
+function quickHash(key: string): number {
   const end = key.length;
   const middle = end >> 1;
-  const mixed =
+  return (
     key.charCodeAt(end - 1) ^
     (key.charCodeAt(end - 2) << 6) ^
     (key.charCodeAt(end - 3) << 12) ^
     (key.charCodeAt(middle) << 18) ^
-    (key.charCodeAt(middle - 1) << 24);
-  return PART_OF_HASH[Math.imul(mixed, 0x9e3779b1) >>> (32 - HASH_BITS)] as number;
+    (key.charCodeAt(middle - 1) << 24)
+  );
+}
+
+/** FNV-1a. */
+function wholeHash(key: string): number {
+  let hash = 0x811c9dc5 | 0;
+  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193);
+  return hash;
 }
 
 /** A generator would take several times as long per value. */
 class ValuesOfParts<V> implements IterableIterator<V> {
-  private readonly parts: readonly Map<string, V>[];
-  private at = 0;
-  private values: IterableIterator<V>;
+  private readonly parts: Iterator<{ values(): Iterator<V> }>;
+  private values: Iterator<V> = [].values();
 
-  constructor(parts: readonly Map<string, V>[]) {
+  constructor(parts: Iterator<{ values(): Iterator<V> }>) {
     this.parts = parts;
-    this.values = (parts[0] as Map<string, V>).values();
   }
 
   next(): IteratorResult<V, undefined> {
     for (;;) {
       const next = this.values.next();
       if (next.done !== true) return next;
-      const part = this.parts[this.at + 1];
-      if (part === undefined) return next;
-      this.at++;
-      this.values = part.values();
+      const part = this.parts.next();
+      if (part.done === true) return next;
+      this.values = part.value.values();
     }
   }
 
@@ -121,7 +139,7 @@ class ValuesOfParts<V> implements IterableIterator<V> {
 
 /** A Map with the methods that the tree needs. It also returns long texts as they were, and not their keys. */
 export class TextMap<V> {
-  private readonly short = new Map<string, V>();
+  private readonly short = new LargeMap<V>();
   private long: Map<string, readonly [string, V]> | undefined;
 
   get(text: string): V | undefined {
@@ -142,40 +160,66 @@ export class TextMap<V> {
   }
 
   *[Symbol.iterator](): IterableIterator<readonly [string, V]> {
-    yield* this.short;
+    yield* this.short.entries();
     if (this.long !== undefined) yield* this.long.values();
   }
 }
 
+/** A Set that has no long pause when it grows. A loop gets the short texts in the order in which they came, and then the long ones. */
 export class TextSet extends Set<string> {
+  /** The short texts that came when this Set itself was full, in chunks. None of them is empty. */
+  private more: Set<string>[] | undefined;
   private long: Map<string, string> | undefined;
 
   override add(text: string): this {
-    if (text.length <= HASHED_CHARS_MAX) return super.add(text);
-    this.long ??= new Map();
-    this.long.set(longKey(text), text);
+    if (text.length > HASHED_CHARS_MAX) {
+      this.long ??= new Map();
+      this.long.set(longKey(text), text);
+    } else if (this.more === undefined && super.size < CHUNK_MAX) {
+      super.add(text);
+    } else if (!this.has(text)) {
+      this.more ??= [];
+      const last = this.more.at(-1);
+      if (last !== undefined && last.size < CHUNK_MAX) last.add(text);
+      else this.more.push(new Set([text]));
+    }
     return this;
   }
 
   override has(text: string): boolean {
-    return text.length <= HASHED_CHARS_MAX ? super.has(text) : this.long?.has(longKey(text)) === true;
+    if (text.length > HASHED_CHARS_MAX) return this.long?.has(longKey(text)) === true;
+    return super.has(text) || this.chunkOf(text) !== undefined;
   }
 
   override delete(text: string): boolean {
-    return text.length <= HASHED_CHARS_MAX ? super.delete(text) : this.long?.delete(longKey(text)) === true;
+    if (text.length > HASHED_CHARS_MAX) return this.long?.delete(longKey(text)) === true;
+    if (super.delete(text)) return true;
+    const chunk = this.chunkOf(text);
+    if (chunk === undefined) return false;
+    chunk.delete(text);
+    if (chunk.size > 0) return true;
+    const left = this.more?.filter((one) => one !== chunk);
+    this.more = left?.length === 0 ? undefined : left;
+    return true;
   }
 
   override clear(): void {
     super.clear();
+    this.more = undefined;
     this.long = undefined;
   }
 
   override get size(): number {
-    return this.long === undefined ? super.size : super.size + this.long.size;
+    let size = super.size + (this.long?.size ?? 0);
+    if (this.more !== undefined) for (const chunk of this.more) size += chunk.size;
+    return size;
   }
 
   override [Symbol.iterator](): SetIterator<string> {
-    return this.long === undefined ? super[Symbol.iterator]() : this.all(this.long);
+    const first = super.values();
+    if (this.more === undefined && this.long === undefined) return first;
+    const parts = [{ values: () => first }, ...(this.more ?? []), ...(this.long === undefined ? [] : [this.long])];
+    return new ValuesOfParts<string>(parts.values()) as IterableIterator<string> as SetIterator<string>;
   }
 
   override values(): SetIterator<string> {
@@ -194,8 +238,9 @@ export class TextSet extends Set<string> {
     for (const text of this) visit.call(self, text, text, this);
   }
 
-  private *all(long: Map<string, string>): SetIterator<string> {
-    yield* super[Symbol.iterator]();
-    yield* long.values();
+  private chunkOf(text: string): Set<string> | undefined {
+    if (this.more === undefined) return undefined;
+    for (const chunk of this.more) if (chunk.has(text)) return chunk;
+    return undefined;
   }
 }

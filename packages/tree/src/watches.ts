@@ -18,11 +18,46 @@ export interface Watcher {
   notify(type: number, path: string, epoch: number, counter: number, acl: AclList): void;
 }
 
-/** All registrations at one path. */
-interface Registered {
+/** All registrations at one path: the modes of each watcher. Most paths have one watcher, and a Map would take half of their memory. */
+class Registered {
   readonly path: string;
-  /** The modes of each watcher. */
-  readonly modes: Map<Watcher, number>;
+  private only: Watcher | undefined = undefined;
+  private modesOfOnly = 0;
+  /** Has all watchers, once there have been two. */
+  private several: Map<Watcher, number> | undefined = undefined;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  get isEmpty(): boolean {
+    return this.several === undefined ? this.only === undefined : this.several.size === 0;
+  }
+
+  modesOf(watcher: Watcher): number {
+    return watcher === this.only ? this.modesOfOnly : (this.several?.get(watcher) ?? 0);
+  }
+
+  /** @param modes - 0 removes the watcher. */
+  set(watcher: Watcher, modes: number): void {
+    if (this.several === undefined && (this.only ?? watcher) === watcher) {
+      this.only = modes === 0 ? undefined : watcher;
+      this.modesOfOnly = modes;
+      return;
+    }
+    this.several ??= new Map(this.all());
+    this.only = undefined;
+    if (modes === 0) this.several.delete(watcher);
+    else this.several.set(watcher, modes);
+  }
+
+  all(): Iterable<readonly [Watcher, number]> {
+    return this.several ?? (this.only === undefined ? [] : [[this.only, this.modesOfOnly]]);
+  }
+
+  *watchers(): IterableIterator<Watcher> {
+    for (const [watcher] of this.all()) yield watcher;
+  }
 }
 
 /** The registrations by {@link keyOf} their path. */
@@ -37,7 +72,7 @@ export interface WatchLimits {
 }
 
 const NO_LIMITS: WatchLimits = { bytesMax: Number.POSITIVE_INFINITY, perWatcherMax: Number.POSITIVE_INFINITY };
-/** Estimated memory of a registration, without its path. 320 bytes were measured with a path of 15 characters. */
+/** Estimated memory of a registration, without its path. It is an upper bound, and the unit of `watchBytesMax`. */
 const REGISTRATION_COST = 300;
 /** How many registrations are forgotten per step. */
 const FORGOTTEN_PER_STEP = 2000;
@@ -149,8 +184,8 @@ export class WatchManager {
   /** Whether the watcher has a registration of this WatcherType at exactly this path. Undefined for an unknown type. */
   has(path: string, watcher: Watcher, type: number): boolean | undefined {
     const key = keyOf(path);
-    const data = this.data.get(key)?.modes.get(watcher) ?? 0;
-    const child = this.child.get(key)?.modes.get(watcher) ?? 0;
+    const data = this.data.get(key)?.modesOf(watcher) ?? 0;
+    const child = this.child.get(key)?.modesOf(watcher) ?? 0;
     switch (type) {
       case WatcherType.Children:
         return (child & STANDARD) !== 0;
@@ -263,35 +298,35 @@ export class WatchManager {
 
   /** The registrations that a change at this path would reach. */
   *at(path: string): IterableIterator<Registration> {
-    for (const [watcher, modes] of this.data.get(keyOf(path))?.modes ?? []) {
+    for (const [watcher, modes] of this.data.get(keyOf(path))?.all() ?? []) {
       if ((modes & STANDARD) !== 0) yield { watcher, path, kind: "data" };
       if ((modes & PERSISTENT) !== 0) yield { watcher, path, kind: "persistent" };
     }
-    for (const [watcher, modes] of this.child.get(keyOf(path))?.modes ?? [])
+    for (const [watcher, modes] of this.child.get(keyOf(path))?.all() ?? [])
       if ((modes & STANDARD) !== 0) yield { watcher, path, kind: "children" };
     for (const length of this.recursive.lengths) {
       const above = cutAt(path, length);
       const registered = above === undefined ? undefined : this.data.get(keyOf(above));
-      for (const [watcher, modes] of registered?.modes ?? [])
+      for (const [watcher, modes] of registered?.all() ?? [])
         if ((modes & RECURSIVE) !== 0) yield { watcher, path: above as string, kind: "recursive" };
     }
   }
 
   /** All registrations of the data table, path by path. Some may come and go meanwhile. */
   *dataWatches(): IterableIterator<[string, IterableIterator<Watcher>]> {
-    for (const { path, modes } of this.data.values()) yield [path, modes.keys()];
+    for (const at of this.data.values()) yield [at.path, at.watchers()];
   }
 
   private add(table: Table, path: string, watcher: Watcher, mode: number): void {
     const key = keyOf(path);
     let at = table.get(key);
     if (at === undefined) {
-      at = { path, modes: new Map() };
+      at = new Registered(path);
       table.set(key, at);
     }
-    const before = at.modes.get(watcher) ?? 0;
+    const before = at.modesOf(watcher);
     if ((before & mode) !== 0) return;
-    at.modes.set(watcher, before | mode);
+    at.set(watcher, before | mode);
     if (mode === RECURSIVE) this.recursive.add(path);
     if (before !== 0) return;
     this.registrations++;
@@ -307,16 +342,13 @@ export class WatchManager {
   private drop(table: Table, path: string, watcher: Watcher, modes: number): void {
     const key = keyOf(path);
     const at = table.get(key);
-    const before = at?.modes.get(watcher) ?? 0;
+    const before = at?.modesOf(watcher) ?? 0;
     if (at === undefined || before === 0) return;
     const after = before & ~modes;
     if ((before & RECURSIVE) !== 0 && (after & RECURSIVE) === 0) this.recursive.delete(path);
-    if (after !== 0) {
-      at.modes.set(watcher, after);
-      return;
-    }
-    at.modes.delete(watcher);
-    if (at.modes.size === 0) table.delete(key);
+    at.set(watcher, after);
+    if (after !== 0) return;
+    if (at.isEmpty) table.delete(key);
     this.registrations--;
     this.registeredBytes -= REGISTRATION_COST + 2 * path.length;
     const held = this.held.get(watcher);
@@ -341,7 +373,7 @@ export class WatchManager {
       const above = length < path.length ? cutAt(path, length) : undefined;
       const registered = above === undefined ? undefined : this.data.get(keyOf(above));
       if (registered === undefined) continue;
-      for (const [watcher, modes] of registered.modes) {
+      for (const [watcher, modes] of registered.all()) {
         if ((modes & RECURSIVE) === 0 || once.has(watcher)) continue;
         once.add(watcher);
         count++;
@@ -376,7 +408,7 @@ export class WatchManager {
     skip: Set<Watcher> | undefined,
   ): number {
     let count = 0;
-    for (const [watcher, modes] of [...at.modes]) {
+    for (const [watcher, modes] of [...at.all()]) {
       if ((modes & STANDARD) !== 0) this.drop(table, path, watcher, STANDARD);
       if (skip?.has(watcher)) continue;
       told?.add(watcher);
