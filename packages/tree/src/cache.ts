@@ -8,10 +8,12 @@
  * - **Invariant**: nothing is evicted in the middle of an operation, only by {@link ZnodeCache.shed} and {@link ZnodeCache.forget}. So a
  *   znode that an operation has looked up is still in the cache when the operation changes it.
  */
+
 import type { LogPosition, StateStore } from "@rookery/storage";
 import type { AclList } from "./acl.ts";
 import type { AclRegister } from "./acl-register.ts";
 import { nodeKey, TABLE } from "./schema.ts";
+import { FETCH_BYTES } from "./steps.ts";
 import { keyOf, LargeMap } from "./text-keys.ts";
 import { decodeRecord, Znode } from "./znode.ts";
 
@@ -33,6 +35,8 @@ export interface Progress {
 export class ZnodeCache {
   /** The root never leaves. */
   readonly root: Znode;
+  /** How much has been read from the store, as a measure of time. It only grows. */
+  fetchedBytes = 0;
   private readonly store: StateStore;
   private readonly acls: AclRegister;
   private readonly progress: Progress;
@@ -139,6 +143,7 @@ export class ZnodeCache {
     const came = parent.childChanges?.get(name) ?? parent.childChangesCommitting?.get(name);
     if (came === false) return undefined;
     const value = this.store.get(TABLE.node, nodeKey(parent.id, name).key);
+    this.fetchedBytes += FETCH_BYTES + (value?.length ?? 0);
     if (value === undefined) return undefined;
     const node = new Znode(path, name, parent.id, this.acls.open);
     const { aclId, dueMs } = decodeRecord(node, value);
@@ -235,6 +240,8 @@ export class ZnodeCache {
       }
       if (node.flags !== 0 || node === this.root) continue;
       if (node.speculation !== undefined && node.speculation.index > this.progress.applied.index) continue;
+      // The hand may go over a Map that has been divided since. Another znode may have this one's path by now.
+      if (node.cost === 0) continue;
       this.nodes.delete(keyOf(node.path));
       this.uncache(node);
       this.sweptInVain = 0;

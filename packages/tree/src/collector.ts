@@ -4,31 +4,49 @@ import type { ZnodeCache } from "./cache.ts";
 import type { Commits } from "./commits.ts";
 import { isCollectable } from "./due.ts";
 import { dueKey, NEVER_USED, TABLE } from "./schema.ts";
-import type { Znode } from "./znode.ts";
+import { Pace } from "./steps.ts";
+import { KIND, type Znode } from "./znode.ts";
+
+/** So many looks at znodes in memory take as long as the change of one. */
+const LOOKS_PER_ZNODE = 16;
 
 export class Collector {
   private readonly store: StateStore;
-  private readonly cache: Pick<ZnodeCache, "find">;
+  private readonly cache: Pick<ZnodeCache, "find" | "fetchedBytes">;
   private readonly commits: Pick<Commits, "unsettled">;
   /** The value that was used last, for {@link mayCollect}. */
   private containerNeverUsedMs = 0;
 
-  constructor(store: StateStore, cache: Pick<ZnodeCache, "find">, commits: Pick<Commits, "unsettled">) {
+  constructor(
+    store: StateStore,
+    cache: Pick<ZnodeCache, "find" | "fetchedBytes">,
+    commits: Pick<Commits, "unsettled">,
+  ) {
     this.store = store;
     this.cache = cache;
     this.commits = commits;
   }
 
   /** Paths of containers and TTL nodes that may be removed at `nowMs`, at most `limit` of them. */
-  collectable(nowMs: number, containerNeverUsedMs: number, limit: number): string[] {
+  *collecting(
+    nowMs: number,
+    containerNeverUsedMs: number,
+    limit: number,
+    step: number,
+  ): Generator<undefined, string[]> {
     this.containerNeverUsedMs = containerNeverUsedMs;
     const found = new Set<string>();
     // Znodes that no finished commit holds have no due time in the store, or an old one. So these are looked at one by one.
-    const unsettled = this.commits.unsettled();
-    for (const node of unsettled)
-      if (found.size < limit && node.exists && this.mayCollect(node, nowMs)) found.add(node.path);
-    // Everything that the store holds in these ranges may go, except for the znodes above.
-    const candidatesMax = limit + unsettled.length;
+    const looks = new Pace(LOOKS_PER_ZNODE * step);
+    // Everything that the store holds in the ranges below may go, except for these znodes.
+    let candidatesMax = limit;
+    for (const nodes of this.commits.unsettled()) {
+      for (const node of nodes) {
+        if (node.kind === KIND.container || node.kind === KIND.ttl || node.storedDueMs !== 0) candidatesMax++;
+        if (found.size < limit && this.mayCollect(node, nowMs)) found.add(node.path);
+        if (looks.isStep()) yield;
+      }
+    }
     const candidates: string[] = [];
     const collect = (fromMs: number, toMs: number) => {
       this.store.scan(TABLE.due, { from: dueKey(fromMs, 0), to: dueKey(toMs, 0) }, (_key, value) => {
@@ -40,7 +58,9 @@ export class Collector {
     if (containerNeverUsedMs > 0 && candidates.length < candidatesMax) {
       collect(NEVER_USED, NEVER_USED + Math.max(0, nowMs - containerNeverUsedMs));
     }
+    const pace = new Pace(step, this.cache);
     for (const path of candidates) {
+      if (pace.isStep()) yield;
       if (found.size >= limit) break;
       const node = this.cache.find(path);
       if (node !== undefined && this.mayCollect(node, nowMs)) found.add(path);
@@ -48,7 +68,7 @@ export class Collector {
     return [...found];
   }
 
-  /** Whether a znode that {@link collectable} found a while ago may still be removed. */
+  /** Whether a znode that {@link collecting} found a while ago may still be removed. */
   mayCollect(node: Znode, nowMs: number): boolean {
     return node.exists && isCollectable(node, nowMs, this.containerNeverUsedMs);
   }

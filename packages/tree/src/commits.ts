@@ -48,9 +48,9 @@ export class Commits {
     return this.nodeBytes + this.acls.dirtyBytes;
   }
 
-  /** The znodes that no finished commit holds as they are. One that changed during the commit in flight comes twice. */
-  unsettled(): readonly Znode[] {
-    return [...this.dirtyNodes, ...this.committingNodes];
+  /** The znodes that no finished commit holds as they are, in two lists. One that changed during the commit in flight comes twice. */
+  unsettled(): readonly (readonly Znode[])[] {
+    return [this.dirtyNodes, this.committingNodes];
   }
 
   // ── Changes ────────────────────────────────────────────────────────────────────────────────────────────────

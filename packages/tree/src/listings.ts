@@ -2,9 +2,11 @@
  * The long lists of children that are being read or kept. Each must hear of children that come and go. The list that was answered last
  * is kept up to date: a client that waits for changes of a long list asks again after each change, and so do others.
  */
+
 import type { StateStore } from "@rookery/storage";
 import type { ZnodeCache } from "./cache.ts";
 import { type Listed, Listing, namesToRead } from "./listing.ts";
+import { Pace } from "./steps.ts";
 import { keyOf } from "./text-keys.ts";
 import type { Znode } from "./znode.ts";
 
@@ -56,7 +58,9 @@ export class Listings {
     const listings: Listing[] = [];
     let bytes = 0;
     try {
+      const pace = new Pace(this.step);
       for (const path of paths) {
+        if (pace.isStep()) yield;
         const node = this.cache.find(path);
         if (node === undefined || namesToRead(node) <= this.step) continue;
         const listing = new Listing(this.store, node, this.step);

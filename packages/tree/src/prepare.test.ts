@@ -1,4 +1,4 @@
-import { ErrorCode, JuteWriter, OpCode } from "@rookery/protocol/client";
+import { ErrorCode, JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
 import { describe, expect, it } from "vitest";
 import {
   ALICE,
@@ -715,4 +715,17 @@ describe("hostile bytes", () => {
     made.proposeBytes(OpCode.reconfig, Buffer.alloc(0), requester(1n));
     expect(made.applyAll().code).toBe(-123);
   });
+});
+
+it("a multi that is decided in steps begins anew when its index is taken by another entry", () => {
+  const made = new Member({ tree: { step: 1, cacheBytesMax: 0 } });
+  const request = encodeAsk({ op: "multi", asks: ["/a", "/a/b", "/a/b/c"].map((path) => ({ op: "create", path })) });
+  const step = () =>
+    made.preparer.prepareStep(request, OpCode.multi, new JuteReader(request), requester(1n), 1, made.nextIndex, 0);
+  expect([step(), step(), step()]).toEqual([undefined, undefined, undefined]);
+  made.startEpoch();
+  let transaction = step();
+  while (transaction === undefined) transaction = step();
+  made.enqueue(transaction);
+  expect(made.applyNext().results.map(({ path }) => path)).toEqual(["/a", "/a/b", "/a/b/c"]);
 });

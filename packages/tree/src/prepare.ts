@@ -3,11 +3,12 @@
  * transaction that has the same effect on every member. The checks are in the order in which ZooKeeper makes them, since the
  * client sees the first that fails. Source: ZooKeeper HEAD, PrepRequestProcessor; specification §4, §5, §7, §8.
  */
+
 import {
   CreateFlag,
   ErrorCode,
   isKeeperWrite,
-  type JuteReader,
+  JuteReader,
   KeeperOpCode,
   type KeeperWrite,
   keeperWritesOf,
@@ -23,6 +24,7 @@ import {
 import { type AskedAcl, type AuthConfig, encodeAcl, fixAcl, type Identity, OPEN_ACL_BYTES, permits } from "./acl.ts";
 import { Subtrees } from "./keeper/subtrees.ts";
 import { isRootQuota, type OnQuota } from "./quotas.ts";
+import { endOf, Pace } from "./steps.ts";
 import {
   type Change,
   type CreateChange,
@@ -84,6 +86,8 @@ export class Preparer {
   private readonly sessions = new Map<bigint, { readonly index: number; readonly exists: boolean }>();
   /** The speculations that the present multi has changed, as they were before. */
   private undo: { readonly speculation: Speculation; readonly before: Speculation }[] | undefined;
+  /** The request of which {@link prepareStep} has decided a part. Whatever else is decided takes that part back first. */
+  private unfinished: { readonly key: object; readonly steps: Generator<undefined, Change> } | undefined;
 
   constructor(tree: Tree, config: PrepareConfig, onQuota: OnQuota) {
     this.tree = tree;
@@ -102,25 +106,63 @@ export class Preparer {
    * @param index - The log index at which the transaction will be proposed.
    */
   prepare(opcode: number, input: JuteReader, who: Requester, xid: number, index: number, timeMs: number): Transaction {
-    this.tree.shed();
-    this.index = index;
+    this.begin(index);
     let change: Change | number;
     try {
-      if (opcode === OpCode.multi) change = this.multi(operationsOf(input), input, who);
+      if (isSeveral(opcode)) change = endOf(this.several(opcode, input, who));
       else if (opcode === OpCode.reconfig) change = this.reconfig();
-      else if (isKeeperWrite(opcode)) change = this.keeperWrite(opcode, input, who);
       else change = this.single(opcode as Single, input, who, false) as Change | number;
     } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
-      change = ErrorCode.MARSHALLINGERROR;
+      change = codeOf(error);
     }
-    return {
-      sessionHigh: who.sessionHigh,
-      sessionLow: who.sessionLow,
-      xid,
-      timeMs,
-      change: typeof change === "number" ? { type: "failure", code: change } : change,
-    };
+    return transactionOf(who, xid, timeMs, change);
+  }
+
+  /**
+   * Like {@link prepare}, but a request with many operations takes one call per step. Entries may be applied between the calls.
+   * @param key - Stands for the request. With another key or another index, the request begins anew.
+   * @returns Undefined until the last step.
+   */
+  prepareStep(
+    key: object,
+    opcode: number,
+    input: JuteReader,
+    who: Requester,
+    xid: number,
+    index: number,
+    timeMs: number,
+  ): Transaction | undefined {
+    if (!isSeveral(opcode)) return this.prepare(opcode, input, who, xid, index, timeMs);
+    let { unfinished } = this;
+    if (unfinished?.key !== key || index !== this.index) {
+      this.begin(index);
+      unfinished = { key, steps: this.several(opcode, new JuteReader(input.source, input.position, input.end), who) };
+    }
+    this.unfinished = undefined;
+    try {
+      const step = unfinished.steps.next();
+      if (step.done === true) return transactionOf(who, xid, timeMs, step.value);
+    } catch (error) {
+      return transactionOf(who, xid, timeMs, codeOf(error));
+    }
+    this.unfinished = unfinished;
+    return undefined;
+  }
+
+  /** Whether {@link prepareStep} is in the middle of this request. */
+  isPreparing(key: object | undefined): boolean {
+    return key !== undefined && this.unfinished?.key === key;
+  }
+
+  private begin(index: number): void {
+    this.giveUp();
+    this.tree.shed();
+    this.index = index;
+  }
+
+  private giveUp(): void {
+    this.unfinished?.steps.return(undefined as never);
+    this.unfinished = undefined;
   }
 
   /** Creates a session, or gives an existing one a new timeout. From now on the session may have ephemerals. */
@@ -132,8 +174,9 @@ export class Preparer {
     index: number,
     timeMs: number,
   ): Transaction {
+    this.giveUp();
     this.speculateSession(id, index, true);
-    return { ...blank(who, xid, timeMs), change: { type: "createSession", timeoutMs } };
+    return transactionOf(who, xid, timeMs, { type: "createSession", timeoutMs });
   }
 
   /** Closes a session. The transaction names every ephemeral that the session will hold once everything proposed has been applied. */
@@ -145,13 +188,12 @@ export class Preparer {
     index: number,
     timeMs: number,
   ): Transaction {
-    this.tree.shed();
-    this.index = index;
+    this.begin(index);
     this.speculateSession(sessionId, index, false);
     const held = this.tree.sessions.get(sessionId)?.ephemerals;
     if (this.config.closesInBulk === true && held !== undefined && held.size > this.tree.step) {
       this.barrier = index;
-      return { ...blank(who, xid, timeMs), change: { type: "closeSession", paths: [] } };
+      return transactionOf(who, xid, timeMs, { type: "closeSession", paths: [] });
     }
     const paths = new Set(held);
     for (const { sessionHigh, sessionLow, change } of inFlight) {
@@ -169,7 +211,7 @@ export class Preparer {
       alive.push(path);
       this.removeSpeculatively(node);
     }
-    return { ...blank(who, xid, timeMs), change: { type: "closeSession", paths: fitsOneRecord(alive) ? alive : [] } };
+    return transactionOf(who, xid, timeMs, { type: "closeSession", paths: fitsOneRecord(alive) ? alive : [] });
   }
 
   /**
@@ -177,8 +219,7 @@ export class Preparer {
    * proposals that are not applied yet. In the second case the collector will find it again.
    */
   prepareCollect(path: string, index: number, timeMs: number): Transaction | undefined {
-    this.tree.shed();
-    this.index = index;
+    this.begin(index);
     const node = this.tree.peek(path);
     if (node === undefined) return undefined;
     const seen = this.seen(node);
@@ -189,12 +230,14 @@ export class Preparer {
 
   /** Whether the client may change the ensemble's members. That takes the right to write the znode that shows them. */
   mayReconfigure(who: Requester): boolean {
+    this.giveUp();
     const node = this.tree.peek(CONFIG);
     return node !== undefined && permits(this.seen(node).acl, Permission.WRITE, who.identities, this.config, CONFIG);
   }
 
   /** The version that a znode will have when everything proposed has been applied. */
   versionOf(node: Znode): number {
+    this.giveUp();
     return this.seen(node).version;
   }
 
@@ -367,13 +410,24 @@ export class Preparer {
     return { type: "check" };
   }
 
+  /** A write of ClickHouse Keeper's becomes a multi also when it comes alone (`keeper/results.ts`). Source: ClickHouse, KeeperStorage. */
+  private *several(opcode: number, input: JuteReader, who: Requester): Generator<undefined, Change> {
+    const asked = opcode === OpCode.multi ? operationsOf(input) : keeperWritesOf(opcode, input);
+    if (asked.length > this.tree.step) yield;
+    const change = yield* this.multi(asked, input, who);
+    const [first] = change.operations;
+    return opcode !== OpCode.multi && opcode !== KeeperOpCode.multi && first?.type === "failure" ? first : change;
+  }
+
   /**
-   * A multi succeeds or fails as a whole. After a failure, everything that its earlier
-   * operations changed in the speculations is taken back.
+   * A multi succeeds or fails as a whole. If it fails or is given up, everything that its earlier operations changed in the speculations
+   * is taken back. What is applied between two steps changes nothing for it: speculations have all that in them already.
    */
-  private multi(asked: readonly KeeperWrite[], input: JuteReader, who: Requester): MultiChange {
+  private *multi(asked: readonly KeeperWrite[], input: JuteReader, who: Requester): Generator<undefined, MultiChange> {
+    const { tree } = this;
     const operations: Operation[] = [];
     const undo: NonNullable<typeof this.undo> = [];
+    const pace = new Pace(tree.step, tree);
     let subtrees: Subtrees | undefined;
     this.undo = undo;
     try {
@@ -383,30 +437,22 @@ export class Preparer {
         let result: Operation | number;
         if (opcode === KeeperOpCode.removeRecursive) {
           subtrees ??= this.subtrees(who, operations);
-          result = this.removeRecursive(input, who, subtrees, operations);
+          result = yield* this.removeRecursive(input, who, subtrees, operations);
         } else if (opcode === KeeperOpCode.createIfNotExists) result = this.createIfNotExists(input, who);
         else if (opcode === KeeperOpCode.checkNotExists) result = this.checkNotExists(input, who);
         else result = this.single(opcode, input, who, true);
-        if (typeof result === "number") {
-          this.takeBack(undo);
-          return failedMulti(asked.length, slot, result);
-        }
+        if (typeof result === "number") return failedMulti(asked.length, slot, result);
         operations.push(result);
+        if (!pace.isStep()) continue;
+        tree.shed();
+        yield;
       }
-    } catch (error) {
-      this.takeBack(undo);
-      throw error;
+      undo.length = 0;
+      return { type: "multi", operations };
     } finally {
+      for (const { speculation, before } of undo) speculation.copy(before);
       this.undo = undefined;
     }
-    return { type: "multi", operations };
-  }
-
-  /** A write of ClickHouse Keeper's becomes a multi also when it comes alone (`keeper/results.ts`). Source: ClickHouse, KeeperStorage. */
-  private keeperWrite(opcode: number, input: JuteReader, who: Requester): Change {
-    const change = this.multi(keeperWritesOf(opcode, input), input, who);
-    const [first] = change.operations;
-    return opcode !== KeeperOpCode.multi && first?.type === "failure" ? first : change;
   }
 
   /** The opposite of a check: it holds where the znode is absent or has another version. */
@@ -422,23 +468,27 @@ export class Preparer {
   }
 
   /** Adds the deletes to `operations`, and returns the check that ends them. A znode that is absent is no error. */
-  private removeRecursive(
+  private *removeRecursive(
     input: JuteReader,
     who: Requester,
     subtrees: Subtrees,
     operations: Operation[],
-  ): Operation | number {
+  ): Generator<undefined, Operation | number> {
     const path = input.text();
     const limit = input.uint();
     if (pathProblem(path) !== undefined || isSpecial(path)) return ErrorCode.BADARGUMENTS;
     const parent = this.tree.peek(parentOf(path));
     if (parent !== undefined && this.seen(parent).exists && !this.mayDelete(parent, who)) return ErrorCode.NOAUTH;
+    yield* subtrees.fetching(path, limit);
     const top = this.tree.peek(path);
-    const nodes = top !== undefined && this.seen(top).exists ? subtrees.of(top, limit) : [];
-    if (typeof nodes === "number") return nodes;
-    for (const node of nodes) {
-      this.removeSpeculatively(node);
-      operations.push({ type: "delete", path: node.path });
+    const paths = top !== undefined && this.seen(top).exists ? subtrees.of(top, limit) : [];
+    if (typeof paths === "number") return paths;
+    const pace = new Pace(this.tree.step, this.tree);
+    for (const each of paths) {
+      if (pace.isStep()) yield;
+      // The znode may have left the cache since it was found.
+      this.removeSpeculatively(this.tree.peek(each) as Znode);
+      operations.push({ type: "delete", path: each });
     }
     return { type: "check" };
   }
@@ -457,13 +507,6 @@ export class Preparer {
 
   private mayDelete(node: Znode, who: Requester): boolean {
     return permits(this.seen(node).acl, Permission.DELETE, who.identities, this.config, node.path);
-  }
-
-  private takeBack(undo: NonNullable<typeof this.undo>): void {
-    for (let at = undo.length - 1; at >= 0; at--) {
-      const { speculation, before } = undo[at] as (typeof undo)[number];
-      Object.assign(speculation, before);
-    }
   }
 
   /** The znode as it will be when everything proposed has been applied. */
@@ -489,8 +532,8 @@ export class Preparer {
 
   private touch(node: Znode): Speculation {
     const seen = this.seen(node);
-    if (this.undo !== undefined)
-      this.undo.push({ speculation: seen, before: Object.assign(new Speculation(seen.acl), seen) });
+    if (this.undo !== undefined && seen.index !== this.index)
+      this.undo.push({ speculation: seen, before: new Speculation(seen.acl).copy(seen) });
     seen.index = this.index;
     return seen;
   }
@@ -539,6 +582,30 @@ export class Preparer {
   }
 }
 
+function isSeveral(opcode: number): boolean {
+  return opcode === OpCode.multi || isKeeperWrite(opcode);
+}
+
+function codeOf(error: unknown): number {
+  if (error instanceof ProtocolError) return ErrorCode.MARSHALLINGERROR;
+  throw error;
+}
+
+function transactionOf(
+  { sessionHigh, sessionLow }: Requester,
+  xid: number,
+  timeMs: number,
+  change: Change | number,
+): Transaction {
+  return {
+    sessionHigh,
+    sessionLow,
+    xid,
+    timeMs,
+    change: typeof change === "number" ? { type: "failure", code: change } : change,
+  };
+}
+
 /** The operations before the one that failed say OK, and those behind it that they were not tried. */
 function failedMulti(length: number, failed: number, code: number): MultiChange {
   const operations = Array.from({ length }, (_, slot): Operation => {
@@ -562,10 +629,6 @@ const CONFIG = "/zookeeper/config";
 /** Paths that cannot be deleted. Source: ZooKeeper 3.9, DataTree.isSpecialPath. */
 function isSpecial(path: string): boolean {
   return path === "/" || path === "/zookeeper" || path === "/zookeeper/quota" || path === CONFIG;
-}
-
-function blank({ sessionHigh, sessionLow }: Requester, xid: number, timeMs: number) {
-  return { sessionHigh, sessionLow, xid, timeMs };
 }
 
 /** A list as the client asked for it. An entry's scheme may be null, which no valid scheme is. */

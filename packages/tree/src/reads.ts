@@ -3,6 +3,7 @@
  * reply and returns 0, or returns an error code. With an error code, whatever it has written does not count. Source: ZooKeeper
  * HEAD, FinalRequestProcessor; specification §4.8 to §4.12, §6.
  */
+
 import {
   type Acl,
   AddWatchMode,
@@ -13,10 +14,13 @@ import {
   OpCode,
   type OpCodeOf,
   Permission,
+  ProtocolError,
   redactDigests,
 } from "@rookery/protocol/client";
 import { type AclList, type AuthConfig, encodeAcl, type Identity, permits, shownUser } from "./acl.ts";
 import type { Listed } from "./listing.ts";
+import { endOf, Pace } from "./steps.ts";
+import { TextSet } from "./text-keys.ts";
 import type { Tree, TreeSession } from "./tree.ts";
 import type { Watcher } from "./watches.ts";
 import { STAT, type Znode } from "./znode.ts";
@@ -38,8 +42,8 @@ export interface LongAnswer {
   readonly pieces: readonly Buffer[];
 }
 
-/** How many steps' worth of watches are set in one turn. */
-const SET_AT_ONCE_STEPS = 2;
+/** A setWatches or multiRead that has more bytes than this for each znode of a step takes several turns. */
+const AT_ONCE_BYTES = 32;
 /** How many steps' worth of a session's ephemerals are listed in one turn. */
 const EPHEMERALS_AT_ONCE_STEPS = 10;
 
@@ -58,20 +62,23 @@ export function* answerInTurns(
   for (;;) {
     const out = new JuteWriter();
     if (opcode === OpCode.multiRead) {
-      const lists = yield* tree.listingAll(listsIn(new JuteReader(frame)), MULTI_READ_BYTES_MAX);
+      const asked = yield* decoding(pathsIn(new JuteReader(frame), tree.step));
+      if (asked === undefined) return { code: ErrorCode.MARSHALLINGERROR, pieces: [] };
+      yield* tree.fetching(asked.paths);
+      const lists = yield* tree.listingAll(asked.listed, MULTI_READ_BYTES_MAX);
       const pieces: Buffer[] = [];
-      const code = multiRead(new JuteReader(frame), out, tree, reader, config, lists, pieces);
+      const code = yield* tree.holding(multiReading(new JuteReader(frame), out, tree, reader, config, lists, pieces));
       pieces.push(out.take());
       return { code, pieces };
     }
     if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
-      const wanted = readWanted(new JuteReader(frame), opcode === OpCode.setWatches2) as Wanted;
-      yield* settingWatches(wanted, tree, reader);
-      return { code: ErrorCode.OK, pieces: [] };
+      const code = yield* decoding(settingWatches(new JuteReader(frame), tree, reader, opcode === OpCode.setWatches2));
+      return { code: code ?? ErrorCode.MARSHALLINGERROR, pieces: [] };
     }
     const code = answerRead(opcode, new JuteReader(frame), out, tree, reader, config, true);
     if (code !== LATER) return { code, pieces: code === ErrorCode.OK ? [out.take()] : [] };
-    if (opcode === OpCode.getEphemerals) return yield* listEphemerals(new JuteReader(frame), tree, reader);
+    if (opcode === OpCode.getEphemerals)
+      return yield* tree.holding(listEphemerals(new JuteReader(frame), tree, reader));
     const input = new JuteReader(frame);
     const path = input.text();
     if (opcode === OpCode.getAllChildrenNumber) {
@@ -96,14 +103,23 @@ export function* answerInTurns(
   }
 }
 
+/** Takes the steps. Undefined if they meet a request that cannot be decoded. */
+function* decoding<T>(steps: Generator<undefined, T>): Generator<undefined, T | undefined> {
+  try {
+    return yield* steps;
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined;
+    throw error;
+  }
+}
+
 function* listEphemerals(input: JuteReader, tree: Tree, reader: Reader): Generator<undefined, LongAnswer> {
   const isAsked = prefixOf(input);
   const pieces: Buffer[] = [];
   const out = new JuteWriter();
   let count = 0;
   let left = EPHEMERALS_AT_ONCE_STEPS * tree.step;
-  // The session waits for this answer before it changes its ephemerals. What others delete meanwhile was there when the client asked.
-  for (const path of [...(reader.treeSession?.ephemerals ?? [])]) {
+  for (const path of reader.treeSession?.ephemerals ?? []) {
     if (isAsked(path)) {
       out.string(path);
       count++;
@@ -145,11 +161,12 @@ export function answerRead(
       out.string(input.string());
       return ErrorCode.OK;
     case OpCode.multiRead:
-      return multiRead(input, out, tree, reader, config, mayWait ? undefined : NO_LISTS);
+      if (mayWait && input.remaining > AT_ONCE_BYTES * tree.step) return LATER;
+      return endOf(multiReading(input, out, tree, reader, config, mayWait ? undefined : NO_LISTS));
     case OpCode.setWatches:
-      return setWatches(input, tree, reader, false, mayWait);
     case OpCode.setWatches2:
-      return setWatches(input, tree, reader, true, mayWait);
+      if (mayWait && input.remaining > AT_ONCE_BYTES * tree.step) return LATER;
+      return endOf(settingWatches(input, tree, reader, read === OpCode.setWatches2));
     case OpCode.addWatch:
       return addWatch(input, out, tree, reader);
     case OpCode.checkWatches:
@@ -258,38 +275,47 @@ export const MULTI_READ_BYTES_MAX = 32 << 20;
 
 const NO_LISTS: ReadonlyMap<string, Listed> = new Map();
 
-/** Paths whose children a multiRead asks for, each once. */
-function listsIn(input: JuteReader): Set<string> {
-  const paths = new Set<string>();
+/** How many steps of a multiRead are taken in one turn. */
+export const MULTI_READ_AT_ONCE_STEPS = 2;
+
+/** The paths that a multiRead asks for, and those whose children it asks for. */
+function* pathsIn(input: JuteReader, step: number): Generator<undefined, { paths: string[]; listed: TextSet }> {
+  const found = { paths: [] as string[], listed: new TextSet() };
+  const pace = new Pace(step);
   for (;;) {
     const opcode = input.int();
     const done = input.bool();
     input.int();
-    if (done || (opcode !== OpCode.getData && opcode !== OpCode.getChildren)) return paths;
+    if (done || (opcode !== OpCode.getData && opcode !== OpCode.getChildren)) return found;
     const path = input.string();
     input.bool();
-    if (opcode === OpCode.getChildren && path !== null) paths.add(path);
+    if (path !== null) found.paths.push(path);
+    if (path !== null && opcode === OpCode.getChildren) found.listed.add(path);
+    if (pace.isStep()) yield;
   }
 }
 
 /**
  * Answers each read by itself: one that fails does not stop the others. Sets no watch.
- * @param lists - Long lists that have been read already, by path. If undefined, long lists make the answer {@link LATER}.
- * @param pieces - Gets those lists as they are, with all that comes before them. To copy many would take long.
+ * @param lists - Long lists that have been read already, by path. If undefined, long lists and many steps make the answer {@link LATER}.
+ * @param pieces - Gets those lists as they are, and what each step has written. To copy much would take long.
  */
-function multiRead(
+function* multiReading(
   input: JuteReader,
   out: JuteWriter,
   tree: Tree,
   reader: Reader,
   config: AuthConfig,
   lists?: ReadonlyMap<string, Listed>,
-  pieces: Buffer[] = [],
-): number {
+  pieces?: Buffer[],
+): Generator<undefined, number> {
   let code: number = ErrorCode.OK;
   let start = out.position;
   let listed = 0;
+  let steps = 0;
+  const pace = new Pace(tree.step, tree);
   for (;;) {
+    const before = out.position - start;
     const opcode = input.int();
     const done = input.bool();
     input.int();
@@ -319,7 +345,7 @@ function multiRead(
       const list = opcode === OpCode.getData ? undefined : lists?.get(node.path);
       if (opcode === OpCode.getData) {
         out.raw(node.wire);
-      } else if (list !== undefined) {
+      } else if (list !== undefined && pieces !== undefined) {
         out.int(list.count);
         start -= out.position;
         pieces.push(out.take());
@@ -328,15 +354,18 @@ function multiRead(
           start -= names.length;
         }
       } else {
-        if (lists === undefined && tree.isLongList(node, listed)) {
-          // Decode the rest now, so that a request that cannot be decoded fails at once.
-          listsIn(input);
-          return LATER;
-        }
+        if (lists === undefined && tree.isLongList(node, listed)) return LATER;
         if (node.children === undefined) listed += node.numChildren;
         writeChildren(out, tree, node);
       }
     }
+    if (!pace.isStep(out.position - start - before)) continue;
+    if (lists === undefined && ++steps >= MULTI_READ_AT_ONCE_STEPS) return LATER;
+    tree.shed();
+    if (pieces === undefined) continue;
+    start -= out.position;
+    pieces.push(out.take());
+    yield;
   }
   writeMultiHeader(out, -1, true, -1);
   return code;
@@ -348,87 +377,67 @@ export function writeMultiHeader(out: JuteWriter, type: number, done: boolean, c
   out.int(code);
 }
 
-/** What a client still watches after a reconnect. */
-interface Wanted {
-  /** The last zxid that the client has seen. */
-  readonly high: number;
-  readonly low: number;
-  readonly data: readonly string[];
-  readonly exist: readonly string[];
-  readonly child: readonly string[];
-  readonly persistent: readonly string[];
-  readonly recursive: readonly string[];
-}
-
-function readWanted(input: JuteReader, withPersistent: boolean): Wanted | undefined {
+/**
+ * Sets what a client still watches after a reconnect. Sends an event at once for each path that has changed since the last zxid that the
+ * client has seen, and registers a watch at the others. All lists are decoded before any is acted on.
+ */
+function* settingWatches(
+  input: JuteReader,
+  tree: Tree,
+  reader: Reader,
+  withPersistent: boolean,
+): Generator<undefined, number> {
   const high = input.int();
   const low = input.uint();
-  const data = readPaths(input);
-  const exist = readPaths(input);
-  const child = readPaths(input);
-  const persistent = withPersistent ? readPaths(input) : [];
-  const recursive = withPersistent ? readPaths(input) : [];
-  if (data === null || exist === null || child === null || persistent === null || recursive === null) return undefined;
-  return { high, low, data, exist, child, persistent, recursive };
-}
-
-/** All lists are decoded before any is acted on. */
-function setWatches(input: JuteReader, tree: Tree, reader: Reader, withPersistent: boolean, mayWait: boolean): number {
-  const wanted = readWanted(input, withPersistent);
-  if (wanted === undefined) return ErrorCode.MARSHALLINGERROR;
-  const { data, exist, child, persistent, recursive } = wanted;
+  const pace = new Pace(tree.step, tree);
+  const lists: string[][] = [];
   let paths = 0;
   let characters = 0;
-  for (const list of [data, exist, child, persistent, persistent, recursive]) {
-    paths += list.length;
-    for (const path of list) characters += path.length;
+  while (lists.length < (withPersistent ? 5 : 3)) {
+    const count = input.count(4);
+    if (count < 0) return ErrorCode.MARSHALLINGERROR;
+    // A persistent watch is in both tables.
+    const tables = lists.length === 3 ? 2 : 1;
+    const list: string[] = [];
+    while (list.length < count) {
+      const path = input.text();
+      list.push(path);
+      characters += tables * path.length;
+      if (pace.isStep()) yield;
+    }
+    paths += tables * count;
+    lists.push(list);
   }
   if (!tree.watches.hasRoom(reader, paths, characters)) return ErrorCode.THROTTLEDOP;
-  if (mayWait && paths > SET_AT_ONCE_STEPS * tree.step) return LATER;
-  const steps = settingWatches(wanted, tree, reader);
-  while (steps.next().done !== true);
-  return ErrorCode.OK;
-}
-
-/** Sends an event at once for each path that has changed meanwhile, and registers a watch at the others. */
-function* settingWatches(wanted: Wanted, tree: Tree, reader: Reader): Generator<undefined, void> {
-  const { high, low, data, exist, child, persistent, recursive } = wanted;
-  let left = tree.step;
+  const [data = [], exist = [], child = [], persistent = [], recursive = []] = lists;
   for (const path of data) {
     const node = tree.find(path);
     if (node === undefined) reader.notifyNow(EventType.NodeDeleted, path);
     else if (node.isNewer(STAT.mzxid, high, low)) reader.notifyNow(EventType.NodeDataChanged, path);
     else tree.watches.addData(path, reader);
-    if (--left > 0) continue;
-    left = tree.step;
-    yield;
+    if (pace.isStep()) yield;
   }
   for (const path of exist) {
     if (tree.find(path) === undefined) tree.watches.addData(path, reader);
     else reader.notifyNow(EventType.NodeCreated, path);
-    if (--left > 0) continue;
-    left = tree.step;
-    yield;
+    if (pace.isStep()) yield;
   }
   for (const path of child) {
     const node = tree.find(path);
     if (node === undefined) reader.notifyNow(EventType.NodeDeleted, path);
     else if (node.isNewer(STAT.pzxid, high, low)) reader.notifyNow(EventType.NodeChildrenChanged, path);
     else tree.watches.addChild(path, reader);
-    if (--left > 0) continue;
-    left = tree.step;
-    yield;
+    if (pace.isStep()) yield;
   }
-  for (const path of persistent) tree.watches.addPersistent(path, reader);
-  for (const path of recursive) tree.watches.addPersistentRecursive(path, reader);
-}
-
-function readPaths(input: JuteReader): readonly string[] | null {
-  const count = input.count(4);
-  if (count < 0) return null;
-  const paths: string[] = [];
-  for (let left = count; left > 0; left--) paths.push(input.text());
-  return paths;
+  for (const path of persistent) {
+    tree.watches.addPersistent(path, reader);
+    if (pace.isStep()) yield;
+  }
+  for (const path of recursive) {
+    tree.watches.addPersistentRecursive(path, reader);
+    if (pace.isStep()) yield;
+  }
+  return ErrorCode.OK;
 }
 
 function addWatch(input: JuteReader, out: JuteWriter, tree: Tree, reader: Reader): number {

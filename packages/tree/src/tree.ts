@@ -2,6 +2,7 @@
  * The replicated state: what committed transactions do to znodes and sessions. Every member computes it from the same transactions,
  * byte for byte. The cache, the commits and the other parts have files of their own. The tree makes them and leads to them.
  */
+
 import type { LogPosition, StateChange, StateSnapshot, StateStore } from "@rookery/storage";
 import { type AclList, OPEN_ACL_BYTES } from "./acl.ts";
 import { AclRegister } from "./acl-register.ts";
@@ -26,6 +27,7 @@ import {
   TREE_FORMAT,
 } from "./schema.ts";
 import { type RecordedDigest, StateDigest } from "./state-digest.ts";
+import { endOf, Pace } from "./steps.ts";
 import { Tallies } from "./tallies.ts";
 import { TextSet } from "./text-keys.ts";
 import { type WatchLimits, WatchManager } from "./watches.ts";
@@ -55,7 +57,6 @@ export interface TreeOptions {
   readonly watches?: WatchLimits;
 }
 
-/** What a commit must write, and up to which transaction the state then reaches. */
 /** Which formats of data and messages the ensemble may use. */
 export interface Formats {
   /** Undefined while only a later one was announced. */
@@ -64,6 +65,7 @@ export interface Formats {
   readonly next?: { readonly format: number; readonly fromMs: number } | undefined;
 }
 
+/** What a commit must write, and up to which transaction the state then reaches. */
 export interface TreeCommit {
   readonly changes: readonly StateChange[];
   readonly applied: LogPosition;
@@ -106,6 +108,7 @@ export class Tree {
   private readonly collector: Collector;
   /** The transaction that is being applied. Equal to {@link applied} between transactions. */
   private at: LogPosition;
+  private holders = 0;
   private nextNodeId = 1;
   private consensusBytes: Uint8Array = EMPTY;
   private consensusDirty = false;
@@ -143,6 +146,11 @@ export class Tree {
   /** Estimated bytes of all znodes in memory. */
   get cacheBytes(): number {
     return this.cache.bytes;
+  }
+
+  /** How much has been read from the store, as a measure of time. It only grows. */
+  get fetchedBytes(): number {
+    return this.cache.fetchedBytes;
   }
 
   /** Estimated bytes of the records, paths and ACL lists that no commit holds or is writing. */
@@ -268,7 +276,12 @@ export class Tree {
 
   /** Paths of containers and TTL nodes that may be removed at `nowMs`, at most `limit` of them. */
   collectable(nowMs: number, containerNeverUsedMs: number, limit: number): string[] {
-    return this.collector.collectable(nowMs, containerNeverUsedMs, limit);
+    return endOf(this.collecting(nowMs, containerNeverUsedMs, limit));
+  }
+
+  /** Like {@link collectable}, one part per step. What is applied between the steps may leave paths in it that must stay. */
+  collecting(nowMs: number, containerNeverUsedMs: number, limit: number): Generator<undefined, string[]> {
+    return this.collector.collecting(nowMs, containerNeverUsedMs, limit, this.step);
   }
 
   /** Whether a znode that {@link collectable} found a while ago may still be removed. */
@@ -284,6 +297,31 @@ export class Tree {
   /** The registered list with these bytes, or one that is not registered. A proposal must not take an id, since it may fail. */
   proposedAcl(bytes: Uint8Array): AclList {
     return this.acls.proposed(bytes);
+  }
+
+  /** True while an answer that takes several turns must see one state. Meanwhile nothing may be applied. */
+  get isHeld(): boolean {
+    return this.holders > 0;
+  }
+
+  /** Takes the steps while {@link isHeld} is true. */
+  *holding<T>(steps: Generator<undefined, T>): Generator<undefined, T> {
+    this.holders++;
+    try {
+      return yield* steps;
+    } finally {
+      this.holders--;
+    }
+  }
+
+  /** Reads these znodes into memory, so that {@link holding} need not wait for the store. */
+  *fetching(paths: Iterable<string>): Generator<undefined, void> {
+    const pace = new Pace(this.step, this);
+    for (const path of paths) {
+      this.shed();
+      this.find(path);
+      if (pace.isStep()) yield;
+    }
   }
 
   // ── Changes: called by apply alone, for committed transactions ─────────────────────────────────────────────
@@ -737,11 +775,4 @@ const READ_ONLY_ACL_BYTES: Uint8Array = (() => {
 export function parentOf(path: string): string {
   const slash = path.lastIndexOf("/");
   return slash <= 0 ? "/" : path.slice(0, slash);
-}
-
-function endOf<T>(steps: Generator<undefined, T>): T {
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
 }

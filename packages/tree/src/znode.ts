@@ -34,6 +34,21 @@ export class Speculation {
   constructor(acl: AclList) {
     this.acl = acl;
   }
+
+  /** A multi copies one for each znode, and `Object.assign` would be slow. */
+  copy(from: Speculation): this {
+    this.by = from.by;
+    this.index = from.index;
+    this.exists = from.exists;
+    this.version = from.version;
+    this.aversion = from.aversion;
+    this.cversion = from.cversion;
+    this.numChildren = from.numChildren;
+    this.kind = from.kind;
+    this.owner = from.owner;
+    this.acl = from.acl;
+    return this;
+  }
 }
 
 /**

@@ -94,6 +94,24 @@ export const MENDS: readonly Mend[] = [
     test: "ends a session with many ephemerals over many turns, and every read sees all of them or none",
   },
   {
+    name: "a long multiRead shows more than one moment",
+    edits: [edit(`${MEMBER}/applying.ts`, "if (this.base.tree.isHeld) this.waitForRead();", "")],
+    file: `${MEMBER}/long-requests.test.ts`,
+    test: "shows one moment, whatever is written meanwhile",
+  },
+  {
+    name: "half of a multi that was given up stays decided",
+    edits: [edit("packages/tree/src/prepare.ts", "this.unfinished?.steps.return(undefined as never);", "")],
+    file: `${MEMBER}/long-requests.test.ts`,
+    test: "leaves no trace if its session moves away in the middle",
+  },
+  {
+    name: "the leader's own clients overtake a forwarded multi that is half decided",
+    edits: [edit(`${MEMBER}/roles/leading.ts`, "while (this.isWithinBatch) if (!this.takeNextBatch()) return;", "")],
+    file: `${MEMBER}/long-requests.test.ts`,
+    test: "is decided over many passes, and before the writes that come meanwhile",
+  },
+  {
     name: "the time for a connection includes the look-up of the name",
     edits: [
       edit(

@@ -38,6 +38,8 @@ import type { StateCommits } from "./state-commits.ts";
 const OPERATIONS_PER_RUN = 4096;
 /** After how many operations the clock is read. */
 const OPERATIONS_PER_LOOK = 64;
+/** A long entry counts as one more operation for each 4 KiB. */
+const BYTES_PER_OPERATION_BITS = 12;
 
 export class Applying implements StateMachine {
   /** When the leader decided the transaction that was applied last, by the leader's wall clock. */
@@ -49,7 +51,7 @@ export class Applying implements StateMachine {
   private runBegunMs = 0;
   /** The last run ended before everything committed was applied, so that other work gets a turn. The next run is scheduled. */
   private isRunDue = false;
-  /** The next entry waits for a long read of its client. The next run looks again. */
+  /** The next entry waits for reads of its client, or for a long read that holds the tree. The next run looks again. */
   private waitsForRead = false;
 
   constructor(
@@ -100,6 +102,7 @@ export class Applying implements StateMachine {
 
   mayApply(): boolean {
     if (this.base.tree.busy || this.base.isOverfull || this.base.failure !== undefined) return false;
+    if (this.base.tree.isHeld) this.waitForRead();
     if (this.waitsForRead) return false;
     if (this.operationsInRun < this.operationsAllowed) return true;
     if (this.operationsAllowed < OPERATIONS_PER_RUN && !this.base.turn.isSpent(BUDGET.backlog, this.runBegunMs)) {
@@ -115,9 +118,13 @@ export class Applying implements StateMachine {
     const first = this.inFlight.peek();
     if (first?.index !== index || first.client === undefined || first.client.state === "closed") return true;
     if (this.replies.answerAhead(first.client, first)) return true;
+    this.waitForRead();
+    return false;
+  }
+
+  private waitForRead(): void {
     this.waitsForRead = true;
     this.scheduleRun();
-    return false;
   }
 
   digestOf(index: number): number | undefined {
@@ -140,7 +147,7 @@ export class Applying implements StateMachine {
   /** Applies a committed entry. Throws when the state contradicts the log, because then nothing that follows can be trusted. */
   apply(entry: Entry): void {
     this.appliedInRun++;
-    this.operationsInRun++;
+    this.operationsInRun += 1 + (entry.payload.length >>> BYTES_PER_OPERATION_BITS);
     if (entry.kind === ENTRY.epochStart) {
       this.base.tree.advance(entry);
       this.base.tree.setConsensus(writeEpochs(this.epochsUpTo(entry)));

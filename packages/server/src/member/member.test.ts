@@ -509,6 +509,7 @@ describe("what one client may cost the others", () => {
     const sentBefore = member.base.stats.metrics.response_bytes;
     client.take();
     send(client, many);
+    await runtime.settle();
     const [line] = client.take();
     const bytes = Number(/\+(\d+)$/.exec(line ?? "")?.[1]);
     expect(bytes).toBeGreaterThan(32 << 20);

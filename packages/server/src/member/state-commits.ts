@@ -2,10 +2,12 @@
  * Writes what is applied to the store, in one commit at a time, and trims the log entries that the store contains. **Invariant**: the store
  * never gets anything that this member's own log does not hold.
  */
+
 import { StorageError } from "@rookery/storage";
 import type { TreeCommit } from "@rookery/tree";
 import type { Base } from "./base/base.ts";
 import type { Timer } from "./base/ports.ts";
+import { BUDGET } from "./base/turn.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import type { Replication } from "./state/replication.ts";
@@ -192,9 +194,15 @@ export class StateCommits {
       this.dirtySinceMs = begunMs;
       return;
     }
-    const { tree, longWork } = this.base;
-    if (commit.changes.length > LONG * tree.step && this.mayCommit) await longWork.run("keep", tree.endingCommit());
-    else tree.commitDone();
+    const { tree, longWork, turn } = this.base;
+    // Even a short commit can leave the cache much to drop, so the clock counts, too.
+    const ending = tree.endingCommit();
+    const endingMs = turn.look();
+    for (let steps = 1; ending.next().done !== true; steps++) {
+      if (!this.mayCommit || (steps <= LONG && !turn.isSpent(BUDGET.longWork, endingMs))) continue;
+      await longWork.run("keep", ending);
+      break;
+    }
     this.base.turn.begin();
     this.base.stats.metrics.snapshottime.add(this.base.turn.nowMs - begunMs);
     this.base.stats.committedMs = this.base.runtime.wallMs();

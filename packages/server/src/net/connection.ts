@@ -52,6 +52,9 @@ export class Connection implements Transport {
     this.splitter = new FrameSplitter(member.base.options.frameBytesMax);
     this.client = member.connections.accept(this);
     socket.on("data", (chunk: Buffer) => this.onData(chunk));
+    // Node would answer the peer's end at once, however many peers end in one pass.
+    socket.allowHalfOpen = true;
+    socket.on("end", () => member.connections.closeSoon(() => socket.end()));
     socket.on("drain", () => member.connections.drained(this.client));
     // A reset by the peer is an ordinary end of a connection. The event "close" follows.
     socket.on("error", (error) => logger.debug({ address: this.address, error: error.message }, "socket error"));

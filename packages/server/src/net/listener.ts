@@ -61,7 +61,7 @@ export class Listener {
         if (client.state !== "new" || client.acceptedMs > before) continue;
         member.base.stats.metrics.sessionless_connections_expired++;
         member.connections.closed(client);
-        client.transport.destroy();
+        member.connections.closeSoon(() => client.transport.destroy());
       }
     });
   }

@@ -2,6 +2,7 @@
  * Answers the reads of ClickHouse Keeper's: what the server offers, filtered lists and its multiRead. All reads of a request are of one
  * moment. Source: ClickHouse, KeeperStorage and ZooKeeperMultiResponse.
  */
+
 import {
   ErrorCode,
   JuteReader,
@@ -18,12 +19,14 @@ import type { Listed } from "../listing.ts";
 import {
   LATER,
   type LongAnswer,
+  MULTI_READ_AT_ONCE_STEPS,
   MULTI_READ_BYTES_MAX,
   type Reader,
   writeChildren,
   writeMultiHeader,
   writeStat,
 } from "../reads.ts";
+import { endOf, Pace } from "../steps.ts";
 import { TextMap, TextSet } from "../text-keys.ts";
 import type { Tree } from "../tree.ts";
 import { newWire, type Znode } from "../znode.ts";
@@ -31,6 +34,8 @@ import { FilteredList } from "./filtered-list.ts";
 
 /** Filtered lists and multiRead. Keeper says the same to clients that know no feature flags. */
 const API_VERSION = "2";
+/** An estimate of what a child takes in a list. */
+const NAME_BYTES = 16;
 
 export interface KeeperReader extends Reader {
   /** The bits of `KeeperFeature` that are offered to this client. */
@@ -52,7 +57,7 @@ export function answerKeeperRead(
     return ErrorCode.OK;
   }
   const request = new Request(opcode, input, tree, reader, config);
-  return request.isLong ? LATER : request.answer(out);
+  return request.isLong ? LATER : endOf(request.writing(out));
 }
 
 /** Like `answerInTurns`. */
@@ -88,14 +93,19 @@ class Request {
   }
 
   get isLong(): boolean {
+    if (this.reads.length > this.tree.step) return true;
     let names = 0;
+    let steps = 0;
+    const pace = new Pace(this.tree.step, this.tree);
     for (const { path, children } of this.reads) {
-      if (children === undefined) continue;
-      if (children !== "all") return true;
+      if (children !== undefined && children !== "all") return true;
       const node = this.find(path);
-      if (node === undefined || node.children !== undefined) continue;
+      const listed = children === undefined ? 0 : (node?.numChildren ?? 0);
+      if (pace.isStep((node?.wire.length ?? 0) + listed * NAME_BYTES) && ++steps >= MULTI_READ_AT_ONCE_STEPS)
+        return true;
+      if (node === undefined || listed === 0 || node.children !== undefined) continue;
       if (this.tree.isLongList(node, names)) return true;
-      names += node.numChildren;
+      names += listed;
     }
     return false;
   }
@@ -105,6 +115,7 @@ class Request {
     const whole = new TextSet();
     let bytes = 0;
     try {
+      yield* this.tree.fetching(this.reads.map(({ path }) => path));
       for (const read of this.reads) {
         if (read.children === "all") whole.add(read.path);
         const filter = filterOf(read);
@@ -118,24 +129,29 @@ class Request {
       this.filtered = filtered;
       this.whole = yield* this.tree.listingAll(whole, MULTI_READ_BYTES_MAX);
       const out = new JuteWriter();
-      const code = this.answer(out);
+      const code = yield* this.tree.holding(this.writing(out));
       return { code, pieces: code === ErrorCode.OK ? [...this.pieces, out.take()] : [] };
     } finally {
       for (const [, list] of filtered) list.close();
     }
   }
 
-  answer(out: JuteWriter): number {
+  *writing(out: JuteWriter): Generator<undefined, number> {
     if (!this.isMulti) return this.answerOne(this.reads[0] as KeeperRead, out);
     const start = out.position;
+    const pace = new Pace(this.tree.step, this.tree);
     for (const read of this.reads) {
       const { position } = out;
-      const isFull = this.pieceBytes + position - start > MULTI_READ_BYTES_MAX;
+      const before = this.pieceBytes + position;
       writeMultiHeader(out, read.opcode, false, ErrorCode.OK);
-      const code = isFull ? ErrorCode.THROTTLEDOP : this.answerOne(read, out);
-      if (code === ErrorCode.OK) continue;
-      out.position = position;
-      writeMultiHeader(out, read.opcode, false, code);
+      const code = before - start > MULTI_READ_BYTES_MAX ? ErrorCode.THROTTLEDOP : this.answerOne(read, out);
+      if (code !== ErrorCode.OK) {
+        out.position = position;
+        writeMultiHeader(out, read.opcode, false, code);
+      }
+      if (!pace.isStep(this.pieceBytes + out.position - before) || this.whole === undefined) continue;
+      this.addPieces([out.take()]);
+      yield;
     }
     writeMultiHeader(out, -1, true, -1);
     return ErrorCode.OK;
@@ -169,7 +185,11 @@ class Request {
 
   private writeListed(out: JuteWriter, { count, names }: Listed): void {
     out.int(count);
-    for (const piece of [out.take(), ...names]) {
+    this.addPieces([out.take(), ...names]);
+  }
+
+  private addPieces(pieces: readonly Buffer[]): void {
+    for (const piece of pieces) {
       this.pieces.push(piece);
       this.pieceBytes += piece.length;
     }

@@ -1,10 +1,12 @@
 /**
  * Finds the znodes that a recursive remove deletes, as they will be when everything proposed has been applied. A few bytes can ask for any
- * amount of work, and a request is decided in one turn. So all removes of a request share the bounds here. Beyond them the answer is
+ * amount of work, and the znodes are chosen in one turn. So all removes of a request share the bounds here. Beyond them the answer is
  * NOTEMPTY, as beyond the client's own limit.
  */
+
 import { ErrorCode } from "@rookery/protocol/client";
 import { namesToRead } from "../listing.ts";
+import { Pace } from "../steps.ts";
 import { TextMap } from "../text-keys.ts";
 import type { Change, Operation } from "../transaction.ts";
 import { parentOf, type Tree } from "../tree.ts";
@@ -18,6 +20,9 @@ const PATH_BYTES_MAX = 4 << 20;
 const DATA_BYTES_MAX = 32 << 20;
 /** How many names of children and proposed operations may be looked at. */
 const LOOKS_MAX = 100_000;
+
+/** A name from the store takes about as long as so many bytes of data. */
+const BYTES_PER_CHILD = 64;
 
 /** What the leader knows beyond the tree. */
 export interface Proposed {
@@ -34,14 +39,34 @@ export class Subtrees {
   private pathBytes = 0;
   private dataBytes = 0;
   private looks = 0;
+  private fetched = 0;
+  private fetchedBytes = 0;
 
   constructor(tree: Tree, proposed: Proposed) {
     this.tree = tree;
     this.proposed = proposed;
   }
 
-  /** `top` and all below it, children before their parents, or the code of an error. */
-  of(top: Znode, limit: number): readonly Znode[] | number {
+  /** Reads into memory what {@link of} will look at, one part per step. The store takes most of a remove's time. */
+  *fetching(top: string, limit: number): Generator<undefined, void> {
+    const { tree } = this;
+    const pace = new Pace(tree.step, tree);
+    const paths = [top];
+    for (const path of paths) {
+      const node = tree.find(path);
+      this.fetched++;
+      this.fetchedBytes += path.length + (node?.dataLength ?? 0);
+      if (node === undefined) continue;
+      const most = Math.min(limit, ZNODES_MAX) - paths.length;
+      if (this.fetched > ZNODES_MAX || this.fetchedBytes > DATA_BYTES_MAX || node.numChildren > most) return;
+      if (namesToRead(node) > LOOKS_MAX || !this.proposed.mayDelete(node)) return;
+      if (node.numChildren > 0) for (const name of tree.childrenOf(node)) paths.push(`${path}/${name}`);
+      if (pace.isStep(node.numChildren * BYTES_PER_CHILD)) yield;
+    }
+  }
+
+  /** The paths of `top` and all below it, children before their parents, or the code of an error. */
+  of(top: Znode, limit: number): readonly string[] | number {
     const most = Math.min(limit, ZNODES_MAX - this.znodes);
     const found = new Set<Znode>();
     let coming: TextMap<string[]> | undefined;
@@ -60,7 +85,7 @@ export class Subtrees {
       if (found.size !== size) return ErrorCode.NOTEMPTY;
     }
     this.znodes += found.size;
-    return this.isSpent ? ErrorCode.NOTEMPTY : [...found].reverse();
+    return this.isSpent ? ErrorCode.NOTEMPTY : Array.from(found, ({ path }) => path).reverse();
   }
 
   private get isSpent(): boolean {

@@ -12,6 +12,8 @@ import { Summary } from "./stats.ts";
 const ONE_IN = 64;
 /** How many requests are all looked at after each call of {@link Insight.pass}. */
 const EXACT = 64;
+/** How many operations of one transaction are looked at. */
+const OPERATIONS_MAX = 256;
 /** How many paths, top-level znodes and slow requests are kept. */
 const PATHS_MAX = 512;
 const NAMESPACES_MAX = 256;
@@ -20,6 +22,8 @@ const SLOW_MAX = 32;
 const SLOW_MIN_MS = 1;
 /** How long a slow request is remembered at least, in milliseconds. The counts of all paths are halved after the same time. */
 const WINDOW_MS = 600_000;
+
+type Changed = { readonly type: string; readonly path?: string; readonly data?: Uint8Array | null };
 
 export interface PathLoad {
   readonly path: string;
@@ -72,13 +76,19 @@ export class Insight {
   }
 
   wrote({ change }: Transaction): void {
-    if (change.type === "multi") for (const operation of change.operations) this.changed(operation);
-    else if (change.type === "closeSession") for (const path of change.paths) this.changed({ type: "delete", path });
+    if (change.type === "multi") this.changedAll(change.operations, (operation) => operation);
+    else if (change.type === "closeSession") this.changedAll(change.paths, (path) => ({ type: "delete", path }));
     else this.changed(change);
   }
 
-  private changed(change: { readonly type: string; readonly path?: string; readonly data?: Uint8Array | null }): void {
-    const { path, type, data } = change;
+  /** Of many operations, some are looked at and count for all. */
+  private changedAll<T>(operations: readonly T[], changeOf: (operation: T) => Changed): void {
+    const stride = Math.ceil(operations.length / OPERATIONS_MAX);
+    this.weight *= stride;
+    for (let at = 0; at < operations.length; at += stride) this.changed(changeOf(operations[at] as T));
+  }
+
+  private changed({ path, type, data }: Changed): void {
     if (path === undefined || (type !== "create" && type !== "delete" && type !== "setData")) return;
     this.sum(this.writes, path, path.length + (data?.length ?? 0));
     this.load(path).writes += this.weight;

@@ -2,6 +2,7 @@
  * The connections of clients, and when each client may send more. **Invariant**: a client whose frame was refused is in `stalled` until its
  * transport has been resumed. {@link Connections.unstall} must be called whenever something that held clients back has ended.
  */
+import { Fifo } from "@rookery/protocol/internal";
 import { DEFAULT_OPTIONS } from "../../options.ts";
 import type { Base } from "../base/base.ts";
 import type { Transport } from "../base/ports.ts";
@@ -15,14 +16,19 @@ import { Unread, unreadOf } from "./unread.ts";
 const PIECES_PER_TURN = 8 << 20;
 /** How many steps' worth of watches are forgotten in a turn. The watches of the next clients that leave are forgotten over several turns. */
 const FORGOTTEN_AT_ONCE_STEPS = 10;
-/** How many connections are destroyed in one turn. Each takes the system some 30 µs. */
-const DESTROYED_AT_ONCE = 200;
+/** How many connections are closed in one pass. Each takes Node and the system some 30 µs, most of it after the call. */
+const CLOSED_AT_ONCE = 200;
+/** After how many clients the clock is read while replies are sent. Each write takes the system some 15 µs. */
+const FLUSHED_PER_LOOK = 256;
 
 export class Connections {
   readonly clients = new Set<Client>();
   /** Sessions whose connection has ended. A follower sets this list, and empties it when it tells its leader whom it has heard. */
   left: ServerSession[] | undefined = undefined;
   private readonly unflushed: Client[] = [];
+  /** What the next passes do: calls that close a connection, and clients whose replies an earlier turn had no time to send. */
+  private readonly closings = new Fifo<() => void>();
+  private readonly overdue = new Fifo<Client>();
   private stalled: Client[] = [];
   private unstallDeferred = false;
   /** `turnRequests` counts requests, so that the clock is read only now and then. `turnSpent` says that this turn's time is used up. */
@@ -88,14 +94,20 @@ export class Connections {
   dropAll(reason: string): void {
     const clients = [...this.clients].filter(({ state }) => state !== "new");
     for (const client of clients) this.leave(client, reason);
-    this.destroyAll(clients);
+    for (const { transport } of clients.slice(0, CLOSED_AT_ONCE)) transport.destroy();
+    for (const { transport } of clients.slice(CLOSED_AT_ONCE)) this.closeSoon(() => transport.destroy());
   }
 
-  private destroyAll(clients: readonly Client[]): void {
-    for (const { transport } of clients.slice(0, DESTROYED_AT_ONCE)) transport.destroy();
-    const rest = clients.slice(DESTROYED_AT_ONCE);
-    if (rest.length > 0) this.base.runtime.defer(() => this.destroyAll(rest));
+  /** Thousands of connections may end at once. So each pass closes only some of them. */
+  closeSoon(close: () => void): void {
+    if (this.closings.length === 0) this.base.runtime.defer(this.closeSome);
+    this.closings.push(close);
   }
+
+  private readonly closeSome = () => {
+    for (let left = CLOSED_AT_ONCE; left > 0; left--) this.closings.shift()?.();
+    if (this.closings.length > 0) this.base.runtime.defer(this.closeSome);
+  };
 
   private leave(client: Client, reason: string): void {
     this.base.stats.metrics.connection_drop_count++;
@@ -118,12 +130,18 @@ export class Connections {
 
   // ── Turns ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Sends every reply written since the last turn. */
+  /** Sends the replies and events of the turn. One write can bring events for more clients than a turn has time for. */
   endTurn(): void {
     const { unflushed } = this;
-    for (let at = 0; at < unflushed.length; at++) {
-      this.flush(unflushed[at] as Client);
+    const { turn } = this.base;
+    const begunMs = unflushed.length > FLUSHED_PER_LOOK ? turn.look() : turn.nowMs;
+    let at = 0;
+    while (at < unflushed.length) {
+      this.flush(unflushed[at++] as Client);
+      if (at % FLUSHED_PER_LOOK === 0 && turn.isSpent(BUDGET.backlog, begunMs)) break;
     }
+    if (at < unflushed.length && this.overdue.length === 0) turn.runNext(this.flushOverdue);
+    while (at < unflushed.length) this.overdue.push(unflushed[at++] as Client);
     unflushed.length = 0;
     this.turnSpent = false;
     this.budget = BUDGET.socket;
@@ -135,6 +153,11 @@ export class Connections {
       this.base.runtime.defer(this.unstallInTurn);
     }
   }
+
+  /** The end of this turn sends what it has time for. */
+  private readonly flushOverdue = () => {
+    for (const client of this.overdue.drain()) this.unflushed.push(client);
+  };
 
   flush(client: Client): void {
     client.flush();

@@ -2,6 +2,7 @@
  * Answers clients' requests, each in its turn: reads from the tree, writes from what was applied. **Invariant**: while a client waits for
  * an answer, its later requests wait behind that one in `Client.waiting`.
  */
+
 import type { Entry } from "@rookery/consensus";
 import {
   ErrorCode,
@@ -30,6 +31,7 @@ import {
 } from "@rookery/tree";
 import type { Base } from "../base/base.ts";
 import { pathIn } from "../base/insight.ts";
+import { BUDGET } from "../base/turn.ts";
 import type { Client, Held, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
 
@@ -38,8 +40,12 @@ export class Replies {
   private readonly scratch = new JuteWriter();
   /** The records of Keeper's writes that are on their way. Their transactions do not say which operations were asked for. */
   private readonly records = new WeakMap<Proposal, Buffer>();
-  /** Clients with reads that wait until a long transaction has been applied, or until this member knows whether it still leads. */
+  /** Clients with reads that wait: for the next pass, for the end of a long transaction, or until this member knows whether it leads on. */
   private readonly delayed = new Set<Client>();
+  /** How many held requests may be answered before the clock is read again. */
+  private untilLook = HELD_PER_LOOK;
+  /** The turn is spent, and {@link resume} will be called in the next pass. */
+  private resumesNext = false;
 
   constructor(
     private readonly base: Base,
@@ -61,9 +67,30 @@ export class Replies {
 
   /** Answers the reads that came while nobody could be answered. */
   resume(): void {
-    const clients = [...this.delayed];
-    this.delayed.clear();
-    for (const client of clients) if (client.state !== "closed") this.answerWaiting(client);
+    for (const client of [...this.delayed]) {
+      if (this.resumesNext) return;
+      this.delayed.delete(client);
+      if (client.state !== "closed") this.answerWaiting(client);
+    }
+  }
+
+  /** Called after each held request that was answered. Says whether the others must wait for the next pass. */
+  private isTurnSpent(): boolean {
+    if (--this.untilLook > 0) return false;
+    this.untilLook = HELD_PER_LOOK;
+    return this.base.turn.isSpent(BUDGET.backlog);
+  }
+
+  private readonly resumeNext = () => {
+    this.resumesNext = false;
+    this.resume();
+  };
+
+  /** The last reply took long to make. Without a new look at the clock, neither the latencies nor the turn would show that. */
+  private tookLong(): void {
+    this.base.turn.look();
+    this.connections.mayBeLate();
+    this.untilLook = 0;
   }
 
   /** Answers a read now, or begins to if that takes more than a turn. */
@@ -81,6 +108,7 @@ export class Replies {
     if (opcode === OpCode.ping) {
       client.replyHeader(Xid.ping, epoch, counter, ErrorCode.OK);
     } else if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
+      this.tookLong();
       // The events come before the reply, which has no body.
       const code = this.read(client, opcode, buffer, start, end, out);
       if (code === LATER) {
@@ -91,6 +119,7 @@ export class Replies {
     } else if (opcode === OpCode.multiRead) {
       this.scratch.reset();
       const code = this.read(client, opcode, buffer, start, end, this.scratch);
+      if (this.scratch.position > LONG_BYTES) this.tookLong();
       if (code === LATER) {
         this.scratch.reset();
         this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
@@ -120,8 +149,7 @@ export class Replies {
         // This call may flush, and then the bytes are no longer in `out`.
         client.wrote();
         if (this.base.insight.looks) this.base.insight.read(opcode, buffer, start, bytes - 4 - HEADER_BYTES);
-        // A long reply took long to make. The latencies of the other clients would not show that without a new look at the clock.
-        if (bytes > LONG_BYTES) this.base.turn.look();
+        if (bytes > LONG_BYTES) this.tookLong();
       } else {
         out.position = frame;
         client.replyHeader(xid, epoch, counter, code);
@@ -259,7 +287,7 @@ export class Replies {
    * A client may ask for a sync and write right after it. The sync is answered when the write is about to be applied, if not before. The
    * write was proposed after the sync was asked for, so everything committed before that is applied now. Reads between the two must not see
    * the write.
-   * @returns False while one of those reads is answered over several turns. The write must wait, and so that read goes before others.
+   * @returns False if those reads take more turns. The write must wait, and so a long read among them goes before others.
    */
   answerAhead(client: Client, proposal: Proposal): boolean {
     const { waiting } = client;
@@ -272,6 +300,7 @@ export class Replies {
       next.ready = true;
       this.answerHeld(client, next);
       if (client.state === "closed") break;
+      if (this.isTurnSpent()) return false;
     }
     return true;
   }
@@ -289,6 +318,11 @@ export class Replies {
       // Reads that waited are answered together. Their replies must not pass the bound before the turn ends.
       if (client.out.position > this.base.options.outputBytesPause) this.connections.flush(client);
       if (client.state === "closed") return;
+      if (!this.isTurnSpent()) continue;
+      this.delayed.add(client);
+      if (!this.resumesNext) this.base.turn.runNext(this.resumeNext);
+      this.resumesNext = true;
+      return;
     }
   }
 
@@ -343,8 +377,10 @@ export class Replies {
   }
 }
 
-/** A reply with more bytes than this takes long enough that it is timed by itself. */
+/** A reply with more bytes than this takes long to make. */
 const LONG_BYTES = 16 << 10;
+/** After how many held requests the clock is read. */
+const HELD_PER_LOOK = 16;
 /** The length of a reply's header: xid, zxid and code. */
 const HEADER_BYTES = 16;
 /** The largest number that the length field of a frame can hold. */

@@ -47,6 +47,9 @@ const COLLECT_AT_ONCE = 100;
 const COLLECT_PAUSE_MS = 100;
 /** How many sessions may end in one turn. */
 const EXPIRED_AT_ONCE = 256;
+/** A request with more bytes may take long to decide, and so may the end of a session with more ephemerals. */
+const LONG_BYTES = 16 << 10;
+const LONG_EPHEMERALS = 64;
 const NOBODY: readonly Identity[] = [];
 
 /** How often a leader looks whether the ensemble may use another format. Servers that are upgraded in turn are left alone meanwhile. */
@@ -122,26 +125,32 @@ export class Leading {
 
   /** Takes a request from a client of this member. The proposal gets its index now, or as soon as the log can take it. */
   write(client: Client, proposal: Proposal, buffer: Buffer, start: number, end: number): void {
-    if (!this.mayDecide(end - start)) {
-      this.heldWrites.push({ proposal, frame: buffer.subarray(start, end), client });
-      return;
-    }
-    this.decide(proposal, client, buffer, start, end);
+    const mayDecide = this.mayDecide(end - start);
+    if (mayDecide && this.decide(proposal, client, buffer, start, end)) return;
+    this.heldWrites.push({ proposal, frame: buffer.subarray(start, end), client });
+    if (mayDecide) this.resumeLater();
   }
 
   /** Takes a request of the member itself: to create or to close a session. */
   command(proposal: Proposal): void {
-    if (this.canPropose()) this.decideCommand(proposal, 0);
+    // Many sessions may end in one pass, and each close looks at all ephemerals of its session.
+    const ephemerals = proposal.session?.tree?.ephemerals.size ?? 0;
+    const isLong = ephemerals > LONG_EPHEMERALS || (ephemerals > 0 && this.base.turn.isSpent(BUDGET.backlog));
+    if (!isLong && this.canPropose()) this.decideCommand(proposal, 0);
     else this.heldWrites.push({ proposal, frame: NO_FRAME, client: undefined });
+    if (isLong) this.resumeLater();
   }
 
-  private decide(proposal: Proposal, client: Client, buffer: Buffer, start: number, end: number): void {
+  private decide(proposal: Proposal, client: Client, buffer: Buffer, start: number, end: number): boolean {
     this.input.reset(buffer, start + 8, end);
-    this.decideRequest(proposal, client, end - start);
+    return this.decideRequest(proposal, proposal, client, end - start);
   }
 
-  /** @param bytes - The length of the request in `input`. */
-  private decideRequest(proposal: Proposal, who: Requester, bytes: number): void {
+  /**
+   * Returns false if the request takes more steps. It stays the first of all requests then, and comes here again with the same `key`.
+   * @param bytes - The length of the request in `input`.
+   */
+  private decideRequest(key: object, proposal: Proposal, who: Requester, bytes: number): boolean {
     const { replication, input } = this;
     const timeMs = this.base.runtime.wallMs();
     const { opcode, xid } = proposal;
@@ -150,18 +159,20 @@ export class Leading {
       code = this.reconfiguring.begin(proposal, input, who, this.preparer, timeMs);
       if (code === ErrorCode.OK) {
         this.begun(proposal);
-        return;
+        return true;
       }
     } else if (code === ErrorCode.OK) {
-      this.propose(this.preparer.prepare(opcode, input, who, xid, replication.nextIndex, timeMs), proposal, bytes);
-      if (isKeeperWrite(opcode)) this.mayBeLate();
-      return;
+      const transaction = this.preparer.prepareStep(key, opcode, input, who, xid, replication.nextIndex, timeMs);
+      if (transaction !== undefined) this.propose(transaction, proposal, bytes);
+      if (transaction === undefined || bytes > LONG_BYTES || isKeeperWrite(opcode)) this.mayBeLate();
+      return transaction !== undefined;
     }
     const { sessionHigh, sessionLow } = who;
     this.propose({ sessionHigh, sessionLow, xid, timeMs, change: { type: "failure", code } }, proposal, 1);
+    return true;
   }
 
-  /** A recursive remove is short and may have taken long, so the clock is read before the next request is decided. */
+  /** The last request may have taken long, so the clock is read before the next one is decided. */
   private mayBeLate(): void {
     this.decided |= 15;
     this.connections.mayBeLate();
@@ -215,6 +226,8 @@ export class Leading {
         ? this.creation(session, timeoutMs === 0 ? session.timeoutMs : timeoutMs, proposal.xid)
         : this.close(session, proposal.xid);
     this.propose(transaction, proposal, 1);
+    if (transaction.change.type === "closeSession" && transaction.change.paths.length > LONG_EPHEMERALS)
+      this.mayBeLate();
   }
 
   private creation(session: ServerSession, timeoutMs: number, xid: number): Transaction {
@@ -288,19 +301,29 @@ export class Leading {
 
   /** Lets held requests go on. Called when something was applied, when the log has room, and when the epoch is open again. */
   resume(): void {
+    while (this.isWithinBatch) if (!this.takeNextBatch()) return;
     for (let next = this.heldWrites.peek(); next !== undefined; next = this.heldWrites.peek()) {
       const { proposal, frame, client } = next;
       if (!this.hasRoom(frame.length) || this.isTurnSpent()) return;
-      this.heldWrites.shift();
       if (client === undefined) this.decideCommand(proposal, 0);
-      else if (client.state !== "closed") this.decide(proposal, client, frame, 0, frame.length);
+      else if (client.state !== "closed" && !this.decide(proposal, client, frame, 0, frame.length)) continue;
+      this.heldWrites.shift();
     }
-    for (let next = this.nextBatch; next !== undefined; next = this.nextBatch) {
-      if (this.resumesNext || !this.hasRoom(next.requests[0]?.body.length ?? 1)) return;
-      if (this.partial === undefined) this.heldBatches.shift();
-      this.partial = undefined;
-      this.takeBatch(next);
-    }
+    while (this.takeNextBatch());
+  }
+
+  /** Whether a forwarded request is decided in part. Any other request would take that part back. */
+  private get isWithinBatch(): boolean {
+    return this.preparer.isPreparing(this.partial?.requests[0]);
+  }
+
+  private takeNextBatch(): boolean {
+    const next = this.nextBatch;
+    if (next === undefined || this.resumesNext || !this.hasRoom(next.requests[0]?.body.length ?? 1)) return false;
+    if (this.partial === undefined) this.heldBatches.shift();
+    this.partial = undefined;
+    this.takeBatch(next);
+    return true;
   }
 
   /** Whether the requests that are left must wait for the next turn. {@link resume} is called then. */
@@ -312,9 +335,13 @@ export class Leading {
     this.decided++;
     const isLate = (this.decided & 15) === 0 && turn.isSpent(BUDGET.backlog);
     if (!isLate && this.decided <= bounds.decidedMax) return false;
-    this.resumesNext = true;
-    turn.runNext(this.resumeNext);
+    this.resumeLater();
     return true;
+  }
+
+  private resumeLater(): void {
+    if (!this.resumesNext) this.base.turn.runNext(this.resumeNext);
+    this.resumesNext = true;
   }
 
   private readonly resumeNext = () => {
@@ -356,10 +383,11 @@ export class Leading {
     const decoded = identities.map((bytes) => this.identityReader.decode(bytes) ?? NOBODY);
     const indexes: number[] = [];
     const codes: number[] = [];
-    for (const request of requests) {
+    for (let request = requests[0]; request !== undefined; request = requests[indexes.length]) {
       // A close may name a megabyte of ephemerals, so each request is checked for room.
       if (!this.hasRoom(request.body.length) || this.isTurnSpent()) break;
       const outcome = this.take(from, request, decoded[request.identity] ?? NOBODY);
+      if (outcome === undefined) continue;
       if (outcome > 0) indexes.push(outcome);
       else {
         indexes.push(0);
@@ -380,8 +408,8 @@ export class Leading {
     return session;
   }
 
-  /** Returns the index of the request's entry, or a negative error code if the request is refused. */
-  private take(from: number, request: ForwardedRequest, identities: readonly Identity[]): number {
+  /** Returns the index of the request's entry, a negative error code if the request is refused, or undefined if it takes more steps. */
+  private take(from: number, request: ForwardedRequest, identities: readonly Identity[]): number | undefined {
     const { input } = this;
     const { sessionHigh, sessionLow, opcode, xid, body } = request;
     if (opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0) return this.joins(from, body);
@@ -414,7 +442,8 @@ export class Leading {
     } else {
       const frame = Buffer.from(body.buffer, body.byteOffset, body.length);
       input.reset(frame, 0, frame.length);
-      this.decideRequest(proposal, { sessionHigh, sessionLow, identities }, frame.length);
+      if (!this.decideRequest(request, proposal, { sessionHigh, sessionLow, identities }, frame.length))
+        return undefined;
     }
     return proposal.index;
   }
@@ -474,6 +503,7 @@ export class Leading {
       }
       this.base.stats.metrics.stale_sessions_expired++;
       this.base.logger.info({ session: session.id.toString(16), timeoutMs: session.timeoutMs }, "session expired");
+      session.closing = true;
       this.command(proposalOf(undefined, session, 0, OpCode.closeSession, this.base.turn.nowMs));
     }
   }
@@ -503,12 +533,18 @@ export class Leading {
 
   /** Finds containers and TTL nodes that may be deleted. {@link collectSome} deletes them, a few at a time. */
   private collect(): void {
-    const { options, tree, runtime } = this.base;
+    const { options, tree, runtime, longWork } = this.base;
     if (this.collecting.length > 0 || this.base.engine.space === "none") return;
     const { containersPerMinuteMax, containerCheckIntervalMs, containerNeverUsedMs } = options;
     const limit = Math.max(1, Math.floor((containersPerMinuteMax * containerCheckIntervalMs) / 60_000));
-    this.collecting = tree.collectable(runtime.wallMs(), containerNeverUsedMs, limit).reverse();
-    this.collectSome();
+    const steps = tree.collecting(runtime.wallMs(), containerNeverUsedMs, limit);
+    const found = (paths: string[]) => {
+      this.collecting = paths.reverse();
+      this.collectSome();
+    };
+    const first = steps.next();
+    if (first.done === true) found(first.value);
+    else longWork.start("keep", steps, found, () => this.timers.length > 0);
   }
 
   private collectSome(): void {

@@ -1,0 +1,40 @@
+/** Long work is a generator that yields after each step. */
+
+/** So many bytes take about as long to read or to write as a znode does. */
+const BYTES_PER_ZNODE = 512;
+/** To find a znode in the store takes about as long as so many bytes do. */
+export const FETCH_BYTES = 3 * BYTES_PER_ZNODE;
+
+/** Counts work in znodes, and says when it makes a step. */
+export class Pace {
+  private readonly step: number;
+  private readonly source: { readonly fetchedBytes: number };
+  private fetchedBytes: number;
+  private left: number;
+
+  /** @param source - The tree, if the work may read znodes from the store. Those count for more. */
+  constructor(step: number, source: { readonly fetchedBytes: number } = { fetchedBytes: 0 }) {
+    this.step = step;
+    this.source = source;
+    this.fetchedBytes = source.fetchedBytes;
+    this.left = step;
+  }
+
+  /** Counts one znode, for which so many bytes were written. */
+  isStep(bytes = 0): boolean {
+    const { fetchedBytes } = this.source;
+    this.left -= 1 + Math.floor((bytes + fetchedBytes - this.fetchedBytes) / BYTES_PER_ZNODE);
+    this.fetchedBytes = fetchedBytes;
+    if (this.left > 0) return false;
+    this.left = this.step;
+    return true;
+  }
+}
+
+/** Takes all steps at once. */
+export function endOf<T>(steps: Iterator<undefined, T>): T {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
