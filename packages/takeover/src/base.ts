@@ -1,6 +1,15 @@
 /** The state with which a copy begins, and the ensemble that all copies with that state found (T2). */
 import { createHmac } from "node:crypto";
-import { installTree, readZooKeeper, type ZkTree } from "@rookery/backup";
+import { createReadStream } from "node:fs";
+import {
+  fromZooKeeper,
+  installTree,
+  readLog,
+  readZooKeeper,
+  type ZkTransaction,
+  type ZkTree,
+  zooKeeperFiles,
+} from "@rookery/backup";
 import { type Founder, quorumSystemOf } from "@rookery/consensus";
 import { foundersId } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
@@ -22,9 +31,9 @@ export async function importBase(
   settings: Settings,
   wanted: Mark | "stored" | "end",
 ): Promise<Base> {
-  const asked = wanted === "stored" ? storedMark((await read(settings, undefined)).tree) : wanted;
+  const asked =
+    wanted === "stored" ? ((await loggedMark(settings)) ?? storedMark((await read(settings, undefined)).tree)) : wanted;
   const { tree, isDigestRight, warnings } = await read(settings, asked === "end" ? undefined : BigInt(asked.zxid));
-  if (isDigestRight === false && settings.comparesDigests) throw new TakeoverError("DIFFERS", warnings.join(" "));
   if (asked === "end" && warnings.some((warning) => warning.startsWith("There is no log")) && tree.zxid > 0n)
     throw new TakeoverError(
       "STALE",
@@ -52,8 +61,10 @@ export interface Identity {
 /** Every server finds the same founders without asking. Servers with another base or other votes found another ensemble, and cannot join. */
 export function identityOf(settings: Settings, { mark, digest }: Base): Identity {
   const servers = serversOf(settings);
+  // A blank voter cannot know the digest. Under its mark, only the leader's heartbeats compare the states.
+  const state = mark.blank === undefined ? digest : `blank ${mark.blank}`;
   const nonceOf = (sid: number): number => {
-    const text = [mark.secret, mark.zxid, digest, votesText(servers), sid].join("\n");
+    const text = [mark.secret, mark.zxid, state, votesText(servers), sid].join("\n");
     const hash = createHmac("sha256", settings.login ?? "")
       .update(text)
       .digest();
@@ -63,13 +74,38 @@ export function identityOf(settings: Settings, { mark, digest }: Base): Identity
   return { clusterId: foundersId(founders), founders, nonce: nonceOf(settings.sid) };
 }
 
-async function read({ dataDir, dataLogDir }: Settings, until: bigint | undefined) {
-  try {
-    return await readZooKeeper({ dataDir, dataLogDir, until });
-  } catch (cause) {
+async function read({ dataDir, dataLogDir, comparesDigests }: Settings, until: bigint | undefined) {
+  const data = await readZooKeeper({ dataDir, dataLogDir, until }).catch((cause) => {
     if (codeOf(cause) !== "OUT_OF_RANGE" && codeOf(cause) !== "DAMAGED") throw cause;
     throw new TakeoverError("STALE", messageOf(cause), { cause });
+  });
+  if (data.isDigestRight === false && comparesDigests) throw new TakeoverError("DIFFERS", data.warnings.join(" "));
+  return data;
+}
+
+/** The last mark in the logs. Writes may pause meanwhile, and finding it in the tree would mean to read the tree twice. */
+async function loggedMark(settings: Settings): Promise<Mark | undefined> {
+  try {
+    for (const { path } of (await zooKeeperFiles(settings)).logs.toReversed()) {
+      let last: { readonly mark: Mark | undefined } | undefined;
+      for await (const transaction of readLog(createReadStream(path, { highWaterMark: 1 << 18 }), path))
+        last = changeOfMark(transaction) ?? last;
+      if (last !== undefined) return last.mark;
+    }
+  } catch (error) {
+    // The tree may not need that file.
+    if (codeOf(error) !== "DAMAGED") throw error;
   }
+  return undefined;
+}
+
+function changeOfMark(from: ZkTransaction): { readonly mark: Mark | undefined } | undefined {
+  if (!from.body.includes(MARK)) return undefined;
+  const { change, timeMs } = fromZooKeeper(from).transaction;
+  const last = (change.type === "multi" ? change.operations : [change]).findLast(
+    (one) => (one.type === "create" || one.type === "setData" || one.type === "delete") && one.path === MARK,
+  );
+  return last && { mark: "data" in last ? markOf(last.data && Buffer.from(last.data), from.zxid, timeMs) : undefined };
 }
 
 function storedMark(tree: ZkTree): Mark {

@@ -42,8 +42,14 @@ interface Seen {
 }
 
 export function markOf(data: Buffer | null, zxid: bigint, timeMs: number): Mark | undefined {
-  const secret = data?.toString() ?? "";
-  return /^[0-9a-f]{32}$/.test(secret) ? { zxid: hex(zxid), timeMs, secret } : undefined;
+  const [, secret, blank] = /^([0-9a-f]{32})(?: (\d{1,16}))?$/.exec(data?.toString() ?? "") ?? [];
+  if (secret === undefined) return undefined;
+  return { zxid: hex(zxid), timeMs, secret, ...(blank !== undefined && { blank: Number(blank) }) };
+}
+
+/** The data of a mark that the server with the id `blank` makes in order to be a blank voter. */
+export function markText(secret: string, blank: number): string {
+  return `${secret} ${blank}`;
 }
 
 export function newSecret(): string {
@@ -93,10 +99,10 @@ export class Board {
   }
 
   /** Makes the znodes, unless they are there. With a login, shuts out those who have none. */
-  async open(): Promise<void> {
+  async open(mark = newSecret()): Promise<void> {
     const acl = this.#acl;
     const paths = [QUESTION, ORDER, PROBE];
-    const making = this.client.transaction().create(MARK, newSecret(), { acl });
+    const making = this.client.transaction().create(MARK, mark, { acl });
     for (const path of paths) making.create(path, "", { acl });
     try {
       await making.commit(CALL);
@@ -109,11 +115,18 @@ export class Board {
   }
 
   /** Sets a new mark and takes the order away, unless one of them has changed. All servers begin anew. */
-  async renew({ versions }: View): Promise<boolean> {
+  async renew({ versions }: View, mark = newSecret()): Promise<boolean> {
     const changes = this.client.transaction();
     changes.set(ORDER, "", { version: versions.order });
-    changes.set(MARK, newSecret(), { version: versions.mark });
+    changes.set(MARK, mark, { version: versions.mark });
     return unlessChanged(changes.commit(CALL));
+  }
+
+  /** Sets this mark, unless another has come since the view. */
+  async replace(view: View, mark: string): Promise<void> {
+    await this.open(mark);
+    const now = await this.read();
+    if (now.mark?.zxid === view.mark?.zxid) await this.renew(now, mark);
   }
 
   /** Gives an order, unless the mark or the order has changed. */

@@ -59,6 +59,22 @@ export async function findingsOf(
   ];
 }
 
+/**
+ * Those findings that need no server on this host.
+ * @param srvr - What another server says.
+ * @param client - A session at the ensemble.
+ */
+export async function findingsFromAfar(settings: Settings, srvr: Srvr, client: Client): Promise<readonly Finding[]> {
+  const folders = await checkFolders(settings);
+  return [
+    checkVersion(srvr),
+    folders,
+    ...(folders.level === "ok" ? [await checkRoom(settings, srvr, false)] : []),
+    checkFlushes(settings, undefined),
+    ...(await checkMembers(settings, client)),
+  ];
+}
+
 /** Whether orders without a login would let a client do what it cannot do anyway. */
 export function needsLogin(settings: Settings, state: StateReader | undefined): boolean {
   if (settings.login !== undefined) return false;

@@ -178,9 +178,14 @@ export class Commands {
     const view = await this.#marked();
     const taken = [...view.statuses.values()].filter((status) => isMember(status) || status.stage === "taking");
     await this.#give({ kind: "release", id: randomUUID(), why: "an operator has asked for it" }, view);
-    const isBack = ({ statuses }: View) => taken.every(({ id }) => statuses.get(id)?.stage === "following");
-    await this.#watch(isBack, (status) =>
-      taken.some(({ id }) => id === status.id) && status.stage === "following" ? "has its ZooKeeper again" : undefined,
+    // A server that cannot start ZooKeeper says so only for a moment.
+    const left = new Set(taken.map(({ id }) => id));
+    await this.#watch(
+      () => left.size === 0,
+      ({ id, stage, problem }) => {
+        if (stage !== "following" || !left.delete(id)) return undefined;
+        return problem === undefined ? "has its ZooKeeper again" : `has given its vote back: ${problem}`;
+      },
     );
     if (anew) await this.#board.renew(await this.#read());
     say(taken.length === 0 ? "No server that answers has taken a vote." : "All votes are ZooKeeper's.");

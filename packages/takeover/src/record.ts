@@ -12,6 +12,8 @@ export type Stage =
   | "reading"
   /** The vote is ZooKeeper's. Rookery's data is a copy, and has only what ZooKeeper has committed. */
   | "following"
+  /** ZooKeeper does not run and may be fenced, while this server makes the mark through the others. No member has run. */
+  | "marking"
   /** ZooKeeper may have been stopped. The vote is Rookery's if the meta record says that the disk belongs. */
   | "taking"
   /** The vote is Rookery's. */
@@ -23,7 +25,16 @@ export type Stage =
   /** The vote is ZooKeeper's again, and Rookery's data is out of date. */
   | "returned";
 
-const STAGES: readonly Stage[] = ["reading", "following", "taking", "taken", "releasing", "returning", "returned"];
+const STAGES: readonly Stage[] = [
+  "reading",
+  "following",
+  "marking",
+  "taking",
+  "taken",
+  "releasing",
+  "returning",
+  "returned",
+];
 
 /** The point in ZooKeeper's history at which all copies begin. */
 export interface Mark {
@@ -32,13 +43,15 @@ export interface Mark {
   readonly timeMs: number;
   /** Random. The identities of the founders' disks follow from it. */
   readonly secret: string;
+  /** The id of the server that has made the mark in order to be a blank voter. */
+  readonly blank?: number | undefined;
 }
 
 /** The state with which a copy has begun. */
 export interface Base {
   readonly mark: Mark;
-  /** Rookery's own digest of that state. */
-  readonly digest: number;
+  /** Rookery's own digest of that state. Undefined for a blank voter, which has no copy and gets the state from its first leader. */
+  readonly digest: number | undefined;
   /** Whether ZooKeeper writes digests. */
   readonly hasDigests: boolean;
 }
@@ -60,6 +73,8 @@ export interface TakeoverRecord {
   readonly isAlone: boolean;
   /** Undefined while there is no copy. A member without one has begun with an empty disk. */
   readonly base?: Base | undefined;
+  /** In the stage `marking`: that of the mark which this server makes. It is removed before the fence is lifted. */
+  readonly secret?: string | undefined;
   /** Where the other servers take clients, as they have said it. */
   readonly addresses?: readonly string[] | undefined;
   readonly launch?: Launch | undefined;
@@ -67,6 +82,10 @@ export interface TakeoverRecord {
   readonly order?: string | undefined;
   /** An order that this server is done with. */
   readonly doneWith?: string | undefined;
+}
+
+export function isBlank(base: Base | undefined): boolean {
+  return base !== undefined && base.digest === undefined;
 }
 
 /** Undefined if no takeover has begun in this data folder. */

@@ -1,18 +1,21 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
-import { readZooKeeper, zxidOf } from "@rookery/backup";
+import { BLOCKING_LOG, readZooKeeper, type ZkTransaction, zxidOf } from "@rookery/backup";
 import { connect, retry } from "@rookery/client";
 import { OpCode } from "@rookery/protocol/client";
 import { type EnsembleMember, type RunningServer, startServer } from "@rookery/server";
 import { reservePorts } from "@rookery/server/internal";
-import { KIND } from "@rookery/tree";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { startTestEnsemble, type TestEnsemble } from "@rookery/server/testing";
+import { type Change, KIND } from "@rookery/tree";
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { at, MARKED, membersOf, StoppedHost, transactionOf, written } from "../test/stopped-host.ts";
+import { Board, MARK, markText } from "./board.ts";
 import { isFenced, logFolder, snapshotFolder } from "./fence.ts";
 import { LiveCopy } from "./live-copy.ts";
-import { readRecord, type TakeoverRecord, writeRecord } from "./record.ts";
+import { type Mark, readRecord, type TakeoverRecord, writeRecord } from "./record.ts";
 import { finishHere, giveBackHere, runTakeover } from "./run.ts";
+import type { Settings } from "./settings.ts";
 import { abandon, giveBack, loadEarly, prepare } from "./way-back.ts";
 
 const GOES_ON = new AbortController().signal;
@@ -71,6 +74,22 @@ async function pathsFor({ settings }: StoppedHost): Promise<string[]> {
     .sort();
 }
 
+async function memberOf(host: StoppedHost, members: readonly EnsembleMember[]): Promise<RunningServer> {
+  const limits = { initLimit: 100, syncLimit: 50, electionTimeoutMs: undefined };
+  const rest = {
+    listenOnAllIps: false,
+    readOnly: false,
+    localSessions: false,
+    localSessionsUpgrading: false,
+    leaderServes: true,
+    vouched: false,
+  };
+  const ensemble = { sid: host.settings.sid, members, ...limits, ...rest };
+  const server = await startServer(await host.openEngine(), { clientPort: 0, tickTimeMs: 2000, ensemble });
+  onTestFinished(() => server.stop());
+  return server;
+}
+
 describe("a vote that is taken", () => {
   it("gives the same disk wherever the power is cut", async () => {
     const diskOf = ({ engine }: StoppedHost) => ({ meta: engine?.disk.meta, last: engine?.log.last });
@@ -87,6 +106,14 @@ describe("a vote that is taken", () => {
       },
     );
     expect(writes).toBeGreaterThan(6);
+  });
+
+  it("begins at the last mark of the log, and at none that was removed", async () => {
+    const renewal = { type: "setData", path: MARK, data: Buffer.from("6".repeat(32)), version: 1 } as const;
+    const renewed = [...LOG, transactionOf(at(2, 2), renewal), written(at(2, 3), `${MARK}/order`)];
+    expect((await recordOf(await taken(renewed, 2))).base?.mark).toMatchObject({ zxid: "0x200000002" });
+    const removed = [...LOG, transactionOf(at(2, 2), { type: "delete", path: MARK } as Change)];
+    await expect(taken(removed, 2)).rejects.toThrow("have no mark");
   });
 
   it("keeps what the member has promised since, though the stage was not written", async () => {
@@ -149,22 +176,6 @@ describe("a vote that is taken", () => {
 });
 
 describe("the votes of a majority", () => {
-  async function memberOf(host: StoppedHost, members: readonly EnsembleMember[]): Promise<RunningServer> {
-    const limits = { initLimit: 100, syncLimit: 50, electionTimeoutMs: undefined };
-    const rest = {
-      listenOnAllIps: false,
-      readOnly: false,
-      localSessions: false,
-      localSessionsUpgrading: false,
-      leaderServes: true,
-      vouched: false,
-    };
-    const ensemble = { sid: host.settings.sid, members, ...limits, ...rest };
-    const server = await startServer(await host.openEngine(), { clientPort: 0, tickTimeMs: 2000, ensemble });
-    onTestFinished(() => server.stop());
-    return server;
-  }
-
   // Server 1 led epoch 1 and has a write that nobody else has. Server 3 led epoch 2, and acknowledged a write with server 2.
   // In the second case server 2 and 3 had begun epoch 2 without a write, so ZooKeeper would have cut that of server 1, too.
   it.each([
@@ -194,6 +205,188 @@ describe("the votes of a majority", () => {
       }
     },
   );
+});
+
+describe("a stopped server without the mark, while the others serve", () => {
+  const UNMARKED = [written(at(1, 1))];
+  /** It plays ZooKeeper's other servers. */
+  let others: TestEnsemble;
+  let board: Board;
+  const session = () => connect(others.connectString, { auth: [{ scheme: "digest", credentials: "a:b" }] });
+  const srvr = (version = "3.9.5") => `Zookeeper version: ${version}\nZxid: 0x1\nMode: follower\n`;
+  const markNow = async () => {
+    await board.client.sync();
+    return (await board.read()).mark;
+  };
+
+  beforeAll(async () => {
+    others = await startTestEnsemble();
+    board = new Board(await session(), "a:b");
+    return async () => {
+      await board.close();
+      await others.stop();
+    };
+  });
+  beforeEach(() => board.remove());
+
+  async function pod(settings: Partial<Settings> = {}, log: readonly ZkTransaction[] = UNMARKED) {
+    return Object.assign(await StoppedHost.with(log, 1, settings), { connect: session, ask: async () => srvr() });
+  }
+
+  /** Serves until the server says why it waits. */
+  async function waiting(host: StoppedHost): Promise<string> {
+    const stop = new AbortController();
+    const warn = ({ problem }: { problem: string }) => stop.abort(problem);
+    await serve(Object.assign(host, { logger: { ...host.logger, warn } }), stop.signal);
+    expect([(await recordOf(host)).stage, await isFenced(host.settings)]).toEqual(["reading", false]);
+    return stop.signal.reason;
+  }
+
+  /** T4. */
+  async function expectFencedUnderItsMark(host: StoppedHost): Promise<void> {
+    const [record, mark] = [await readRecord(host.settings.dataDir), await markNow()];
+    if (mark === undefined || ![record?.secret, record?.base?.mark.secret].includes(mark.secret)) return;
+    expect(host.epochText("currentEpoch")).toMatch(/^0 .* in epoch 1/);
+    expect(readdirSync(logFolder(host.settings))).toContain(BLOCKING_LOG);
+  }
+
+  it("is fenced before it makes the mark, and is a founder with an empty log, wherever the power is cut", async () => {
+    const writes = await atEachWrite(
+      () => board.remove().then(() => pod()),
+      serve,
+      async (host) => {
+        await expectFencedUnderItsMark(host);
+        const before = await markNow();
+        await serve(host);
+        await expectOneOwner(host);
+        await expectFencedUnderItsMark(host);
+        const mark = await markNow();
+        expect(mark).toMatchObject({ ...before, blank: 1 });
+        expect((await recordOf(host)).base?.mark).toEqual(mark);
+        expect([host.engine?.disk.meta?.belongs, host.engine?.log.last.index]).toEqual([true, 0]);
+      },
+    );
+    expect(writes).toBeGreaterThan(7);
+  });
+
+  it("forgets a mark that it gives up before ZooKeeper can start again, wherever the power is cut", async () => {
+    const failing = async () => {
+      await board.remove();
+      const host = await pod();
+      return Object.assign(host, { ask: async () => srvr((await isFenced(host.settings)) ? "3.4.0" : "3.9.5") });
+    };
+    let last: StoppedHost | undefined;
+    await atEachWrite(
+      failing,
+      (host) => serve(host).catch((error) => (error.code === "REFUSED" ? undefined : Promise.reject(error))),
+      async (host) => {
+        last = host;
+        await expectFencedUnderItsMark(host);
+      },
+    );
+    const host = Object.assign(last as StoppedHost, { ask: async () => srvr() });
+    expect([await isFenced(host.settings), host.epochText("currentEpoch")]).toEqual([false, "1"]);
+    const given = await markNow();
+    await serve(host);
+    expect([given?.blank, (await recordOf(host)).base?.mark.secret === given?.secret]).toEqual([1, false]);
+  });
+
+  it("serves with a server that has the mark, and gets from it all that was written", async () => {
+    const { ports, release } = await reservePorts(3);
+    onTestFinished(release);
+    const members = membersOf(ports);
+    const blank = await pod({ members, sid: 3 });
+    await serve(blank);
+    const { zxid, secret } = (await markNow()) as Mark;
+    const [epoch, counter] = [Number(BigInt(zxid) >> 32n), Number(BigInt(zxid) & 0xffff_ffffn)];
+    const before = Array.from({ length: counter - 1 }, (_, n) => written(at(epoch, n + 1)));
+    const log = [...before, written(BigInt(zxid), MARK, markText(secret, 3)), written(at(epoch, counter + 1), "/last")];
+    const marked = await taken(log, epoch, { members, sid: 1 });
+    const servers = await Promise.all([blank, marked].map((host) => memberOf(host, members)));
+    await Promise.all(servers.map(({ serving }) => serving));
+    await using zk = await connect(`127.0.0.1:${servers[0]?.address.port}`);
+    const { children } = await retry(() => zk.getChildren("/"));
+    expect([children.length, children.includes("last")]).toEqual([counter + 1, true]);
+  });
+
+  it("is the only blank voter, though another makes a mark at the same moment", async () => {
+    const host = await pod();
+    const { stop } = host.old;
+    host.old.stop = async () => {
+      await serve(await pod({ sid: 2 }));
+      // Server 2 is no ZooKeeper any more.
+      host.ask = async (address?: string) => (address === "127.0.0.1:2" ? "does not serve" : srvr());
+      await stop();
+    };
+    const members = membersOf([1, 2, 3]).map((member) => ({ ...member, clientPort: member.sid }));
+    Object.assign(host, { settings: { ...host.settings, members } });
+    expect(await waiting(host)).toContain("another server has made the mark");
+    expect((await markNow())?.blank).toBe(2);
+  });
+
+  it("sets no mark over one that has come since it looked", async () => {
+    for (const begin of [() => board.remove(), () => board.open()]) {
+      await begin();
+      const view = await board.read();
+      await board.replace(view, markText("1".repeat(32), 1));
+      await board.replace(view, markText("2".repeat(32), 2));
+      expect((await markNow())?.blank).toBe(1);
+    }
+  });
+
+  it("leaves a mark alone on which another server follows, and replaces one that nobody uses", async () => {
+    await board.open();
+    await board.say({ id: 2, address: "127.0.0.1:2", stage: "following" }, await board.read());
+    expect(await waiting(await pod())).toContain("another server has made the mark");
+    await board.client.delete(`${MARK}/server-2`);
+    await serve(await pod({}, MARKED));
+    expect((await markNow())?.blank).toBe(1);
+  });
+
+  it.each([
+    { settings: { login: undefined }, says: "takeover.login is not set" },
+    {
+      settings: { members: membersOf([1, 2, 3]).map((member) => ({ ...member, weight: member.sid === 1 ? 3 : 1 })) },
+      says: "its vote alone is a majority",
+    },
+  ])("waits without a vote if $says", async ({ settings, says }) => {
+    expect(await waiting(await pod(settings))).toContain(says);
+    expect(await markNow()).toBeUndefined();
+  });
+
+  it("is refused with other server lines than ZooKeeper has, and leaves nothing behind", async () => {
+    const host = await pod({ members: membersOf([1, 2, 3, 4, 5]) });
+    await expect(serve(host)).rejects.toThrow("ZooKeeper counts other votes");
+    const left = [await readRecord(host.settings.dataDir), await isFenced(host.settings), await markNow()];
+    expect(left).toEqual([undefined, false, undefined]);
+  });
+
+  it("releases its vote wherever the power is cut, and has no copy then", async () => {
+    const blank = async () => {
+      const host = await pod();
+      await serve(host);
+      return host;
+    };
+    await atEachWrite(
+      blank,
+      (host) => giveBackHere(host, "release"),
+      async (host) => {
+        if ((await recordOf(host)).stage === "taking") await giveBackHere(host, "release");
+        await serve(host, STOPPED);
+        const { stage, base } = await recordOf(host);
+        expect([stage, base, await isFenced(host.settings)]).toEqual(["following", undefined, false]);
+        expect([host.epochText("currentEpoch"), await pathsFor(host)]).toEqual(["1", ["100000001"]]);
+      },
+    );
+  });
+
+  it("returns its vote as the oldest of all, if it has promised an epoch and has no state yet", async () => {
+    const host = await pod();
+    await serve(host);
+    await giveBackHere(await promised(host, 2 ** 30), "return");
+    expect([host.epochText("currentEpoch"), host.epochText("acceptedEpoch")]).toEqual(["0", `${2 ** 30}`]);
+    expect(await pathsFor(host)).toEqual([]);
+  });
 });
 
 describe("a copy", () => {

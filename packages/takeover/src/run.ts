@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { LogTail } from "@rookery/backup";
 import { Attendant } from "./attendant.ts";
+import { areAllZooKeeper, askOthers, beginMarking, makeMark } from "./blank.ts";
 import { block, fenceEpoch, isFenced, snapshotFolder } from "./fence.ts";
 import type { Disks, Host } from "./host.ts";
 import { type Base, readRecord, removeRecord, type TakeoverRecord, writeRecord } from "./record.ts";
@@ -13,6 +14,11 @@ import { whoServes } from "./srvr.ts";
 import { codeOf, messageOf, refusal } from "./takeover-error.ts";
 import { beginTaking, found, hasPromised, release, stopForGood } from "./vote.ts";
 import { abandon, giveBack, removeOld } from "./way-back.ts";
+
+/** How often a server without a vote looks at the others, in milliseconds. */
+const WAIT_MS = 500;
+/** The command that has given the order to release sees the status of a server in this time. */
+const TOLD_MS = 2000;
 
 const RETURNED =
   "The vote of this server is ZooKeeper's again, and Rookery's data here is out of date. `rookery takeover finish` removes it. After that a new takeover can begin.";
@@ -98,7 +104,11 @@ async function step(seat: Seat): Promise<number | undefined> {
   const { host, record } = seat;
   switch (record.stage) {
     case "reading":
-      return begin(seat).then(() => undefined);
+      await begin(seat);
+      return seat.signal.aborted && seat.record.stage === "reading" ? 0 : undefined;
+    case "marking":
+      await makeMark(seat);
+      return seat.signal.aborted && seat.record.stage === "reading" ? 0 : undefined;
     case "following":
       return follow(seat);
     case "taking":
@@ -143,26 +153,59 @@ async function begin(seat: Seat): Promise<void> {
       `${dataDir} has the data of a server of an ensemble, and the settings name no other servers. Give it the ensemble's zoo.cfg, or use \`rookery import\`.`,
     );
   }
-  const serves = await whoServes(host, othersAddresses(settings));
-  if (serves === "Rookery") return joinEmpty(seat);
+  if ((await whoServes(host, othersAddresses(settings))) === "Rookery") return joinEmpty(seat);
   await seat.write({});
   await host.removeData();
-  let base: Base;
   try {
-    base = await host.importBase("stored", signal);
+    // Files without a mark are read to their end, too. So a tree that is too large shows on the first server, while ZooKeeper has a majority.
+    const stored = await host.importBase("stored", signal).catch((error) => {
+      if (codeOf(error) !== "STALE") throw error;
+      return messageOf(error);
+    });
+    while (!signal.aborted && !(await choose(seat, stored))) await seat.pause(WAIT_MS);
   } catch (error) {
-    if (serves === "ZooKeeper" && codeOf(error) === "STALE") return seat.write(following);
+    if (seat.record.stage !== "reading" || codeOf(error) !== "REFUSED") throw error;
     await host.removeData();
     await removeRecord(host.files, dataDir);
-    if (codeOf(error) !== "STALE") throw error;
+    throw error;
+  }
+}
+
+/**
+ * Finds the next stage of a stopped server of an ensemble. Resolves to false while it must wait. Its vote stays ZooKeeper's meanwhile.
+ * @param stored - The copy that its files have given, or why they give none.
+ */
+async function choose(seat: Seat, stored: Base | string): Promise<boolean> {
+  const { host } = seat;
+  const { dataDir } = host.settings;
+  // ZooKeeper may have been started meanwhile. Only its replies tell whether the mark counts.
+  if (await host.old.isRunning()) return seat.write({ stage: "following" }).then(() => true);
+  const others = await askOthers(seat);
+  if (typeof stored !== "string") {
+    // A mark that nobody uses may be so old that the others' files no longer lead from it.
+    if (areAllZooKeeper(others) && (await beginMarking(seat, others)) === undefined) return true;
+    seat.record = await beginTaking(host, { ...seat.record, base: stored });
+    return true;
+  }
+  if (others.some((one) => one?.isRookery === true)) return joinEmpty(seat).then(() => true);
+  const why = await beginMarking(seat, others);
+  if (why === undefined) return true;
+  if (others.every((one) => one === undefined) && !(await doesAnyRun(host))) {
     throw refusal(
-      `${dataDir} holds the data of a ZooKeeper ensemble that does not run. ${messageOf(error)}\n` +
-        `Start ZooKeeper, and Rookery follows it. Or move with a pause: rookery import ${dataDir} --data-dir NEW.`,
+      `${dataDir} holds the data of a ZooKeeper ensemble that does not run. ${stored}\n` +
+        `Start ZooKeeper, and Rookery follows it. Or move with a pause: rookery import ${dataDir} --data-dir NEW, or ZOO_IMPORT_FROM in the image.`,
     );
   }
-  // ZooKeeper may have been started meanwhile. Only its replies tell whether the mark counts.
-  if (await host.old.isRunning()) await seat.write(following);
-  else seat.record = await beginTaking(host, { ...seat.record, base });
+  seat.trouble(
+    `${stored} This server cannot make a mark: ${why}. It waits without a vote, until ZooKeeper is started here or the others are Rookery's.`,
+  );
+  return false;
+}
+
+/** Whether another server answers at all. It may be in an election, or wait for a majority. */
+async function doesAnyRun(host: Host): Promise<boolean> {
+  const answers = othersAddresses(host.settings).map((address) => host.ask(address, "srvr"));
+  return (await Promise.allSettled(answers)).some(({ status }) => status === "fulfilled");
 }
 
 async function follow(seat: Seat): Promise<number | undefined> {
@@ -253,9 +296,18 @@ async function attend(seat: Seat): Promise<number | undefined> {
   if (outcome.next === "release" && !hasPromised(engine)) {
     seat.record = await release(host, engine, seat.record);
     host.say("The vote is ZooKeeper's again. Rookery follows it.");
+    if (!host.old.canStart(seat.record.launch)) await tellReleased(seat).catch(() => {});
   } else if (outcome.next === "return") await goBack(seat, attendant, outcome.order);
   else if (outcome.next !== "finish") await abandon(host, attendant.prepared);
   return outcome.next === "end" || outcome.next === "finish" ? member.ended : undefined;
+}
+
+/** A server that follows speaks through its own ZooKeeper. In a pod none will come before the image changes. */
+async function tellReleased(seat: Seat): Promise<void> {
+  if (seat.board === undefined) return;
+  seat.problem = "start ZooKeeper on this host";
+  await seat.say("following", seat.record.doneWith, await seat.board.read());
+  await seat.pause(TOLD_MS);
 }
 
 async function goBack(seat: Seat, { prepared }: Attendant, order: string): Promise<void> {

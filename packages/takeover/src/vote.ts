@@ -8,7 +8,7 @@ import { identityOf } from "./base.ts";
 import { block, epochOf, fenceEpoch, lift } from "./fence.ts";
 import type { Disks } from "./host.ts";
 import { appendRest } from "./live-copy.ts";
-import { type Base, type TakeoverRecord, writeRecord } from "./record.ts";
+import { type Base, isBlank, type TakeoverRecord, writeRecord } from "./record.ts";
 import { refusal } from "./takeover-error.ts";
 
 /** Does all that can be done while ZooKeeper serves. From here on, only {@link release} lets it start again. */
@@ -27,7 +27,7 @@ export async function stopForGood(disks: Disks): Promise<void> {
 }
 
 /**
- * Makes the engine a founder's disk, with all that the stopped server had.
+ * Makes the engine a founder's disk, with all that the stopped server had. That of a blank voter stays empty.
  * @param tail - Where a copy has read up to. Without it, the place is looked for.
  */
 export async function found(disks: Disks, engine: StorageEngine, base: Base, tail?: LogTail): Promise<void> {
@@ -35,7 +35,7 @@ export async function found(disks: Disks, engine: StorageEngine, base: Base, tai
   if (engine.meta.belongs) return;
   const { settings } = disks;
   const [current, accepted] = [await epochOf(settings, "currentEpoch"), await epochOf(settings, "acceptedEpoch")];
-  await appendRest(engine, tail ?? new LogTail(settings, zxidOf(engine.log.last)), current);
+  if (!isBlank(base)) await appendRest(engine, tail ?? new LogTail(settings, zxidOf(engine.log.last)), current);
   // Epochs leap ahead, by the same amount on all servers. ZooKeeper servers that somebody starts from old copies then turn away every client
   // that has been at Rookery.
   const ahead = firstEpoch(Number(BigInt(base.mark.zxid) >> 32n), base.mark.timeMs) - 1;
@@ -55,7 +55,7 @@ export function hasPromised({ meta }: StorageEngine): boolean {
 }
 
 /**
- * Gives the vote back to ZooKeeper as it was, and starts it. The member must have stopped. The engine is a copy again.
+ * Gives the vote back to ZooKeeper as it was, and starts it. The member must have stopped. The engine is a copy again, if it was one.
  * @param engine - Undefined if there is no copy.
  */
 export async function release(
@@ -76,7 +76,9 @@ export async function release(
   }
   await lift(disks);
   await startOld(disks, record);
-  const following = { ...record, stage: "following", order: undefined, doneWith: record.order } as const;
+  // ZooKeeper may now acknowledge writes behind the mark, so this server can never be blank under it again (T4).
+  const kept = { ...record, base: isBlank(record.base) ? undefined : record.base, secret: undefined };
+  const following = { ...kept, stage: "following", order: undefined, doneWith: record.order } as const;
   await writeRecord(files, settings.dataDir, following);
   return following;
 }

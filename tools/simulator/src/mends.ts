@@ -250,7 +250,7 @@ export const MENDS: readonly Mend[] = [
     edits: [
       edit(
         `${TAKEOVER}/vote.ts`,
-        "await appendRest(engine, tail ?? new LogTail(settings, zxidOf(engine.log.last)), current);",
+        "if (!isBlank(base)) await appendRest(engine, tail ?? new LogTail(settings, zxidOf(engine.log.last)), current);",
         "",
       ),
     ],
@@ -298,6 +298,30 @@ export const MENDS: readonly Mend[] = [
     edits: [edit(`${TAKEOVER}/live-copy.ts`, "from.type === OpCode.reconfig", "false")],
     file: `${TAKEOVER}/run.test.ts`,
     test: "goes back at once when the log has",
+  },
+  {
+    name: "a blank voter makes its mark before it is fenced",
+    edits: [edit(`${TAKEOVER}/blank.ts`, "      await block(host);\n      await stopForGood(host);\n", "")],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "is fenced before it makes the mark",
+  },
+  {
+    name: "a mark counts for a blank voter whose fence was lifted meanwhile",
+    edits: [edit(`${TAKEOVER}/blank.ts`, "await seat.write({ secret: undefined });", "")],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "forgets a mark that it gives up",
+  },
+  {
+    name: "a server is blank under another's mark",
+    edits: [edit(`${TAKEOVER}/blank.ts`, "if (view.mark?.secret !== secret) return undefined;", "")],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "is the only blank voter",
+  },
+  {
+    name: "a blank voter that was released takes its empty disk for a copy",
+    edits: [edit(`${TAKEOVER}/vote.ts`, "isBlank(record.base) ? undefined : record.base", "record.base")],
+    file: `${TAKEOVER}/run.test.ts`,
+    test: "releases its vote wherever the power is cut",
   },
 ];
 
