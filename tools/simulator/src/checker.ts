@@ -537,11 +537,12 @@ export class Checker {
     if (!equal) throw new Violation("I12", `${sid} acknowledges ${name(held)} to ${to}, whose log differs there`);
   }
 
-  /** §6.2: the member that is given the lead must be able to win it. */
+  /** §6.2: the member that is given the lead must have held everything. Its disk may have been lost since, which the leader cannot know. */
   private onTransferLead(member: Watched, to: number): void {
     const receiver = this.members[to - 1] as Watched;
     const { last } = member.view;
-    if (!receiver.putBack && receiver.disk.log.lastIndex < last.index) {
+    const wasHeld = this.watches[to]?.former.some(({ log }) => log.chainAt(last.index) === last.chain);
+    if (!receiver.putBack && !wasHeld && receiver.disk.log.lastIndex < last.index) {
       throw new Violation(
         "§6.2",
         `${member.sid}, at ${name(last)}, hands over to ${to}, at ${name(receiver.disk.log.last)}`,

@@ -198,19 +198,34 @@ export class Quiet {
   private awaitLevel(since: number): void {
     const { world } = this;
     const behind = (): Member[] => this.present().filter((member) => !this.isLevel(member));
+    const then = (): void => {
+      const waiting = this.healed.find(({ reads }) => reads.size > 100);
+      if (waiting !== undefined) throw new Violation("L2", `${waiting.reads.size} reads wait at ${waiting.sid}`);
+      this.awaitVotes(since);
+    };
     this.until(
       world.now + 5 * this.electionUs,
       () => behind().length === 0,
-      () => {
-        const waiting = this.healed.find(({ reads }) => reads.size > 100);
-        if (waiting !== undefined) throw new Violation("L2", `${waiting.reads.size} reads wait at ${waiting.sid}`);
-        this.awaitVotes(since);
-      },
-      () => {
-        const sids = behind().map(({ sid }) => sid);
-        return new Violation("L2", `${sids.join(" ")} did not catch up in ${this.seconds(since)} s; ${this.roles()}`);
-      },
+      then,
+      () => this.awaitSlow(since, behind(), world.checker.committedMax, then),
     );
+  }
+
+  /**
+   * L2 promises no speed, and a plan may have windows of one entry. So a member may take longer to serve everything up to `index`, while it
+   * applies more than an entry a heartbeat. A slower one is moved by timers alone, or is stuck.
+   */
+  private awaitSlow(since: number, members: readonly Member[], index: number, then: () => void): void {
+    const { electionMs, heartbeatMs } = this.world.plan.timeouts;
+    const due = new Map(members.map((member) => [member, Math.min(index, member.applied + electionMs / heartbeatMs)]));
+    this.world.after(this.electionUs, () => {
+      const behind = members.filter((member) => !this.hasApplied(member, index) || member.role?.canServe !== true);
+      const stuck = behind.filter((member) => member.applied <= (due.get(member) as number)).map(({ sid }) => sid);
+      if (stuck.length > 0)
+        throw new Violation("L2", `${stuck.join(" ")} did not catch up in ${this.seconds(since)} s; ${this.roles()}`);
+      if (behind.length > 0) this.awaitSlow(since, behind, index, then);
+      else then();
+    });
   }
 
   /** L7: a disk that has taken the place of a lost one must get its vote, if nobody has switched that off. */

@@ -38,6 +38,13 @@ describe("ensembles under faults", () => {
     }
   }, 300_000);
 
+  it.each([
+    [9_110_033, "a disk is emptied just before its server is handed the lead"],
+    [204_028_755, "members catch up slowly, through windows of one entry"],
+  ])("are not blamed for what no protocol can do: in seed %i, %s", (seed) => {
+    expect(outcome(seed, run(planOf(seed)))).toBe("ok");
+  });
+
   const fresh = Number(process.env.SIMULATE_FRESH_SEEDS ?? 0);
   it.runIf(fresh > 0)(
     `keep every rule in ${fresh} seeds that nobody has run before`,
