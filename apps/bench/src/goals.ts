@@ -18,10 +18,10 @@ interface Goal {
 const GOALS: readonly Goal[] = [
   { servers: 1, what: CASES.reads, more: 8 },
   { servers: 1, what: CASES.writes, more: 4, leaner: 6 },
-  { servers: 1, what: CASES.single, more: 1.5 },
+  { servers: 1, what: CASES.single, more: 1.6 },
   { servers: 1, what: CASES.mixed, more: 5 },
   { servers: 3, what: CASES.writes, more: 4 },
-  { servers: 3, what: CASES.single, more: 2 },
+  { servers: 3, what: CASES.single, more: 2.5 },
 ];
 
 export const GOALS_FLAGS = {

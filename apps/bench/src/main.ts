@@ -6,6 +6,7 @@ import { describeFlags, type Flags, UsageError } from "./arguments.ts";
 import { CHECK_FLAGS, check } from "./check.ts";
 import { CLIENTS_FLAGS, clients } from "./clients.ts";
 import { FAILOVER_FLAGS, failover } from "./failover.ts";
+import { FLUSHES_FLAGS, flushes } from "./flushes.ts";
 import { GOALS_FLAGS, goals } from "./goals.ts";
 import { LOAD_FLAGS, load } from "./load.ts";
 import { MEMORY_FLAGS, memory } from "./memory.ts";
@@ -26,6 +27,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   load: { about: "put a running server under load", flags: LOAD_FLAGS, run: load },
   versus: { about: "the same load on ZooKeeper and on Rookery, in turn", flags: VERSUS_FLAGS, run: versus },
   goals: { about: "how far Rookery is ahead where it has a goal, in six minutes", flags: GOALS_FLAGS, run: goals },
+  flushes: { about: "unpipelined writes where a flush takes 1 ms, and 0.2 ms", flags: FLUSHES_FLAGS, run: flushes },
   report: { about: "the curves of both, as a page that opens from disk", flags: REPORT_FLAGS, run: report },
   failover: { about: "writes while the leader of an ensemble is killed", flags: FAILOVER_FLAGS, run: failover },
   clients: { about: "our client beside the others of npm, on one server", flags: CLIENTS_FLAGS, run: clients },

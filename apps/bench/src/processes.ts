@@ -1,5 +1,5 @@
 /** What this run started and made, so that it goes when the run does: at its end, on a failure, on Ctrl+C. */
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -22,12 +22,14 @@ const TMPFS = 0x0102_1994;
 
 const running = new Set<ChildProcess>();
 const folders = new Set<string>();
+const unmounts = new Set<() => void>();
 const ports = new Set<number>();
 
 /** Has to be called once, before anything is started. */
 export function cleanUpAtExit(): void {
   process.on("exit", () => {
     for (const child of running) child.kill("SIGKILL");
+    for (const unmount of unmounts) unmount();
     for (const folder of folders) removeFolder(folder);
   });
   for (const [signal, code] of [["SIGINT", 130] as const, ["SIGTERM", 143] as const, ["SIGHUP", 129] as const]) {
@@ -131,6 +133,15 @@ export function makeFolder(parent: string | undefined): string {
 export function removeFolder(folder: string): void {
   rmSync(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
   folders.delete(folder);
+}
+
+/** Returns a function that unmounts the folder earlier. */
+export function unmountAtExit(folder: string): () => void {
+  const unmount = (): void => {
+    if (unmounts.delete(unmount)) spawnSync("umount", ["--lazy", folder]);
+  };
+  unmounts.add(unmount);
+  return unmount;
 }
 
 export const IN_MEMORY = "the data folder is in memory, where durable writes cost nothing: see --data";

@@ -8,6 +8,7 @@ import { PEERS_HELP, peerOf } from "./peers.ts";
 import type { CpuTime } from "./processes.ts";
 import { useTls } from "./secure.ts";
 import { rookeryMain } from "./servers.ts";
+import { slowDisk } from "./slow-disk.ts";
 import type { Report } from "./tally.ts";
 import { type RoleCpu, type Run, type Side, takeTurns } from "./turns.ts";
 
@@ -25,6 +26,12 @@ export const VERSUS_FLAGS = {
   heap: text("ZooKeeper's -Xmx, or default for the JVM's own choice (1000m, as zkServer.sh)", "size"),
   generator: text("another generator to use: takes -h -c -d -t -w -r -s -k, prints the same JSON", "path"),
   data: text("folder for both servers' data (the system's temporary folder)", "folder"),
+  flush: wholeNumber(
+    "microseconds of a flush, on a disk that is made for the run; 0: the disk of --data",
+    0,
+    0,
+    100_000,
+  ),
   control: whether("ZooKeeper in Rookery's place as well: what the comparison makes of two that are the same"),
   tls: whether("all over TLS, with certificates of clients; ZooKeeper with Netty and OpenSSL"),
   json: whether("print one JSON line instead of a table"),
@@ -39,7 +46,8 @@ export async function versus(words: readonly string[]): Promise<number> {
   const reference = await peerOf(options.against ?? "zookeeper", options.heap ?? "1000m");
   const ours = options.control ? reference : await peerOf(options.with ?? "rookery", options.heap ?? "1000m");
   const subjects = { reference, ours };
-  const runs = await takeTurns(options, cases, subjects);
+  const data = options.flush > 0 ? slowDisk(options.flush).folder : options.data;
+  const runs = await takeTurns({ ...options, data }, cases, subjects);
   report(options, subjects, runs);
   return runs.some((run) => run.report.errors > 0) ? 1 : 0;
 }
