@@ -2,7 +2,7 @@
  * Upgrades ensembles of earlier releases server by server while clients write, and takes them back in the same way. Then a server alone, which is
  * killed each time. `node tools/promises/upgrade.mjs [COMMIT…]`
  */
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { basePort, Server, SUPER } from "./data/servers.mjs";
@@ -124,7 +124,9 @@ async function upgradeAlone(commit) {
       if (there !== 10 * at) complain(`${commit}: after ${at} starts there are ${there} znodes and not ${10 * at}`);
       for (let n = 0; n < 10; n++) await zk.create(`/at-${at}-${n}`, "x".repeat(1000));
       zk.drop();
-      await server.stop(at % 2 === 0 ? "SIGKILL" : "SIGTERM");
+      await server.stop(at === 1 ? "SIGTERM" : "SIGKILL");
+      if (readdirSync(folder, { recursive: true }).some((name) => /side-\d\.log$/.test(name)))
+        complain(`${commit}: the log has side files while the way back is open`);
     }
     await giveWayBackUp(server, builtAt(commit), commit);
   } catch (error) {
@@ -134,7 +136,7 @@ async function upgradeAlone(commit) {
   }
 }
 
-/** The operator gives the way back up. What the log then says is nothing to ed334a1. The folder of 5f04ab2 gets a format that it refuses. */
+/** The operator gives the way back up. The folder gets a format that earlier releases refuse, since they would overlook the side files of the log. */
 async function giveWayBackUp(server, earlier, commit) {
   const adminPort = basePort + 40;
   server.program = undefined;
@@ -156,7 +158,7 @@ async function giveWayBackUp(server, earlier, commit) {
     () => true,
     () => false,
   );
-  if (served !== (commit !== "5f04ab2") || (!served && !/format version 3/.test(server.said)))
+  if (served || !/format version 4/.test(server.said))
     complain(`${commit}: after the way back was given up, it ${served ? "serves" : `says ${server.said.trim()}`}`);
 }
 

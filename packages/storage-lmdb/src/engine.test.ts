@@ -4,6 +4,7 @@ import type { StorageEngine } from "@rookery/storage";
 import { type Subject, storageEngineSuite } from "@rookery/storage/conformance";
 import { FaultyFiles } from "../test/faulty-files.ts";
 import { openLmdbEngine } from "./index.ts";
+import { FORMAT_WITH_SIDES } from "./meta.ts";
 
 // Segments of two sizes. Many entries lie together in the large one. The small one is full after a few entries, and cannot hold many
 // at once.
@@ -11,7 +12,7 @@ for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
   const files = new WeakMap<StorageEngine, FaultyFiles>();
   const subject: Subject = {
     name: `lmdb, segments of ${segmentBytes / 1024} KiB`,
-    supports: { durability: true, lock: true, logBound: segmentBytes < 100_000 },
+    supports: { durability: true, lock: true, logBound: segmentBytes < 100_000, overlap: true },
     async open({ folder, tables, identity, logBytesMax = 512 * 1024 * 1024 }) {
       const faulty = new FaultyFiles();
       const engine = await openLmdbEngine({
@@ -21,9 +22,11 @@ for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
         logBytesMax,
         lowBytes: 1024 * 1024,
         spaceIntervalMs: 5,
+        overlapMs: 0,
         files: faulty,
         ...identity,
       });
+      await engine.useFormat?.(FORMAT_WITH_SIDES);
       files.set(engine, faulty);
       return engine;
     },
@@ -42,6 +45,7 @@ for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
             return {
               hold: () => faulty.hold(),
               release: () => faulty.release(),
+              releaseNewest: () => faulty.releaseNewest(),
               failNextLogFlush: () => faulty.failNextLogWrite(),
               async fill() {
                 faulty.free = 0;

@@ -12,7 +12,7 @@ import { type Lock, lockFolder, lockForReading } from "./lock.ts";
 import { asideOf, onTwoDisks, placeLog } from "./log-place.ts";
 import type { Logger } from "./logger.ts";
 import { LmdbMedium } from "./medium.ts";
-import { FORMAT_WITH_SUMS, MetaFile } from "./meta.ts";
+import { FORMAT_WITH_SIDES, FORMAT_WITH_SUMS, MetaFile } from "./meta.ts";
 import { type Recovered, recoverLog } from "./recovery.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
 import { NO_STATE, stateFolder, statesBeside } from "./state-folders.ts";
@@ -40,6 +40,11 @@ export interface LmdbEngineOptions {
    * Two kinds of segments stay in any case: the one that is being written, and those with entries that the state does not hold yet.
    */
   readonly logBytesMax?: number;
+  /**
+   * Where flushes take at least this many milliseconds, small appends are flushed beside each other, from format 4 on. Default 0.5. On a
+   * quicker disk, more flushes cost more processor time than they save in waiting.
+   */
+  readonly overlapMs?: number;
   /**
    * With less free room than this, `space` is `low`. Default 64 MiB, which is the reserve for deletes: a commit of 4,096 changes
    * takes up to 40 MiB.
@@ -258,16 +263,17 @@ async function openLocked(
       elapsedMs: Math.round(performance.now() - began),
       ...(stateLost === undefined ? undefined : { stateLost }),
     };
-    const { lowBytes = 64 * 1024 * 1024, spaceIntervalMs: intervalMs = 1000 } = options;
+    const { lowBytes = 64 * 1024 * 1024, spaceIntervalMs: intervalMs = 1000, overlapMs = 0.5 } = options;
     medium = new LmdbMedium({
       ...{ folder, files, lock, meta: metaFile, recovered, state: opened, stateOptions, recovery, logger },
-      ...{ segmentBytes, logBytesMax, lowBytes, intervalMs, copiesOnWrite: stateOptions.copiesOnWrite },
+      ...{ segmentBytes, logBytesMax, overlapMs, lowBytes, intervalMs, copiesOnWrite: stateOptions.copiesOnWrite },
     });
     const { room } = medium;
     const every = (call: () => void) => room.watch(call);
     const engine = new EngineOn(medium, { tables, drawNonce: newNonce, every }, room);
     medium.engine = engine;
     await room.begin();
+    if (metaFile.format >= FORMAT_WITH_SIDES && openState === inFolder) await medium.log.allowSides();
     if (stateLost === undefined && openState === inFolder) void medium.tend(check ?? opened.checking());
     return engine;
   } catch (error) {

@@ -37,7 +37,7 @@ describe("a folder", () => {
   it("of a newer format is refused and left as it is, byte for byte", async () => {
     await (await openLmdbEngine({ folder, tables, segmentBytes })).close();
     const meta = await readFile(join(folder, "meta"));
-    meta.writeUInt32LE(4, 8);
+    meta.writeUInt32LE(5, 8);
     await writeFile(join(folder, "meta"), meta);
     const before = await contents(folder);
     const error = await openLmdbEngine({ folder, tables, segmentBytes }).catch((reason: unknown) => reason);

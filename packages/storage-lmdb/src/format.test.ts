@@ -98,6 +98,18 @@ describe("a folder", () => {
     expect(await formats()).toEqual([3, 3]);
   });
 
+  it("has one flush at a time until earlier releases refuse it, since they would overlook the side files", async () => {
+    const overlaps = ({ log }: StorageEngine) => log.overlaps?.(entriesAfter(log.last, 1));
+    const engine = await openHere();
+    await commit(engine, "one");
+    expect([engine.format, overlaps(engine)]).toEqual([3, false]);
+    await engine.useFormat?.(4);
+    expect([await formats(), overlaps(engine)]).toEqual([[4, 4], true]);
+    await engine.close();
+    await using again = await openHere();
+    expect([again.format, overlaps(again)]).toEqual([4, true]);
+  });
+
   it("of an installed state is that of the folder", async () => {
     await age();
     {

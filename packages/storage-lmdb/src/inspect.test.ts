@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { cutStoredLog, openLmdbEngine, readStoredLog } from "./index.ts";
+import { FaultyFiles } from "../test/faulty-files.ts";
+import { cutStoredLog, openLmdbEngine, readLmdbEngine, readStoredLog } from "./index.ts";
 
 let folder: string;
 const options = { tables: ["t"], segmentBytes: 64 * 1024 };
@@ -51,4 +52,30 @@ it("a log that is damaged is read up to there, and goes on from there when it is
   const last = await openLmdbEngine({ folder, ...options });
   expect(last.log.last.index).toBe(5);
   await last.close();
+});
+
+it("entries that only a side file holds are read, moved with the log, and cut", async () => {
+  const files = new FaultyFiles();
+  const engine = await openLmdbEngine({ folder, files, ...options });
+  await engine.useFormat?.(4);
+  files.hold();
+  void engine.log.append(entriesAfter(engine.log.last, 1), 0);
+  await new Promise(setImmediate);
+  const appended = engine.log.append(entriesAfter(engine.log.last, 3), 0);
+  await new Promise(setImmediate);
+  await files.releaseNewest();
+  await appended;
+  files.failNextLogWrite();
+  files.release();
+  await engine.close();
+
+  expect(await indexesIn(folder)).toEqual([1, 2, 3, 4]);
+  const read = await readLmdbEngine({ folder, ...options });
+  expect(read.log.last.index).toBe(4);
+  await read.close();
+  await cutStoredLog(folder, 2);
+  expect(await indexesIn(folder)).toEqual([1, 2]);
+  await using moved = await openLmdbEngine({ folder, logFolder: join(folder, "other"), ...options });
+  expect(moved.log.last.index).toBe(2);
+  expect(await readdir(join(folder, "other", "log"))).toContain("side-0.log");
 });

@@ -1,12 +1,14 @@
 /** Reads and cuts the log of a folder that no engine has open. This also works on a log that an engine refuses because of damage. */
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type LogPosition, StorageError } from "@rookery/storage";
+import { continuation } from "./ends.ts";
 import { type Files, realFiles } from "./files.ts";
 import { asideOf } from "./log-place.ts";
 import { MetaFile } from "./meta.ts";
 import { SEGMENT_HEADER_BYTES } from "./record.ts";
 import { liveSegments } from "./recovery.ts";
 import { corrupt, type Segment, walk, writeSegmentHeader } from "./segment.ts";
+import { cutSides, readSides } from "./side-files.ts";
 import { UnwrittenFiles } from "./unwritten-files.ts";
 
 /** An entry and its offset. While a file is read, only the entries of one piece are in memory. */
@@ -40,6 +42,10 @@ export async function* readStoredLog(folder: string): AsyncGenerator<LogEntry, v
           continue;
         }
         const isLast = at === segments.length - 1;
+        if (isLast) {
+          const sides = await readSides(files, join(folder, "log"), segment.header);
+          for (const { entry } of continuation(last, segment.header.generation, sides)) yield entry;
+        }
         // In the last segment, a bad record may also be a write that a power loss cut short. Only an engine can tell that from damage.
         if (stop.why === "bad" || (!isLast && stop.why !== "reached")) {
           throw corrupt(segment.path, stop.offset, last.index + 1, "the record is not what was written");
@@ -80,6 +86,7 @@ export async function cutStoredLog(folder: string, index: number): Promise<void>
     } finally {
       await file.close();
     }
+    await cutSides(realFiles, join(folder, "log"), segment.header, index);
     break;
   }
   await realFiles.syncFolder(join(folder, "log"));

@@ -27,7 +27,7 @@ const OWNER = "owner";
 /** A file with this name marks a copy that is not the log yet. The file contains the path of the data folder that the copy is for. */
 const MARK = "unfinished";
 /** The names that may go with the folder of a log that was moved. */
-export const OWN_NAME = new RegExp(`^([0-9a-f]{12}\\.log|.*\\.tmp|${OWNER}|${MARK})$`);
+export const OWN_NAME = new RegExp(`^(([0-9a-f]{12}|side-\\d)\\.log|.*\\.tmp|${OWNER}|${MARK})$`);
 /** How many bytes must stay free on the disk that a log is moved to. */
 const SPARE_BYTES = 128 * 1024 * 1024;
 

@@ -1,26 +1,37 @@
 /**
  * The files of the transaction log: segments that are filled with zeros in advance. `LogOn` of `@rookery/storage` stands in front of
- * them. It asks for one change at a time, checks entries, and knows what is durable.
+ * them. It checks entries, and knows what is durable. It asks for one change at a time, except for appends that {@link LogFiles.overlaps}
+ * allows.
+ *
+ * **Invariant**: one write of a segment is under way at a time. An append that comes meanwhile goes to `side-files.ts`, or waits.
  */
 import type { LogEntry, LogPosition } from "@rookery/storage";
+import { Ahead } from "./ahead.ts";
 import type { File, Files } from "./files.ts";
 import type { CleanEnd, LogStart } from "./meta.ts";
-import { encodeRecord, recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader, type Stamp } from "./record.ts";
+import { recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
 import {
   createZeroed,
   isFull,
   newSalt,
   type Pace,
   type Place,
+  positionOf,
   type Recovered,
   type Spare,
   segmentPath,
 } from "./recovery.ts";
 import { corrupt, mark, markFor, type Segment, segmentOf, walk, walkSync, writeSegmentHeader } from "./segment.ts";
+import { SIDE_BYTES, SideFiles } from "./side-files.ts";
 
 /** Limits for one flush. A larger entry is flushed alone. */
 const BATCH_BYTES_MAX = 4 * 1024 * 1024;
 const BATCH_ENTRIES_MAX = 4096;
+/** A side write holds at most this many entries. With more, clients keep the processor busy, and further flushes would only cost its time. */
+const SIDE_ENTRIES_MAX = 32;
+/** After a flush that was quick or large, so many others must follow before side writes begin again. A busy thread makes some look slow. */
+const SLOW_FLUSHES_MIN = 16;
+const NO_ENTRIES: readonly LogEntry[] = [];
 
 export interface LogOptions {
   readonly files: Files;
@@ -29,11 +40,13 @@ export interface LogOptions {
   readonly identity: () => Pick<SegmentHeader, "clusterId" | "sid" | "incarnation">;
   /** When the segments exceed this many bytes, the oldest ones are {@link LogFiles.surplusUpTo}. */
   readonly bytesMax: number;
+  /** A flush of a segment that takes less than this many milliseconds is quick, and worth waiting for. */
+  readonly overlapMs: number;
   /** Whether the medium has `bytes` for a new segment, in addition to what must stay free. */
   readonly hasRoom: (bytes: number) => boolean;
   /** Called when the log has taken room, or has freed `bytes`. */
   readonly onRoom: (bytes?: number) => void;
-  /** Called when a file could not be made or removed in the background. */
+  /** Called when a file could not be written, made or removed. */
   readonly onFailure: (error: Error) => void;
 }
 
@@ -61,7 +74,17 @@ export class LogFiles {
   readonly #pace: Pace;
   /** Holds the records of one flush. */
   #buffer = Buffer.allocUnsafeSlow(64 * 1024);
-  #view = viewOf(this.#buffer);
+  readonly #ahead = new Ahead();
+  /** Index of the newest entry that some write holds, whether or not that has ended. */
+  #sent: number;
+  #isFlushing = false;
+  /** Flushes of the segment since the last one that was quick or large. */
+  #slowFlushes = SLOW_FLUSHES_MIN;
+  #sides: SideFiles | undefined;
+  #sidesAllowed = false;
+  #openingSides: Promise<void> | undefined;
+  /** Those who wait for the next end of a write. */
+  readonly #watchers: (() => void)[] = [];
   #failure: Error | undefined;
   #closed = false;
   /** Bytes of files that are being removed. */
@@ -77,6 +100,7 @@ export class LogFiles {
     this.#active = recovered.active;
     this.#offset = recovered.offset;
     this.#written = recovered.last;
+    this.#sent = recovered.last.index;
     this.#batchNumber = recovered.batch;
     this.#nextNumber = recovered.nextNumber;
     this.#spare = recovered.spare;
@@ -88,7 +112,7 @@ export class LogFiles {
     return (this.#segments[0] as Segment).header.previous;
   }
 
-  /** The position of the newest entry that is written. */
+  /** The position of the newest entry that the segments hold. */
   get last(): LogPosition {
     return this.#written;
   }
@@ -137,12 +161,35 @@ export class LogFiles {
   }
 
   /** Writes entries behind the last one. `checksums` has the CRC-32 of each payload. */
-  async append(entries: readonly LogEntry[], checksums: readonly number[], commitHint: number): Promise<void> {
-    for (let from = 0; from < entries.length; ) from = await this.#flush(entries, checksums, commitHint, from);
+  append(entries: readonly LogEntry[], checksums: readonly number[], commitHint: number): Promise<void> {
+    if (this.#failure) return Promise.reject(this.#failure);
+    const written = this.#ahead.add(entries, checksums, commitHint);
+    this.#pump();
+    return written;
+  }
+
+  /** Whether a write of these entries would begin at once, though others are under way. */
+  overlaps(entries: readonly LogEntry[]): boolean {
+    return this.#sides !== undefined && (!this.#isFlushing || this.#fitsSide(entries));
+  }
+
+  /** Lets appends go to side files from now on. The folder must have a format that programs refuse which do not read them. */
+  async allowSides(): Promise<void> {
+    this.#sidesAllowed = true;
+    this.#openingSides ??= this.#openSides();
+    await this.#openingSides;
+  }
+
+  /** Begins no further write. Appends that wait are rejected. */
+  stop(error: Error): void {
+    this.#failure ??= error;
+    this.#ahead.reject(error);
   }
 
   /** Reads entries of one segment, from `from` on. Stops at `to`, or when it has `bytesMax` bytes, but reads at least one entry. */
   async read(from: number, to: number, bytesMax: number): Promise<readonly LogEntry[]> {
+    const first = this.#written.index + 1;
+    if (from >= first) return this.#ahead.entries.slice(from - first, to - first + 1);
     const segment = this.#segmentOf(from);
     const entries: LogEntry[] = [];
     let bytes = 0;
@@ -169,6 +216,8 @@ export class LogFiles {
 
   /** The position of an existing entry. Reads synchronously. This is rare, and the caller needs the position before anything else happens. */
   positionOf(index: number): LogPosition {
+    const ahead = this.#ahead.entries[index - this.#written.index - 1];
+    if (ahead !== undefined) return positionOf(ahead);
     const segment = this.#segmentOf(index + 1);
     if (segment.header.previous.index === index) return segment.header.previous;
     const file = this.#options.files.openSync(segment.path);
@@ -183,8 +232,10 @@ export class LogFiles {
 
   /** Forgets every entry behind `cut`, and begins a new generation. */
   async truncate(cut: LogPosition): Promise<void> {
+    await this.#settle();
     const generation = this.#activeSegment.header.generation + 1;
     await this.#begin(0, { generation, salt: newSalt(), previous: cut, ackedThrough: cut.index });
+    this.#sent = cut.index;
     // The newer generation counts, so the segments that it replaced may go.
     const gone: string[] = [];
     while (this.#segments.length > 1 && (this.#segments.at(-2) as Segment).header.previous.index >= cut.index) {
@@ -219,6 +270,7 @@ export class LogFiles {
 
   /** Plans an empty log that begins at `position`, for {@link restart}. Undefined when there is no room for its first segment. */
   async planRestart(position: LogPosition): Promise<LogStart | undefined> {
+    await this.#settle();
     this.#hurry = true;
     await this.prepare();
     this.#hurry = false;
@@ -242,6 +294,7 @@ export class LogFiles {
     this.#active = file;
     this.#offset = SEGMENT_HEADER_BYTES;
     this.#written = position;
+    this.#sent = position.index;
     this.#remove(this.#segments.splice(0, this.#segments.length, segmentOf(path, header, size)));
     if (!this.#closed) void this.prepare();
   }
@@ -260,10 +313,13 @@ export class LogFiles {
     return this.#preparing;
   }
 
-  /** Closes the files. Resolves to where the log ends. No change may be under way. */
+  /** Closes the files. Resolves to where the log ends, which counts only if nothing has failed. No change may be under way. */
   async close(): Promise<CleanEnd> {
     this.#closed = true;
+    await this.#settle().catch(() => {});
     await this.#preparing;
+    await this.#openingSides;
+    await this.#sides?.close();
     await this.#removals;
     await this.#active.close();
     return { sequence: this.#activeSegment.header.sequence, last: this.#written, offset: this.#offset };
@@ -279,55 +335,109 @@ export class LogFiles {
     return next !== undefined && (this.#segments[at] as Segment).endIndex === next.header.previous.index;
   }
 
-  /** Writes as many entries from `from` on as one flush takes. Resolves to the index in `entries` of the first that is left. */
-  async #flush(
-    entries: readonly LogEntry[],
-    checksums: readonly number[],
-    commitHint: number,
-    from: number,
-  ): Promise<number> {
+  /** Begins a write of the entries that none holds yet, if the segment or a side file is free. */
+  #pump(): void {
+    if (this.#failure || (this.#ahead.entries.at(-1)?.index ?? 0) <= this.#sent) return;
+    if (!this.#isFlushing) void this.#flush();
+    else if (this.#fitsSide(NO_ENTRIES)) void this.#flushAside(this.#sides as SideFiles);
+  }
+
+  /** Whether a side file is free, and takes the entries that the segments lack, with `more` behind them. */
+  #fitsSide(more: readonly LogEntry[]): boolean {
+    let { entries, bytes } = this.#ahead;
+    if (this.#slowFlushes < SLOW_FLUSHES_MIN) return false;
+    if (this.#sides?.isFree !== true || entries.length + more.length > SIDE_ENTRIES_MAX) return false;
+    for (const { payload } of more) bytes += recordBytes(payload.length);
+    return bytes <= SIDE_BYTES;
+  }
+
+  /** Writes as many entries to the segment as one flush takes. Never rejects. */
+  async #flush(): Promise<void> {
+    const ahead = this.#ahead;
     const bytesMax = Math.min(BATCH_BYTES_MAX, this.#options.segmentBytes - SEGMENT_HEADER_BYTES);
+    const { count, bytes } = ahead.measure(BATCH_ENTRIES_MAX, bytesMax);
+    const last = positionOf(ahead.entries[count - 1] as LogEntry);
     const { generation, salt } = this.#activeSegment.header;
+    this.#isFlushing = true;
+    this.#sent = Math.max(this.#sent, last.index);
+    try {
+      if (bytes > this.#buffer.length)
+        this.#buffer = Buffer.allocUnsafeSlow(Math.max(bytes, Math.min(2 * bytes, BATCH_BYTES_MAX)));
+      ahead.encode(this.#buffer, count, { generation, salt }, this.#nextBatch());
+      if (this.#offset + bytes > this.#activeSegment.size) {
+        // Go on in the next segment. Its header is on the medium before any of its records. Recovery tells torn writes from damage by that
+        // (§13.2).
+        await this.#begin(bytes, { generation, salt, previous: this.#written, ackedThrough: this.#written.index });
+        if (this.#failure) throw this.#failure;
+      }
+      const segment = this.#activeSegment;
+      const began = performance.now();
+      await this.#active.write(this.#buffer.subarray(0, bytes), this.#offset);
+      const isQuick = performance.now() - began < this.#options.overlapMs;
+      this.#slowFlushes = isQuick || count > SIDE_ENTRIES_MAX ? 0 : this.#slowFlushes + 1;
+      mark(segment, this.#offset, this.#written);
+      segment.endIndex = last.index;
+      this.#written = last;
+      this.#offset += bytes;
+      this.promisedBytes -= bytes;
+      ahead.drop(count, bytes);
+      ahead.confirm(last.index);
+      if (this.#buffer.length > BATCH_BYTES_MAX) this.#buffer = Buffer.allocUnsafeSlow(64 * 1024);
+    } catch (error) {
+      this.#fail(error as Error);
+    }
+    this.#isFlushing = false;
+    this.#ended();
+  }
+
+  /** Writes all entries that the segments lack to a side file. Never rejects. */
+  async #flushAside(sides: SideFiles): Promise<void> {
+    const ahead = this.#ahead;
+    const { index } = ahead.entries.at(-1) as LogEntry;
+    this.#sent = index;
+    try {
+      await sides.write((into) =>
+        ahead.encode(into, ahead.entries.length, this.#activeSegment.header, this.#nextBatch()),
+      );
+      ahead.confirm(index);
+    } catch (error) {
+      this.#fail(error as Error);
+    }
+    this.#ended();
+  }
+
+  #nextBatch(): number {
     this.#batchNumber = (this.#batchNumber + 1) >>> 0;
-    const stamp = { salt, generation, batch: this.#batchNumber, ackedThrough: this.#written.index, commitHint: 0 };
-    let length = 0;
-    let to = from;
-    for (; to < entries.length && to - from < BATCH_ENTRIES_MAX; to++) {
-      const entry = entries[to] as LogEntry;
-      const size = recordBytes(entry.payload.length);
-      if (to > from && length + size > bytesMax) break;
-      if (length + size > this.#buffer.length) this.#grow(length, size);
-      stamp.commitHint = Math.min(commitHint, entry.index);
-      const checksum = checksums[to] as number;
-      length = encodeRecord(this.#buffer, this.#view, length, entry, checksum, stamp satisfies Stamp);
-    }
-    if (this.#offset + length > this.#activeSegment.size) {
-      // Go on in the next segment. Its header is on the medium before any of its records. Recovery tells torn writes from damage by that
-      // (§13.2).
-      await this.#begin(length, { generation, salt, previous: this.#written, ackedThrough: this.#written.index });
-    }
-    const segment = this.#activeSegment;
-    await this.#active.write(this.#buffer.subarray(0, length), this.#offset);
-    mark(segment, this.#offset, this.#written);
-    const { index, epoch, counter, chain } = entries[to - 1] as LogEntry;
-    segment.endIndex = index;
-    this.#written = { index, epoch, counter, chain };
-    this.#offset += length;
-    this.promisedBytes -= length;
-    if (this.#buffer.length > BATCH_BYTES_MAX) this.#newBuffer(64 * 1024);
-    return to;
+    return this.#batchNumber;
   }
 
-  /** Makes room for `size` more bytes behind the first `length` ones. */
-  #grow(length: number, size: number): void {
-    const before = this.#buffer;
-    this.#newBuffer(Math.max(length + size, Math.min(before.length * 2, BATCH_BYTES_MAX)));
-    this.#buffer.set(before.subarray(0, length));
+  #ended(): void {
+    this.#pump();
+    while (this.#watchers.length > 0) this.#watchers.pop()?.();
   }
 
-  #newBuffer(bytes: number): void {
-    this.#buffer = Buffer.allocUnsafeSlow(bytes);
-    this.#view = viewOf(this.#buffer);
+  /**
+   * Resolves when the segments hold every entry and no write is under way. A new generation and an orderly close both say that the side
+   * files count no more. After a failure it rejects, when the last write has ended.
+   */
+  async #settle(): Promise<void> {
+    for (;;) {
+      if (!this.#isFlushing && !this.#failure && this.#ahead.entries.length > 0) void this.#flush();
+      if (!this.#isFlushing && (this.#sides?.writes ?? 0) === 0) break;
+      await new Promise<void>((resolve) => this.#watchers.push(resolve));
+    }
+    if (this.#failure) throw this.#failure;
+  }
+
+  /** Never rejects. Without room for the files, appends wait for each other until the next spare is made. */
+  async #openSides(): Promise<void> {
+    const { files, folder } = this.#options;
+    try {
+      this.#sides = await SideFiles.open(files, folder, (path) => this.#create(SIDE_BYTES, undefined, path));
+    } catch (error) {
+      if (isFull(error)) this.#openingSides = undefined;
+      else this.#fail(error as Error);
+    }
   }
 
   async #begin(
@@ -369,6 +479,7 @@ export class LogFiles {
       try {
         this.#spare = await this.#create(segmentBytes, this.#pace);
         this.#refused = false;
+        if (this.#sidesAllowed && !this.#closed) void this.allowSides();
       } catch (error) {
         this.#prepared = 0;
         // A full disk is not a failure here: nothing depends on the spare yet, and `space` reports it.
@@ -397,10 +508,13 @@ export class LogFiles {
     };
   }
 
-  /** Makes a segment of zeros whose name is durable. */
-  async #create(size: number, pace?: Pace): Promise<Spare> {
+  /** Makes a file of zeros whose name is durable. By default it is the next segment. */
+  async #create(
+    size: number,
+    pace?: Pace,
+    path = segmentPath(this.#options.folder, this.#nextNumber++),
+  ): Promise<Spare> {
     const { files, folder } = this.#options;
-    const path = segmentPath(folder, this.#nextNumber++);
     try {
       const file = await createZeroed(files, `${path}.tmp`, size, pace);
       await file.close();
@@ -441,11 +555,7 @@ export class LogFiles {
   }
 
   #fail(error: Error): void {
-    this.#failure ??= error;
+    this.stop(error);
     this.#options.onFailure(error);
   }
-}
-
-function viewOf({ buffer, byteOffset, byteLength }: Buffer): DataView {
-  return new DataView(buffer, byteOffset, byteLength);
 }

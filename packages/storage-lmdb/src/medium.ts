@@ -18,7 +18,7 @@ import type { Files } from "./files.ts";
 import type { Lock } from "./lock.ts";
 import { LogFiles } from "./log.ts";
 import type { Logger } from "./logger.ts";
-import { FORMAT_WITH_SUMS, type LogStart, type MetaFile } from "./meta.ts";
+import { FORMAT_WITH_SIDES, FORMAT_WITH_SUMS, type LogStart, type MetaFile } from "./meta.ts";
 import type { Recovered } from "./recovery.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
 import { StateDraft } from "./state-draft.ts";
@@ -38,6 +38,7 @@ export interface MediumParts extends RoomOptions {
   readonly meta: MetaFile;
   readonly recovered: Recovered;
   readonly logBytesMax: number;
+  readonly overlapMs: number;
   readonly state: State;
   readonly stateOptions: Omit<StateOptions, "path">;
   readonly recovery: EngineMedium["found"]["recovery"] & {};
@@ -76,7 +77,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     this.#lacksState = recovery.stateLost !== undefined;
     this.log = new LogFiles(
       {
-        ...{ files, segmentBytes, folder: join(folder, "log"), bytesMax: logBytesMax },
+        ...{ files, segmentBytes, folder: join(folder, "log"), bytesMax: logBytesMax, overlapMs: parts.overlapMs },
         identity: () => meta.meta,
         hasRoom: (bytes) => this.room.hasRoomForLog(bytes),
         onRoom: (bytes = 0) => this.room.changed(bytes),
@@ -125,10 +126,16 @@ export class LmdbMedium implements EngineMedium, Judged {
   }
 
   async useFormat(format: number): Promise<void> {
-    if (format <= this.format) return;
+    const before = this.format;
+    if (Math.min(format, FORMAT_WITH_SIDES) <= before) return;
     await this.#meta.raise(format);
     // Records of the state get their checksums in the background.
-    void this.tend(NO_CHECK);
+    if (before < FORMAT_WITH_SUMS) void this.tend(NO_CHECK);
+    if (format >= FORMAT_WITH_SIDES && !this.#isOver) await this.log.allowSides();
+  }
+
+  overlaps(entries: readonly LogEntry[]): boolean {
+    return this.log.overlaps(entries);
   }
 
   /** Programs that know an early format alone must not open a log with entries that they do not know. */
@@ -309,6 +316,7 @@ export class LmdbMedium implements EngineMedium, Judged {
 
   failed(error: StorageError): void {
     this.#failure = error;
+    this.log.stop(error);
     this.#parts.logger?.warn({ code: error.code }, error.message);
   }
 

@@ -9,12 +9,13 @@ import { checksumOf, invariant } from "@rookery/storage/internal";
 import type { File, Files } from "./files.ts";
 import { isZero } from "./record.ts";
 
-/** The newest format. New folders have it. */
-const FORMAT_VERSION = 3;
+/** From this format on, acknowledged entries may be in side files alone. A program that does not read those would lose them after a crash. */
+export const FORMAT_WITH_SIDES = 4;
+const FORMAT_VERSION = FORMAT_WITH_SIDES;
 /**
  * From this format on, records of the state have checksums, and the log has entries of any kind. Programs that know only version 2 would take
  * the checksums for data, so they have to refuse the folder. A folder of an earlier format keeps it until somebody allows the next one:
- * until then, the release that made it can open it.
+ * until then, the release that made it can open it. New folders have this format, since their ensemble may go back to that release.
  */
 export const FORMAT_WITH_SUMS = 3;
 /** Version 2 says which folder holds the state, and where the log begins. Whoever knows version 1 knows this one, too. */
@@ -61,7 +62,7 @@ export class MetaFile {
   /** Writes run one at a time, in the order in which they were requested. */
   #writes: Promise<void> = Promise.resolve();
 
-  private constructor(file: File, body: Body, sequence: number, format = FORMAT_VERSION) {
+  private constructor(file: File, body: Body, sequence: number, format = FORMAT_WITH_SUMS) {
     this.#file = file;
     this.#format = Math.max(format, FORMAT_WITHOUT_SUMS);
     this.#body = body;
@@ -136,7 +137,7 @@ export class MetaFile {
     await files.remove(draft);
     const file = await files.open(draft, "create");
     const body: Body = { meta, clean: undefined, state: 0, start: undefined };
-    await file.write(Buffer.concat([encode(body, 1, FORMAT_VERSION), Buffer.alloc(SLOT_BYTES)]), 0);
+    await file.write(Buffer.concat([encode(body, 1, FORMAT_WITH_SUMS), Buffer.alloc(SLOT_BYTES)]), 0);
     await files.rename(draft, path);
     await files.syncFolder(folder);
     return new MetaFile(file, body, 1);

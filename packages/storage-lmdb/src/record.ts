@@ -9,7 +9,7 @@
  * The checksum is the CRC-32 of the segment's salt, the other words of this header, and the CRC-32 of the payload.
  * The salt is a random number, drawn for each generation, that no client ever sees. Recovery may search for records behind a damaged
  * one. Without the salt, a client could write a payload that passes for a record.
- * `ackedThrough` is the index of the entry before the record's batch. That entry was on the medium before this record was written.
+ * `ackedThrough` is the index of the entry before the record's batch. A segment had that entry on the medium before this record was written.
  */
 import type { LogEntry, LogPosition } from "@rookery/storage";
 import { chainWith, checksumOf, word } from "@rookery/storage/internal";

@@ -242,12 +242,22 @@ describe("any run of operations and power losses", () => {
     },
   );
 
-  it("loses no acknowledged entry, invents none, and always opens", { timeout: 180_000 }, async () => {
+  it.each([
+    ["one flush at a time", false],
+    ["several flushes that end in any order", true],
+  ])("loses no acknowledged entry, invents none, and always opens, with %s", { timeout: 180_000 }, async (_, sides) => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 40 }), async (steps) => {
         let files = new MemoryFiles();
         let applied: LogPosition = GENESIS;
-        const setup = () => ({ files, applied: () => applied });
+        const delays = generator(steps.length);
+        const setup = () => {
+          if (sides)
+            files.onWrite = async () => {
+              for (let turns = delays() ** 2 * 8; turns >= 1; turns--) await turn();
+            };
+          return { files, sides, applied: () => applied };
+        };
         let { log } = await openLog({ ...setup(), created: true });
         /** What the log must hold. Entries up to `acked` must be there. Entries behind `acked` may have been lost. */
         let model: LogEntry[] = [];
@@ -275,7 +285,7 @@ describe("any run of operations and power losses", () => {
               void log.append(entries, acked).then(() => {
                 if (of === log) acked = Math.max(acked, Math.min(upTo, log.durableIndex));
               });
-              if (count % 3 === 0) await turn();
+              if (sides || count % 3 === 0) await turn();
             }
           } else if (now.do === "truncate") {
             const to = Math.max(applied.index, log.firstIndex - 1, log.last.index - now.back);

@@ -2,14 +2,14 @@
  * Finds out what the log holds after any kind of end, and makes it trustworthy before anything is added
  * (`packages/consensus/DESIGN.md` §13.2).
  *
- * Recovery reads the header of each segment, and the segments that hold entries after `applied`. It reads nothing else. `ends.ts` says
- * what the end of the last segment means.
+ * Recovery reads the header of each segment, the segments that hold entries after `applied`, and the side files. It reads nothing
+ * else. `ends.ts` says what the end of the last segment means.
  */
 import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type LogPosition, type Meta, StorageError } from "@rookery/storage";
 import { checksumOf, name } from "@rookery/storage/internal";
-import { type Behind, endOf, lastByte, lookBehind, SCAN_BYTES, ZEROS } from "./ends.ts";
+import { type Behind, continuation, endOf, lastByte, lookBehind, SCAN_BYTES, ZEROS } from "./ends.ts";
 import type { File, Files } from "./files.ts";
 import type { CleanEnd, LogStart } from "./meta.ts";
 import { encodeRecord, isZero, recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
@@ -24,6 +24,7 @@ import {
   walk,
   writeSegmentHeader,
 } from "./segment.ts";
+import { readSides } from "./side-files.ts";
 
 export interface Recovered {
   /** Oldest first. New records go to the last segment. Never empty. */
@@ -106,22 +107,28 @@ export async function recoverLog(input: RecoveryInput): Promise<Recovered> {
   }
 
   const read = await readAfter(input, live, applied);
-  const { last, offset, acked, commitHint, behind } = read;
-  const { tornHeader } = found;
-  const isMarked =
-    clean?.sequence === tail.header.sequence && clean.last.index === last.index && clean.offset === offset;
-  const proven = Math.max(acked, applied.index, clean?.last.index ?? 0);
-  const end = endOf({ ...behind, bad: last.index + 1, proven, isMarked, hasTornHeader: tornHeader !== undefined });
-  if (end.is === "damaged") throw corrupt(tail.path, offset, last.index + 1, end.why);
-  const torn = behind.bytes > 0 ? { path: tail.path, offset, bytes: behind.bytes } : tornHeader;
+  const { offset, acked, behind } = read;
+  const sides = await readSides(input.files, input.folder, tail.header);
+  const more = continuation(read.last, tail.header.generation, [...behind.records, ...sides]);
+  const entries = more.map(({ entry }) => entry);
+  const last = positionOf(entries.at(-1) ?? read.last);
+  const bad = read.last.index + 1;
+  const end = endOf({
+    ...{ ...behind, bad, last: last.index, applied: applied.index, hasTornHeader: found.tornHeader !== undefined },
+    proven: Math.max(acked, clean?.last.index ?? 0, ...sides.map(({ ackedThrough }) => ackedThrough)),
+    isMarked: clean?.sequence === tail.header.sequence && clean.last.index === last.index && clean.offset === offset,
+  });
+  if (end.is === "damaged") throw corrupt(tail.path, offset, bad, end.why);
+  if (applied.index >= bad) checkApplied(tail.path, offset, entries[applied.index - bad] as LogEntry, applied);
+  const torn = behind.bytes > 0 ? { path: tail.path, offset, bytes: behind.bytes } : found.tornHeader;
   const known = {
     last,
-    commitHint,
+    commitHint: Math.max(read.commitHint, more.at(-1)?.commitHint ?? 0),
     tornBytes: torn?.bytes ?? 0,
     tornAt: torn && `${torn.path} at offset ${torn.offset}`,
   };
   if (end.is === "closed") return resume(input, found, live, dead, known, offset, read.batch);
-  return renew(input, found, live, dead, acked, known);
+  return renew(input, found, live, dead, acked, known, entries);
 }
 
 /** Reads the good records behind `applied`, and looks at what follows them. `acked` is the newest entry that they or a header call durable. */
@@ -130,7 +137,8 @@ async function readAfter({ files, place }: RecoveryInput, live: readonly Segment
   const segments = live.slice(live.findLastIndex(({ header }) => header.previous.index <= applied.index));
   const { header, size, marks } = segments[0] as Segment;
   const begin = place?.sequence === header.sequence && place.offset <= size ? place : (marks[0] as Mark);
-  const read = { last: begin.previous, offset: 0, acked: 0, batch: 0, commitHint: 0, behind: { bytes: 0 } as Behind };
+  const behind: Behind = { bytes: 0, records: [] };
+  const read = { last: begin.previous, offset: 0, acked: 0, batch: 0, commitHint: 0, behind };
   for (const segment of segments) {
     const { path, header } = segment;
     const from = segment === segments[0] ? begin : (segment.marks[0] as Mark);
@@ -322,6 +330,7 @@ async function resume(
 /**
  * Copies all entries after `acked` into a new segment of a new generation. These entries may be in the system's cache only, and not
  * on the medium (D12).
+ * @param more - The entries that follow those of the segments.
  */
 async function renew(
   input: RecoveryInput,
@@ -330,6 +339,7 @@ async function renew(
   dead: Segment[],
   ackedThrough: number,
   known: Known,
+  more: readonly LogEntry[],
 ): Promise<Recovered> {
   const { files, folder, identity } = input;
   // A segment's header is written only when everything before it is on the medium. So only entries in the last segment are in doubt.
@@ -350,6 +360,7 @@ async function renew(
   } finally {
     await old.close();
   }
+  entries.push(...more);
 
   const generation = owner.header.generation + 1;
   const salt = newSalt();
@@ -538,6 +549,6 @@ async function removeAll(files: Files, folder: string, paths: readonly string[])
   await files.syncFolder(folder);
 }
 
-function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
+export function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
   return { index, epoch, counter, chain };
 }

@@ -6,7 +6,7 @@ export class FaultyFiles implements Files {
   /** Undefined: what the disk says. */
   free: number | undefined;
   #failNext = false;
-  #held: (() => void)[] | undefined;
+  #held: (() => Promise<void>)[] | undefined;
 
   hold(): void {
     this.#held ??= [];
@@ -15,7 +15,11 @@ export class FaultyFiles implements Files {
   release(): void {
     const held = this.#held ?? [];
     this.#held = undefined;
-    for (const go of held) go();
+    for (const go of held) void go();
+  }
+
+  async releaseNewest(): Promise<void> {
+    await this.#held?.pop()?.();
   }
 
   failNextLogWrite(): void {
@@ -50,12 +54,13 @@ export class FaultyFiles implements Files {
       write: async (bytes, position) => {
         // Records, not headers and not the zeros of a new segment.
         if (bytes[0] !== 0x52 || bytes[1] !== 0x4b) return file.write(bytes, position);
-        if (this.#held) await new Promise<void>((resolve) => this.#held?.push(resolve));
-        if (this.#failNext) {
+        const write = async (): Promise<void> => {
+          if (!this.#failNext) return file.write(bytes, position);
           this.#failNext = false;
           throw Object.assign(new Error("EIO: i/o error, write"), { code: "EIO" });
-        }
-        await file.write(bytes, position);
+        };
+        if (!this.#held) return write();
+        await new Promise<void>((resolve, reject) => this.#held?.push(() => write().then(resolve, reject)));
       },
     };
   }

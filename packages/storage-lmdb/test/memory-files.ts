@@ -23,6 +23,8 @@ export class MemoryFiles implements Files {
   readonly #durableNames: Map<string, Inode>;
   readonly #underWay = new Set<Write>();
   free = Number.POSITIVE_INFINITY;
+  /** A write stays under way until the returned promise resolves. */
+  onWrite: ((path: string, bytes: Uint8Array) => Promise<void> | undefined) | undefined;
   #dead = false;
 
   constructor(names: Map<string, Inode> = new Map()) {
@@ -65,11 +67,11 @@ export class MemoryFiles implements Files {
       if (this.#names.has(path)) throw Object.assign(new Error(`EEXIST: ${path}`), { code: "EEXIST" });
       this.#names.set(path, { bytes: Buffer.alloc(0) });
     }
-    return this.#file(this.#inode(path));
+    return this.#file(path);
   }
 
   openSync(path: string): File {
-    return this.#file(this.#inode(path));
+    return this.#file(path);
   }
 
   async size(path: string): Promise<number> {
@@ -110,7 +112,8 @@ export class MemoryFiles implements Files {
     return this.free;
   }
 
-  #file(inode: Inode): File {
+  #file(path: string): File {
+    const inode = this.#inode(path);
     const readSync = (into: Uint8Array, position: number): number => {
       const part = inode.bytes.subarray(position, position + into.length);
       into.set(part);
@@ -122,6 +125,7 @@ export class MemoryFiles implements Files {
       write: async (bytes, position) => {
         const write = { inode, bytes: Buffer.from(bytes), position };
         this.#underWay.add(write);
+        await this.onWrite?.(path, bytes);
         await this.#step();
         this.#underWay.delete(write);
         apply(write);

@@ -1,8 +1,8 @@
 /** Opens the log alone, on any file system, with the state played by a position. For tests. */
-import { GENESIS, type LogPosition, type Meta, type StorageError } from "@rookery/storage";
+import { GENESIS, type LogEntry, type LogPosition, type Meta, type StorageError } from "@rookery/storage";
 import { type EngineHost, type EngineMedium, type EngineWrite, LogOn, WriteQueue } from "@rookery/storage/internal";
 import type { Files } from "../src/files.ts";
-import { LogFiles } from "../src/log.ts";
+import { LogFiles, type LogOptions } from "../src/log.ts";
 import type { CleanEnd, LogStart } from "../src/meta.ts";
 import { type Recovered, recoverLog } from "../src/recovery.ts";
 
@@ -25,13 +25,16 @@ export interface LogSetup {
   readonly applied?: () => LogPosition;
   readonly clean?: CleanEnd;
   readonly start?: LogStart;
+  /** Whether appends may go to side files. */
+  readonly sides?: boolean;
+  readonly overlapMs?: number;
 }
 
 /** The log as an engine has it, and what a start and an end do with its files. */
 export type OpenedLog = LogOn & Pick<LogFiles, "prepare" | "close">;
 
 export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recovered: Recovered }> {
-  const { files, created = false, segmentBytes = 16 * 1024, applied = () => GENESIS } = setup;
+  const { files, created = false, segmentBytes = 16 * 1024, overlapMs = 0, applied = () => GENESIS } = setup;
   const recovered = await recoverLog({
     files,
     folder: "log",
@@ -43,7 +46,8 @@ export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recove
     applied: applied(),
     place: undefined,
   });
-  const host = new Host(files, segmentBytes, recovered, applied);
+  const host = new Host({ files, segmentBytes, overlapMs }, recovered, applied);
+  if (setup.sides) await host.files.allowSides();
   const log = Object.assign(host.log, {
     prepare: () => host.files.prepare(),
     close: async () => {
@@ -64,10 +68,14 @@ class Host implements EngineHost {
   readonly #changes: WriteQueue;
   readonly #trims: WriteQueue;
 
-  constructor(files: Files, segmentBytes: number, recovered: Recovered, applied: () => LogPosition) {
+  constructor(
+    options: Pick<LogOptions, "files" | "segmentBytes" | "overlapMs">,
+    recovered: Recovered,
+    applied: () => LogPosition,
+  ) {
     const log = new LogFiles(
       {
-        ...{ files, folder: "log", segmentBytes, bytesMax: Number.POSITIVE_INFINITY },
+        ...{ ...options, folder: "log", bytesMax: Number.POSITIVE_INFINITY },
         ...{ identity: () => META, hasRoom: () => true, onRoom: () => {} },
         onFailure: (error) => this.fail(error),
       },
@@ -82,6 +90,7 @@ class Host implements EngineHost {
       },
       readLog: (from: number, to: number, bytesMax: number) => log.read(from, to, bytesMax),
       positionOf: (index: number) => log.positionOf(index),
+      overlaps: (entries: readonly LogEntry[]) => log.overlaps(entries),
       dropTo: (index: number) => log.dropTo(index),
     } as Partial<EngineMedium> as EngineMedium;
     this.state = {
@@ -104,6 +113,10 @@ class Host implements EngineHost {
 
   isLast(write: EngineWrite): boolean {
     return this.#changes.isLast(write);
+  }
+
+  overlaps(entries: readonly LogEntry[]): boolean {
+    return this.#changes.overlaps(entries);
   }
 
   async idle(): Promise<void> {

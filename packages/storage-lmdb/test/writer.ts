@@ -3,18 +3,41 @@
  * `open <last> <applied>`, `ack <index> <chain>`, `commit <index>`. Arguments: folder, seed.
  */
 import { writeSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
 import { chainOf, type LogEntry, type LogPosition, TRANSACTION } from "@rookery/storage";
-import { openLmdbEngine } from "../src/index.ts";
+import { type Files, openLmdbEngine, realFiles } from "../src/index.ts";
+import { FORMAT_WITH_SIDES } from "../src/meta.ts";
 
 const [folder, seed] = process.argv.slice(2) as [string, string];
 let state = Number(seed) | 0;
 
 const say = (line: string): void => void writeSync(1, `${line}\n`);
-const engine = await openLmdbEngine({ folder, tables: ["t"], segmentBytes: 256 * 1024, spaceIntervalMs: 0 });
+/** In every other pair of seeds the appends are small, and those to a segment are late. A kill then finds entries in side files alone. */
+const overlaps = Number(seed) % 4 >= 2;
+const files: Files = {
+  ...realFiles,
+  async open(path, mode) {
+    const file = await realFiles.open(path, mode);
+    if (!overlaps || mode === "create" || !/[0-9a-f]{12}\.log/.test(path)) return file;
+    const write = file.write.bind(file);
+    return Object.assign(file, {
+      write: (bytes: Uint8Array, at: number) => setTimeout(5).then(() => write(bytes, at)),
+    });
+  },
+};
+const engine = await openLmdbEngine({
+  folder,
+  files,
+  overlapMs: 0,
+  tables: ["t"],
+  segmentBytes: 256 * 1024,
+  spaceIntervalMs: 0,
+});
 engine.onFailure = (error) => {
   say(`failed ${error.message}`);
   process.exit(1);
 };
+await engine.useFormat?.(FORMAT_WITH_SIDES);
 const { log } = engine;
 say(`open ${log.last.index} ${engine.state.applied.index}`);
 
@@ -26,8 +49,8 @@ let committing = false;
 for (;;) {
   const entries: LogEntry[] = [];
   let previous: LogPosition = log.last;
-  for (let n = random(30); n >= 0; n--) {
-    const payload = Buffer.alloc(random(10) === 0 ? random(9000) : random(300), n);
+  for (let n = random(overlaps ? 2 : 30); n >= 0; n--) {
+    const payload = Buffer.alloc(!overlaps && random(10) === 0 ? random(9000) : random(300), n);
     const entry = { index: previous.index + 1, epoch: 1, counter: previous.index + 1, kind: TRANSACTION, payload };
     previous = { ...entry, chain: chainOf(previous.chain, entry) };
     entries.push(previous as LogEntry);

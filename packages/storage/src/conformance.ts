@@ -8,6 +8,7 @@ import { faultCases } from "./conformance/faults.ts";
 import { installationCases } from "./conformance/installation.ts";
 import { logCases } from "./conformance/log.ts";
 import { openingCases } from "./conformance/opening.ts";
+import { overlapCases } from "./conformance/overlap.ts";
 import { Stand } from "./conformance/stand.ts";
 import { stateCases } from "./conformance/state.ts";
 import type { Subject } from "./conformance/subject.ts";
@@ -21,5 +22,6 @@ export function storageEngineSuite(subject: Subject): void {
     installationCases(stand);
     closingCases(stand);
     faultCases(stand);
+    overlapCases(stand);
   });
 }

@@ -26,6 +26,11 @@ export interface EngineMedium extends Omit<Medium, "found" | "readLog" | "sizes"
    * up to `index`.
    */
   dropTo?(index: number): LogPosition;
+  /**
+   * Whether the medium takes an append of these entries while other appends are under way. Their promises may resolve in any order. After
+   * a crash the medium finds a prefix of the log, with each append that has resolved together with all before it.
+   */
+  overlaps?(entries: readonly LogEntry[]): boolean;
   /** Like {@link Medium.logSurplus}, when no entry above `index` may go. */
   surplusUpTo?(index: number): number;
   /** Whether the log stays when a state at `position` is put in force. By default an installation empties the log. */
@@ -54,6 +59,8 @@ export interface EngineHost {
   enqueue(write: EngineWrite, done: Done): void;
   /** Whether the write still waits, with no other one behind it. More can be added to it then. */
   isLast(write: EngineWrite): boolean;
+  /** Whether an append of these entries would not wait for another write. */
+  overlaps(entries: readonly LogEntry[]): boolean;
   assertOpen(): void;
   /** Like {@link EngineHost.assertOpen}, for changes of state or log. These are not allowed while an installation replaces both. */
   assertWritable(): void;

@@ -5,7 +5,7 @@ import { FreeRoom, type Room } from "./free-room.ts";
 import { checkIdentity, newMeta } from "./identity.ts";
 import { type InstallationMedium, StagedInstallation } from "./installation.ts";
 import { checkInstall, invariant } from "./invariant.ts";
-import type { LogPosition } from "./log.ts";
+import type { LogEntry, LogPosition } from "./log.ts";
 import { LogOn } from "./log-on.ts";
 import type { Medium, Write } from "./medium.ts";
 import { StateOn } from "./state-on.ts";
@@ -166,6 +166,10 @@ export class EngineOn implements StorageEngine {
 
   isLast(write: EngineWrite): boolean {
     return this.#queues[write.type].isLast(write);
+  }
+
+  overlaps(entries: readonly LogEntry[]): boolean {
+    return this.#queues.append.overlaps(entries);
   }
 
   assertOpen(): void {

@@ -91,6 +91,10 @@ export class LogOn implements TransactionLog {
     return batch.done;
   }
 
+  overlaps(entries: readonly LogEntry[]): boolean {
+    return this.#engine.overlaps(entries);
+  }
+
   async written(index: number): Promise<void> {
     if (this.#engine.failure) throw this.#engine.failure;
     if (index <= this.#durableIndex) return;

@@ -41,11 +41,16 @@ export interface TransactionLog {
   readonly durableIndex: number;
   /**
    * Appends entries that follow `last` without a gap (an invariant, asserted). Resolves when these entries and all before them are
-   * on the medium. Appends that arrive during a flush share the next flush.
+   * on the medium. Appends that arrive during a flush share the next flush, unless {@link overlaps} allows them one of their own.
    * Rejects with {@link StorageError} `FAILED`, and so does every later append: a failed flush is never retried (D12).
    * @param commitHint - The newest index known to be committed. The log writes it into its records.
    */
   append(entries: readonly LogEntry[], commitHint: number): Promise<void>;
+  /**
+   * Whether an append of these entries would begin its flush at once, beside the flushes under way. A caller that collects entries during
+   * a flush asks this before it appends them. An engine with one flush at a time leaves this out.
+   */
+  overlaps?(entries: readonly LogEntry[]): boolean;
   /** Entries from `from` on, in order. Throws `RangeError` outside `firstIndex..last.index`. */
   read(from: number, limit: ReadLimit): Promise<readonly LogEntry[]>;
   /** Forgets every entry above `index`, and begins a new generation. Resolves when that is durable, in one order with the appends. */

@@ -9,7 +9,7 @@ import type { Medium, MediumReader, MediumSnapshot, Write } from "./medium.ts";
 import type { KeyRange, StateChange } from "./state.ts";
 import { Table } from "./table.ts";
 
-/** Each lane carries one flush at a time. Lanes do not wait for each other. */
+/** Each lane carries one flush at a time, or several appends if the option `appendsMax` says so. Lanes do not wait for each other. */
 export type Lane = "log" | "state" | "meta" | "install";
 
 /**
@@ -35,7 +35,10 @@ export interface Flush {
 
 /** What a crash keeps of the flushes under way. By default nothing. */
 export interface Survivors {
-  /** How many entries of the flush are whole on the medium. For a truncation, 1 means that it took place. */
+  /**
+   * How many entries of the oldest flush are whole on the medium. For a truncation, 1 means that it took place. Later appends that have
+   * completed count only behind a whole one.
+   */
   readonly log?: number;
   /** The medium holds a part of the next entry, so the next engine reports a torn tail. */
   readonly torn?: boolean;
@@ -61,6 +64,7 @@ export class MemoryDisk {
 export interface MemoryMediumOptions {
   readonly tables: readonly string[];
   readonly logBytesMax: number;
+  readonly appendsMax: number;
   readonly schedule: ((flush: Flush) => void) | undefined;
 }
 
@@ -71,6 +75,12 @@ interface Landing {
   readonly items: number;
   readonly bytes: number;
   land(items: number): void;
+}
+
+interface UnderWay extends Landing {
+  readonly flush: Flush;
+  /** The flush has completed, and waits for one before it. */
+  isComplete: boolean;
 }
 
 /** Free bytes of a disk with room. A disk with little room has half of them. */
@@ -95,7 +105,8 @@ export class MemoryMedium implements Medium {
   #holding = false;
   #held: Flush[] = [];
   readonly #failing = new Set<Lane>();
-  readonly #landings = new Map<Lane, Landing>();
+  /** Oldest first. */
+  readonly #underWay: Record<Lane, UnderWay[]> = { log: [], state: [], meta: [], install: [] };
 
   /** @param created - Whether the disk was empty. Its meta record is there already. */
   constructor(disk: MemoryDisk, created: boolean, options: MemoryMediumOptions) {
@@ -126,7 +137,9 @@ export class MemoryMedium implements Medium {
     }
     const landing = this.#landingOf(write);
     const { lane, operation, items, bytes } = landing;
-    invariant(this.pending[lane] === undefined, () => `two flushes of the ${lane} at once`);
+    const underWay = this.#underWay[lane];
+    const isBeside = operation === "append" && this.pending.log?.operation === "append" && this.overlaps();
+    invariant(underWay.length === 0 || isBeside, () => `two flushes of the ${lane} at once`);
     return new Promise((resolve, reject) => {
       let settled = false;
       const settle = (failed: boolean): void => {
@@ -137,18 +150,33 @@ export class MemoryMedium implements Medium {
           reject(new Error(`a flush of the ${lane} failed`));
           return;
         }
-        this.pending[lane] = undefined;
-        this.#landings.delete(lane);
-        landing.land(items);
+        own.isComplete = true;
+        this.#landComplete(lane);
         resolve();
       };
       const flush: Flush = { lane, operation, items, bytes, complete: () => settle(false), fail: () => settle(true) };
-      this.pending[lane] = flush;
-      this.#landings.set(lane, landing);
+      const own = { ...landing, flush, isComplete: false };
+      underWay.push(own);
+      this.pending[lane] ??= flush;
       if (this.#holding) this.#held.push(flush);
       else if (this.#options.schedule) this.#options.schedule(flush);
       else queueMicrotask(flush.complete);
     });
+  }
+
+  overlaps(): boolean {
+    const { appendsMax } = this.#options;
+    return appendsMax > 1 && this.#underWay.log.length < appendsMax;
+  }
+
+  /** Puts the completed flushes on the disk that have no hole before them. */
+  #landComplete(lane: Lane): void {
+    const underWay = this.#underWay[lane];
+    for (let oldest = underWay[0]; oldest?.isComplete; oldest = underWay[0]) {
+      underWay.shift();
+      oldest.land(oldest.items);
+    }
+    this.pending[lane] = underWay[0]?.flush;
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
@@ -205,7 +233,7 @@ export class MemoryMedium implements Medium {
 
   release(flushes: number): void {
     if (flushes === Number.POSITIVE_INFINITY) this.#holding = false;
-    for (const flush of this.#held.splice(0, flushes)) flush.complete();
+    for (const flush of flushes < 0 ? this.#held.splice(flushes) : this.#held.splice(0, flushes)) flush.complete();
   }
 
   failNext(lane: Lane): void {
@@ -220,11 +248,14 @@ export class MemoryMedium implements Medium {
       log <= (pending.log?.items ?? 0),
       () => `crash keeps ${log} of ${pending.log?.items ?? 0} entries in flight`,
     );
-    if (log > 0) this.#landings.get("log")?.land(log);
-    if (torn) disk.tornBytes = 1;
-    if (state) this.#landings.get("state")?.land(1);
-    if (meta) this.#landings.get("meta")?.land(1);
-    if (install && pending.install?.operation === "finish") this.#landings.get("install")?.land(1);
+    const oldest = this.#underWay.log.shift();
+    if (log > 0) oldest?.land(log);
+    if (log === oldest?.items) this.#landComplete("log");
+    // Whole records behind a hole are cut like a torn one.
+    if (torn || this.#underWay.log.some(({ isComplete }) => isComplete)) disk.tornBytes = 1;
+    if (state) this.#underWay.state[0]?.land(1);
+    if (meta) this.#underWay.meta[0]?.land(1);
+    if (install && pending.install?.operation === "finish") this.#underWay.install[0]?.land(1);
     this.crashed = true;
     disk.held = false;
   }

@@ -1,33 +1,37 @@
 import { describe, expect, it } from "vitest";
 import { entriesAfter } from "./conformance/stand.ts";
-import type { Faults } from "./conformance/subject.ts";
+import type { Faults, Subject } from "./conformance/subject.ts";
 import { storageEngineSuite } from "./conformance.ts";
 import type { StorageError } from "./engine.ts";
 import { GENESIS, type LogEntry } from "./log.ts";
 import { type MemoryEngine, openMemoryEngine } from "./memory.ts";
 import { type Flush, MemoryDisk } from "./memory-medium.ts";
 
-const disks = new Map<string, MemoryDisk>();
+for (const appendsMax of [1, 3]) storageEngineSuite(subjectWith(appendsMax));
 
-storageEngineSuite({
-  name: "memory",
-  supports: { durability: true, lock: true, logBound: true },
-  async open({ folder, tables, identity, logBytesMax = Number.POSITIVE_INFINITY }) {
-    const disk = disks.get(folder) ?? new MemoryDisk();
-    disks.set(folder, disk);
-    return openMemoryEngine({ disk, tables, logBytesMax, nonce: 2 ** 40 + disks.size, ...identity });
-  },
-  faults(engine): Faults {
-    const memory = engine as MemoryEngine;
-    return {
-      hold: () => memory.hold(),
-      release: () => memory.release(),
-      failNextLogFlush: () => memory.failNext("log"),
-      fill: () => memory.setSpace("none"),
-      makeRoom: () => memory.setSpace("ok"),
-    };
-  },
-});
+function subjectWith(appendsMax: number): Subject {
+  const disks = new Map<string, MemoryDisk>();
+  return {
+    name: `memory, ${appendsMax} at a time`,
+    supports: { durability: true, lock: true, logBound: true, overlap: appendsMax > 1 },
+    async open({ folder, tables, identity, logBytesMax = Number.POSITIVE_INFINITY }) {
+      const disk = disks.get(folder) ?? new MemoryDisk();
+      disks.set(folder, disk);
+      return openMemoryEngine({ disk, tables, logBytesMax, appendsMax, nonce: 2 ** 40 + disks.size, ...identity });
+    },
+    faults(engine): Faults {
+      const memory = engine as MemoryEngine;
+      return {
+        hold: () => memory.hold(),
+        release: () => memory.release(),
+        releaseNewest: () => memory.release(-1),
+        failNextLogFlush: () => memory.failNext("log"),
+        fill: () => memory.setSpace("none"),
+        makeRoom: () => memory.setSpace("ok"),
+      };
+    },
+  };
+}
 
 const UNBOUNDED = { entriesMax: Number.POSITIVE_INFINITY, bytesMax: Number.POSITIVE_INFINITY };
 

@@ -21,6 +21,8 @@ export interface MemoryEngineOptions {
   readonly nonce?: number;
   /** When the payloads exceed this many bytes, `log.surplus` asks for the oldest entries to be trimmed. By default there is no limit. */
   readonly logBytesMax?: number;
+  /** How many appends may be flushed at the same time. An append counts when all before it have completed, too. 1 by default. */
+  readonly appendsMax?: number;
   /**
    * Decides when each flush completes. The simulator plays its disk this way. By default a flush completes in a microtask.
    * Not called while {@link MemoryEngine.hold} is in force.
@@ -30,11 +32,12 @@ export interface MemoryEngineOptions {
 
 export interface MemoryEngine extends StorageEngine {
   readonly disk: MemoryDisk;
-  /** The flush under way in each lane, or the one that a failure left there. Flushes that wait behind it are not included. */
+  /** The oldest flush under way in each lane, or the one that a failure left there. Flushes that wait behind it are not included. */
   readonly pending: { readonly [lane in Lane]: Flush | undefined };
   /** From now on flushes wait for {@link release}. */
   hold(): void;
-  /** Completes the held flushes, and ends the hold. With `flushes`, completes only that many and keeps holding. */
+  /** Completes the held flushes, and ends the hold. With `flushes`, completes only that many and keeps holding: the oldest, or the
+   * newest for a negative number. */
   release(flushes?: number): void;
   /** Makes the next flush that completes in this lane fail. After that the engine is dead, as the ports demand. */
   failNext(lane: Lane): void;
@@ -72,7 +75,8 @@ class Engine extends EngineOn implements MemoryEngine {
       look = call;
       return () => {};
     };
-    const medium = new MemoryMedium(disk, created, { tables, logBytesMax, schedule: options.schedule });
+    const { schedule, appendsMax = 1 } = options;
+    const medium = new MemoryMedium(disk, created, { tables, logBytesMax, schedule, appendsMax });
     super(medium, { tables, sid, clusterId, drawNonce: () => 1, lowBytes: FREE_BYTES, every });
     this.#options = options;
     this.#look = look;

@@ -1,12 +1,19 @@
-/** Hands writes to a medium one at a time, in the order in which they were requested. */
+/**
+ * Hands writes to a medium in the order in which they were requested. A write waits for those before it, except for an append beside
+ * other appends, if the medium takes that.
+ *
+ * **Invariant**: a write is done when it and all writes before it have ended. So what is durable is a prefix.
+ */
 import type { StorageError } from "./engine.ts";
+import type { EngineMedium } from "./engine-host.ts";
+import type { LogEntry } from "./log.ts";
 import type { Write } from "./medium.ts";
 
 /** What the queue needs from its engine. */
 export interface Writer {
   /** The error that ended the engine, if any. */
   readonly failure: StorageError | undefined;
-  readonly medium: { write(write: Write): Promise<void> | void };
+  readonly medium: Pick<EngineMedium, "write" | "overlaps">;
   /** Called when the medium has failed. Sets `failure`. */
   fail(cause: Error): void;
 }
@@ -16,13 +23,15 @@ export type Done = (error: StorageError | undefined) => void;
 interface Job {
   readonly write: Write;
   readonly done: Done;
+  hasEnded: boolean;
 }
 
 export class WriteQueue {
   readonly #engine: Writer;
-  readonly #jobs: Job[] = [];
-  #running = false;
-  #idle: (() => void)[] = [];
+  readonly #waiting: Job[] = [];
+  /** The writes that have begun and are not done, oldest first. */
+  readonly #begun: Job[] = [];
+  readonly #idle: (() => void)[] = [];
 
   constructor(engine: Writer) {
     this.#engine = engine;
@@ -30,36 +39,53 @@ export class WriteQueue {
 
   /** Calls `done` when the write is on the medium, or when the engine has failed. */
   add(write: Write, done: Done): void {
-    this.#jobs.push({ write, done });
-    if (this.#running) return;
-    this.#running = true;
-    // Start at the end of this turn's code, so that all appends of the turn share one write.
-    queueMicrotask(() => void this.#run());
+    // Begin at the end of this turn's code, so that all appends of the turn share one write.
+    if (this.#waiting.push({ write, done, hasEnded: false }) === 1) queueMicrotask(this.#goOn);
   }
 
   /** Whether the write still waits, with none behind it. */
   isLast(write: Write): boolean {
-    return this.#jobs.at(-1)?.write === write;
+    return this.#waiting.at(-1)?.write === write;
+  }
+
+  /** Whether an append of these entries would begin at once, beside the writes under way. */
+  overlaps(entries: readonly LogEntry[]): boolean {
+    return this.#waiting.length === 0 && this.#mayOverlap(entries);
   }
 
   /** Resolves when no write is waiting or under way. */
   idle(): Promise<void> {
-    return this.#running ? new Promise((resolve) => this.#idle.push(resolve)) : Promise.resolve();
+    return this.#isIdle ? Promise.resolve() : new Promise((resolve) => this.#idle.push(resolve));
   }
 
-  async #run(): Promise<void> {
-    const engine = this.#engine;
-    for (let job = this.#jobs.shift(); job !== undefined; job = this.#jobs.shift()) {
-      if (engine.failure === undefined) {
-        try {
-          await engine.medium.write(job.write);
-        } catch (error) {
-          engine.fail(error as Error);
-        }
-      }
-      job.done(engine.failure);
+  get #isIdle(): boolean {
+    return this.#waiting.length === 0 && this.#begun.length === 0;
+  }
+
+  #mayOverlap(entries: readonly LogEntry[]): boolean {
+    return (this.#begun[0]?.write.type ?? "append") === "append" && this.#engine.medium.overlaps?.(entries) === true;
+  }
+
+  readonly #goOn = (): void => {
+    for (;;) {
+      while (this.#begun[0]?.hasEnded) this.#begun.shift()?.done(this.#engine.failure);
+      const job = this.#waiting[0];
+      if (job === undefined) break;
+      if (this.#begun.length > 0 && !(job.write.type === "append" && this.#mayOverlap(job.write.entries))) return;
+      this.#begun.push(this.#waiting.shift() as Job);
+      if (this.#engine.failure === undefined) void this.#write(job);
+      else job.hasEnded = true;
     }
-    this.#running = false;
-    for (const resolve of this.#idle.splice(0)) resolve();
+    if (this.#isIdle) while (this.#idle.length > 0) this.#idle.shift()?.();
+  };
+
+  async #write(job: Job): Promise<void> {
+    try {
+      await this.#engine.medium.write(job.write);
+    } catch (error) {
+      this.#engine.fail(error as Error);
+    }
+    job.hasEnded = true;
+    this.#goOn();
   }
 }

@@ -17,6 +17,7 @@ export interface Mend {
 
 const MEMBER = "packages/server/src/member";
 const PEER = "packages/server/src/peer";
+const LMDB = "packages/storage-lmdb/src";
 const CONSENSUS = "packages/consensus/src";
 const TAKEOVER = "packages/takeover/src";
 
@@ -322,6 +323,66 @@ export const MENDS: readonly Mend[] = [
     edits: [edit(`${TAKEOVER}/vote.ts`, "isBlank(record.base) ? undefined : record.base", "record.base")],
     file: `${TAKEOVER}/run.test.ts`,
     test: "releases its vote wherever the power is cut",
+  },
+  {
+    name: "an append counts before the one in front of it",
+    edits: [
+      edit(
+        "packages/storage/src/write-queue.ts",
+        "    job.hasEnded = true;\n    this.#goOn();",
+        "    for (const begun of this.#begun) begun.hasEnded = true;\n    this.#goOn();",
+      ),
+    ],
+    file: "packages/storage/src/memory.test.ts",
+    test: "keeps what it has confirmed when the oldest flush fails last",
+  },
+  {
+    name: "recovery overlooks the side files",
+    edits: [edit(`${LMDB}/recovery.ts`, "[...behind.records, ...sides]", "behind.records")],
+    file: `${LMDB}/crash.test.ts`,
+    test: "loses no acknowledged entry and no commit",
+  },
+  {
+    name: "a side write takes the place of the newest one",
+    edits: [edit(`${LMDB}/side-files.ts`, "this.#idle.shift()", "this.#idle.pop()")],
+    file: `${LMDB}/recovery.test.ts`,
+    test: "several flushes that end in any order",
+  },
+  {
+    name: "records behind a hole come back after a second crash",
+    edits: [
+      edit(
+        `${LMDB}/recovery.ts`,
+        "owner.header.generation + 1;\n  const salt = newSalt();",
+        "owner.header.generation;\n  const { salt } = owner.header;",
+      ),
+    ],
+    file: `${LMDB}/side-files.test.ts`,
+    test: "do not come back behind a hole",
+  },
+  {
+    name: "a truncation leaves entries in the side files alone",
+    edits: [edit(`${LMDB}/log.ts`, "await this.#settle();\n    const generation", "const generation")],
+    file: `${LMDB}/side-files.test.ts`,
+    test: "do not come back after a truncation",
+  },
+  {
+    name: "whole records behind a mended one are cut",
+    edits: [edit(`${LMDB}/recovery.ts`, "[...behind.records, ...sides]", "sides")],
+    file: `${LMDB}/side-files.test.ts`,
+    test: "costs no entry unnoticed",
+  },
+  {
+    name: "a side write proves nothing about the segment",
+    edits: [edit(`${LMDB}/recovery.ts`, ", ...sides.map(({ ackedThrough }) => ackedThrough)", "")],
+    file: `${LMDB}/side-files.test.ts`,
+    test: "costs no entry unnoticed",
+  },
+  {
+    name: "an append passes one that found the disk full",
+    edits: [edit(`${MEMBER}/state/replication.ts`, "next.entries[0]?.index === log.last.index + 1 && ", "")],
+    file: `${MEMBER}/state/replication.test.ts`,
+    test: "gets no entry before one that found the disk full",
   },
 ];
 

@@ -6,7 +6,13 @@ import { runs } from "./processes.ts";
 import { FAULT_KINDS, type FaultKind, type KindRules } from "./schedule.ts";
 import type { Target } from "./targets.ts";
 
-const TRACED_KINDS = ["slow-disk", "failing-disk", "hung-disk-leader", "hung-disk-follower"] as const;
+const TRACED_KINDS = [
+  "slow-disk",
+  "failing-disk",
+  "hung-disk-leader",
+  "hung-disk-follower",
+  "kill-all-flushing",
+] as const;
 
 export interface Abilities {
   /** The kinds of faults that are possible here. */

@@ -105,6 +105,17 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
       return on("", () => {
         for (const server of all) ensemble.start(server);
       });
+    case "kill-all-flushing": {
+      // The delay comes before the call. So what a server had begun to write is not in the system's cache, as after a loss of power.
+      const words = ["-e", `trace=${DISK_CALLS}`, "-e", `inject=${DISK_CALLS}:delay_enter=${WRITE_DELAY_US}`];
+      const traces = await Promise.all(all.map((server) => trace(server, "slow", words)));
+      const healed = sleep(lastsMs / 2).then(async () => {
+        await Promise.all(all.map((server) => ensemble.kill(server)));
+        await Promise.all(traces.map(({ healed }) => healed));
+        for (const server of all) ensemble.start(server);
+      });
+      return { detail: fault.kind, healed };
+    }
     case "hunt-leaders":
       return { detail: fault.kind, healed: huntLeaders(ensemble, lastsMs) };
     case "pause-leader":

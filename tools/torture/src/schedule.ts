@@ -19,6 +19,12 @@ export const FAULT_KINDS = {
   "kill-leader": { about: "SIGKILL, started again later", area: "process", lasts: [1, 4] },
   "kill-follower": { about: "SIGKILL, started again later", area: "process", lasts: [1, 4] },
   "kill-all": { about: "SIGKILL to all at once", area: "process", lasts: [0.5, 2] },
+  "kill-all-flushing": {
+    about: "SIGKILL to all at once, while each has several slow flushes under way",
+    area: "process",
+    lasts: [2.5, 3],
+    alone: true,
+  },
   "hunt-leaders": {
     about: "SIGKILL to one leader after another, each started again at once",
     area: "process",

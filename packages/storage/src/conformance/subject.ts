@@ -16,6 +16,8 @@ export interface Faults {
   hold(): void;
   /** Completes the held flushes, and ends the hold. */
   release(): void;
+  /** Lets the newest of the held flushes go, and resolves when it has ended. Only for engines that support `overlap`. */
+  releaseNewest?(): Promise<void> | void;
   failNextLogFlush(): void;
   /** Uses up the room, so that an append of 700 kB does not fit any more. Resolves when the engine has noticed. */
   fill(): Promise<void> | void;
@@ -32,6 +34,8 @@ export interface Subject {
     readonly lock: boolean;
     /** `log.surplus` obeys {@link OpenOptions.logBytesMax}. */
     readonly logBound?: boolean;
+    /** The log flushes three small appends at the same time, and `log.overlaps` says so. */
+    readonly overlap?: boolean;
   };
   open(options: OpenOptions): Promise<StorageEngine>;
   /**

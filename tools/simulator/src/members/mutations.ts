@@ -59,6 +59,12 @@ export const MEMBERS_MUTATIONS: readonly MembersHunt[] = [
     seeds: 1,
     edits: [edit("state/snapshots", " ?? all.find(({ finished }) => finished)", "")],
   },
+  {
+    name: "the end of one append confirms all that are under way",
+    from: 1001,
+    seeds: 10,
+    edits: [edit("state/replication", "this.now(), next.sequence)", "this.now(), next.sequence + this.storing)")],
+  },
 ];
 
 function edit(file: string, find: string, replace: string): Edit {

@@ -52,6 +52,8 @@ export interface MembersPlan {
   readonly codec: boolean;
   readonly network: Rates;
   readonly disk: { readonly leastUs: number; readonly meanUs: number };
+  /** How many appends a disk flushes at the same time. They end in any order. Undefined: one. */
+  readonly appendsMax?: number;
   readonly logEntriesKept: number;
   /** How often members write their states in addition to what they do by themselves, in milliseconds. 0: never. */
   readonly commitMs: number;
@@ -99,7 +101,7 @@ const STILL_SEEDS = 1000;
 export function membersPlanOf(seed: number, edges = true): MembersPlan {
   const still = stillPlanOf(seed, edges);
   if (!edges || seed <= STILL_SEEDS) return still;
-  const plan = { ...still, limits: withLongEpochs(still.limits) };
+  const plan = { ...still, limits: withLongEpochs(still.limits), appendsMax: seed % 2 === 1 ? 3 : 1 };
   const chance = stream(seed, "changes");
   const changing = chance.happens(0.25) ? changingPlan(plan, chance, chance.below(3)) : plan;
   const disks = stream(seed, "lost disks");

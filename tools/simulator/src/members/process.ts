@@ -217,6 +217,7 @@ export class Process {
       sid: this.sid,
       ...(this.disk.meta === undefined ? {} : { clusterId: this.disk.meta.clusterId }),
       nonce: this.nonce,
+      appendsMax: this.host.plan.appendsMax ?? 1,
       schedule: (flush) => this.flush(flush),
     });
   }
@@ -229,6 +230,7 @@ export class Process {
     if (slow) us *= this.slowFactor;
     const end = () => {
       if (slow && !this.slowFlushes.delete(end)) return;
+      this.checkDurable();
       if (flush.lane !== this.failingLane) {
         flush.complete();
         return;
@@ -239,6 +241,14 @@ export class Process {
     };
     if (slow) this.slowFlushes.add(end);
     host.inProcess(this.sid, host.now + us, end);
+  }
+
+  /** I12: a member takes nothing for durable that its disk does not hold, with all before it. */
+  private checkDurable(): void {
+    const believed = this.member?.replication.core.durable ?? 0;
+    const held = this.disk.base.index + this.disk.entries.length;
+    if (believed <= held) return;
+    this.host.fail(new Violation("I12", `${this.sid} takes ${believed} for durable, and its disk ends at ${held}`));
   }
 
   /** Makes the disk fast again, and ends the writes that began while it was slow. */

@@ -22,6 +22,8 @@ export interface FormatReport {
 export class Formats {
   /** An operator does not want to go back any more. */
   private isAsked = false;
+  /** The newest format that the engine was allowed. It may know only earlier ones. */
+  private allowed = 0;
 
   constructor(
     private readonly base: Base,
@@ -58,7 +60,8 @@ export class Formats {
     const { inUse } = this;
     // A member that is away knew the format when it was allowed. If it comes back with an earlier release, that counts from then on.
     this.replication.setFormat(Math.min(inUse, ...this.formatsOfMembers().map((format) => format ?? inUse)));
-    if ((engine.format ?? FORMAT) >= Math.min(inUse, FORMAT_BEFORE)) return;
+    if (Math.max(engine.format ?? FORMAT, this.allowed) >= inUse) return;
+    this.allowed = inUse;
     // A failure ends the engine, which reports it.
     void engine.useFormat?.(inUse).catch(() => {});
   }

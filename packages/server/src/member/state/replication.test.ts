@@ -93,6 +93,53 @@ describe("entries", () => {
   });
 });
 
+describe("an engine with several flushes at once", () => {
+  async function withThree() {
+    const member = await alone({}, openMemoryEngine({ tables: STATE_TABLES, appendsMax: 3 }));
+    const propose = async (...texts: string[]) => {
+      for (const text of texts) {
+        member.replication.propose(Buffer.from(text));
+        await member.settle();
+      }
+    };
+    member.engine.hold();
+    return { ...member, propose };
+  }
+
+  it("gets entries during a flush, and those that find no place share the next", async () => {
+    const { machine, engine, settle, propose } = await withThree();
+    await propose("a", "b", "c", "d", "e");
+    expect(engine.log.last.index - engine.log.durableIndex).toBe(3);
+    engine.release(3);
+    await settle();
+    expect(machine.applied).toEqual(["a", "b", "c"]);
+    expect(engine.pending.log?.items).toBe(2);
+  });
+
+  it("has nothing applied behind a hole, and a crash leaves nothing of it", async () => {
+    const { machine, engine, settle, propose } = await withThree();
+    await propose("a", "b", "c");
+    engine.release(-1);
+    engine.release(1);
+    await settle();
+    expect(machine.applied).toEqual(["a"]);
+    expect((await alone({}, engine.crash())).machine.applied).toEqual(["a"]);
+  });
+
+  it("gets no entry before one that found the disk full", async () => {
+    const { replication, machine, engine, settle, propose } = await withThree();
+    await propose("a");
+    engine.setSpace("none");
+    await propose("b");
+    engine.setSpace("ok");
+    await propose("c");
+    engine.release();
+    replication.retry();
+    await settle();
+    expect([machine.applied, machine.failures]).toEqual([["a", "b", "c"], []]);
+  });
+});
+
 describe("a member that cannot go on", () => {
   it("stops once when its disk fails, and takes nothing more", async () => {
     const { replication, machine, engine, settle } = await alone();

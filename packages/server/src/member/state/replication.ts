@@ -3,7 +3,8 @@
  * Committed entries go to the state machine in order, each once.
  *
  * **Invariant**: store operations reach the engine in the order in which the core gave them. The core hears of an operation when it and all
- * operations before it are durable. One append is in flight at a time; entries that come meanwhile share the next append.
+ * operations before it are durable. Only appends are under way together, and only where the engine offers that. Entries that must wait
+ * share the next append.
  */
 import {
   type BootState,
@@ -110,7 +111,9 @@ export class Replication {
   private timer: Timer | undefined;
   private timerAt = Number.POSITIVE_INFINITY;
   private readonly operations: StoreOperation[] = [];
-  private storing = false;
+  /** How many store operations are under way, and whether they are appends. */
+  private storing = 0;
+  private isAppending = false;
   /** The leader's digest of the state at an index that is not applied here yet. */
   private expected: { readonly index: number; readonly digest: number } | undefined;
   private delivered: number;
@@ -327,7 +330,7 @@ export class Replication {
 
   private carryOut(effects: Effects): void {
     const { stores, sends, role, room, reads, failedReads, logReads, snapshots, snapshotsCancelled, fatal } = effects;
-    for (const operation of stores) this.operations.push(operation);
+    for (const operation of stores) this.enqueue(operation);
     if (stores.length > 0) this.store();
     if (effects.configurations !== undefined) this.events.onConfigurations?.(effects.configurations);
     const { peers } = this.ports;
@@ -504,23 +507,43 @@ export class Replication {
 
   // ── Storage ────────────────────────────────────────────────────────────────────────────────────────────────
 
+  /** An append joins one that waits directly before it. */
+  private enqueue(operation: StoreOperation): void {
+    const before = this.operations.at(-1);
+    if (operation.type !== "append" || before?.type !== "append") this.operations.push(operation);
+    else this.operations.splice(-1, 1, { ...operation, entries: before.entries.concat(operation.entries) });
+  }
+
+  /** Whether the operation may begin while others are under way. */
+  private mayOverlap(next: StoreOperation): boolean {
+    const { log } = this.ports.engine;
+    if (next.type !== "append" || !this.isAppending) return false;
+    // An append that found no room is not in the log. It is tried again, and nothing may pass it.
+    return next.entries[0]?.index === log.last.index + 1 && log.overlaps?.(next.entries) === true;
+  }
+
   private store(): void {
-    if (this.storing || this.stopped) return;
+    if (this.stopped) return;
     const next = this.operations[0];
     if (next === undefined) {
       this.wake();
       return;
     }
-    this.storing = true;
+    if (this.storing > 0 && !this.mayOverlap(next)) return;
+    this.operations.shift();
+    this.storing++;
+    this.isAppending = next.type === "append";
     const begunMs = this.ports.runtime.monotonicMs();
-    const { last, done, isAsked = false } = this.execute(next);
-    done.then(
+    this.execute(next).then(
       () => {
-        this.storing = false;
+        this.storing--;
         if (this.stopped) return;
-        if (next.type === "append") this.events.onFlushed(this.ports.runtime.monotonicMs() - begunMs, isAsked);
+        if (next.type === "append") {
+          const isAsked = next.entries.some(({ kind }) => kind === ENTRY.transaction);
+          this.events.onFlushed(this.ports.runtime.monotonicMs() - begunMs, isAsked);
+        }
         if (next.type === "install") this.installed(next.position);
-        this.guard(() => this.core.stored(this.now(), last));
+        this.guard(() => this.core.stored(this.now(), next.sequence));
         // The disk gets its next batch first. Only then is there work on the entries that have become durable.
         this.guard(() => this.store());
         queueMicrotask(() => this.turn());
@@ -529,41 +552,20 @@ export class Replication {
     );
   }
 
-  /** Carries out the first operation. If it is an append, the appends directly behind it share its write. */
-  private execute(next: StoreOperation): {
-    readonly last: number;
-    readonly done: Promise<void>;
-    /** Whether clients have asked for any of this. */
-    readonly isAsked?: boolean;
-  } {
+  private execute(next: StoreOperation): Promise<void> {
     const { engine } = this.ports;
-    this.operations.shift();
-    if (next.type === "append") {
-      let { entries, sequence, commit } = next;
-      for (let more = this.operations[0]; more?.type === "append"; more = this.operations[0]) {
-        entries = entries.concat(more.entries);
-        ({ sequence, commit } = more);
-        this.operations.shift();
-      }
-      const isAsked = entries.some(({ kind }) => kind === ENTRY.transaction);
-      return { last: sequence, done: this.append(entries, commit), isAsked };
-    }
-    if (next.type === "truncate")
-      return { last: next.sequence, done: this.whenRoom(() => engine.log.truncate(next.index)) };
+    if (next.type === "append") return this.whenRoom(() => engine.log.append(next.entries, next.commit));
+    if (next.type === "truncate") return this.whenRoom(() => engine.log.truncate(next.index));
     if (next.type === "install") {
       const { installation } = this;
       if (installation === undefined) throw new Error("a snapshot is to be installed and none was received");
-      return { last: next.sequence, done: this.replace(installation) };
+      return this.replace(installation);
     }
     const { promises } = next;
     const { meta } = engine;
     const clusterId =
       promises.belongs && /^0*$/.test(meta.clusterId) ? this.clusterIdOf(promises.founders) : meta.clusterId;
-    return { last: next.sequence, done: engine.writeMeta({ ...meta, ...promises, clusterId }) };
-  }
-
-  private append(entries: readonly Entry[], commit: number): Promise<void> {
-    return this.whenRoom(() => this.ports.engine.log.append(entries, commit));
+    return engine.writeMeta({ ...meta, ...promises, clusterId });
   }
 
   private async replace(installation: Installation): Promise<void> {
@@ -674,7 +676,7 @@ export class Replication {
   }
 
   private get idle(): boolean {
-    const quiet = this.operations.length === 0 && !this.storing && this.level && !this.turnDue;
+    const quiet = this.operations.length === 0 && this.storing === 0 && this.level && !this.turnDue;
     const alone = this.core.role.role !== "leading" || this.core.commit === this.core.last.index;
     return this.stopped || this.roomWaiter !== undefined || !this.machine.mayApply() || (quiet && alone);
   }
