@@ -291,9 +291,9 @@ async function renewRecord(file: MetaFile, identity: Meta, state: number, damage
   // The mark of an orderly close must go before the log is written to. A new nonce must be stored, so that no second one is drawn.
   if (!clean && isSame && file.damage === damage) return;
   const renewed = { meta: identity, state, start: start && { ...start, begun: true }, damage };
+  // Write both slots. If one of them is damaged later, the other must not name an old state, or an old end of the log.
   await file.write(renewed);
-  // Write both slots. If one of them is damaged later, the state in force is still found.
-  if (!isSame) await file.write(renewed);
+  await file.write(renewed);
 }
 
 /** Checks records of the state for `ms` milliseconds. Returns what is wrong with a record, if it finds a damaged one. */

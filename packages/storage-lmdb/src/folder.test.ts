@@ -7,6 +7,7 @@ import { crc32 } from "node:zlib";
 import { GENESIS, type LogEntry, type Space, StorageError } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { SteppingFiles } from "../test/stepping-files.ts";
 import { type Files, openLmdbEngine, realFiles } from "./index.ts";
 
 let folder: string;
@@ -168,6 +169,31 @@ describe("a folder", () => {
     }
     await writeFile(path, Buffer.alloc(8192, 1));
     await expect(openLmdbEngine({ folder, tables, segmentBytes })).rejects.toMatchObject({ code: "CORRUPT" });
+  });
+
+  it("does not go back to the end of an earlier close when a slot of its meta record is damaged", async () => {
+    await (await openLmdbEngine({ folder, tables, segmentBytes })).close();
+    const path = join(folder, "meta");
+    const engine = await openLmdbEngine({ folder, tables, segmentBytes });
+    await engine.log.append(entriesAfter(GENESIS, 5), 0);
+    const atTheCrash = await readFile(path);
+    await engine.close();
+    for (const slot of [0, 4096]) {
+      await writeFile(path, Buffer.from(atTheCrash).fill(0xff, slot + 40, slot + 41));
+      await using again = await openLmdbEngine({ folder, tables, segmentBytes });
+      expect(again.log.last.index).toBe(5);
+    }
+  });
+
+  it("writes no slot of its meta record after the write of the other has failed", async () => {
+    const files = new SteppingFiles();
+    await using engine = await openLmdbEngine({ folder, tables, segmentBytes, files });
+    let writes = 0;
+    files.onStep = async ({ what, path }) => {
+      if (what === "write" && path.startsWith(join(folder, "meta")) && ++writes === 1) throw new Error("EIO");
+    };
+    await Promise.allSettled([engine.writeMeta(engine.meta), engine.useFormat?.(4)]);
+    expect(writes).toBe(1);
   });
 
   it("made before disks had an identity opens, and gets one at once and for good", async () => {

@@ -59,7 +59,7 @@ export class MetaFile {
   #body: Body;
   #sequence: number;
   #format: number;
-  /** Writes run one at a time, in the order in which they were requested. */
+  /** Writes run one at a time, in the order in which they were requested. None follows a failed one: it would go to the only slot that is whole. */
   #writes: Promise<void> = Promise.resolve();
 
   private constructor(file: File, body: Body, sequence: number, format = FORMAT_WITH_SUMS) {
@@ -98,8 +98,7 @@ export class MetaFile {
   async raise(format: number): Promise<void> {
     if (format <= this.#format) return;
     this.#format = Math.min(format, FORMAT_VERSION);
-    await this.write({});
-    await this.write({});
+    await Promise.all([this.write({}), this.write({})]);
   }
 
   /** Reads the record and changes nothing. Resolves to undefined when there is no record. */
@@ -155,13 +154,12 @@ export class MetaFile {
     const slot = encode(body, sequence, this.#format);
     this.#body = body;
     this.#sequence = sequence;
-    const write = this.#writes.then(() => this.#file.write(slot, sequence % 2 === 1 ? 0 : SLOT_BYTES));
-    this.#writes = write.catch(() => {});
-    return write;
+    this.#writes = this.#writes.then(() => this.#file.write(slot, sequence % 2 === 1 ? 0 : SLOT_BYTES));
+    return this.#writes;
   }
 
   async close(): Promise<void> {
-    await this.#writes;
+    await this.#writes.catch(() => {});
     await this.#file.close();
   }
 }

@@ -384,6 +384,12 @@ export const MENDS: readonly Mend[] = [
     file: `${MEMBER}/state/replication.test.ts`,
     test: "gets no entry before one that found the disk full",
   },
+  {
+    name: "one slot of the meta record keeps the end of an earlier close",
+    edits: [edit(`${LMDB}/engine.ts`, "file.write(renewed);\n  await file.write(renewed);", "file.write(renewed);")],
+    file: `${LMDB}/folder.test.ts`,
+    test: "does not go back to the end of an earlier close",
+  },
 ];
 
 function edit(file: string, find: string, replace: string): Edit {
