@@ -1,3 +1,5 @@
+import { JuteReader, ProtocolError } from "@rookery/protocol/client";
+
 /**
  * A stream of bytes that the reader takes in amounts of its own choice. In memory it holds what the reader asked for, and one more
  * piece at most.
@@ -33,6 +35,26 @@ export class ByteSource {
     const taken = (await this.peek(count)).subarray(0, count);
     this.skip(taken.length);
     return taken;
+  }
+
+  /**
+   * Takes a record whose length is known only when it has been read. It waits for no byte behind the record.
+   * @throws `ProtocolError` for bytes that are no such record, for one of more than `bytesMax`, and at the end of the source.
+   */
+  async record<T>(read: (reader: JuteReader) => T, bytesMax: number): Promise<T> {
+    for (let wanted = 1; ; ) {
+      const reader = new JuteReader(this.#buffer.length >= wanted ? this.#buffer : await this.peek(wanted));
+      try {
+        const record = read(reader);
+        this.skip(reader.position);
+        return record;
+      } catch (error) {
+        if (!(error instanceof ProtocolError) || reader.end < wanted) throw error;
+        const lacking = error.code === "TRUNCATED" || error.code === "BAD_COUNT" ? (error.value ?? 0) : 0;
+        wanted = Math.max(reader.end + 1, reader.position + lacking);
+        if (lacking <= 0 || wanted > bytesMax) throw error;
+      }
+    }
   }
 
   /** Skips bytes that {@link peek} has returned. */

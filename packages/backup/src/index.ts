@@ -1,5 +1,6 @@
 /** Backups of a Rookery member: a whole state, or the log behind an earlier backup. Checksums in the backup show whether it is whole. */
 export { BackupError, type BackupErrorCode } from "./backup-error.ts";
+export { ByteSource } from "./byte-source.ts";
 export { type Contents, contentsOfBackup, contentsOfState, contentsOfZooKeeper } from "./contents.ts";
 export {
   type DescribedChange,
@@ -26,9 +27,10 @@ export { localFolder } from "./store/local-folder.ts";
 export type { ObjectStore, StoredObject } from "./store/object-store.ts";
 export { type S3Credentials, type S3Options, s3Bucket } from "./store/s3.ts";
 export { takeFull, takeIncrement } from "./take.ts";
-export { digestBehind, digestOfContents } from "./zookeeper/digest.ts";
+export { digestAround, digestBehind, digestOfContents } from "./zookeeper/digest.ts";
 export {
   BLOCKING_LOG,
+  isGap,
   type NumberedFile,
   type ZooKeeperFiles,
   type ZooKeeperFolders,
@@ -38,7 +40,7 @@ export { readZooKeeper, type ZooKeeperData, type ZooKeeperRange } from "./zookee
 export { importTree, installTree, replaceTree } from "./zookeeper/import.ts";
 export { readLog, writeLog } from "./zookeeper/log.ts";
 export { LogTail } from "./zookeeper/log-tail.ts";
-export { readSnapshot } from "./zookeeper/snapshot.ts";
+export { readSentState, readSnapshot } from "./zookeeper/snapshot.ts";
 export {
   epochStartBehind,
   fromZooKeeper,

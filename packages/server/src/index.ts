@@ -7,6 +7,7 @@ export type { AuditEvent, AuditedOperation, AuditLog } from "./audit/event.ts";
 export { type AuditSink, type AuditSinkOptions, openAuditSink } from "./audit/sink.ts";
 export { type Logger, SILENT } from "./logger.ts";
 export type { PathLoad } from "./member/base/insight.ts";
+export type { PeerHandlers, PeerNetwork } from "./member/base/peers.ts";
 export {
   DEFAULT_OPTIONS,
   type EnsembleMember,
@@ -54,4 +55,4 @@ export {
   type TlsOptions,
   type TlsVersion,
 } from "./secure/tls-options.ts";
-export { type RunningServer, startServer } from "./server.ts";
+export { type OwnPeers, type RunningServer, startServer } from "./server.ts";

@@ -8,6 +8,7 @@ export { membersOf, newestOf, tellingOf } from "./ensemble/configuration-data.ts
 export { membersIn } from "./ensemble/ensemble-text.ts";
 export { membership, type Placed, sidOf } from "./ensemble/members.ts";
 export type { Bounds } from "./member/base/bounds.ts";
+export { IdentityReader } from "./member/base/identities.ts";
 export { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "./member/base/peers.ts";
 export type { Runtime, Timer, Transport } from "./member/base/ports.ts";
 export type { Client } from "./member/clients/client.ts";
@@ -18,5 +19,7 @@ export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
-export { beginSlice } from "./runtime.ts";
+export { beginSlice, RUNTIME } from "./runtime.ts";
+export { kerberosOf, serviceAt } from "./sasl/peer-login.ts";
+export { peerTls } from "./server.ts";
 export { type ReservedPorts, reservePorts } from "./testing/reserved-ports.ts";

@@ -3,6 +3,7 @@ import { randomInt } from "node:crypto";
 import type { AddressInfo } from "node:net";
 import { StoreError } from "@rookery/credentials";
 import { type StorageEngine, StorageError } from "@rookery/storage";
+import type { Tree } from "@rookery/tree";
 import type { AuditLog } from "./audit/event.ts";
 import { hostsOf } from "./ensemble/addresses.ts";
 import { type Logger, SILENT } from "./logger.ts";
@@ -56,6 +57,12 @@ export interface RunningServer extends AsyncDisposable {
   sendClientsAway(): void;
 }
 
+/** Takes the place of the connections to other Rookery servers. It is for Rookery's own packages, and promises nothing to others. */
+export interface OwnPeers extends PeerNetwork {
+  /** Is called once, behind `start`. The tree may be read while it is not busy, and must not be changed. */
+  opened(tree: () => Tree): void;
+}
+
 /**
  * Recovers the data, listens, and serves. From now on the engine belongs to the server and is closed with it, also when this call rejects.
  * It rejects with the system's error if the port cannot be had, and with a `StorageError` if the engine's content cannot be used.
@@ -64,7 +71,7 @@ export async function startServer(
   engine: StorageEngine,
   options: Partial<ServerOptions> = {},
   logger: Logger = SILENT,
-  { audit }: { readonly audit?: AuditLog | undefined } = {},
+  { audit, peers: own }: { readonly audit?: AuditLog | undefined; readonly peers?: OwnPeers | undefined } = {},
 ): Promise<RunningServer> {
   const full: SettledOptions = { ...DEFAULT_OPTIONS, ...options };
   const bootId = randomInt(1, 2 ** 48 - 1);
@@ -78,9 +85,11 @@ export async function startServer(
       const open = { ...full, reconfigEnabled: true };
       await fetchState(engine, await meshOf(open, full.ensemble, engine, bootId, logger), RUNTIME, logger);
     }
-    const peers = full.ensemble === undefined ? undefined : await meshOf(full, full.ensemble, engine, bootId, logger);
+    const peers = own ?? (full.ensemble && (await meshOf(full, full.ensemble, engine, bootId, logger)));
     const ports = { engine, runtime: RUNTIME, logger, bootId, jitterSeed: randomInt(0, 2 ** 32), audit };
     member = await Member.open(full, peers === undefined ? ports : { ...ports, peers });
+    const { base } = member;
+    own?.opened(() => base.tree);
     const report = new Report(member, RUNTIME);
     const answer: AnswerWord = (word, argument, asker) => answerWord(word, argument, asker, report);
     const listener = new Listener(member, RUNTIME, logger, answer, identity);
@@ -159,8 +168,8 @@ async function meshOf(
 }
 
 /** The server's identity for other servers over TLS; undefined if they talk without TLS. */
-async function peerTls(
-  { secure = false, secureAndPlain = false, tls }: EnsembleOptions,
+export async function peerTls(
+  { secure = false, secureAndPlain = false, tls }: Pick<EnsembleOptions, "secure" | "secureAndPlain" | "tls">,
   logger: Logger,
 ): Promise<PeerSecurity | undefined> {
   if (!secure && !secureAndPlain) return undefined;

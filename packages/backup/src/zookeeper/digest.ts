@@ -53,7 +53,15 @@ export function digestOfZooKeeper({ root }: ZkTree): bigint {
  * @param apply - Applies the transaction to the tree.
  */
 export function digestBehind(tree: Tree, before: bigint, transaction: Transaction, apply: () => void): bigint {
-  const paths = touchedBy(tree, transaction);
+  const behind = digestAround(tree, before, [transaction]);
+  apply();
+  return behind();
+}
+
+/** Like {@link digestBehind}, where another applies. The function that it returns must be called when the tree has exactly these, too. */
+export function digestAround(tree: Tree, before: bigint, transactions: readonly Transaction[]): () => bigint {
+  const paths = new Set<string>();
+  for (const transaction of transactions) addTouched(paths, tree, transaction);
   const sum = (): bigint => {
     let digest = 0n;
     for (const path of paths) {
@@ -66,13 +74,11 @@ export function digestBehind(tree: Tree, before: bigint, transaction: Transactio
     return digest;
   };
   const rest = before - sum();
-  apply();
-  return BigInt.asUintN(64, rest + sum());
+  return () => BigInt.asUintN(64, rest + sum());
 }
 
-function touchedBy(tree: Tree, transaction: Transaction): ReadonlySet<string> {
+function addTouched(paths: Set<string>, tree: Tree, transaction: Transaction): void {
   const { change } = transaction;
-  const paths = new Set<string>();
   const withParent = (path: string) => paths.add(path).add(parentOf(path) || "/");
   if (change.type === "closeSession")
     for (const path of tree.sessions.get(sessionIdOf(transaction))?.ephemerals ?? []) withParent(path);
@@ -80,5 +86,4 @@ function touchedBy(tree: Tree, transaction: Transaction): ReadonlySet<string> {
     if (one.type === "create" || one.type === "delete") withParent(one.path);
     else if (one.type === "setData" || one.type === "setAcl") paths.add(one.path);
   }
-  return paths;
 }

@@ -31,37 +31,7 @@ export async function readSnapshot(
     if (magic?.magic !== MAGIC || magic.version !== VERSION) {
       throw new BackupError("UNKNOWN_FORMAT", `${name} is no snapshot of ZooKeeper's (of version ${VERSION}).`);
     }
-    const tree = new ZkTree();
-    for (let left = await input.need((r) => r.int()); left > 0; left--) {
-      const [id, timeoutMs] = await input.need((r) => [r.long(), r.int()] as const);
-      tree.sessions.set(id, timeoutMs);
-    }
-    const lists = new Map([[OPEN_ACL_ID, OPEN_ACL]]);
-    for (let left = await input.need((r) => r.int()); left > 0; left--) {
-      const [id, acl] = await input.need((r) => [r.long(), aclIn(r)] as const);
-      lists.set(id, acl);
-    }
-    const take = (r: JuteReader) => {
-      const path = r.text();
-      if (path === "/") return undefined;
-      const data = r.buffer();
-      const acl = lists.get(r.long()) ?? OPEN_ACL;
-      const at = r.position;
-      r.skip(STORED.bytes);
-      // Copy the bytes: a view would keep the whole piece of the file in memory.
-      const own = Buffer.alloc(STORED.bytes + (data?.length ?? 0));
-      r.source.copy(own, 0, at, at + STORED.bytes);
-      if (data !== null) own.set(data, STORED.bytes);
-      const node = new ZkNode(data && own.subarray(STORED.bytes), acl, own.subarray(0, STORED.bytes));
-      return { path, node };
-    };
-    for (let next = await input.need(take); next !== undefined; next = await input.need(take)) {
-      if (!tree.put(next.path, next.node)) throw input.damaged(`${next.path} comes before its parent`);
-      for (const field of [STORED.mzxid, STORED.pzxid]) {
-        const zxid = next.node.stored.readBigInt64BE(field);
-        if (zxid > tree.snapshotReach) tree.snapshotReach = zxid;
-      }
-    }
+    const tree = await readState(input);
     await input.seal();
     for (let part = await input.take(partIn); part !== undefined; part = await input.take(partIn)) {
       await input.seal();
@@ -74,6 +44,53 @@ export async function readSnapshot(
   } finally {
     await input.close();
   }
+}
+
+/**
+ * Reads the state that a leader sends to a learner, and nothing behind it. It may hold parts of transactions that the leader sends again.
+ * @throws `ProtocolError`, or {@link BackupError} `DAMAGED`.
+ */
+export function readSentState(source: ByteSource): Promise<ZkTree> {
+  return readState({
+    need: (read) => source.record(read, RECORD_BYTES_MAX),
+    damaged: (what) => new BackupError("DAMAGED", `The leader's state is damaged: ${what}.`),
+  });
+}
+
+/** Reads sessions, ACL lists and znodes. */
+async function readState(input: Pick<Records, "need" | "damaged">): Promise<ZkTree> {
+  const tree = new ZkTree();
+  for (let left = await input.need((r) => r.int()); left > 0; left--) {
+    const [id, timeoutMs] = await input.need((r) => [r.long(), r.int()] as const);
+    tree.sessions.set(id, timeoutMs);
+  }
+  const lists = new Map([[OPEN_ACL_ID, OPEN_ACL]]);
+  for (let left = await input.need((r) => r.int()); left > 0; left--) {
+    const [id, acl] = await input.need((r) => [r.long(), aclIn(r)] as const);
+    lists.set(id, acl);
+  }
+  const take = (r: JuteReader) => {
+    const path = r.text();
+    if (path === "/") return undefined;
+    const data = r.buffer();
+    const acl = lists.get(r.long()) ?? OPEN_ACL;
+    const at = r.position;
+    r.skip(STORED.bytes);
+    // Copy the bytes: a view would keep the whole piece of the file in memory.
+    const own = Buffer.alloc(STORED.bytes + (data?.length ?? 0));
+    r.source.copy(own, 0, at, at + STORED.bytes);
+    if (data !== null) own.set(data, STORED.bytes);
+    const node = new ZkNode(data && own.subarray(STORED.bytes), acl, own.subarray(0, STORED.bytes));
+    return { path, node };
+  };
+  for (let next = await input.need(take); next !== undefined; next = await input.need(take)) {
+    if (!tree.put(next.path, next.node)) throw input.damaged(`${next.path} comes before its parent`);
+    for (const field of [STORED.mzxid, STORED.pzxid]) {
+      const zxid = next.node.stored.readBigInt64BE(field);
+      if (zxid > tree.snapshotReach) tree.snapshotReach = zxid;
+    }
+  }
+  return tree;
 }
 
 /**

@@ -48,8 +48,8 @@ export function fromZooKeeper({ session, cxid, timeMs, type, body }: ZkTransacti
 }
 
 /** The entry that begins one of ZooKeeper's epochs. ZooKeeper itself keeps the epoch in a file. */
-export function epochStartBehind(last: LogPosition, epoch: number): LogEntry {
-  return entryBehind(last, epoch, 0, EPOCH_START, encodeEpochStart(ZOOKEEPER));
+export function epochStartBehind(last: LogPosition, epoch: number, leader: number = ZOOKEEPER): LogEntry {
+  return entryBehind(last, epoch, 0, EPOCH_START, encodeEpochStart(leader));
 }
 
 /** The entry of a transaction. The caller has put the start of its epoch before it. */

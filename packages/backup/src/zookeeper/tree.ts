@@ -281,7 +281,13 @@ export class ZkTree {
     config.acl = READ_ONLY_ACL;
     // Each server has written these at its own start.
     for (const field of [STORED.mzxid, STORED.mtime]) config.stored.writeBigInt64BE(0n, field);
-    this.#recount(this.find(QUOTA) as ZkNode, QUOTA);
+    this.countQuotas();
+  }
+
+  /** Counts the usage below quotas anew. No transaction tells of it. */
+  countQuotas(): void {
+    const top = this.find(QUOTA);
+    if (top !== undefined) this.#recount(top, QUOTA);
   }
 
   #recount(node: ZkNode, path: string): void {

@@ -49,7 +49,7 @@ const STEPS_MAX = 8;
 const REFUSED_HERE = "a login failed: ";
 
 /** Begins logins with tickets at services, which are named as `service/host`. */
-interface Kerberos {
+export interface Kerberos {
   begin(service: string): Promise<GssapiCaller | GssapiClient>;
   onFailed?(service: string): void;
 }
@@ -178,8 +178,7 @@ export class PeerLogin {
   }
 
   private async logInByTicket(wire: LoginWire, host: string, service: string): Promise<void> {
-    const [name = "", place = host] = service.replace(/@.*/, "").split("/");
-    const asked = `${name}/${place === "_HOST" ? host.toLowerCase() : place}`;
+    const asked = serviceAt(service, host);
     try {
       const client = await (this.kerberos as Kerberos).begin(asked);
       let token: Buffer = Buffer.alloc(0);
@@ -198,7 +197,13 @@ export class PeerLogin {
   }
 }
 
-async function kerberosOf(
+/** The service of the server on `host`, as `service/host`. */
+export function serviceAt(service: string, host: string): string {
+  const [name = "", place = host] = service.replace(/@.*/, "").split("/");
+  return `${name}/${place === "_HOST" ? host.toLowerCase() : place}`;
+}
+
+export async function kerberosOf(
   credentials: Extract<PeerCredentials, { service: string }>,
   logger: Logger,
 ): Promise<Kerberos> {
