@@ -640,6 +640,9 @@ importers:
       '@rookery/consensus':
         specifier: workspace:^
         version: link:../consensus
+      '@rookery/credentials':
+        specifier: workspace:^
+        version: link:../credentials
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../protocol

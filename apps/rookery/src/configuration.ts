@@ -83,7 +83,7 @@ function* settle(list: readonly Heard[], said: Said): Generator<Finding, Settled
   }
   yield* judgeFolder(said, chosen);
   yield* judgeLogFolder(chosen);
-  const { ensemble, numbered } = yield* settleEnsemble(said.read, lines, chosen);
+  const { ensemble, numbered } = yield* settleEnsemble(said, lines, chosen);
   const logins = yield* settleLogins(said, chosen);
   yield* checkTogether(chosen, ensemble !== undefined);
   return { values: chosen.values, origins: chosen.origins, ensemble, numbered, logins };

@@ -14,6 +14,7 @@ export interface SettingsRequest {
   readonly flags: Said["flags"];
   readonly numberedFlags: Said["numberedFlags"];
   readonly configPath: string | undefined;
+  readonly isOutsider?: Said["isOutsider"];
 }
 
 export type ReadSettings = Configuration & { readonly file: Said["file"] };
@@ -23,6 +24,7 @@ export async function configurationOf({
   flags,
   numberedFlags = {},
   configPath: said,
+  isOutsider,
 }: SettingsRequest): Promise<ReadSettings | undefined> {
   const configPath = unquoted(said ?? process.env[CONFIG_VARIABLE] ?? "") || undefined;
   let file: Said["file"];
@@ -31,7 +33,8 @@ export async function configurationOf({
     if (read === undefined) return undefined;
     file = { path: configPath, ...read };
   }
-  const outcome = configure({ flags, numberedFlags, variables: process.env, file, read: readIfThere, holdsData });
+  const variables = process.env;
+  const outcome = configure({ flags, numberedFlags, variables, file, read: readIfThere, holdsData, isOutsider });
   if (outcome.ok) return { ...outcome.configuration, file };
   complain(explain(outcome.problems));
   return undefined;

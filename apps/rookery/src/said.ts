@@ -14,6 +14,8 @@ export interface Said {
   readonly read: (path: string) => FileRead;
   /** Whether a server keeps its data in a folder already. */
   readonly holdsData?: (folder: string) => boolean;
+  /** The settings are those of other servers, and this one is none of them. So no `myid` is looked for. */
+  readonly isOutsider?: boolean | undefined;
 }
 
 export interface NamedFile extends TextFile {

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import type { AuditSink, AuthenticationProvider, RunningServer } from "@rookery/server";
+import type { AuditSink, AuthenticationProvider, OwnPeers, RunningServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "pino";
 import { type OperatorPorts, openOperatorPorts } from "./admin.ts";
@@ -27,6 +27,8 @@ const VOUCHED_FILE = "initialize";
 export interface Attended {
   /** It is open already. */
   readonly engine: StorageEngine;
+  /** Of an observer of ZooKeeper's. It greets by itself. */
+  readonly peers?: OwnPeers | undefined;
   onStarted(server: RunningServer, ports: OperatorPorts): void;
 }
 
@@ -143,7 +145,7 @@ async function runOnce(
       engine,
       { ...options, dataFolder: folder, logFolder: engineOptions.logFolder, ensemble },
       logger,
-      { audit },
+      { audit, peers: attended?.peers },
     );
     // The server may wait for its own name or port without end, so a signal must end that wait. The data on the disk is whole at any
     // moment.
@@ -182,7 +184,7 @@ async function runOnce(
     return code;
   }
   if (replacement === undefined) {
-    greet(server, folder, ensemble, admin);
+    if (attended?.peers === undefined) greet(server, folder, ensemble, admin);
     notifySystemd("READY=1");
   }
   logger.info(server.address, "serving");

@@ -29,7 +29,7 @@ interface Settled {
  * @param given - Every server.N, weight.N and group.N line, from all sources.
  */
 export function* settleEnsemble(
-  read: Said["read"],
+  { read, isOutsider }: Said,
   given: readonly Given[],
   chosen: Chosen,
 ): Generator<Finding, Settled> {
@@ -47,7 +47,8 @@ export function* settleEnsemble(
   const numbered = [...server, ...weight, ...group];
   const [only] = members;
   if (server.length > 1 || (chosen.values.standaloneEnabled === false && only?.member.role === "participant")) {
-    yield* settleMyid(members, server, read, chosen);
+    if (isOutsider === true) chosen.drop("myid");
+    else yield* settleMyid(members, server, read, chosen);
     return { ensemble: yield* settleMember(members, chosen), numbered };
   }
   yield* [...weight, ...group].map(idleAlone);

@@ -7,6 +7,7 @@ export { Commands, check, type Wishes } from "./commands.ts";
 export { type Files, REAL_FILES } from "./files.ts";
 export type { Disks, Host, Member, MemberFacts, Network, OldProcess, OldServer, Progress } from "./host.ts";
 export { oldServer } from "./old-server.ts";
+export { type ObserverHost, observe } from "./quorum/observe.ts";
 export { type Base, type Launch, type Mark, readRecord, type Stage, type TakeoverRecord } from "./record.ts";
 export { finishHere, giveBackHere, runTakeover } from "./run.ts";
 export type { Place, Settings } from "./settings.ts";

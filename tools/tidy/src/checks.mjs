@@ -46,7 +46,7 @@ const MAY_USE = new Map(
     client: ["protocol"],
     recipes: ["client"],
     backup: ["consensus", "server", "tree", "storage", "protocol"],
-    takeover: ["backup", "client", "consensus", "server", "tree", "storage", "protocol"],
+    takeover: ["backup", "client", "consensus", "credentials", "server", "tree", "storage", "protocol"],
   }),
 );
 

@@ -1,7 +1,7 @@
 /** Gives `@rookery/takeover` this host: its settings, its engine, its ports and its member. */
 import { resolve } from "node:path";
 import { connect } from "@rookery/client";
-import { DEFAULT_OPTIONS, type RunningServer, STATE_TABLES } from "@rookery/server";
+import { DEFAULT_OPTIONS, type OwnPeers, type RunningServer, STATE_TABLES } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { removeLmdbData } from "@rookery/storage-lmdb";
 import { type Host, type Member, oldServer, REAL_FILES, type Settings, TakeoverError } from "@rookery/takeover";
@@ -142,11 +142,12 @@ function flagsMissing(command: readonly string[], { origins }: ReadSettings): re
   });
 }
 
-async function startMember(
+export async function startMember(
   configuration: ReadSettings,
   engine: StorageEngine,
   logger: Logger,
   stopping: Promise<Signal>,
+  peers?: OwnPeers,
 ): Promise<Member | number> {
   let halt = () => {};
   const halted = new Promise<"halt">((resolve) => {
@@ -160,7 +161,11 @@ async function startMember(
   // A server closes its engine when it stops. The way back reads the log after that, and opening it again would lengthen the pause.
   const { close } = engine;
   engine.close = async () => {};
-  const attended = { engine, onStarted: (server: RunningServer, ports: OperatorPorts) => onStarted({ server, ports }) };
+  const attended = {
+    engine,
+    peers,
+    onStarted: (server: RunningServer, ports: OperatorPorts) => onStarted({ server, ports }),
+  };
   const ended = serveMember(configuration, logger, Promise.race([stopping, halted]), attended).finally(() => {
     engine.close = close;
   });

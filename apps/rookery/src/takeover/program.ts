@@ -1,6 +1,7 @@
 /** The commands below `rookery takeover`, as people see them. `act.ts` does their work. */
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Asked, Step } from "./act.ts";
+import { addObserve } from "./observe-program.ts";
 
 export function addTakeover(program: Command, done: (code: number) => void): void {
   const takeover = program
@@ -42,6 +43,7 @@ export function addTakeover(program: Command, done: (code: number) => void): voi
     here("do it"),
   );
   step("finish", "remove the data of the side that no longer serves", without(), here("do it"));
+  addObserve(takeover, done);
   takeover.command("read-for-parent", { hidden: true }).action(async () => {
     await (await import("./importer.ts")).importForParent();
   });

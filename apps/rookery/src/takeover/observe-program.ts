@@ -1,0 +1,43 @@
+/** `rookery takeover observe`, as people see it. `observe.ts` does its work. */
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { Wanted } from "./observe.ts";
+
+export function addObserve(takeover: Command, done: (code: number) => void): void {
+  const port = (flags: string, help: string) => new Option(flags, help).argParser(numberBetween(1, 65_535));
+  takeover
+    .command("observe")
+    .description("serve clients through ZooKeeper's leader, to try applications on Rookery; takes no vote")
+    .addOption(new Option("-c, --config <file>", "the zoo.cfg of one of ZooKeeper's servers; default: ROOKERY_CONFIG"))
+    .addOption(
+      new Option("--myid <id>", "an id that no server and no other observer has")
+        .argParser(numberBetween(1, 254))
+        .makeOptionMandatory(),
+    )
+    .addOption(port("--client-port <port>", "port for clients; none of those that zoo.cfg names"))
+    .addOption(port("--secure-client-port <port>", "port for clients over TLS, with the stores of zoo.cfg"))
+    .addOption(new Option("--client-port-address <host>", "address to listen on; default: that of zoo.cfg, or all"))
+    .addOption(port("--admin-port <port>", "port for /metrics and the console; default: none"))
+    .addOption(
+      new Option("--data-dir <folder>", "for the copy, which is removed at the end").default("./rookery-observer"),
+    )
+    .addOption(new Option("--log-level <level>", "the least important log lines that are written; default: warn"))
+    .addHelpText("after", NOTES)
+    .action(async (wanted: Wanted) => done(await (await import("./observe.ts")).observeZooKeeper(wanted)));
+}
+
+function numberBetween(min: number, max: number): (text: string) => number {
+  return (text) => {
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
+  };
+}
+
+const NOTES = `
+It runs on any host that reaches the first port of each server line. Writes of its clients are real writes to the ensemble.
+
+Example:
+  rookery takeover observe --config zoo.cfg --myid 200 --client-port 2281
+
+Exit codes:
+  0 stopped when asked    1 refused, or failed    2 wrong flags or settings    3 the data folder cannot be used
+`;

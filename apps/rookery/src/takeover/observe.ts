@@ -1,0 +1,156 @@
+/** `rookery takeover observe`. The folders, the ports and the id in `zoo.cfg` are ZooKeeper's, so the observer's own take their places. */
+import { existsSync, realpathSync } from "node:fs";
+import { mkdir, readdir } from "node:fs/promises";
+import { basename, dirname, join, resolve, sep } from "node:path";
+import { DEFAULT_OPTIONS, STATE_TABLES } from "@rookery/server";
+import { addressesOf } from "@rookery/server/internal";
+import { lockFolder, removeLmdbData } from "@rookery/storage-lmdb";
+import { type ObserverHost, observe } from "@rookery/takeover";
+import { openEngine } from "../engine.ts";
+import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
+import { openLog } from "../log.ts";
+import { announce, complain } from "../messages.ts";
+import { configurationOf, type ReadSettings } from "../read-settings.ts";
+import { type Values, wired } from "../settings.ts";
+import { exitOnSurprise, firstSignal } from "../signals.ts";
+import { codeOf, sentence } from "../start-failure.ts";
+import { startMember } from "./host.ts";
+
+export interface Wanted {
+  readonly config?: string;
+  readonly myid: number;
+  readonly clientPort?: number;
+  readonly secureClientPort?: number;
+  readonly clientPortAddress?: string;
+  readonly adminPort?: number;
+  readonly dataDir: string;
+  readonly logLevel?: string;
+}
+
+/** Marks a data folder as an observer's, whose data may be removed. It also has the lock. */
+const MARKER = "observer.lock";
+
+/** Resolves to the exit code. */
+export async function observeZooKeeper(wanted: Wanted): Promise<number> {
+  const flags = wanted.logLevel === undefined ? {} : { logLevel: wanted.logLevel };
+  const theirs = await configurationOf({ flags, numberedFlags: {}, configPath: wanted.config, isOutsider: true });
+  if (theirs === undefined) return INVALID_INVOCATION;
+  const { ensemble } = theirs;
+  if (ensemble === undefined) {
+    complain(
+      "An observer needs the zoo.cfg of an ensemble, with server.N lines. A ZooKeeper that runs alone has no quorum port.",
+    );
+    return INVALID_INVOCATION;
+  }
+  if (!hasOwnPorts(wanted, theirs)) return INVALID_INVOCATION;
+  const folder = resolve(wanted.dataDir);
+  const values = ownValues(theirs.values, wanted, folder);
+  const lock = await takeFolder(folder, theirs.values).catch((error) => {
+    const why = codeOf(error) === "LOCKED" ? "Another observer runs on it." : sentence(error);
+    complain(`The data folder ${folder} cannot be used.\n${why} Choose another with --data-dir.`);
+  });
+  if (lock === undefined) return UNABLE_TO_ACCESS_DATADIR;
+  const logger = openLog(values.logLevel ?? "warn");
+  const stopping = firstSignal();
+  const asked = new AbortController();
+  void stopping.then(() => asked.abort());
+  exitOnSurprise(logger);
+  announce(theirs, logger);
+  const { server, engine: engineOptions } = wired(values);
+  let hasGreeted = false;
+  const host: ObserverHost = {
+    id: wanted.myid,
+    ensemble: { ...ensemble, sasl: theirs.logins.peers },
+    tickTimeMs: server.tickTimeMs ?? DEFAULT_OPTIONS.tickTimeMs,
+    reconfigEnabled: server.reconfigEnabled === true,
+    comparesDigests: values["takeover.compareDigests"] ?? true,
+    logger,
+    async emptyEngine() {
+      await removeLmdbData(folder);
+      return openEngine(undefined, { ...engineOptions, folder, tables: STATE_TABLES, sid: wanted.myid, logger });
+    },
+    async startMember(engine, own, peers) {
+      const member = await startMember({ ...theirs, values, ensemble: own }, engine, logger, stopping, peers);
+      if (typeof member === "number" || hasGreeted) return member;
+      hasGreeted = true;
+      const ports = [wanted.clientPort, wanted.secureClientPort && `${wanted.secureClientPort} (TLS)`];
+      const where = ports.filter((port) => port !== undefined).join(" and ");
+      process.stdout.write(`Rookery observes ZooKeeper, takes clients on port ${where} and stops on Ctrl+C.\n`);
+      return member;
+    },
+  };
+  try {
+    return await observe(host, asked.signal);
+  } catch (error) {
+    if (codeOf(error) === "") throw error;
+    complain(sentence(error));
+    return FAILED;
+  } finally {
+    await removeLmdbData(folder);
+    await lock.release();
+  }
+}
+
+function ownValues(theirs: Values, wanted: Wanted, folder: string): Values {
+  const { clientPort, secureClientPort, clientPortAddress, adminPort } = wanted;
+  const own = {
+    ...theirs,
+    ...(clientPortAddress && { clientPortAddress, secureClientPortAddress: clientPortAddress }),
+    myid: wanted.myid,
+    dataDir: folder,
+    dataLogDir: undefined,
+    storageEngine: undefined,
+    clientPort,
+    secureClientPort,
+    "admin.enableServer": adminPort !== undefined,
+    "admin.serverPort": adminPort,
+    "metricsProvider.className": false,
+    // The audit log goes to the observer's own output.
+    "audit.file": undefined,
+    // ZooKeeper's leader knows neither.
+    clickhouseExtensions: false,
+    autoJoin: false,
+  };
+  return Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined)) as Values;
+}
+
+/** A ZooKeeper server that restarts on this host must find its ports free. If the answer is false, the operator has been told why. */
+function hasOwnPorts({ clientPort, secureClientPort, adminPort }: Wanted, { values, ensemble }: ReadSettings): boolean {
+  if (clientPort === undefined && secureClientPort === undefined) {
+    complain("The observer needs a port for clients: give --client-port or --secure-client-port.");
+    return false;
+  }
+  const theirs = [
+    values.clientPort,
+    values.secureClientPort,
+    values["admin.enableServer"] === false ? undefined : (values["admin.serverPort"] ?? 8080),
+    values["metricsProvider.className"] === true ? (values["metricsProvider.httpPort"] ?? 7000) : undefined,
+    values["metricsProvider.httpsPort"],
+    ...(ensemble?.members ?? []).flatMap((member) => [
+      member.clientPort,
+      member.secureClientPort,
+      ...addressesOf(member).flatMap(({ peerPort, electionPort }) => [peerPort, electionPort]),
+    ]),
+  ];
+  const taken = [clientPort, secureClientPort, adminPort].find((port) => port !== undefined && theirs.includes(port));
+  if (taken !== undefined) complain(`Port ${taken} is ZooKeeper's by its settings. Give the observer another.`);
+  return taken === undefined;
+}
+
+async function takeFolder(folder: string, { dataDir, dataLogDir }: Values) {
+  const own = join(realOf(folder), sep);
+  const theirs = [dataDir, dataLogDir].flatMap((path) => (path === undefined ? [] : join(realOf(resolve(path)), sep)));
+  if (theirs.some((path) => own.startsWith(path))) throw new Error("it is ZooKeeper's");
+  if (theirs.some((path) => path.startsWith(own))) throw new Error("a folder of ZooKeeper's lies in it");
+  // The copy has all data, whatever its ACLs say.
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  const names = (await readdir(folder)).filter((name) => name !== "lost+found");
+  if (names.length > 0 && !names.includes(MARKER)) throw new Error("it is not empty, and no observer has made it");
+  await mkdir(join(folder, MARKER), { recursive: true });
+  return lockFolder(join(folder, MARKER));
+}
+
+/** The path without links, as far as it exists. */
+function realOf(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(realOf(dirname(path)), basename(path));
+}

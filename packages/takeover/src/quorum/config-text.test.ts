@@ -1,0 +1,29 @@
+import { describe, expect, it } from "vitest";
+import { idsIn, serversIn, trueText } from "./config-text.ts";
+
+const text = (version: string, second = "b") =>
+  `server.1=a:2888:3888:participant\nserver.300=${second}:2888:3888:participant\nversion=${version}`;
+const STATIC = { epoch: 2, zxid: 0x1_0000_0009n, isDynamic: false };
+const DYNAMIC = { ...STATIC, isDynamic: true };
+
+describe("the text of /zookeeper/config", () => {
+  it("is the leader's where no transaction tells of it", () => {
+    expect(trueText("", text("0"), STATIC)).toBe(text("0"));
+    expect(trueText(text("0"), text("0", "c"), STATIC)).toBe(text("0", "c"));
+    expect(trueText(text("0"), text("200000000"), DYNAMIC)).toBe(text("200000000"));
+  });
+
+  it.each([
+    ["a static one has the version of the leader's start", text("0"), text("200000000"), STATIC],
+    ["the leader has 0.0.0.0 in its own line", text("0"), text("0", "0.0.0.0"), STATIC],
+    ["a change is only proposed", text("100000000"), text("200000001", "c"), DYNAMIC],
+    ["a transaction has brought a newer one", text("100000005", "c"), text("100000000"), DYNAMIC],
+  ])("stays when %s", (_, held, told, joined) => {
+    expect(trueText(held, told, joined)).toBe(held);
+  });
+
+  it("names the servers", () => {
+    expect(idsIn(text("0"))).toEqual([1, 300]);
+    expect(serversIn(text("0")).map(({ host, peerPort }) => `${host}:${peerPort}`)).toEqual(["a:2888", "b:2888"]);
+  });
+});

@@ -1,0 +1,46 @@
+/** Compares the tree that clients read with the digests that ZooKeeper's leader sends, from 3.6 on. */
+import { digestAround, type Translated } from "@rookery/backup";
+import type { Logger } from "@rookery/server";
+import type { Tree } from "@rookery/tree";
+import { hex, TakeoverError } from "../takeover-error.ts";
+
+/**
+ * After so many differences in a row the tree counts as wrong. A leader computes a digest ahead, and errs for some requests, such as a
+ * plain create with a container's flag. Its error ends when it has nothing in flight. An error of the tree stays.
+ */
+const DIFFERENCES_MAX = 16;
+
+export class Digests {
+  /** How many comparisons have found ZooKeeper's digest. */
+  compared = 0;
+  readonly #logger: Logger;
+  #digest: bigint;
+  #differences = 0;
+
+  /** @param digest - Of the tree as it is. */
+  constructor(digest: bigint, logger: Logger) {
+    this.#digest = digest;
+    this.#logger = logger;
+  }
+
+  /**
+   * Must be called before the tree gets the batch. The function that it returns must be called when the tree has exactly that.
+   * It throws {@link TakeoverError} `DIFFERS`.
+   */
+  around(tree: Tree, batch: readonly Translated[], zxid: bigint): () => void {
+    const transactions = batch.map(({ transaction }) => transaction);
+    const behind = digestAround(tree, this.#digest, transactions);
+    // A failure has no digest, and changes nothing.
+    const theirs = batch.findLast(({ transaction }) => transaction.change.type !== "failure")?.digest;
+    return () => {
+      this.#digest = behind();
+      if (theirs === undefined) return;
+      this.#differences = theirs === this.#digest ? 0 : this.#differences + 1;
+      if (this.#differences === 0) this.compared++;
+      if (this.#differences === 1)
+        this.#logger.warn({ zxid: hex(zxid) }, "the observer's tree has another digest than ZooKeeper's leader says");
+      if (this.#differences >= DIFFERENCES_MAX)
+        throw new TakeoverError("DIFFERS", `Behind ${hex(zxid)} the observer still has another digest than ZooKeeper.`);
+    };
+  }
+}

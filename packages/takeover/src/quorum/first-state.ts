@@ -1,0 +1,43 @@
+/** The data and the settings with which a member is the observer of {@link ZOOKEEPER}. */
+import { contentsOfState, digestOfContents, installTree, type ZkTree } from "@rookery/backup";
+import type { EnsembleMember, EnsembleOptions } from "@rookery/server";
+import { foundersId, readEpochs, writeEpochs } from "@rookery/server/internal";
+import type { StorageEngine } from "@rookery/storage";
+import { Tree } from "@rookery/tree";
+import { ZOOKEEPER } from "./joining.ts";
+
+const CACHE_BYTES = 1 << 20;
+
+/** Fills an empty engine. @param nonce - Random, so that backups of two lives are told apart. */
+export async function installState(engine: StorageEngine, from: ZkTree, nonce: number): Promise<void> {
+  await installTree(engine, from);
+  // A member serves only in an epoch that its own leader has opened.
+  const tree = new Tree(engine.state, { cacheBytesMax: CACHE_BYTES });
+  tree.setConsensus(writeEpochs(readEpochs(tree.consensus).map((row) => ({ ...row, leader: ZOOKEEPER }))));
+  const { changes, applied } = tree.takeCommit();
+  await engine.state.commit(changes, applied);
+  const founders = [{ sid: ZOOKEEPER, nonce }];
+  await engine.writeMeta({ ...engine.meta, founders, belongs: true, clusterId: foundersId(founders) });
+}
+
+/** ZooKeeper's digest of the engine's state. */
+export async function digestIn({ state }: StorageEngine): Promise<bigint> {
+  const snapshot = state.snapshot();
+  try {
+    return await digestOfContents(contentsOfState(snapshot));
+  } finally {
+    snapshot.close();
+  }
+}
+
+/** @param zooKeepers - The settings of ZooKeeper's own servers. */
+export function ensembleOf(zooKeepers: Omit<EnsembleOptions, "vouched">, id: number, tickMs: number): EnsembleOptions {
+  // Nobody calls these addresses. Reports show them.
+  const rest = { peerPort: 1, electionPort: 2, clientHost: undefined, clientPort: undefined, weight: 1, group: 0 };
+  const members: EnsembleMember[] = [
+    { ...rest, sid: id, role: "observer", host: "observer.invalid" },
+    { ...rest, sid: ZOOKEEPER, role: "participant", host: "zookeeper.invalid" },
+  ];
+  // The connection to the leader knows when that is gone. The member need not guess sooner.
+  return { ...zooKeepers, sid: id, members, vouched: false, electionTimeoutMs: zooKeepers.syncLimit * tickMs };
+}

@@ -1,0 +1,163 @@
+/**
+ * An observer's way from the leader's first answer until it is up to date. **Invariant**: nothing of it counts before UPTODATE. A leader
+ * without a quorum sends its log, too, and the end of that log may still be cut.
+ */
+import { isGap, type ZkTransaction, type ZkTree } from "@rookery/backup";
+import { OpCode } from "@rookery/protocol/client";
+import { STAT } from "@rookery/tree";
+import { hex, refusal, TakeoverError } from "../takeover-error.ts";
+import { CONFIG, idsIn, trueText, versionIn } from "./config-text.ts";
+import { ack, PACKET, type Packet, ping, transactionIn } from "./packets.ts";
+import { reconfigIn } from "./requests.ts";
+
+/** The id by which the member knows the whole ensemble. ZooKeeper keeps it from its servers where znodes have times to live. */
+export const ZOOKEEPER = 255;
+/** How many bytes of transactions may wait for the member. The leader's own queue has no bound, so an observer hangs up instead. */
+export const BACKLOG_BYTES_MAX = 256 << 20;
+/** What a waiting transaction takes beside its body. */
+const OVERHEAD_BYTES = 256;
+
+/** What the observer has already. */
+export interface Held {
+  /** Of the last transaction. */
+  readonly zxid: bigint;
+  /** The text of `/zookeeper/config`. */
+  readonly config: string;
+}
+
+/** What it has got: the whole state, which is exact, or the transactions that it lacked. */
+export type Brought = Held & ({ readonly tree: ZkTree } | { readonly missed: readonly ZkTransaction[] });
+
+export interface Joiner {
+  readonly id: number;
+  /** The leader's. */
+  readonly epoch: number;
+  /** `reconfigEnabled`. */
+  readonly isDynamic: boolean;
+  readonly held: Held | undefined;
+  readonly backlogBytesMax: number;
+  say(packet: Buffer): void;
+}
+
+export class Joining {
+  readonly #joiner: Joiner;
+  #zxid: bigint;
+  #config: string;
+  #told = "";
+  #tree: ZkTree | undefined;
+  readonly #missed: ZkTransaction[] = [];
+  #bytes = 0;
+  /** An observer is sent each proposal together with its commit. */
+  #proposed: ZkTransaction | undefined;
+
+  constructor(joiner: Joiner) {
+    this.#joiner = joiner;
+    this.#zxid = joiner.held?.zxid ?? 0n;
+    this.#config = joiner.held?.config ?? "";
+  }
+
+  /** The state that has followed a SNAP. It may hold parts of the transactions that come next. */
+  onState(tree: ZkTree, zxid: bigint): void {
+    this.#tree = tree;
+    this.#zxid = zxid;
+    this.#config = Buffer.from(tree.find(CONFIG)?.data ?? []).toString();
+  }
+
+  /**
+   * Takes any packet but SNAP. Returns what was brought when the observer is up to date.
+   * @throws {@link TakeoverError} `STALE` if only the whole state helps, and `REFUSED` if a server has the observer's id.
+   */
+  onPacket(packet: Packet): Brought | undefined {
+    const { say, id, held } = this.#joiner;
+    switch (packet.type) {
+      case PACKET.diff:
+        // A leader that has no transaction at all has none that is missing.
+        if (held === undefined) throw new Error("the leader has not begun yet");
+        return undefined;
+      case PACKET.trunc:
+        throw new TakeoverError("STALE", `the leader's log ends at ${hex(packet.zxid)}, before the observer's`);
+      case PACKET.proposal:
+        this.#proposed = transactionIn(packet);
+        return undefined;
+      case PACKET.commit:
+        if (this.#proposed?.zxid !== packet.zxid) throw new Error(`the leader commits ${hex(packet.zxid)} unproposed`);
+        this.#take(this.#proposed);
+        return undefined;
+      case PACKET.inform:
+      case PACKET.informAndActivate:
+        this.#take(transactionIn(packet));
+        return undefined;
+      case PACKET.ping:
+        // The leader takes the next packet for the answer to NEWLEADER, whatever it is.
+        if (this.#told !== "") say(ping(packet.zxid));
+        return undefined;
+      case PACKET.newLeader:
+        this.#told = packet.data.toString();
+        refuseTaken(id, idsIn(this.#told));
+        say(ack(packet.zxid));
+        return undefined;
+      case PACKET.upToDate:
+        return this.#end();
+      default:
+        throw new Error(`the leader sends a packet of type ${packet.type} to an observer that joins`);
+    }
+  }
+
+  #take(transaction: ZkTransaction): void {
+    if (!isNews(this.#zxid, transaction)) return;
+    this.#zxid = transaction.zxid;
+    if (transaction.type === OpCode.reconfig) this.#config = configBehind(transaction);
+    if (this.#tree !== undefined) {
+      this.#tree.apply(transaction);
+      return;
+    }
+    this.#missed.push(transaction);
+    this.#bytes += weightOf(transaction);
+    if (this.#bytes > this.#joiner.backlogBytesMax) throw new TakeoverError("STALE", "the observer lacks too much");
+  }
+
+  #end(): Brought {
+    const [tree, zxid] = [this.#tree, this.#zxid];
+    const config = trueText(this.#config, this.#told, { ...this.#joiner, zxid });
+    if (tree === undefined) {
+      if (config !== this.#config) throw new TakeoverError("STALE", "the leader has other server lines than before");
+      return { zxid, config, missed: this.#missed };
+    }
+    const node = tree.find(CONFIG);
+    if (node !== undefined && config !== this.#config) {
+      node.data = Buffer.from(config);
+      node.stored.writeBigInt64BE(versionIn(config), STAT.mzxid);
+      node.stored.writeInt32BE(-1, STAT.version);
+    }
+    // A leader shows clients the start of its epoch, and they may bring that zxid here.
+    const start = BigInt(this.#joiner.epoch) << 32n;
+    tree.zxid = zxid > start ? zxid : start;
+    tree.countQuotas();
+    return { zxid, config, tree };
+  }
+}
+
+/** False for a transaction that has come before. @throws {@link TakeoverError} `STALE` if some are missing. */
+export function isNews(last: bigint, { zxid }: ZkTransaction): boolean {
+  if (zxid <= last) return false;
+  if (isGap(last, zxid)) throw new TakeoverError("STALE", `the leader sends ${hex(zxid)} behind ${hex(last)}`);
+  return true;
+}
+
+export function weightOf({ body }: ZkTransaction): number {
+  return body.length + OVERHEAD_BYTES;
+}
+
+export function configBehind(reconfig: ZkTransaction): string {
+  return Buffer.from(reconfigIn(reconfig).data ?? []).toString();
+}
+
+/**
+ * A leader counts whoever has a voter's id when it asks itself whether it still has a quorum. With an observer in that place it would go on
+ * leading, and commit nothing. The last byte of an id also begins the ids of that server's sessions.
+ */
+export function refuseTaken(id: number, servers: readonly number[]): void {
+  const taken = servers.find((server) => server % 256 === id);
+  if (taken !== undefined)
+    throw refusal(`The id ${id} is that of ZooKeeper's server.${taken}. Give the observer one that no server has.`);
+}

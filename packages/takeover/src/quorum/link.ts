@@ -1,0 +1,93 @@
+/** One connection to a quorum port. */
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import { ByteSource } from "@rookery/backup";
+import type { JuteReader } from "@rookery/protocol/client";
+import type { Place } from "../settings.ts";
+import { PACKET_BYTES_MAX, type Packet, packetIn } from "./packets.ts";
+
+/** A host that is down may say nothing, and may be the leader soon after. */
+const CONNECT_MS = 2000;
+/** The member holds back its clients long before. Only their identities, which go with each request, can add up to this. */
+const UNSENT_BYTES_MAX = 64 << 20;
+
+export class Link {
+  readonly place: Place;
+  readonly source = new ByteSource(this.#pieces());
+  #socket: Socket;
+  readonly #plain: Socket;
+  #silence: NodeJS.Timeout | undefined;
+  #heard = 0;
+  #why: Error | undefined;
+
+  /** Begins to connect. */
+  constructor(place: Place) {
+    this.place = place;
+    this.#plain = connect({ ...place, noDelay: true }).on("error", () => {});
+    this.#socket = this.#plain;
+    this.beSilentFor(CONNECT_MS);
+  }
+
+  /** Rejects if nobody takes the connection. */
+  async connected(): Promise<void> {
+    await once(this.#plain, "connect");
+  }
+
+  /** Must be called before anything is read. */
+  async secure(upgrade: (socket: Socket) => Promise<Socket>): Promise<void> {
+    this.#socket = await upgrade(this.#plain);
+  }
+
+  /** The connection ends when the other side has said nothing for so long. */
+  beSilentFor(ms: number): void {
+    clearTimeout(this.#silence);
+    if (this.#why !== undefined) return;
+    this.#silence = setTimeout(() => {
+      const heard = this.#heard;
+      // What has arrived during a pause of this process is read first.
+      setImmediate(() => heard === this.#heard && this.close(new Error(`it has said nothing for ${ms} ms`)));
+    }, ms);
+  }
+
+  read<T>(read: (input: JuteReader) => T, bytesMax: number): Promise<T> {
+    if (this.#why !== undefined) return Promise.reject(this.#why);
+    return this.source.record(read, bytesMax);
+  }
+
+  packet(): Promise<Packet> {
+    return this.read(packetIn, PACKET_BYTES_MAX);
+  }
+
+  /** All that is said at once leaves in one write. */
+  readonly say = (bytes: Buffer): void => {
+    const socket = this.#socket;
+    if (this.#why !== undefined) return;
+    if (socket.writableCorked === 0) {
+      socket.cork();
+      process.nextTick(() => socket.uncork());
+    }
+    socket.write(bytes);
+    if (socket.writableLength > UNSENT_BYTES_MAX) this.close(new Error("it does not read what it is sent"));
+  };
+
+  /** Whoever waits for the connection gets this error. */
+  close(why: Error = new Error("the observer has hung up")): void {
+    this.#why ??= why;
+    clearTimeout(this.#silence);
+    this.#socket.destroy(this.#why);
+    this.#plain.destroy(this.#why);
+  }
+
+  async *#pieces(): AsyncGenerator<Buffer, never> {
+    try {
+      for await (const piece of this.#socket) {
+        this.#heard++;
+        this.#silence?.refresh();
+        yield piece;
+      }
+    } catch (error) {
+      throw this.#why ?? error;
+    }
+    throw this.#why ?? new Error("it has closed the connection");
+  }
+}

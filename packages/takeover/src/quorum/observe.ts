@@ -1,0 +1,260 @@
+/**
+ * A server that observes a running ZooKeeper ensemble, and serves clients through its leader. It has no vote, and its data is disposable:
+ * whenever the leader sends its whole state, the member stops and a new one begins with that.
+ */
+import { randomInt } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { readSentState, type ZkTree } from "@rookery/backup";
+import type { EnsembleMember, EnsembleOptions, Logger, OwnPeers } from "@rookery/server";
+import { addressesOf, RUNTIME } from "@rookery/server/internal";
+import type { StorageEngine } from "@rookery/storage";
+import type { Member } from "../host.ts";
+import { idOf, isEveryAddress, type Place, placeText } from "../settings.ts";
+import { codeOf, hex, messageOf, refusal } from "../takeover-error.ts";
+import { serversIn } from "./config-text.ts";
+import { Digests } from "./digests.ts";
+import { type Entrance, openEntrance } from "./entrance.ts";
+import { digestIn, ensembleOf, installState } from "./first-state.ts";
+import { BACKLOG_BYTES_MAX, type Brought, type Held, Joining, refuseTaken, ZOOKEEPER } from "./joining.ts";
+import type { Link } from "./link.ts";
+import { ackEpoch, PACKET, SIGNATURE } from "./packets.ts";
+import { findLeader, type Leader } from "./search.ts";
+import { CXID_MIN, ZooKeeperPeer } from "./zookeeper-peer.ts";
+
+/** All that an observer does to the world, but for its calls to ZooKeeper. */
+export interface ObserverHost {
+  /** From 1 to 254. No server and no other observer may have it. */
+  readonly id: number;
+  /** The settings of ZooKeeper's servers. Their `sid` does not count. */
+  readonly ensemble: Omit<EnsembleOptions, "vouched">;
+  readonly tickTimeMs: number;
+  readonly reconfigEnabled: boolean;
+  readonly comparesDigests: boolean;
+  /** How many bytes of transactions may wait for the member. Default: 256 MiB. */
+  readonly backlogBytesMax?: number;
+  readonly logger: Logger;
+  /** Opens an engine without any data. The one before is closed. */
+  emptyEngine(): Promise<StorageEngine>;
+  /** Resolves to an exit code if the member does not start. The engine stays open when the member has ended. */
+  startMember(
+    engine: StorageEngine,
+    ensemble: EnsembleOptions,
+    peers: OwnPeers,
+  ): Promise<Pick<Member, "ended" | "stop"> | number>;
+}
+
+/** An observer that has never joined gives up when one server has turned it away so often. */
+const REFUSALS_MAX = 3;
+/** A join costs the leader work. So the pause doubles while connections to one leader last less than the longest pause. */
+const PAUSE_MS = { least: 100, most: 10_000 };
+const TELL_EVERY_MS = 30_000;
+const TELL_AFTER_MS = 5000;
+
+/**
+ * Resolves to an exit code when the signal has come, or when the member has ended by itself.
+ * @throws {@link TakeoverError} `REFUSED`; `DIFFERS` if a second copy is not ZooKeeper's either; errors of stores and of the engine.
+ */
+export async function observe(host: ObserverHost, signal: AbortSignal): Promise<number> {
+  const { id, ensemble, logger } = host;
+  if (!Number.isInteger(id) || id < 1 || id >= ZOOKEEPER) throw refusal("The observer's id must be from 1 to 254.");
+  refuseTaken(id, ensemble.members.map(idOf));
+  const entrance = await openEntrance(ensemble, logger);
+  const observer = new Observer(host, entrance);
+  const stop = () => observer.end(0);
+  signal.addEventListener("abort", stop);
+  if (signal.aborted) stop();
+  try {
+    return await observer.run();
+  } finally {
+    signal.removeEventListener("abort", stop);
+    entrance.close();
+  }
+}
+
+class Observer {
+  readonly #host: ObserverHost;
+  readonly #entrance: Entrance;
+  /** Its reason is the exit code, or an error. */
+  readonly #over = new AbortController();
+  #link: Link | undefined;
+  /** Undefined while the whole state is needed. */
+  #peer: ZooKeeperPeer | undefined;
+  /** Resolves when the newest member has started or failed, to the function that stops it. */
+  #life: Promise<() => Promise<void>> = Promise.resolve(async () => {});
+  /** Of the last leader that was joined. */
+  #epoch = 0;
+  #servers: readonly EnsembleMember[];
+  #hasDiffered = false;
+
+  constructor(host: ObserverHost, entrance: Entrance) {
+    this.#host = host;
+    this.#entrance = entrance;
+    this.#servers = host.ensemble.members;
+  }
+
+  end(outcome: unknown): void {
+    this.#over.abort(outcome);
+    this.#link?.close();
+  }
+
+  async run(): Promise<number> {
+    const { signal } = this.#over;
+    try {
+      for (let pauseMs = 0, epoch = 0; ; ) {
+        await this.#life;
+        await sleep(pauseMs, undefined, { signal });
+        const leader = await this.#find();
+        const begunMs = performance.now();
+        await this.#follow(leader);
+        const isInVain = leader.epoch === epoch && performance.now() - begunMs < PAUSE_MS.most;
+        pauseMs = isInVain ? Math.min(Math.max(PAUSE_MS.least, 2 * pauseMs), PAUSE_MS.most) : 0;
+        epoch = leader.epoch;
+      }
+    } catch (error) {
+      this.end(error);
+    }
+    await (await this.#life)();
+    if (typeof signal.reason === "number") return signal.reason;
+    throw signal.reason;
+  }
+
+  async #find(): Promise<Leader> {
+    const { id, ensemble, tickTimeMs, logger } = this.#host;
+    const begunMs = performance.now();
+    const servers = this.#servers
+      .filter(({ role }) => role === "participant" || this.#host.reconfigEnabled)
+      .map((server) => addressesOf(server).map(({ host, peerPort }) => ({ host, port: peerPort })));
+    const refusals = new Map<string, number>();
+    let problem = "no server listens on its quorum port";
+    const tell = () => {
+      logger.warn({ problem, called: servers.flat().map(placeText) }, "the observer finds no leader of ZooKeeper's");
+      timer = setTimeout(tell, TELL_EVERY_MS);
+    };
+    let timer = setTimeout(tell, TELL_AFTER_MS);
+    const onTurnedAway = (place: Place, why: string) => {
+      const name = placeText(place);
+      problem = `${name}: ${why}`;
+      refusals.set(name, (refusals.get(name) ?? 0) + 1);
+      if (this.#epoch > 0 || refusals.get(name) !== REFUSALS_MAX) return;
+      throw refusal(
+        `The server at ${name} does not let the observer in: ${why}. Its log says more. The observer needs that server's sslQuorum, ` +
+          "ssl.quorum.* and quorum.auth.*, also those among the flags of its JVM (SERVER_JVMFLAGS).",
+      );
+    };
+    // A deposed leader gives up within syncLimit. One that stays longer leads an ensemble that has begun anew.
+    const accepts = (epoch: number) =>
+      epoch >= this.#epoch || performance.now() - begunMs > 2 * ensemble.syncLimit * tickTimeMs;
+    const patienceMs = ensemble.initLimit * tickTimeMs;
+    try {
+      const search = { id, servers, entrance: this.#entrance, patienceMs, accepts, onTurnedAway };
+      return await findLeader(search, this.#over.signal);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** Resolves when the connection has ended. */
+  async #follow({ link, epoch }: Leader): Promise<void> {
+    const { ensemble, tickTimeMs, logger } = this.#host;
+    const leader = placeText(link.place);
+    this.#link = link;
+    if (epoch < this.#epoch) this.#peer = undefined;
+    let peer: ZooKeeperPeer | undefined;
+    try {
+      this.#over.signal.throwIfAborted();
+      peer = await this.#join(link, epoch);
+      link.beSilentFor(ensemble.syncLimit * tickTimeMs);
+      for (;;) peer.onPacket(await link.packet());
+    } catch (error) {
+      const fields = { leader, compared: peer?.digests?.compared };
+      if (this.#over.signal.aborted) logger.info(fields, "the observer leaves ZooKeeper's leader");
+      else if (codeOf(error) === "REFUSED") throw error;
+      else logger.warn({ ...fields, problem: messageOf(error) }, "the observer has lost ZooKeeper's leader");
+      if (codeOf(error) === "STALE") this.#peer = undefined;
+    } finally {
+      link.close();
+      peer?.onLeft();
+      this.#learnServers(peer?.held.config ?? "");
+    }
+  }
+
+  async #join(link: Link, epoch: number): Promise<ZooKeeperPeer> {
+    const { id, reconfigEnabled, backlogBytesMax = BACKLOG_BYTES_MAX, logger } = this.#host;
+    const before = this.#peer;
+    const held = before?.held;
+    const joining = new Joining({ id, epoch, isDynamic: reconfigEnabled, held, backlogBytesMax, say: link.say });
+    link.say(ackEpoch(held?.zxid ?? 0n));
+    let brought: Brought | undefined;
+    while (brought === undefined) {
+      const packet = await link.packet();
+      if (packet.type !== PACKET.snap) {
+        brought = joining.onPacket(packet);
+        continue;
+      }
+      joining.onState(await readSentState(link.source), packet.zxid);
+      const signature = await link.read((input) => input.string(), 4 + SIGNATURE.length);
+      if (signature !== SIGNATURE) throw new Error("the leader's state lacks its signature");
+    }
+    const { zxid, config } = brought;
+    const by = "tree" in brought ? "SNAP" : "DIFF";
+    logger.info(
+      { leader: placeText(link.place), epoch, zxid: hex(zxid), by },
+      "the observer has joined ZooKeeper's leader",
+    );
+    this.#epoch = epoch;
+    const peer = "tree" in brought ? this.#beginAnew(brought.tree, { zxid, config }) : (before as ZooKeeperPeer);
+    peer.onJoined(epoch, "missed" in brought ? brought.missed : [], link.say);
+    return peer;
+  }
+
+  /** The leader is read and answered while the new member is made. */
+  #beginAnew(tree: ZkTree, held: Held): ZooKeeperPeer {
+    const { id, backlogBytesMax = BACKLOG_BYTES_MAX } = this.#host;
+    const onFailure = (error: Error) => {
+      const isAgain = this.#hasDiffered && codeOf(error) === "DIFFERS";
+      this.#hasDiffered ||= codeOf(error) === "DIFFERS";
+      this.#peer = undefined;
+      if (isAgain || (codeOf(error) !== "DIFFERS" && codeOf(error) !== "STALE")) this.end(error);
+      else this.#link?.close(error);
+    };
+    const firstCxid = randomInt(CXID_MIN);
+    const peer = new ZooKeeperPeer({ id, held, firstCxid, backlogBytesMax, runtime: RUNTIME, onFailure });
+    this.#peer = peer;
+    this.#life = this.#live(tree, peer);
+    return peer;
+  }
+
+  async #live(tree: ZkTree, peer: ZooKeeperPeer): Promise<() => Promise<void>> {
+    const host = this.#host;
+    let engine: StorageEngine | undefined;
+    let member: Pick<Member, "ended" | "stop"> | undefined;
+    let isStopping = false;
+    try {
+      await (await this.#life)();
+      engine = await host.emptyEngine();
+      await installState(engine, tree, randomInt(1, 2 ** 48 - 1));
+      if (host.comparesDigests) peer.digests = new Digests(await digestIn(engine), host.logger);
+      this.#over.signal.throwIfAborted();
+      const started = await host.startMember(engine, ensembleOf(host.ensemble, host.id, host.tickTimeMs), peer);
+      if (typeof started === "number") this.end(started);
+      else member = started;
+      void member?.ended.then((code) => isStopping || this.end(code));
+    } catch (error) {
+      this.end(error);
+    }
+    return async () => {
+      isStopping = true;
+      await member?.stop();
+      await engine?.close();
+    };
+  }
+
+  /** Only where the members can change are the leader's lines newer than those of the settings. */
+  #learnServers(config: string): void {
+    if (!this.#host.reconfigEnabled) return;
+    const told = serversIn(config).flatMap((server) =>
+      isEveryAddress(server.host) ? this.#servers.filter(({ sid }) => sid === server.sid) : [server],
+    );
+    if (told.length > 0) this.#servers = told;
+  }
+}

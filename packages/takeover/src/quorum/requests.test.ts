@@ -1,0 +1,69 @@
+import { fromZooKeeper } from "@rookery/backup";
+import { createRequest, ErrorCode, multiRequest, OPEN_ACL, OpCode } from "@rookery/protocol/client";
+import { describe, expect, it } from "vitest";
+import { bytesOf } from "../../test/scripted-leader.ts";
+import { at, transactionOf, written } from "../../test/stopped-host.ts";
+import { endingOf, objectionTo, STAND_IN, withResults } from "./requests.ts";
+
+const creation = (path: string, flags = 0) => ({ path, data: null, acl: OPEN_ACL, flags });
+const create = (path: string, flags = 0) => bytesOf((out) => createRequest.encode(out, creation(path, flags)));
+const error = (code: number) => [OpCode.error, transactionOf(at(1, 1), { type: "failure", code }).body] as const;
+
+function multiOf(...parts: readonly (readonly [type: number, body: Buffer])[]) {
+  const body = bytesOf((out) => {
+    out.int(parts.length);
+    for (const [type, bytes] of parts) {
+      out.int(type);
+      out.buffer(bytes);
+    }
+  });
+  const from = { ...written(at(1, 1)), type: OpCode.multi, body };
+  return withResults(from, fromZooKeeper(from).transaction.change);
+}
+
+describe("a write on its way to ZooKeeper's leader", () => {
+  it("goes as it is, if it does no harm there", () => {
+    expect(objectionTo(OpCode.create, create("no path at all"))).toBeUndefined();
+    expect(objectionTo(STAND_IN.opcode, STAND_IN.body)).toBeUndefined();
+    expect(objectionTo(OpCode.closeSession, new Uint8Array(0))).toBeUndefined();
+  });
+
+  it("is kept back when it is cut anywhere", () => {
+    const whole = create("/a");
+    for (let length = 0; length < whole.length; length++)
+      expect(objectionTo(OpCode.create, whole.subarray(0, length))).toBe(ErrorCode.MARSHALLINGERROR);
+  });
+
+  it("is kept back when ZooKeeper would die of it, or would never answer it", () => {
+    const withTtl = (flags: number) => Buffer.concat([create("/a", flags), Buffer.alloc(8, 0xff)]);
+    expect(objectionTo(OpCode.createTTL, withTtl(0))).toBe(ErrorCode.BADARGUMENTS);
+    expect(objectionTo(OpCode.createTTL, withTtl(5))).toBeUndefined();
+    const path = "/zookeeper/quota/zookeeper_limits";
+    expect(objectionTo(OpCode.create2, create(path))).toBe(ErrorCode.BADARGUMENTS);
+    const operations = [{ type: OpCode.create, request: creation(path) }];
+    const multi = bytesOf((out) => multiRequest.encode(out, { operations }));
+    expect(objectionTo(OpCode.multi, multi)).toBe(ErrorCode.BADARGUMENTS);
+    expect(objectionTo(502, create("/a"))).toBe(ErrorCode.UNIMPLEMENTED);
+  });
+});
+
+describe("the answer to a multi", () => {
+  const { body } = written(at(1, 1));
+
+  it("has a Stat for each create that ZooKeeper gives one", () => {
+    expect(multiOf([OpCode.create, body], [OpCode.create2, body])).toMatchObject({
+      operations: [{ withStat: false }, { withStat: true }],
+    });
+  });
+
+  it("has a code for each part if one has failed", () => {
+    const failed = multiOf([OpCode.create, body], error(ErrorCode.NONODE), error(ErrorCode.RUNTIMEINCONSISTENCY));
+    const operations = [0, -101, -2].map((code) => ({ type: "failure", code }));
+    expect(failed).toEqual({ type: "multi", operations });
+    expect(endingOf(OpCode.multi, failed)).toBeUndefined();
+  });
+
+  it("is a closed connection if the session has moved", () => {
+    expect(endingOf(OpCode.multi, multiOf(error(ErrorCode.SESSIONMOVED)))).toBe(ErrorCode.SESSIONMOVED);
+  });
+});
