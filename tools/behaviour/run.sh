@@ -1,12 +1,12 @@
 #!/bin/sh
-# Runs the behaviour suite: run.sh rookery|zookeeper|both [vitest arguments]
+# Runs the behaviour suite: run.sh rookery|zookeeper|both|observer [vitest arguments]
 set -u
 cd "$(dirname "$0")" || exit 1
 
 cache=${ROOKERY_BEHAVIOUR_CACHE:-$PWD/.cache}
 
 usage() {
-  echo "usage: $0 rookery|zookeeper|both [vitest arguments]" >&2
+  echo "usage: $0 rookery|zookeeper|both|observer [vitest arguments]" >&2
   exit 2
 }
 
@@ -36,14 +36,15 @@ run() {
   TARGET=$target ZOOKEEPER_LIB="$cache/zookeeper" pnpm exec vitest run "$@"
 }
 
-run_zookeeper() {
+# with_zookeeper <target> [vitest arguments]
+with_zookeeper() {
   missing=$(fetch_zookeeper)
   if [ -n "$missing" ]; then
     echo "zookeeper: not run: $missing"
     if [ "${CI:-}" = true ]; then return 1; fi
     return 0
   fi
-  run zookeeper "$@"
+  run "$@"
 }
 
 [ $# -ge 1 ] || usage
@@ -52,9 +53,13 @@ shift
 status=0
 case $what in
   rookery) run rookery "$@" || status=1 ;;
-  zookeeper) run_zookeeper "$@" || status=1 ;;
+  zookeeper) with_zookeeper zookeeper "$@" || status=1 ;;
+  observer)
+    export OBSERVER=1
+    with_zookeeper rookery "$@" || status=1
+    ;;
   both)
-    run_zookeeper "$@" || status=1
+    with_zookeeper zookeeper "$@" || status=1
     run rookery "$@" || status=1
     ;;
   *) usage ;;

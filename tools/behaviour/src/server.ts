@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -14,10 +14,19 @@ export type TargetName = "rookery" | "zookeeper";
 /** Which implementation this run is about: the variable TARGET. */
 export const TARGET: TargetName = readTarget();
 
+/** Whether Rookery runs as the observer of a ZooKeeper ensemble of one, which decides all writes: the variable OBSERVER. */
+export const OBSERVES = TARGET === "rookery" && process.env.OBSERVER === "1";
+
 const START_MS = 120_000;
 /** ZooKeeper never answers a connection that comes at the wrong moment of its start. Another one is answered. */
 const ANSWER_MS = 1000;
 const REPOSITORY = resolve(import.meta.dirname, "../../..");
+
+/** They end with this process. */
+const children = new Set<ChildProcess>();
+process.once("exit", () => {
+  for (const child of children) child.kill("SIGKILL");
+});
 
 export interface Address {
   readonly port: number;
@@ -29,7 +38,9 @@ export class Server implements Address {
   #configuration: Configuration;
   readonly #folder: string;
   #process: ChildProcess | undefined;
-  #ended: Promise<void> = Promise.resolve();
+  #ended: Promise<unknown> = Promise.resolve();
+  /** The ZooKeeper server that an observer follows. It starts and ends with the observer. */
+  #leader: ChildProcess | undefined;
 
   static async start(configuration: Configuration): Promise<Server> {
     const folder = await mkdtemp(join(tmpdir(), "rookery-behaviour-"));
@@ -61,44 +72,62 @@ export class Server implements Address {
   async start(configuration = this.#configuration): Promise<void> {
     this.#configuration = configuration;
     const { settings, properties = {} } = this.#configuration;
-    const file = join(this.#folder, "zoo.cfg");
-    const all = {
-      ...settings,
-      ...(TARGET === "rookery" ? properties : {}),
-      dataDir: join(this.#folder, "data"),
-      clientPort: this.port,
-      clientPortAddress: "127.0.0.1",
-    };
-    await writeFile(
-      file,
-      Object.entries(all)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(""),
-    );
-    const [command, args] = TARGET === "rookery" ? rookery(file) : zookeeper(file, properties);
+    const all = { ...settings, dataDir: join(this.#folder, "data"), clientPortAddress: "127.0.0.1" };
+    this.#ended = Promise.resolve();
+    if (OBSERVES) {
+      const line = `127.0.0.1:${await freePort()}:${await freePort()}`;
+      const ensemble = { initLimit: 120, syncLimit: 40, standaloneEnabled: false, "server.1": line };
+      const theirs = { ...all, ...ensemble, clientPort: await freePort() };
+      await mkdir(all.dataDir, { recursive: true });
+      await writeFile(join(all.dataDir, "myid"), "1");
+      this.#leader = this.#spawn(zookeeper(await this.#write("zoo.cfg", theirs), properties));
+      const file = await this.#write("observer.cfg", { ...theirs, ...properties });
+      this.#process = this.#spawn(rookery("takeover", "observe", "-c", file, "--myid=2", `--client-port=${this.port}`));
+    } else {
+      const file = await this.#write("zoo.cfg", {
+        ...all,
+        ...(TARGET === "rookery" && properties),
+        clientPort: this.port,
+      });
+      this.#process = this.#spawn(
+        TARGET === "rookery" ? rookery("serve", "--config", file) : zookeeper(file, properties),
+      );
+    }
+    await this.#serves();
+  }
+
+  async #write(name: string, settings: Configuration["settings"]): Promise<string> {
+    const file = join(this.#folder, name);
+    const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`);
+    await writeFile(file, lines.join(""));
+    return file;
+  }
+
+  #spawn([command, args]: [string, string[]]): ChildProcess {
     const log = openSync(join(this.#folder, "log"), "a");
     const child = spawn(command, args, { cwd: this.#folder, stdio: ["ignore", log, log] });
     closeSync(log);
-    this.#process = child;
-    this.#ended = new Promise((done) => {
+    const ended = new Promise<void>((done) => {
       child.once("exit", () => done());
       child.once("error", () => done());
     });
-    const killWithUs = () => child.kill("SIGKILL");
-    process.once("exit", killWithUs);
-    void this.#ended.then(() => process.off("exit", killWithUs));
-    await this.#serves();
+    children.add(child);
+    void ended.then(() => children.delete(child));
+    this.#ended = Promise.all([this.#ended, ended]);
+    return child;
   }
 
   /** Ends the process as a power cut would. */
   async kill(): Promise<void> {
     this.#process?.kill("SIGKILL");
+    this.#leader?.kill("SIGKILL");
     await this.#ended;
   }
 
   /** Asks the process to end. */
   async stop(): Promise<void> {
     this.#process?.kill("SIGTERM");
+    this.#leader?.kill("SIGTERM");
     await this.#ended;
   }
 
@@ -150,10 +179,10 @@ function readTarget(): TargetName {
   throw new Error(`TARGET is rookery or zookeeper, not ${target}`);
 }
 
-function rookery(file: string): [string, string[]] {
+function rookery(...words: readonly string[]): [string, string[]] {
   const main = process.env.ROOKERY_MAIN ?? join(REPOSITORY, "apps/rookery/dist/main.js");
   if (!existsSync(main)) throw new Error(`${main} is missing: run pnpm build first`);
-  return [process.execPath, [main, "serve", "--config", file]];
+  return [process.execPath, [main, ...words]];
 }
 
 const PORT_MIN = 21_000;

@@ -16,6 +16,7 @@ import {
   remove,
   setData,
 } from "../src/requests.ts";
+import { OBSERVES } from "../src/server.ts";
 
 const test = testOn("quota");
 const unenforced = testOn("main");
@@ -207,7 +208,7 @@ describe("reconfig of a single server", () => {
     expect(await c.err(reconfig({}))).toBe("RECONFIGDISABLED");
   });
 
-  test("E3 is UNIMPLEMENTED where it is, and the connection stays", async ({ c }) => {
+  test.skipIf(OBSERVES)("E3 is UNIMPLEMENTED where it is, and the connection stays", async ({ c }) => {
     expect(await c.err(reconfig({ joining: "server.2=localhost:1:2;3" }))).toBe("UNIMPLEMENTED");
     expect(await c.isServed()).toBe(true);
   });

@@ -28,7 +28,7 @@ import {
   setAcl,
   setData,
 } from "../src/requests.ts";
-import { fourLetterWord } from "../src/server.ts";
+import { fourLetterWord, OBSERVES } from "../src/server.ts";
 
 const test = testOn("main");
 
@@ -36,19 +36,22 @@ const test = testOn("main");
 const LONG = { timeoutMs: 20_000 };
 
 describe.concurrent("after a kill and a restart", () => {
-  test("P1 a session can be renewed, later than its timeout too, and has its ephemerals", async ({ throwaway }) => {
-    const server = await throwaway();
-    const client = await Client.open(server.port, { timeoutMs: 10_000 });
-    await client.ok(create("/e", { flags: FLAGS.ephemeral }));
-    await server.kill();
-    await new Promise((later) => setTimeout(later, 11_000));
-    await server.start();
-    const again = await Client.open(server.port, client.renewal());
-    expect(again.session).toEqual(client.session);
-    expect((await again.ok(exists("/e"))).ephemeralOwner).toBe(client.id);
-    expect(await again.ok(getEphemerals(null))).toEqual(["/e"]);
-    again.abandon();
-  });
+  test.skipIf(OBSERVES)(
+    "P1 a session can be renewed, later than its timeout too, and has its ephemerals",
+    async ({ throwaway }) => {
+      const server = await throwaway();
+      const client = await Client.open(server.port, { timeoutMs: 10_000 });
+      await client.ok(create("/e", { flags: FLAGS.ephemeral }));
+      await server.kill();
+      await new Promise((later) => setTimeout(later, 11_000));
+      await server.start();
+      const again = await Client.open(server.port, client.renewal());
+      expect(again.session).toEqual(client.session);
+      expect((await again.ok(exists("/e"))).ephemeralOwner).toBe(client.id);
+      expect(await again.ok(getEphemerals(null))).toEqual(["/e"]);
+      again.abandon();
+    },
+  );
 
   test("P2 a session that is not renewed expires about one timeout after the restart", async ({ throwaway }) => {
     const server = await throwaway();
@@ -222,7 +225,7 @@ describe.concurrent("after a kill and a restart", () => {
     by.abandon();
   });
 
-  test("TTL znodes, when extended types have been switched off", async ({ throwaway }) => {
+  test.skipIf(OBSERVES)("TTL znodes, when extended types have been switched off", async ({ throwaway }) => {
     const server = await throwaway();
     const client = await Client.open(server.port, LONG);
     await client.ok(createTtl("/t", 1_000_000n, { data: "kept?" }));

@@ -16,7 +16,7 @@ import {
   setData,
   WATCH_MODE,
 } from "../src/requests.ts";
-import { fourLetterWord, TARGET } from "../src/server.ts";
+import { fourLetterWord, OBSERVES, TARGET } from "../src/server.ts";
 
 const test = testOn("main");
 const bare = testOn("bare");
@@ -73,7 +73,7 @@ describe("four-letter words", () => {
     for (const word of ["help", "RUOK", "abcd", "quit"]) expect(await fourLetterWord(server.port, word)).toBe("");
   });
 
-  test("srvr tells version, latency, counts, zxid, mode and znodes", async ({ server, c, root }) => {
+  test.skipIf(OBSERVES)("srvr tells version, latency, counts, zxid, mode and znodes", async ({ server, c, root }) => {
     const { zxid } = await c.call(setData(root, "x"));
     const text = lines(await fourLetterWord(server.port, "srvr"));
     const shape = [
@@ -172,7 +172,7 @@ describe("four-letter words", () => {
     expect(seen).toEqual({ create: "CREA", setData: "SETD", exists: "EXIS", getChildren: "GETC", ping: "PING" });
   });
 
-  test("conf tells the configuration", async ({ server }) => {
+  test.skipIf(OBSERVES)("conf tells the configuration", async ({ server }) => {
     const conf = values(await fourLetterWord(server.port, "conf"), "=");
     expect(Object.keys(conf)).toEqual([
       "clientPort",
@@ -202,7 +202,7 @@ describe("four-letter words", () => {
     expect(conf.dataLogSize).toMatch(/^\d+$/);
   });
 
-  test("mntr tells keys and values, each with its tab", async ({ server, c, root }) => {
+  test.skipIf(OBSERVES)("mntr tells keys and values, each with its tab", async ({ server, c, root }) => {
     await c.ok(create(`${root}/e`, { flags: FLAGS.ephemeral }));
     const text = await fourLetterWord(server.port, "mntr");
     for (const line of lines(text)) expect(line).toMatch(/^zk_\S+\t.+$/);
@@ -284,7 +284,7 @@ describe("four-letter words", () => {
     expect(text).toContain(`${root}/r\n\t${hex(c.id)}\n`);
   });
 
-  test("dump lists sessions, their ephemerals and connections", async ({ server, connect, root }) => {
+  test.skipIf(OBSERVES)("dump lists sessions, their ephemerals and connections", async ({ server, connect, root }) => {
     const owner = await connect();
     await owner.ok(create(`${root}/e`, { flags: FLAGS.ephemeral }));
     const text = await fourLetterWord(server.port, "dump");

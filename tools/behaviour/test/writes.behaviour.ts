@@ -30,6 +30,7 @@ import {
   setData,
   WRITE,
 } from "../src/requests.ts";
+import { OBSERVES } from "../src/server.ts";
 
 const test = testOn("main");
 
@@ -168,7 +169,7 @@ describe("setData", () => {
     expect((await c.ok(getAcl("/zookeeper/config"))).acl).toEqual(["1:world:anyone"]);
   });
 
-  test("S6 super may write /zookeeper/config", async ({ throwaway }) => {
+  test.skipIf(OBSERVES)("S6 super may write /zookeeper/config", async ({ throwaway }) => {
     const server = await throwaway();
     const client = await Client.open(server.port);
     await client.authenticate(SUPER);
@@ -281,7 +282,7 @@ describe("zxids", () => {
 });
 
 describe("the Stat", () => {
-  test("of the root and the reserved znodes of a fresh server, R11", async ({ throwaway }) => {
+  test.skipIf(OBSERVES)("of the root and the reserved znodes of a fresh server, R11", async ({ throwaway }) => {
     const server = await throwaway();
     const client = await Client.open(server.port);
     const untouched = { czxid: 0n, mzxid: 0n, ctime: 0n, mtime: 0n, version: 0, ephemeralOwner: 0n, pzxid: 0n };

@@ -17,10 +17,10 @@ SESSION = 120
 UNKNOWN = (ConnectionLoss, SessionMovedError)
 
 
-def connect(addresses, timeout=SESSION):
+def connect(addresses, timeout=SESSION, login="ann:secret"):
     # By default kazoo doubles its pause between attempts, and the figures would be kazoo's.
     retry = lambda: KazooRetry(max_tries=-1, delay=0.05, backoff=1, max_jitter=0.2)
-    client = KazooClient(addresses, timeout, connection_retry=retry(), command_retry=retry(), auth_data=[("digest", "ann:secret")])
+    client = KazooClient(addresses, timeout, connection_retry=retry(), command_retry=retry(), auth_data=[("digest", login)])
     client.start(120)
     return client
 

@@ -1,0 +1,77 @@
+"""Which trials there are, the ensembles that they begin with, and how those that were asked for are run."""
+import os
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from hosts import ROOKERY, Ensemble, Failed
+
+WORK, PORT = Path(sys.argv[1]), int(sys.argv[2])
+SEED = int(os.environ.get("SEED", random.randrange(10**6)))
+TRIALS = {}
+
+
+def trial(*groups, **variants):
+    def add(function):
+        for name, arguments in (variants or {"": {}}).items():
+            full = "-".join(filter(None, [function.__name__, name])).replace("_", "-")
+            TRIALS[full] = (function, arguments, (*groups, function.__name__.replace("_", "-"), *arguments.pop("groups", ())))
+        return function
+    return add
+
+
+def ensemble_of(**arguments):
+    folder = WORK / "ensemble"
+    shutil.rmtree(folder, ignore_errors=True)
+    return Ensemble(folder, PORT, **arguments)
+
+
+def secured(how):
+    folder = WORK / "secrets"
+    if how == "tls":
+        subprocess.run([*ROOKERY, "certs", "-d", folder, *[f"--server={n}=localhost,127.0.0.1" for n in range(1, 6)]], check=True, capture_output=True)
+        password = (folder / "password").read_text().strip()
+        stores = lambda host: [f"ssl.quorum.{name}Store.{key}" for name, file in (("key", f"server-{host.id}"), ("trust", "truststore"))
+                               for key in (f"location={folder}/{file}.p12", f"password={password}")]
+        return {"lines": ["sslQuorum=true"], "own": stores}
+    if how == "kerberos":
+        folder.mkdir(exist_ok=True)
+        module = f'''{{ com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true
+            keyTab="{WORK}/kdc/zkquorum.localhost.keytab" principal="zkquorum/localhost@KAZOOTEST.ORG"; }};'''
+        (folder / "jaas.conf").write_text(f"QuorumServer {module}\nQuorumLearner {module}\n")
+        lines = [f"quorum.auth.{key}=true" for key in ("enableSasl", "learnerRequireSasl", "serverRequireSasl")]
+        return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={folder}/jaas.conf", f"-Djava.security.krb5.conf={os.environ['KRB5_CONFIG']}"]}
+    if how == "password":
+        folder.mkdir(exist_ok=True)
+        module = "org.apache.zookeeper.server.auth.DigestLoginModule required"
+        (folder / "jaas.conf").write_text(f'QuorumServer {{ {module} user_peer="secret"; }};\nQuorumLearner {{ {module} username="peer" password="secret"; }};\n')
+        lines = [f"quorum.auth.{key}=true" for key in ("enableSasl", "learnerRequireSasl", "serverRequireSasl")]
+        return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={folder}/jaas.conf", "-Dzookeeper.fips-mode=false"]}
+    return {}
+
+
+def run():
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
+    wanted = sys.argv[3:] or ["short"]
+    chosen = [name for name, (_, _, groups) in TRIALS.items() if {name, "all", *groups} & set(wanted)]
+    if not chosen:
+        sys.exit(f"There is no such trial. These are: {' '.join(TRIALS)}")
+    failed = []
+    for name in chosen:
+        function, arguments, _ = TRIALS[name]
+        print(f"{name}: {function.__doc__}")
+        began = time.monotonic()
+        try:
+            function(**arguments)
+            print(f"  passed in {time.monotonic() - began:.0f} s")
+        except Failed as error:
+            print(f"FAILED with SEED={SEED}: {error}")
+            failed.append(name)
+            if os.environ.get("KEEP"):
+                break
+    print(f"takeover: {len(failed)} of {len(chosen)} trials failed", *failed)
+    sys.exit(1 if failed else 0)
