@@ -5,7 +5,6 @@
  * **Invariant**: a write is done when it and all writes before it have ended. So what is durable is a prefix.
  */
 import type { StorageError } from "./engine.ts";
-import type { EngineMedium } from "./engine-host.ts";
 import type { LogEntry } from "./log.ts";
 import type { Write } from "./medium.ts";
 
@@ -13,7 +12,7 @@ import type { Write } from "./medium.ts";
 export interface Writer {
   /** The error that ended the engine, if any. */
   readonly failure: StorageError | undefined;
-  readonly medium: Pick<EngineMedium, "write" | "overlaps">;
+  readonly medium: { write(write: Write): Promise<void> | void; overlaps?(entries: readonly LogEntry[]): boolean };
   /** Called when the medium has failed. Sets `failure`. */
   fail(cause: Error): void;
 }
