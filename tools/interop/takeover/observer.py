@@ -1,16 +1,23 @@
 """The trials of `rookery takeover observe`. trials.py runs them."""
 import json
+import re
 import shutil
 import signal
 import subprocess
 import threading
+from pathlib import Path
 from types import SimpleNamespace
+from urllib.request import urlopen
 
 from hosts import JARS, PATIENCE, ROOKERY, expect, until, word
 from kazoo.exceptions import BadArgumentsError, BadVersionError, NoAuthError, RolledBackError, RuntimeInconsistency
 from kazoo.security import make_acl, make_digest_acl
 from load import Load, close, connect, everything
 from plan import PORT, WORK, ensemble_of, secured, trial
+
+# The command of the manual.
+PAGE = (Path(__file__).parents[3] / "apps/docs/pages/takeover.md").read_text()
+TYPED = re.search(r"```sh takeover\nrookery (takeover observe .*)", PAGE)[1].split()
 
 
 class Observer:
@@ -19,9 +26,10 @@ class Observer:
         self.address = f"127.0.0.1:{self.port}"
         # What `Load` needs, for clients that know the observer alone.
         self.alone = SimpleNamespace(folder=ensemble.folder, addresses=self.address)
-        flags = [f"--config={config or ensemble[1].config}", f"--myid={id}", f"--client-port={self.port}", f"--data-dir={self.data}"]
+        own = {"zoo.cfg": config or ensemble[1].config, "200": id, "2281": self.port}
+        flags = [f"--data-dir={self.data}", f"--admin-port={PORT + 48}", "--client-port-address=127.0.0.1", "--log-level=info"]
         with open(self.log, "w") as out:
-            command = [*ROOKERY, "takeover", "observe", *flags, "--client-port-address=127.0.0.1", "--log-level=info"]
+            command = [*ROOKERY, *[str(own.get(word, word)) for word in TYPED], *flags]
             self.process = subprocess.Popen(command, stdout=out, stderr=out, env=ensemble.variables | variables)
         ensemble[1].children.append(self.process)
 
@@ -104,6 +112,7 @@ def observer_briefly():
         ensemble.start()
         replies_are_zookeepers(observer.serves())
         sessions_move(ensemble, observer)
+        expect(b"znode_count" in urlopen(f"http://127.0.0.1:{PORT + 48}/metrics").read(), "the admin port has metrics")
         client = connect(observer.address)
         session, _ = client.client_id[0], client.create("/still/ephemeral", ephemeral=True, makepath=True)
         ensemble.leader().kill_zookeeper()
