@@ -191,7 +191,8 @@ const PORT_MAX = 32_000;
 function zookeeper(file: string, properties: Readonly<Record<string, string | number>>): [string, string[]] {
   const libraries = process.env.ZOOKEEPER_LIB ?? join(import.meta.dirname, "../.cache/zookeeper");
   const flags = Object.entries(properties).map(([key, value]) => `-D${key}=${value}`);
-  const modest = ["-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto"];
+  // A leader keeps its last 500 requests, and an observer passes on the large ones that only Rookery is sent otherwise.
+  const modest = [OBSERVES ? "-Xmx1536m" : "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto"];
   const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
   return ["java", [...modest, ...flags, "-cp", `${libraries}/*`, main, file]];
 }
