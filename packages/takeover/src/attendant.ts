@@ -1,15 +1,17 @@
 /** The stage `taken`: stands by a member until the takeover is finished. It answers questions, and carries out the way back. */
 import { connect } from "node:net";
 import type { StorageEngine } from "@rookery/storage";
-import type { Board, View } from "./board.ts";
+import { type Board, isOverdue, OVERDUE, type View } from "./board.ts";
+import { MAKE_LOGIN, needsLogin } from "./checks.ts";
 import { Gate } from "./gate.ts";
 import type { Member } from "./host.ts";
 import { type Order, sessionsOf } from "./order.ts";
+import { removeRecord } from "./record.ts";
 import { isUnanswered, type Seat } from "./seat.ts";
-import { idOf, localAddress, ownId } from "./settings.ts";
+import { idOf, isQuorum, localAddress, ownId, serversOf } from "./settings.ts";
 import { hex, messageOf } from "./takeover-error.ts";
 import { hasPromised } from "./vote.ts";
-import { loadEarly, type Prepared, prepare } from "./way-back.ts";
+import { loadEarly, type Prepared, prepare, removeOld } from "./way-back.ts";
 
 /** How often the orders are read without a reason, in milliseconds: usually, and while something is under way. Watches tell of changes. */
 const LOOK_MS = 5000;
@@ -57,6 +59,7 @@ export class Attendant {
   #preparation: Preparation | undefined;
   #hasClosedPorts = false;
   #hasEnded = false;
+  #isOpen = false;
   #heardMs = performance.now();
   #guardedMs = performance.now();
   #isDue = false;
@@ -115,32 +118,76 @@ export class Attendant {
     const board = await seat.connect(this.#addresses());
     const view = await board.read(this.#onChange);
     this.#heardMs = performance.now();
-    const { order } = view;
     const isServing = this.#member.facts().mode !== undefined;
-    if (!hasPromised(this.#engine) && (await this.#isReleased(board, view))) return { next: "release" };
-    if (view.mark === undefined) {
-      if (isServing) await board.open();
-      return isServing ? 0 : LOOK_MS;
+    const isPromised = hasPromised(this.#engine);
+    if (!isPromised && (await this.#isReleased(board, view))) return { next: "release" };
+    if (isServing && (view.mark === undefined || !this.#isOpen)) {
+      await board.open();
+      this.#isOpen = true;
+      return 0;
     }
-    const isNew = order !== undefined && order.id !== seat.record.doneWith;
-    if (order?.kind === "finish") return { next: "finish" };
-    if (order?.kind === "return" && isNew && hasPromised(this.#engine)) {
+    if (view.mark === undefined) return LOOK_MS;
+    const preparation = this.#preparation;
+    if (preparation === undefined) seat.problem = undefined;
+    const order = this.#trusted(view.order);
+    if (order?.kind === "go" && !isPromised && isOverdue(view, Date.now()))
+      await board.give({ kind: "release", id: order.id, why: OVERDUE }, view);
+    if (order?.kind === "finish" && (await this.#finish())) return { next: "finish" };
+    if (order?.kind === "return" && order.id === seat.record.doneWith) await this.#stay(board, view, order.id);
+    else if (order?.kind === "return" && isPromised) {
       await seat.pause(this.#member.facts().mode === "leader" ? SPREAD_MS.leader : SPREAD_MS.others);
       return { next: "return", order: order.id };
     }
-    const preparation = this.#preparation;
     if (preparation !== undefined && (order?.kind !== "prepare" || order.id !== preparation.order.id))
       return { next: "restart" };
     if (order?.kind === "prepare" && isServing && order.servers.includes(seat.id)) {
       if (preparation === undefined) this.#preparation = this.#prepare(order);
       else await this.#goOn(board, view, preparation);
-    } else if (view.question !== undefined && seat.answer?.question !== view.question) this.#answer(view.question);
+    }
+    if (view.question !== undefined && seat.answer?.question !== view.question) this.#answer(view.question);
     const state = this.#preparation?.state;
     const stage = state === undefined || state === "failed" ? (isServing ? "serving" : "member") : state;
-    if (state === undefined) seat.problem = undefined;
     await seat.say(stage, order?.id, view);
     if (state === undefined && isServing) this.#guard();
     return state === undefined && isServing ? LOOK_MS : LOOK_MS_BUSY;
+  }
+
+  /** The tree may have got ACLs since a takeover without a login. */
+  #trusted(order: Order | undefined): Order | undefined {
+    const seat = this.#seat;
+    if (this.#preparation !== undefined || !needsLogin(seat.host.settings, this.#engine.state)) return order;
+    seat.problem = `it takes no orders, since any client could give them. ${MAKE_LOGIN}, and restart Rookery.`;
+    return undefined;
+  }
+
+  /** A file that cannot be removed is no reason to stop serving. */
+  async #finish(): Promise<boolean> {
+    const seat = this.#seat;
+    const { host } = seat;
+    try {
+      await removeOld(host, true);
+      await removeRecord(host.files, host.settings.dataDir);
+      return true;
+    } catch (error) {
+      seat.problem = `ZooKeeper's old files cannot be removed: ${messageOf(error)}`;
+      return false;
+    }
+  }
+
+  /** This member could not carry out the order to return. If a majority could not, the order is dead. */
+  async #stay(board: Board, view: View, id: string): Promise<void> {
+    const seat = this.#seat;
+    seat.problem = seat.failure ?? "its vote could not be given back";
+    const staying = [...view.statuses.values()].filter(
+      ({ stage, order, problem }) => stage === "serving" && order === id && problem !== undefined,
+    );
+    if (
+      isQuorum(
+        serversOf(seat.host.settings),
+        staying.map((status) => status.id),
+      )
+    )
+      await board.give({ kind: "stay", id, why: `server ${seat.id}: ${seat.problem}` }, view);
   }
 
   /** Whether ZooKeeper goes on without this server, and no order wants its vote. */

@@ -8,7 +8,7 @@
 import { isCoordinationError } from "@rookery/client";
 import { MARK, markText, newSecret, type View } from "./board.ts";
 import { findingsFromAfar, MAKE_LOGIN } from "./checks.ts";
-import { block, lift } from "./fence.ts";
+import { lift } from "./fence.ts";
 import type { Mark } from "./record.ts";
 import { isUnanswered, type Seat } from "./seat.ts";
 import { isQuorum, othersAddresses, serversOf } from "./settings.ts";
@@ -62,7 +62,6 @@ export async function makeMark(seat: Seat): Promise<void> {
   let mark: Mark | undefined;
   try {
     if (secret !== undefined) {
-      await block(host);
       await stopForGood(host);
       mark = await committedMark(seat, secret);
     }

@@ -27,6 +27,8 @@ export interface View {
   /** Undefined if there is none, or if it proves no login. */
   readonly order: Order | undefined;
   readonly orderZxid: bigint;
+  /** When the order was given, by the clock of the leader. */
+  readonly orderMs: number;
   /** The zxid of the last question. Undefined before the first. */
   readonly question: string | undefined;
   readonly statuses: ReadonlyMap<number, Status>;
@@ -40,6 +42,15 @@ interface Seen {
   readonly timeMs: number;
   readonly version: number;
 }
+
+/** An order to take votes that is not carried out in this time is taken back. Otherwise it would strike when a missing server comes back. */
+const ORDER_MS = 600_000;
+
+export function isOverdue({ order, orderMs }: View, nowMs: number): boolean {
+  return order?.kind === "go" && nowMs - orderMs > ORDER_MS;
+}
+
+export const OVERDUE = "the order has waited for ten minutes";
 
 export function markOf(data: Buffer | null, zxid: bigint, timeMs: number): Mark | undefined {
   const [, secret, blank] = /^([0-9a-f]{32})(?: (\d{1,16}))?$/.exec(data?.toString() ?? "") ?? [];
@@ -108,6 +119,9 @@ export class Board {
       await making.commit(CALL);
     } catch (error) {
       if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
+      const { children } = await this.client.getChildren(MARK, CALL);
+      for (const path of paths.filter((one) => !children.includes(one.slice(MARK.length + 1))))
+        await this.client.create(path, "", { ...CALL, acl });
       const { acl: found } = await this.client.getAcl(MARK, CALL);
       if (this.#login === undefined || !found.some(({ scheme }) => scheme === "world")) return;
       for (const path of [...paths, MARK]) await this.client.setAcl(path, acl, CALL);
@@ -165,7 +179,10 @@ export class Board {
   }
 
   async remove(): Promise<void> {
-    await unlessGone(this.client.deleteRecursive(MARK, CALL));
+    const changes = this.client.transaction();
+    const names = (await unlessGone(this.client.getChildren(MARK, CALL)))?.children ?? [];
+    for (const name of names) changes.delete(`${MARK}/${name}`);
+    await unlessGone(changes.delete(MARK).commit(CALL));
   }
 
   close(): Promise<void> {
@@ -190,6 +207,7 @@ function viewOf(seen: ReadonlyMap<string, Seen>, login: string | undefined): Vie
     mark,
     order: proof === proofOf(text, mark, login) ? parsed<Order>(text) : undefined,
     orderZxid: order?.zxid ?? 0n,
+    orderMs: order?.timeMs ?? 0,
     question: question === undefined || question.version === 0 ? undefined : hex(question.zxid),
     statuses,
     versions: { mark: top?.version ?? 0, order: order?.version ?? 0 },

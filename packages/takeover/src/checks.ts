@@ -5,18 +5,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { LogTail, zooKeeperFiles } from "@rookery/backup";
 import type { Client } from "@rookery/client";
 import { acls, JuteReader } from "@rookery/protocol/client";
-import { membersIn } from "@rookery/server/internal";
 import type { StateReader } from "@rookery/storage";
 import { TABLE } from "@rookery/tree";
 import { logFolder, snapshotFolder } from "./fence.ts";
 import type { Host, OldProcess } from "./host.ts";
 import type { Finding } from "./order.ts";
 import { idOf, isAlone, type Settings, votesText } from "./settings.ts";
-import type { Srvr } from "./srvr.ts";
+import { membersOfConfig, type Srvr } from "./srvr.ts";
 import { hex, messageOf } from "./takeover-error.ts";
 
-/** The engine's own reserve, and two files of its log. */
-const ROOM_BYTES = 256 << 20;
+/** The engine's log with its default limit, the files that are written beforehand, and its reserve. */
+const ROOM_BYTES = 768 << 20;
 /** ZooKeeper's snapshots may be compressed, so a znode counts as at least this much. */
 const ZNODE_BYTES = 250;
 
@@ -165,11 +164,7 @@ async function checkMembers({ members, dynamicConfigFile }: Settings, client: Cl
   if (members.some((member) => idOf(member) % 256 === 255))
     return [stop("the sessions of a server with the id 255 cannot be told from times to live. Give it another id")];
   const { data } = await client.getConfig({ timeoutMs: 2000 });
-  const lines = data
-    .toString()
-    .split("\n")
-    .filter((line) => /^(server|group|weight)\./.test(line));
-  const [ours, theirs] = [votesText(members), votesText(membersIn(lines.join("\n")))];
+  const [ours, theirs] = [votesText(members), votesText(membersOfConfig(data))];
   if (ours === theirs) return [ok(`the settings name the ${members.length} servers that ZooKeeper has`)];
   return [
     stop(

@@ -117,7 +117,10 @@ export class Commands {
       const answer = status?.answer?.question === question ? status.answer : undefined;
       if (answer === undefined)
         say(`server ${id}  ${side === "Rookery" && status === undefined ? "does not answer" : silenceOf(status)}`);
-      else say(`server ${id}  ${answer.text}`);
+      else
+        say(
+          `server ${id}  ${answer.text}${isMember(status) && status?.problem !== undefined ? ` But: ${status.problem}` : ""}`,
+        );
       for (const { level, text } of answer?.findings ?? []) if (level !== "ok") say(`  ${level.padEnd(5)}${text}`);
     }
     if (side === "Rookery") {
@@ -137,13 +140,15 @@ export class Commands {
     const { say, settings } = this.#host;
     const servers = serversOf(settings);
     const present = this.#present(without);
-    const { order: standing } = await this.#marked();
+    const { order: standing, orderZxid } = await this.#marked();
     if (standing?.kind === "go" && !(standing.isDry && !dryRun)) {
       say("An order has been given before, and is being carried out.");
       return this.#watchGo(standing, undefined);
     }
     if ((await whoServes(this.#host, this.#addresses)) === "Rookery") return say("The ensemble is Rookery's already.");
     const { view, question } = await this.#ask(present);
+    // Somebody else has given an order meanwhile.
+    if (view.orderZxid !== orderZxid) return this.go({ without, dryRun });
     const found = [...objections(servers, present, view.statuses, question)];
     const answers = this.#answers(view, present, question);
     const leader = present.find((id) => !isMember(view.statuses.get(id)) && leads(answers.get(id)));
@@ -200,11 +205,16 @@ export class Commands {
     const { say, settings } = this.#host;
     const servers = serversOf(settings);
     const present = this.#present(wishes.without ?? []);
-    const { order: standing } = await this.#marked();
-    if (standing?.kind === "prepare" || standing?.kind === "return") return this.#watchReturn(standing);
+    const { order: standing, orderZxid } = await this.#marked();
+    if (standing?.kind === "prepare" || standing?.kind === "return")
+      return wishes.dryRun === true ? say("The way back has begun already.") : this.#watchReturn(standing);
+    if (standing?.kind === "finish")
+      throw refusal("The takeover is being finished. After that, use `--here` on each stopped server.");
     if ((await whoServes(this.#host, this.#addresses)) !== "Rookery")
       throw refusal("The ensemble is ZooKeeper's. Votes that were taken go back with `rookery takeover release`.");
     const { view, question } = await this.#ask(present);
+    if (view.orderZxid !== orderZxid) return this.giveBack(wishes);
+    refuseProblems(view, present);
     const answers = this.#answers(view, present, question);
     const silent = present.filter((id) => answers.get(id)?.mode === undefined);
     const leader = present.find((id) => leads(answers.get(id)));
@@ -245,7 +255,8 @@ export class Commands {
     const { say } = this.#host;
     if ((await whoServes(this.#host, this.#addresses)) !== "Rookery") return false;
     const view = await this.#marked();
-    if (view.order?.kind === "prepare") throw refusal("The way back has begun. Wait for its end.");
+    if (view.order?.kind === "prepare" || view.order?.kind === "return")
+      throw refusal("The way back has begun. Wait for its end.");
     if (view.order?.kind !== "finish") {
       const silent = this.#present(without).filter((id) => view.statuses.get(id)?.stage !== "serving");
       if (silent.length > 0) {
@@ -253,12 +264,15 @@ export class Commands {
           `Server ${silent.join(", ")} does not serve. Start it, or leave it out with --without, and later run \`rookery takeover finish --here\` there.`,
         );
       }
+      refuseProblems(view, this.#present(without));
       await this.#give({ kind: "finish", id: randomUUID() }, view);
     }
-    await this.#watch(
-      ({ statuses }) => statuses.size === 0,
+    const isStuck = ({ order, problem }: Status) => problem !== undefined && order !== undefined;
+    const last = await this.#watch(
+      ({ statuses }) => [...statuses.values()].every(isStuck),
       () => undefined,
     );
+    refuseProblems(last, [...last.statuses.keys()]);
     await this.#board.remove();
     say("The takeover is finished. ZooKeeper's old files are removed on all servers.");
     return true;
@@ -342,8 +356,7 @@ export class Commands {
           throw error;
         },
       );
-      if (view.order?.kind === "stay")
-        throw refusal(`The way back was called off, and Rookery goes on: ${view.order.why}`);
+      refuseStay(view);
       say("All members stop. Start ZooKeeper now wherever Rookery cannot.");
       const endMs =
         performance.now() +
@@ -354,6 +367,7 @@ export class Commands {
         for (const [at, [one]] of left.entries())
           if (all[at]?.isRookery === false) say(`server ${one}  is ZooKeeper, and serves`);
         left = left.filter((_, at) => all[at]?.isRookery !== false);
+        if (all.some((one) => one?.isRookery === true)) refuseStay(await this.#board.read().catch(() => view));
         if (left.length > 0 && performance.now() > endMs)
           throw refusal(
             `ZooKeeper does not serve on server ${left.map(([one]) => one).join(", ")}. Look at its log there, and at Rookery's.`,
@@ -421,7 +435,9 @@ export class Commands {
       status.stage === "importing" ||
       status.problem !== undefined ||
       status.answer?.question === question;
-    const isEnd = ({ statuses }: View) => ids.every((id) => isSettled(statuses.get(id))) || performance.now() > endMs;
+    // Servers that carry out an order need not answer.
+    const isEnd = ({ statuses, orderZxid }: View) =>
+      orderZxid > BigInt(question) || ids.every((id) => isSettled(statuses.get(id))) || performance.now() > endMs;
     return { view: await this.#watch(isEnd, () => undefined), question };
   }
 
@@ -505,6 +521,17 @@ function inWords(error: unknown): unknown {
       `The ensemble wants a login: ${messageOf(error)}. Name a client's settings in takeover.clientConfig or CLIENT_JVMFLAGS.`,
     );
   return error;
+}
+
+function refuseStay({ order }: View): void {
+  if (order?.kind === "stay") throw refusal(`The way back was called off, and Rookery goes on: ${order.why}`);
+}
+
+function refuseProblems({ statuses }: View, ids: readonly number[]): void {
+  const lines = ids.flatMap((id) =>
+    statuses.get(id)?.problem === undefined ? [] : `Server ${id}: ${statuses.get(id)?.problem}`,
+  );
+  if (lines.length > 0) throw refusal(lines.join("\n"));
 }
 
 function leads(answer: Answer | undefined): boolean {

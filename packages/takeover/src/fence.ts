@@ -28,8 +28,9 @@ export function logFolder({ dataDir, dataLogDir = dataDir }: Settings): string {
   return join(dataLogDir, "version-2");
 }
 
-export function block({ settings, files }: Folders): Promise<void> {
-  return files.write(join(logFolder(settings), BLOCKING_LOG), BLOCKING_TEXT);
+export async function block({ settings, files }: Folders): Promise<void> {
+  const path = join(logFolder(settings), BLOCKING_LOG);
+  if (!existsSync(path)) await files.write(path, BLOCKING_TEXT);
 }
 
 export function unblock({ settings, files }: Folders): Promise<void> {

@@ -43,16 +43,17 @@ export class Gate {
     this.#path = path;
   }
 
-  /** Resolves when the server waits at the gate. Rejects with the reason of a signal. */
-  async arrival(signals: readonly AbortSignal[]): Promise<void> {
-    while (this.#writer === undefined) {
-      for (const signal of signals) signal.throwIfAborted();
+  /** Resolves to whether the server has come to the gate within this time. */
+  async arrival(ms: number): Promise<boolean> {
+    for (let left = ms; this.#writer === undefined; left -= LOOK_MS) {
+      if (left <= 0) return false;
       // A pipe cannot be opened for writing in this way before somebody reads it. No event tells of that.
       this.#writer = await open(this.#path, constants.O_WRONLY | constants.O_NONBLOCK).catch((error) => {
         if (codeOf(error) !== "ENXIO") throw error;
         return sleep(LOOK_MS, undefined);
       });
     }
+    return true;
   }
 
   /** Lets the server go on. It has read an empty log. Does nothing if no server has come. */

@@ -42,6 +42,8 @@ export interface Disks {
   readonly files: Files;
   readonly old: OldServer;
   readonly logger: Logger;
+  /** Whether an engine has stored anything. Opening it would create its files. */
+  hasData(): boolean;
   openEngine(): Promise<StorageEngine>;
   /** Removes all that the engine has stored. The engine is closed. */
   removeData(): Promise<void>;

@@ -16,7 +16,7 @@ import {
   zxidOf,
 } from "@rookery/backup";
 import { OpCode } from "@rookery/protocol/client";
-import { EPOCH_START, type LogEntry, type LogPosition, type StorageEngine } from "@rookery/storage";
+import { EPOCH_START, type LogEntry, type LogPosition, type StorageEngine, TRANSACTION } from "@rookery/storage";
 import { applyTransaction, decodeTransaction, Tree } from "@rookery/tree";
 import { QUESTION } from "./board.ts";
 import type { Settings } from "./settings.ts";
@@ -47,7 +47,7 @@ export class LiveCopy {
   /** The engine's log must have committed entries alone. */
   static async open(engine: StorageEngine, settings: Settings): Promise<LiveCopy> {
     await replay(engine, engine.log.last.index);
-    const copy = new LiveCopy(engine, settings);
+    const copy = new LiveCopy(engine, await tailBehind(engine, settings));
     if (!settings.comparesDigests) return copy;
     const snapshot = engine.state.snapshot();
     try {
@@ -58,10 +58,10 @@ export class LiveCopy {
     return copy;
   }
 
-  private constructor(engine: StorageEngine, settings: Settings) {
+  private constructor(engine: StorageEngine, tail: LogTail) {
     this.#engine = engine;
     this.tree = new Tree(engine.state, { cacheBytesMax: CACHE_BYTES });
-    this.#tail = new LogTail(settings, zxidOf(engine.log.last));
+    this.#tail = tail;
   }
 
   get zxid(): bigint {
@@ -112,13 +112,17 @@ export class LiveCopy {
 
   #apply(batch: Batch, from: ZkTransaction): void {
     const { tree } = this;
-    const { entries, digest } = batch.add(from);
+    let digest: bigint | undefined;
+    // The tail has gone on. So the copy must end with any error here, or it would lack this transaction.
     try {
-      for (const entry of entries) {
+      const added = batch.add(from);
+      digest = added.digest;
+      for (const entry of added.entries) {
         if (entry.kind === EPOCH_START) applyEpochStart(tree, entry);
         else this.#applyTransaction(entry);
       }
     } catch (cause) {
+      if (cause instanceof TakeoverError) throw cause;
       throw new TakeoverError(
         "DIFFERS",
         `ZooKeeper's transaction ${hex(from.zxid)} does not fit the copy: ${messageOf(cause)}.`,
@@ -155,6 +159,17 @@ export class LiveCopy {
     const trimTo = Math.max(applied.index - ENTRIES_KEPT, log.surplus ?? 0);
     if (trimTo >= log.firstIndex) await log.trim(trimTo);
   }
+}
+
+/** ZooKeeper's log from where the engine's ends. */
+export async function tailBehind({ log }: StorageEngine, settings: Settings): Promise<LogTail> {
+  const { last } = log;
+  const [entry] = log.firstIndex > last.index ? [] : await log.read(last.index, { entriesMax: 1, bytesMax: 1 });
+  return new LogTail(
+    settings,
+    zxidOf(last),
+    entry?.kind === TRANSACTION ? decodeTransaction(entry.payload).timeMs : undefined,
+  );
 }
 
 /**

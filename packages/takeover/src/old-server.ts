@@ -1,7 +1,8 @@
 /** Stops and starts the ZooKeeper server of this host: by the operator's commands, or else by its process. */
-import { spawn } from "node:child_process";
-import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
+import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
+import { closeSync, existsSync, openSync, readdirSync, readlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
+import { devNull } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { logFolder } from "./fence.ts";
@@ -13,21 +14,23 @@ import { codeOf, messageOf, refusal } from "./takeover-error.ts";
 
 const STOP_MS = 30_000;
 const LOOK_MS = 5;
+const OWN_FILES = "/proc/self/fd";
 /** `zkServer.sh stop` reads it. */
 const PID_FILE = "zookeeper_server.pid";
 
 /** @param settings - Gives the settings as they are now. */
 export function oldServer(settings: () => Settings): OldServer {
+  const isRunning = async (): Promise<boolean> => {
+    const now = settings();
+    if ((await serversOn(now.dataDir)).length > 0 || (await takenPort(now)) !== undefined) return true;
+    return isOpenInJava(logFolder(now));
+  };
   return {
     async find() {
       const [pid] = await serversOn(settings().dataDir);
       return pid === undefined ? undefined : describeProcess(pid);
     },
-    async isRunning() {
-      const now = settings();
-      if ((await serversOn(now.dataDir)).length > 0 || (await takenPort(now)) !== undefined) return true;
-      return isOpenInJava(logFolder(now));
-    },
+    isRunning,
     async stop() {
       const now = settings();
       const endMs = Date.now() + STOP_MS;
@@ -55,13 +58,13 @@ export function oldServer(settings: () => Settings): OldServer {
     },
     async start(launch, onFailure) {
       const { startCommand, dataDir } = settings();
-      if (startCommand === undefined) relaunch(launch as Launch, dataDir, onFailure);
-      else
-        watch(
-          spawn(startCommand, { shell: true, detached: true, stdio: "ignore", env: ownVariables() }),
-          "takeover.startCommand",
-          onFailure,
-        );
+      if (startCommand === undefined) return relaunch(launch as Launch, dataDir, onFailure);
+      const child = detached(startCommand, [], { shell: true, env: ownVariables() }, undefined);
+      watch(child, "takeover.startCommand", onFailure);
+      // A supervisor may end the command together with this process. It may also be the server itself, and never end.
+      const hasEnded = () => child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
+      for (const endMs = Date.now() + STOP_MS; !hasEnded() && Date.now() < endMs; await sleep(50))
+        if ((await serversOn(dataDir)).length > 0) return;
     },
   };
 }
@@ -109,9 +112,7 @@ function run(command: string): Promise<void> {
 function relaunch({ command, folder, variables, output }: Launch, dataDir: string, onFailure: (why: string) => void) {
   const [program = "", ...words] = command;
   try {
-    const to = output === undefined ? "ignore" : openSync(output, "a");
-    const child = spawn(program, words, { cwd: folder, env: variables, detached: true, stdio: ["ignore", to, to] });
-    if (to !== "ignore") closeSync(to);
+    const child = detached(program, words, { cwd: folder, env: variables }, output);
     watch(child, output === undefined ? "its process" : `its process (see ${output})`, onFailure);
     if (child.pid !== undefined && existsSync(join(dataDir, PID_FILE)))
       writeFileSync(join(dataDir, PID_FILE), `${child.pid}`);
@@ -120,10 +121,26 @@ function relaunch({ command, folder, variables, output }: Launch, dataDir: strin
   }
 }
 
-function watch(child: ReturnType<typeof spawn>, name: string, onFailure: (why: string) => void): void {
+/** Starts a program that outlives this process. @param output - The file for its output. */
+function detached(program: string, words: readonly string[], options: SpawnOptions, output: string | undefined) {
+  const nothing = openSync(devNull, "r+");
+  const to = output === undefined ? nothing : openSync(output, "a");
+  const stdio: (number | "ignore")[] = [nothing, to, to];
+  // LMDB lets children inherit its file, whose room would then stay taken after its removal.
+  for (const name of existsSync(OWN_FILES) ? readdirSync(OWN_FILES) : [])
+    if (existsSync(join(OWN_FILES, name)) && readlinkSync(join(OWN_FILES, name)).includes(".mdb"))
+      stdio[Number(name)] = nothing;
+  try {
+    return spawn(program, words, { ...options, detached: true, stdio: Array.from(stdio, (one) => one ?? "ignore") });
+  } finally {
+    for (const descriptor of new Set([nothing, to])) closeSync(descriptor);
+  }
+}
+
+function watch(child: ChildProcess, name: string, onFailure: (why: string) => void): void {
   child.once("error", (error) => onFailure(error.message));
-  child.once("exit", (code) => {
-    if (code !== 0 && code !== null) onFailure(`${name} ended with code ${code}`);
+  child.once("exit", (code, signal) => {
+    if (code !== 0) onFailure(`${name} ended with ${signal ?? `code ${code}`}`);
   });
   child.unref();
 }

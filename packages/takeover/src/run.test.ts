@@ -1,7 +1,7 @@
-import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { createReadStream, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
-import { BLOCKING_LOG, readZooKeeper, type ZkTransaction, zxidOf } from "@rookery/backup";
+import { BLOCKING_LOG, readLog, readZooKeeper, type ZkTransaction, zxidOf } from "@rookery/backup";
 import { connect, retry } from "@rookery/client";
 import { OpCode } from "@rookery/protocol/client";
 import { type EnsembleMember, type RunningServer, startServer } from "@rookery/server";
@@ -114,6 +114,18 @@ describe("a vote that is taken", () => {
     expect((await recordOf(await taken(renewed, 2))).base?.mark).toMatchObject({ zxid: "0x200000002" });
     const removed = [...LOG, transactionOf(at(2, 2), { type: "delete", path: MARK } as Change)];
     await expect(taken(removed, 2)).rejects.toThrow("have no mark");
+  });
+
+  it("keeps a server that ran alone from starting, wherever the power is cut", async () => {
+    const log = [written(1n), written(2n)];
+    await atEachWrite(
+      () => StoppedHost.with(log, 0, { members: [] }),
+      serve,
+      async (host) => {
+        await serve(host);
+        expect([host.engine?.meta.belongs, await isFenced(host.settings)]).toEqual([true, true]);
+      },
+    );
   });
 
   it("keeps what the member has promised since, though the stage was not written", async () => {
@@ -434,6 +446,12 @@ describe("a vote that is released", () => {
     );
   });
 
+  it.each(["release", "return"] as const)("leaves no trace in a folder that has no takeover: %s", async (how) => {
+    const host = await StoppedHost.with(LOG, 2);
+    await expect(giveBackHere(host, how)).rejects.toThrow("No takeover has begun");
+    expect(host.hasData()).toBe(false);
+  });
+
   it("is refused once the member has promised an epoch", async () => {
     const host = await promised(await taken(LOG, 2), 2 ** 30);
     await expect(giveBackHere(host, "release")).rejects.toThrow("rookery takeover return");
@@ -454,10 +472,19 @@ describe("a vote that is returned", () => {
         expect([host.epochText("currentEpoch"), host.epochText("acceptedEpoch")]).toEqual(["3", `${2 ** 30}`]);
         expect(await pathsFor(host)).toEqual(["100000001", "100000003", "200000001"]);
         expect([await isFenced(host.settings), host.starts]).toEqual([false, 1]);
-        expect(readdirSync(`${logFolder(host.settings)}.before-rookery`)).toEqual(["log.100000001"]);
+        expect(readdirSync(join(logFolder(host.settings), "before-rookery"))).toEqual(["log.100000001"]);
         await expect(serve(host)).rejects.toThrow("rookery takeover finish");
       },
     );
+  });
+
+  it("begins its log at the snapshot's own zxid, so that ZooKeeper can cut the entry behind it", async () => {
+    const host = await member();
+    await giveBackHere(host, "return");
+    const zxids = [];
+    for await (const { zxid } of readLog(createReadStream(join(logFolder(host.settings), "log.100000003")), "log"))
+      zxids.push(zxid);
+    expect(zxids).toEqual([at(1, 2), at(1, 3), at(2, 1)]);
   });
 
   it("leaves ZooKeeper's files alone once ZooKeeper may have gone on", async () => {

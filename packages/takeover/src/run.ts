@@ -10,7 +10,7 @@ import { type Base, readRecord, removeRecord, type TakeoverRecord, writeRecord }
 import { Seat } from "./seat.ts";
 import { isAlone, othersAddresses } from "./settings.ts";
 import { Shadow } from "./shadow.ts";
-import { whoServes } from "./srvr.ts";
+import { isEnsembleOurs } from "./srvr.ts";
 import { codeOf, messageOf, refusal } from "./takeover-error.ts";
 import { beginTaking, found, hasPromised, release, stopForGood } from "./vote.ts";
 import { abandon, giveBack, removeOld } from "./way-back.ts";
@@ -48,13 +48,17 @@ export async function runTakeover(host: Host, signal: AbortSignal): Promise<numb
 
 /** Gives the vote of a server back that does not run, without asking the others. Resolves to the new stage. */
 export async function giveBackHere(disks: Disks, how: "release" | "return"): Promise<TakeoverRecord["stage"]> {
-  const record = (await recordOf(disks)) ?? { stage: "taken", isAlone: isAlone(disks.settings) };
+  const written = await recordOf(disks);
+  // After `finish` there is no record, and the member's data can still go back.
+  if (written === undefined && (how === "release" || !disks.hasData()))
+    throw refusal(`No takeover has begun in ${disks.settings.dataDir}.`);
+  const record = written ?? { stage: "taken", isAlone: isAlone(disks.settings) };
   if (!mayBeTaken(record)) throw refusal("The vote of this server is ZooKeeper's already.");
   const engine = await disks.openEngine();
   try {
     const isOurs = record.stage === "returning" || hasPromised(engine);
     if (isOurs && how === "return") return (await giveBack(disks, engine, record, undefined)).stage;
-    if (record.stage === "taken" && record.base === undefined && !isOurs)
+    if (record.stage === "taken" && record.base === undefined && how === "return")
       throw refusal("This server has begun with an empty disk, and has no data yet that ZooKeeper could take.");
     return (await release(disks, engine, record)).stage;
   } finally {
@@ -137,9 +141,10 @@ async function begin(seat: Seat): Promise<void> {
   const { settings } = host;
   const { dataDir } = settings;
   if (await isFenced(settings)) {
+    if (await isEnsembleOurs(host, othersAddresses(settings))) return joinEmpty(seat);
     throw refusal(
       `Rookery has taken the vote of ${dataDir} before, and its data is gone. ZooKeeper's old data must not vote again. ` +
-        `To take the data from the other servers, remove ${snapshotFolder(settings)} and start again.`,
+        "Start this server when the others serve, and it takes the data from them. Otherwise restore a backup.",
     );
   }
   const following = { stage: "following" } as const;
@@ -153,7 +158,7 @@ async function begin(seat: Seat): Promise<void> {
       `${dataDir} has the data of a server of an ensemble, and the settings name no other servers. Give it the ensemble's zoo.cfg, or use \`rookery import\`.`,
     );
   }
-  if ((await whoServes(host, othersAddresses(settings))) === "Rookery") return joinEmpty(seat);
+  if (await isEnsembleOurs(host, othersAddresses(settings))) return joinEmpty(seat);
   await seat.write({});
   await host.removeData();
   try {
@@ -187,7 +192,7 @@ async function choose(seat: Seat, stored: Base | string): Promise<boolean> {
     seat.record = await beginTaking(host, { ...seat.record, base: stored });
     return true;
   }
-  if (others.some((one) => one?.isRookery === true)) return joinEmpty(seat).then(() => true);
+  if (await isEnsembleOurs(host, othersAddresses(host.settings))) return joinEmpty(seat).then(() => true);
   const why = await beginMarking(seat, others);
   if (why === undefined) return true;
   if (others.every((one) => one === undefined) && !(await doesAnyRun(host))) {
@@ -283,8 +288,6 @@ async function attend(seat: Seat): Promise<number | undefined> {
     if (seat.record.stage !== "taken") await seat.write({ stage: "taken" });
     outcome = await attendant.attend();
     if (outcome.next === "finish") {
-      await removeOld(host, true);
-      await removeRecord(host.files, host.settings.dataDir);
       await seat.disconnect();
       host.say("The takeover is finished. ZooKeeper's old files are removed.");
     }
@@ -321,6 +324,7 @@ async function goBack(seat: Seat, { prepared }: Attendant, order: string): Promi
       "the vote could not be given back to ZooKeeper, and the member goes on",
     );
     await abandon(host, prepared);
+    seat.failure = messageOf(error);
     await seat.write({ doneWith: order });
   }
 }

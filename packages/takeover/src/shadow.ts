@@ -1,7 +1,7 @@
 /** The stage `following`: keeps a copy of the ZooKeeper server of this host, answers questions, and waits for its turn. */
 import { isCoordinationError } from "@rookery/client";
 import { identityOf } from "./base.ts";
-import { type Board, MARK, type View, viewOfTree } from "./board.ts";
+import { type Board, isOverdue, MARK, OVERDUE, type View, viewOfTree } from "./board.ts";
 import { findingsOf, needsLogin } from "./checks.ts";
 import type { Progress } from "./host.ts";
 import { LiveCopy } from "./live-copy.ts";
@@ -9,7 +9,7 @@ import { type Finding, type Go, isDue, serversIn, sessionsOf } from "./order.ts"
 import type { Mark } from "./record.ts";
 import { isUnanswered, type Seat } from "./seat.ts";
 import { localAddress, serversOf } from "./settings.ts";
-import { srvrOf, whoServes } from "./srvr.ts";
+import { isEnsembleOurs, srvrOf } from "./srvr.ts";
 import { codeOf, hex, messageOf, refusal } from "./takeover-error.ts";
 
 /** How often the log is read, in milliseconds: usually, and while votes are taken. */
@@ -19,8 +19,6 @@ const RETRY_MS = 1000;
 const IMPORT_AGAIN_MS = 10_000;
 /** While votes are taken, a server that does not serve for so long has lost its quorum. */
 const FENCED_MS = 1500;
-/** An order that is not carried out in this time is taken back. Otherwise it would strike when a missing server comes back. */
-const ORDER_MS = 600_000;
 /** A damaged record is one that is being written, unless it stays so for this long. */
 const DAMAGED_MS = 10_000;
 /** Each new mark makes all servers read everything again. So a server that fails with it waits this long, and then twice as long each time. */
@@ -48,7 +46,6 @@ export class Shadow {
   #heardMs = performance.now();
   #openedMs = 0;
   #damagedMs: number | undefined;
-  #orderSeen: { readonly id: string; readonly ms: number } | undefined;
   /** A mark from which this server cannot follow. */
   #useless: string | undefined;
   #renewals = 0;
@@ -119,21 +116,20 @@ export class Shadow {
     const order = this.#orderFor(view);
     if (view.order?.kind === "go" && view.order.id === seat.record.doneWith && seat.failure !== undefined)
       await this.#cancel(board, view, seat.failure);
+    else if (isOverdue(view, Date.now())) await this.#cancel(board, view, OVERDUE);
     if (order === undefined && view.question !== undefined && seat.answer?.question !== view.question)
       await this.#answer(board, copy, view.question);
     await seat.say("following", seat.record.doneWith, view);
     if (order === undefined) return LOOK_MS;
     if (isDue(order, seat.id, serversOf(host.settings), view.statuses)) return { next: "take", order, copy, view };
-    if (this.#orderSeen?.id !== order.id) this.#orderSeen = { id: order.id, ms: performance.now() };
-    if (performance.now() - this.#orderSeen.ms > ORDER_MS)
-      await this.#cancel(board, view, "it has waited for ten minutes");
     return LOOK_MS_ORDERED;
   }
 
-  #orderFor({ order }: View): Go | undefined {
+  #orderFor(view: View): Go | undefined {
+    const { order } = view;
     const { id, record, host, engine } = this.#seat;
     if (order?.kind !== "go" || order.id === record.doneWith || !serversIn(order).includes(id)) return undefined;
-    return needsLogin(host.settings, engine?.state) ? undefined : order;
+    return isOverdue(view, Date.now()) || needsLogin(host.settings, engine?.state) ? undefined : order;
   }
 
   async #cancel(board: Board, view: View, why: string): Promise<void> {
@@ -275,7 +271,7 @@ export class Shadow {
       const order = this.#orderFor(view);
       if (order?.isDry === false) return { next: "take", order, copy, view };
     }
-    if ((await whoServes(seat.host, seat.others)) === "Rookery") return { next: "join" };
+    if (await isEnsembleOurs(seat.host, seat.others)) return { next: "join" };
     seat.trouble(`ZooKeeper does not serve at ${localAddress(seat.host.settings)}. Rookery waits for it.`);
     return RETRY_MS;
   }

@@ -1,5 +1,7 @@
 /** What a server says of itself to the word `srvr`, which every ZooKeeper and every Rookery answers. */
-import type { Network } from "./host.ts";
+import { membersIn } from "@rookery/server/internal";
+import type { Host, Network } from "./host.ts";
+import { ownLine } from "./settings.ts";
 
 export interface Srvr {
   readonly isRookery: boolean;
@@ -34,4 +36,39 @@ export async function whoServes(
 ): Promise<"Rookery" | "ZooKeeper" | undefined> {
   const all = (await Promise.all(addresses.map((address) => srvrOf(network, address)))).flatMap((one) => one ?? []);
   return all.length === 0 ? undefined : all.some(({ isRookery }) => isRookery) ? "Rookery" : "ZooKeeper";
+}
+
+const CONFIG_MS = 3000;
+
+/** Whether a Rookery ensemble serves at these addresses, and has this host among its members. Another Rookery there says nothing. */
+export async function isEnsembleOurs(host: Host, addresses: readonly string[]): Promise<boolean> {
+  const own = ownLine(host.settings);
+  for (const address of own === undefined ? [] : addresses) {
+    const srvr = await srvrOf(host, address);
+    if (srvr?.isRookery !== true || srvr.mode === "standalone") continue;
+    const patience = new AbortController();
+    const timer = setTimeout(() => patience.abort(), CONFIG_MS);
+    const members = await membersAt(host, address, patience.signal).catch(() => []);
+    clearTimeout(timer);
+    // A server often names itself 0.0.0.0, so hosts cannot be compared.
+    const isSame = ({ sid, peerPort }: (typeof members)[number]) =>
+      host.settings.members.some((line) => line.sid === sid && line.peerPort === peerPort);
+    if (members.every(isSame) && members.some(({ sid }) => sid === own?.sid)) return true;
+  }
+  return false;
+}
+
+/** The members as the text of `/zookeeper/config` names them. */
+export function membersOfConfig(data: Buffer): ReturnType<typeof membersIn> {
+  const lines = data.toString().split("\n");
+  return membersIn(lines.filter((line) => /^(server|group|weight)\./.test(line)).join("\n"));
+}
+
+async function membersAt(network: Network, address: string, signal: AbortSignal) {
+  const client = await network.connect([address], signal);
+  try {
+    return membersOfConfig((await client.getConfig({ signal })).data);
+  } finally {
+    await client.close({ timeoutMs: 500 });
+  }
 }

@@ -2,12 +2,12 @@
  * Takes the vote of one ZooKeeper server, and releases it again. **Invariant** (T1): a vote is ZooKeeper's or Rookery's, never both.
  * The stage is written down before each change of the owner, so a crash between any two steps is met again and finds the same.
  */
-import { firstEpoch, LogTail, zxidOf } from "@rookery/backup";
+import { firstEpoch, type LogTail } from "@rookery/backup";
 import type { StorageEngine } from "@rookery/storage";
 import { identityOf } from "./base.ts";
 import { block, epochOf, fenceEpoch, lift } from "./fence.ts";
 import type { Disks } from "./host.ts";
-import { appendRest } from "./live-copy.ts";
+import { appendRest, tailBehind } from "./live-copy.ts";
 import { type Base, isBlank, type TakeoverRecord, writeRecord } from "./record.ts";
 import { refusal } from "./takeover-error.ts";
 
@@ -22,6 +22,7 @@ export async function beginTaking(disks: Disks, record: TakeoverRecord): Promise
 
 /** Stops ZooKeeper for good. */
 export async function stopForGood(disks: Disks): Promise<void> {
+  await block(disks);
   await disks.old.stop();
   await fenceEpoch(disks);
 }
@@ -35,7 +36,7 @@ export async function found(disks: Disks, engine: StorageEngine, base: Base, tai
   if (engine.meta.belongs) return;
   const { settings } = disks;
   const [current, accepted] = [await epochOf(settings, "currentEpoch"), await epochOf(settings, "acceptedEpoch")];
-  if (!isBlank(base)) await appendRest(engine, tail ?? new LogTail(settings, zxidOf(engine.log.last)), current);
+  if (!isBlank(base)) await appendRest(engine, tail ?? (await tailBehind(engine, settings)), current);
   // Epochs leap ahead, by the same amount on all servers. ZooKeeper servers that somebody starts from old copies then turn away every client
   // that has been at Rookery.
   const ahead = firstEpoch(Number(BigInt(base.mark.zxid) >> 32n), base.mark.timeMs) - 1;

@@ -18,10 +18,14 @@ import { isAlone, type Settings, votesText } from "./settings.ts";
 import { hex, refusal } from "./takeover-error.ts";
 import { startOld } from "./vote.ts";
 
-/** Behind the name of `version-2`, for the folder that keeps ZooKeeper's files from before the takeover. */
-const ASIDE = ".before-rookery";
+/** The folder in `version-2` that keeps ZooKeeper's files from before the takeover. Beside `version-2` it could be on another disk. */
+const ASIDE = "before-rookery";
 /** A file in that folder. All of the old files are there, so those in `version-2` were written for a way back. */
 const WHOLE = "whole";
+/** The type of a transaction without effect. */
+const FAILED = -1;
+/** How long the ports for clients stay closed for a ZooKeeper that does not come. */
+const LOAD_MS = 600_000;
 const READ = { entriesMax: 4096, bytesMax: 4 << 20 };
 /** ZooKeeper takes a transaction that is so much longer than `jute.maxbuffer`, from 3.5 on. */
 const EXTRA_BYTES = 1024 - 64;
@@ -89,14 +93,21 @@ export async function loadEarly(
   await unblock(disks);
   const failed = new AbortController();
   if (old.canStart(launch)) await old.start(launch, (why) => failed.abort(refusal(`ZooKeeper did not start: ${why}.`)));
-  await gate.arrival([signal, failed.signal]);
+  let hasRun = false;
+  for (const endMs = performance.now() + LOAD_MS; !(await gate.arrival(1000)); ) {
+    for (const one of [signal, failed.signal]) one.throwIfAborted();
+    const runs = await old.isRunning();
+    if (hasRun && !runs) throw refusal("ZooKeeper has ended while it loaded the data. Its log says why.");
+    if (performance.now() > endMs) throw refusal("ZooKeeper has not loaded the data within ten minutes.");
+    hasRun = runs;
+  }
 }
 
 /** Takes back what was prepared, also after a crash. The member's ports must be closed if ZooKeeper was started. */
 export async function abandon(disks: Disks, prepared?: Prepared): Promise<void> {
   const { settings, old } = disks;
   prepared?.pin.release();
-  if (!existsSync(join(snapshotFolder(settings) + ASIDE, WHOLE))) return;
+  if (!existsSync(join(snapshotFolder(settings), ASIDE, WHOLE))) return;
   const mayRun = !existsSync(join(logFolder(settings), BLOCKING_LOG));
   // The process goes first: the fence stays open until then, so a crash here is met again.
   if (mayRun) await old.stop();
@@ -137,8 +148,8 @@ export async function giveBack(
 
 /** Removes the files that ZooKeeper had before the takeover. @param isTaken - Whether the vote is Rookery's. The fence stays then. */
 export async function removeOld(disks: Disks, isTaken: boolean): Promise<void> {
-  if (isTaken) await emptyFolders(disks);
-  for (const folder of foldersOf(disks.settings)) await disks.files.remove(folder + ASIDE);
+  if (isTaken) await emptyFolders(disks, "remove");
+  for (const folder of foldersOf(disks.settings)) await disks.files.remove(join(folder, ASIDE));
 }
 
 /** Writes the log behind the snapshot. What ZooKeeper cannot read as a transaction, it may read as a part of a later snapshot. */
@@ -170,6 +181,8 @@ async function* behind(
   record: TakeoverRecord,
 ): AsyncGenerator<ZkTransaction, void> {
   const hasTtl = takesTtl(settings, record);
+  // ZooKeeper cuts a log behind the first record at or above a zxid. Without a record at the snapshot's own, it could not cut the next one.
+  yield { session: 0n, cxid: 0, zxid: zxidOf(position), timeMs: 0n, type: FAILED, body: Buffer.alloc(4) };
   for (let next = position.index + 1; next <= log.last.index; ) {
     const entries = await log.read(next, READ);
     next += entries.length;
@@ -225,15 +238,15 @@ function foldersOf(settings: Settings): readonly string[] {
 }
 
 /** Leaves the fence alone in ZooKeeper's folders. The first time, the files go aside. Later ones were written here. */
-async function emptyFolders({ files, settings }: Disks): Promise<void> {
-  const whole = join(snapshotFolder(settings) + ASIDE, WHOLE);
-  const isAside = existsSync(whole);
+async function emptyFolders({ files, settings }: Disks, old: "keep" | "remove" = "keep"): Promise<void> {
+  const whole = join(snapshotFolder(settings), ASIDE, WHOLE);
+  const isAside = old === "remove" || existsSync(whole);
   for (const folder of foldersOf(settings)) {
     for (const name of existsSync(folder) ? await readdir(folder) : []) {
       const path = join(folder, name);
       if (name.startsWith(DRAFT_PREFIX)) await files.remove(path);
       if (!/^(log|snapshot)\./.test(name) || name === BLOCKING_LOG) continue;
-      await (isAside ? files.remove(path) : files.move(path, join(folder + ASIDE, name)));
+      await (isAside ? files.remove(path) : files.move(path, join(folder, ASIDE, name)));
     }
   }
   if (!isAside) await files.write(whole, "");

@@ -159,6 +159,10 @@ export class StoppedHost implements Host {
     return engine;
   }
 
+  hasData(): boolean {
+    return this.engine !== undefined;
+  }
+
   async removeData(): Promise<void> {
     this.#powered(() => (this.engine = undefined));
   }

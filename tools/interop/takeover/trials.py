@@ -95,7 +95,7 @@ def the_manual():
             typed(ensemble[1], blocks[4])
             expect(not load.own.retry(load.own.exists, "/zookeeper/rookery"), "the mark is gone")
             for host in ensemble.hosts:
-                expect(not list(host.folder.glob("*/version-2*/snapshot.*")), "the old files are gone")
+                expect(not list(host.folder.glob("**/snapshot.*")), "the old files are gone")
                 expect("LOGIN" not in host.output() and ensemble.variables["ROOKERY_TAKEOVER_LOGIN"][8:] not in host.output(), "no secret is in the log")
             ensemble[3].stop_rookery()
             ensemble[3].serve()
@@ -348,6 +348,77 @@ def by_hand():
             close(fresh)
             for host in ensemble.hosts:
                 host.kill_zookeeper()
+
+
+@trial("ways")
+def strangers():
+    """Neither another Rookery at a server's address nor a restored backup misleads a server that follows."""
+    with ensemble_of(release="3.5") as ensemble:
+        ensemble.start()
+        client = connect(ensemble.addresses)
+        client.create("/precious")
+        ensemble.follow()
+        for host in ensemble.hosts:
+            for old in host.folder.glob("*/version-2"):
+                shutil.copytree(old, old.with_name("backup"))
+        client.delete("/precious")
+        close(client)
+        ensemble.ready()
+        third = ensemble[3]
+        for host in ensemble.hosts:
+            host.kill_zookeeper()
+        other = subprocess.Popen([*ROOKERY, "serve", f"--data-dir={WORK}/other", f"--client-port={third.port}"], stdout=subprocess.DEVNULL)
+        third.children.append(other)
+        until(third.server, "another Rookery serves")
+        time.sleep(6)
+        other.kill(), other.wait()
+        expect(not list(ensemble.folder.glob("**/log.7fffffffffffffff")), "a vote was taken for a stranger")
+        for host in ensemble.hosts:
+            for old in list(host.folder.glob("*/version-2")):
+                shutil.rmtree(old)
+                old.with_name("backup").rename(old)
+        ensemble.start()
+        ensemble.ready()
+        go(ensemble)
+        client = connect(ensemble.addresses)
+        expect(client.exists("/precious"), "the restored znode is there")
+        close(client)
+
+
+@trial("ways")
+def hard_way_back():
+    """A way back that fails is called off with its reason. One with an entry that was never committed leaves the same tree everywhere."""
+    with ensemble_of() as ensemble:
+        ensemble.start()
+        ensemble.follow()
+        go(ensemble)
+        early = ensemble.followers()[0]
+        command = ensemble[1].begin("return", "--anyway")
+        os.kill(until(early.zookeeper_pid, "ZooKeeper starts early"), signal.SIGKILL)
+        expect("called off" in command.communicate(timeout=PATIENCE)[0], "the death of ZooKeeper calls the way back off")
+        ensemble.served_by("Rookery")
+        leader, followers = ensemble.leader(), ensemble.followers()
+        client = connect(f"127.0.0.1:{leader.port}")
+        client.create("/committed")
+        for host in followers:
+            host.rookery.send_signal(signal.SIGSTOP)
+        client.create_async("/never-committed")
+        time.sleep(0.3)
+        for host in followers:
+            host.stop_rookery()
+        leader.stop_rookery(signal.SIGTERM)
+        close(client)
+        for host in followers + [leader]:
+            host.takeover("return", "--here")
+            if host is not followers[0]:
+                ensemble.served_by("ZooKeeper", [host])
+        trees = []
+        for host in ensemble.hosts:
+            client = connect(f"127.0.0.1:{host.port}")
+            client.sync("/")
+            trees.append(sorted(client.get_children("/")))
+            close(client)
+        expect(trees == [["committed", "zookeeper"]] * 3, f"the servers have {trees}")
 
 
 @trial("short", "ways")

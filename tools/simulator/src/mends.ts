@@ -251,7 +251,7 @@ export const MENDS: readonly Mend[] = [
     edits: [
       edit(
         `${TAKEOVER}/vote.ts`,
-        "if (!isBlank(base)) await appendRest(engine, tail ?? new LogTail(settings, zxidOf(engine.log.last)), current);",
+        "if (!isBlank(base)) await appendRest(engine, tail ?? (await tailBehind(engine, settings)), current);",
         "",
       ),
     ],
@@ -302,7 +302,7 @@ export const MENDS: readonly Mend[] = [
   },
   {
     name: "a blank voter makes its mark before it is fenced",
-    edits: [edit(`${TAKEOVER}/blank.ts`, "      await block(host);\n      await stopForGood(host);\n", "")],
+    edits: [edit(`${TAKEOVER}/blank.ts`, "      await stopForGood(host);\n", "")],
     file: `${TAKEOVER}/run.test.ts`,
     test: "is fenced before it makes the mark",
   },

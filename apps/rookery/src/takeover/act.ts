@@ -35,6 +35,8 @@ export async function act(step: Step, asked: Asked): Promise<number> {
   const stopping = firstSignal();
   const interrupted = new AbortController();
   void stopping.then(() => interrupted.abort());
+  // The way back must be called off also when the terminal closes.
+  process.once("SIGHUP", () => interrupted.abort());
   try {
     const host = await hostOf(request, configuration, openLog(configuration.values.logLevel ?? "warn"), stopping);
     return (await run(step, asked, host, interrupted.signal)) === false ? FAILED : OK;

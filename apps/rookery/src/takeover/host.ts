@@ -8,7 +8,7 @@ import { type Host, type Member, oldServer, REAL_FILES, type Settings, TakeoverE
 import type { Logger } from "pino";
 import type { OperatorPorts } from "../admin.ts";
 import { Backed, openControl } from "../backup/control.ts";
-import { openEngine } from "../engine.ts";
+import { openEngine, ownerOf } from "../engine.ts";
 import { isSetting } from "../given.ts";
 import { propertyOf } from "../jvm-flags.ts";
 import { configurationOf, type ReadSettings, type SettingsRequest } from "../read-settings.ts";
@@ -78,6 +78,7 @@ export async function hostOf(
     },
     flagsMissing: (command) => flagsMissing(command, configuration),
     openEngine: () => openEngine(undefined, { ...engineOptions(), stateElsewhere: false, logger }),
+    hasData: () => ownerOf(settings.dataDir) !== undefined,
     removeData: () => removeLmdbData(settings.dataDir),
     importBase: (mark, signal) => importElsewhere({ settings, mark, engine: engineOptions() }, signal),
     connect(addresses, signal) {

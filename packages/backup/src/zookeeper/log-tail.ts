@@ -12,51 +12,62 @@ export class LogTail {
   /** The zxid of the last transaction that was given out. */
   last: bigint;
   readonly #folders: ZooKeeperFolders;
-  /** Where the record behind {@link last} begins. Undefined until one was read. */
+  /** The time of that transaction, if it is known. A server whose data was put back to an older day gives its zxids again. */
+  #lastMs: bigint | undefined;
+  /** Where the record of {@link last} begins. Undefined until it was read. */
   #place: { readonly path: string; readonly offset: number } | undefined;
 
-  constructor(folders: ZooKeeperFolders, last: bigint) {
+  /** @param lastMs - The time of the transaction `last`. */
+  constructor(folders: ZooKeeperFolders, last: bigint, lastMs?: number) {
     this.#folders = folders;
     this.last = last;
+    this.#lastMs = lastMs === undefined ? undefined : BigInt(lastMs);
   }
 
   /**
    * Yields the transactions behind {@link last}, as far as they are written.
    * @param until - The last zxid that is wanted. Undefined stands for the end of the log, and the server must have stopped then.
-   * @throws {@link BackupError} `GAP` if the server has transactions that its log lacks, as after it took the whole state from its leader.
-   *   `DAMAGED` for a record that is not whole. A server that runs may be writing that record.
+   * @throws {@link BackupError} `GAP` if the server has transactions that its log lacks, as after it took the whole state from its leader, or
+   *   if its log no longer has {@link last}. `DAMAGED` for a record that is not whole. A server that runs may be writing that record.
    */
   async *read(until?: bigint): AsyncGenerator<ZkTransaction, void> {
-    if (until !== undefined && until <= this.last) return;
+    if (until === this.last) return;
     const { logs, snapshots, logFolder } = await zooKeeperFiles(this.#folders);
-    const first = this.#firstOf(logs);
-    if (first < 0 && logs.length > 0 && !snapshots.some(({ zxid }) => zxid === this.last))
-      throw this.#gap(`the log in ${logFolder} begins later`);
+    const known = logs.findIndex(({ path }) => path === this.#place?.path);
+    const first = known >= 0 ? known : logs.findLastIndex(({ zxid }) => zxid <= this.last);
+    // No record has the first zxid of an epoch, or one that came with a snapshot. A purge may have taken the file of the last one.
+    let isAnchored =
+      (this.last & 0xffff_ffffn) === 0n ||
+      snapshots.some(({ zxid }) => zxid === this.last) ||
+      (first < 0 && logs[0]?.zxid === this.last + 1n);
+    const lost = () => this.#gap(`the log in ${logFolder} does not have that transaction any more`);
     for (const { path } of logs.slice(Math.max(first, 0))) {
       let offset = this.#place?.path === path ? this.#place.offset : 0;
       const bytes = createReadStream(path, { start: offset, highWaterMark: PIECE_BYTES });
       for await (const transaction of readRecords(bytes, path, offset)) {
-        const { zxid } = transaction;
+        const { zxid, timeMs } = transaction;
+        const begins = Math.max(offset, LOG_HEADER_BYTES);
+        offset = begins + recordBytesOf(transaction);
+        if (zxid < this.last) continue;
+        if (zxid === this.last) {
+          if (timeMs !== (this.#lastMs ?? timeMs)) throw lost();
+          isAnchored = true;
+          this.#place = { path, offset: begins };
+          continue;
+        }
+        if (!isAnchored) throw lost();
         if (until !== undefined && zxid > until) return;
-        offset = Math.max(offset, LOG_HEADER_BYTES) + recordBytesOf(transaction);
-        if (zxid <= this.last) continue;
         if (zxid !== this.last + 1n) this.#checkLeap(zxid, snapshots);
         // A server that runs alone lets its counter run over into the epoch.
         else if ((zxid & 0xffff_ffffn) === 0n) throw this.#gap("the counter of zxids has run over");
-        this.last = zxid;
-        this.#place = { path, offset };
+        [this.last, this.#lastMs, this.#place] = [zxid, timeMs, { path, offset: begins }];
         yield transaction;
         if (zxid === until) return;
       }
     }
+    if (!isAnchored) throw lost();
     // While the server runs, its log may lag behind a snapshot. If that snapshot stands for a gap, the next transaction shows it.
     if (until === undefined) this.#checkSnapshots(2n ** 63n, snapshots);
-  }
-
-  /** The file in which reading goes on. The server may have purged it, or cut its log. */
-  #firstOf(logs: readonly NumberedFile[]): number {
-    const known = logs.findIndex(({ path }) => path === this.#place?.path);
-    return known >= 0 ? known : logs.findLastIndex(({ zxid }) => zxid <= this.last + 1n);
   }
 
   #checkLeap(next: bigint, snapshots: readonly NumberedFile[]): void {

@@ -204,6 +204,17 @@ describe("the tail of a log", () => {
     expect(await zxidsOf(tail)).toEqual([at(2, 2)]);
   });
 
+  it("is a gap where the server's data was put back to an older day, whichever zxids it has given since", async () => {
+    await log(at(1, 1), at(1, 2), at(1, 3));
+    const tail = new LogTail({ dataDir }, at(1, 0));
+    await zxidsOf(tail);
+    await expect(zxidsOf(new LogTail({ dataDir }, at(1, 3), 5), at(1, 4))).rejects.toMatchObject({ code: "GAP" });
+    await log(at(1, 1));
+    await expect(zxidsOf(tail, at(1, 1))).rejects.toMatchObject({ code: "GAP" });
+    await log(at(2, 1));
+    await expect(zxidsOf(tail, at(2, 1))).rejects.toMatchObject({ code: "GAP" });
+  });
+
   it.each([
     { what: "a transaction within an epoch", logs: [[at(1, 1)], [at(1, 3)]], snapshot: undefined },
     { what: "the end of an epoch, which only a snapshot shows", logs: [[at(1, 1), at(2, 1)]], snapshot: at(2, 0) },
