@@ -51,6 +51,10 @@ export function amount(value: number): string {
   return value.toLocaleString("en-US", { minimumFractionDigits: digits, maximumFractionDigits: digits });
 }
 
+export function count(whole: number): string {
+  return whole.toLocaleString("en-US");
+}
+
 /** Columns as wide as what is in them; the first to the left, the others to the right. */
 export function layOut(rows: readonly (readonly string[])[]): string {
   const columns = Math.max(...rows.map((row) => row.length));

@@ -16,6 +16,8 @@ import type { Address } from "./arguments.ts";
 import { dial, isSecure } from "./secure.ts";
 
 const SESSION_TIMEOUT_MS = 30_000;
+/** A list of a million children fits. */
+const REPLY_BYTES_MAX = 256 * 2 ** 20;
 const CONNECT_TIMEOUT_MS = 10_000;
 const CLOSE_TIMEOUT_MS = 1000;
 /** All sockets read into the same memory: a chunk is handled before the next read, whichever socket it is on. */
@@ -51,14 +53,16 @@ export class Connection {
   epoch = 0;
 
   readonly #socket: Socket;
-  readonly #splitter = new FrameSplitter();
+  readonly #sessionTimeoutMs: number;
+  readonly #splitter = new FrameSplitter(REPLY_BYTES_MAX);
   readonly #reader = new JuteReader();
   #counter = 0;
   #session = NEW_SESSION;
   #state: "opening" | "open" | "closing" | "lost" = "opening";
   #onOpen: () => void = ignore;
 
-  constructor({ host, port }: Address) {
+  constructor({ host, port }: Address, sessionTimeoutMs = SESSION_TIMEOUT_MS) {
+    this.#sessionTimeoutMs = sessionTimeoutMs;
     const onread = { buffer: RECEIVED, callback: (bytes: number) => this.#onData(RECEIVED.subarray(0, bytes)) };
     const secure = isSecure();
     this.#socket = secure ? dial({ host, port }) : connectSocket({ host, port, noDelay: true, onread });
@@ -90,7 +94,7 @@ export class Connection {
         connectRequest.encode(out, {
           protocolVersion: 0,
           lastZxidSeen: resume.lastZxid,
-          timeoutMs: SESSION_TIMEOUT_MS,
+          timeoutMs: this.#sessionTimeoutMs,
           sessionId: resume.id,
           password: resume.password,
           readOnly: false,
@@ -122,6 +126,11 @@ export class Connection {
       await promise;
       clearTimeout(timer);
     }
+    this.drop();
+  }
+
+  /** Ends the connection. The session lives until its timeout. */
+  drop(): void {
     this.#state = "lost";
     this.#socket.destroy();
   }

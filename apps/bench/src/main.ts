@@ -12,7 +12,9 @@ import { LOAD_FLAGS, load } from "./load.ts";
 import { MEMORY_FLAGS, memory } from "./memory.ts";
 import { cleanUpAtExit } from "./processes.ts";
 import { REPORT_FLAGS, report } from "./report.ts";
+import { SCALE_FLAGS, scale } from "./scale.ts";
 import { NotRun } from "./servers.ts";
+import { SOAK_FLAGS, soak } from "./soak.ts";
 import { VERSUS_FLAGS, versus } from "./versus.ts";
 
 interface Command {
@@ -32,6 +34,8 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   failover: { about: "writes while the leader of an ensemble is killed", flags: FAILOVER_FLAGS, run: failover },
   clients: { about: "our client beside the others of npm, on one server", flags: CLIENTS_FLAGS, run: clients },
   memory: { about: "memory and restarts of both with many znodes", flags: MEMORY_FLAGS, run: memory },
+  scale: { about: "time and memory of both at the usual size, and at ten times that", flags: SCALE_FLAGS, run: scale },
+  soak: { about: "the 99th percentile of both for an hour, on a large tree", flags: SOAK_FLAGS, run: soak },
 };
 
 const FAILED = 1;

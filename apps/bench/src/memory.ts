@@ -1,13 +1,10 @@
 /** `memory`: how much of it a tree of a given size takes, and how long a restart with that tree does. */
-import { readFileSync } from "node:fs";
-import { createRequest, ErrorCode, OPEN_ACL, OpCode, requestHeader } from "@rookery/protocol/client";
 import { readFlags, text, whether, wholeNumber } from "./arguments.ts";
-import { amount, layOut, times, timesBetter } from "./comparison.ts";
-import { Connection, nameOfError, pipeline } from "./connection.ts";
+import { amount, count, layOut, times, timesBetter } from "./comparison.ts";
 import { describeMachine, machine } from "./machine.ts";
 import { makeFolder, removeFolder } from "./processes.ts";
-import { progress, remaining } from "./progress.ts";
-import { payload } from "./requests.ts";
+import { progress } from "./progress.ts";
+import { type Resident, residentAfterRest } from "./resident.ts";
 import {
   NotRun,
   planStandalone,
@@ -18,6 +15,7 @@ import {
   untilOk,
   zookeeper,
 } from "./servers.ts";
+import { CHILDREN, fill, pathOf } from "./tree.ts";
 
 export const MEMORY_FLAGS = {
   nodes: wholeNumber("znodes", 1_000_000, 1, 100_000_000),
@@ -29,14 +27,6 @@ export const MEMORY_FLAGS = {
   json: whether("print one JSON line instead of a table"),
 };
 
-interface Resident {
-  readonly rss: number;
-  /** What the process asked for, and what only it can give back. */
-  readonly anonymous: number;
-  /** Pages of files, its programs and a memory-mapped tree among them: the system takes them back when it needs to. */
-  readonly file: number;
-}
-
 interface Measured {
   readonly name: string;
   readonly createsPerSecond: number;
@@ -45,15 +35,6 @@ interface Measured {
   readonly untilAnsweredSeconds: number;
   readonly restarted: Resident;
 }
-
-const CHILDREN = 1000;
-const ROOT = "/memory";
-/** Below ZooKeeper's globalOutstandingLimit of 1000, above which it stops to read. */
-const DEPTH = 512;
-const BATCH = 20_000;
-const PROGRESS_MS = 5000;
-/** For what runs in the background to come to its end. */
-const SETTLE_MS = 5000;
 
 export async function memory(words: readonly string[]): Promise<number> {
   const options = readFlags(words, MEMORY_FLAGS);
@@ -87,7 +68,7 @@ async function measure(subject: Subject, tree: Tree): Promise<Measured> {
     progress(`starting ${subject.name}`);
     server = subject.start(await planStandalone(folder));
     await untilAnswered(server, "/");
-    const createsPerSecond = await fill(server, subject, tree);
+    const createsPerSecond = await fill(server, subject.name, tree);
     const filled = await residentAfterRest(server);
     progress(`restarting ${subject.name}`);
     await (tree.crash ? server.process.kill() : server.process.stop());
@@ -104,63 +85,8 @@ async function measure(subject: Subject, tree: Tree): Promise<Measured> {
   }
 }
 
-/** @returns Creates per second, parents included. */
-async function fill(server: Server, subject: Subject, { nodes, size }: Tree): Promise<number> {
-  const parents = Math.ceil(nodes / CHILDREN);
-  const connection = await new Connection(server.address).open();
-  const from = performance.now();
-  let told = from;
-  const create = async (many: number, what: (index: number) => string, data: Buffer) => {
-    const errors = await pipeline(connection, { count: many, depth: DEPTH }, (out, i) => {
-      requestHeader.encode(out, { xid: i + 1, type: OpCode.create });
-      createRequest.encode(out, { path: what(i), data, acl: OPEN_ACL, flags: 0 });
-    });
-    for (const err of errors.values()) {
-      if (err !== ErrorCode.OK) throw new Error(`${subject.name} could not create a znode: ${nameOfError(err)}`);
-    }
-  };
-  progress(`filling ${subject.name} with ${count(nodes)} znodes`);
-  await create(1, () => ROOT, payload(0));
-  await create(parents, (i) => `${ROOT}/p${i}`, payload(0));
-  const data = payload(size);
-  for (let done = 0; done < nodes; ) {
-    const start = done;
-    const many = Math.min(BATCH, nodes - start);
-    await create(many, (i) => pathOf(start + i), data);
-    done += many;
-    const now = performance.now();
-    if (now - told >= PROGRESS_MS && done < nodes) {
-      told = now;
-      const left = ((now - from) / 1000 / done) * (nodes - done);
-      progress(`filling ${subject.name}: ${count(done)} of ${count(nodes)}; ${remaining(left)} left`);
-    }
-  }
-  const seconds = (performance.now() - from) / 1000;
-  await connection.close();
-  return (nodes + parents + 1) / seconds;
-}
-
-function pathOf(index: number): string {
-  return `${ROOT}/p${Math.floor(index / CHILDREN)}/c${index % CHILDREN}`;
-}
-
-async function residentAfterRest({ process: { pid } }: Server): Promise<Resident> {
-  await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
-  const status = readFileSync(`/proc/${pid}/status`, "latin1");
-  const mebibytes = (key: string) => {
-    const kibibytes = new RegExp(`^${key}:\\s+(\\d+) kB$`, "m").exec(status)?.[1];
-    if (kibibytes === undefined) throw new NotRun(`needs ${key} in /proc/PID/status`);
-    return Number(kibibytes) / 1024;
-  };
-  return { rss: mebibytes("VmRSS"), anonymous: mebibytes("RssAnon"), file: mebibytes("RssFile") };
-}
-
 /** At most two heaps are measured. */
 const ORDINALS = ["the first", "the second"];
-
-function count(whole: number): string {
-  return whole.toLocaleString("en-US");
-}
 
 function table(measured: readonly Measured[]): string {
   const others = measured.slice(0, -1);

@@ -1,0 +1,166 @@
+/**
+ * `soak`: the 99th percentile over an hour, on a large tree that changes. Both servers get the same requests at the same
+ * moments, so that whatever else the machine does falls on both.
+ */
+import {
+  createRequest,
+  deleteRequest,
+  getDataRequest,
+  JuteWriter,
+  OPEN_ACL,
+  OpCode,
+  requestHeader,
+  setDataRequest,
+} from "@rookery/protocol/client";
+import { appendFileSync } from "node:fs";
+import { readFlags, text, whether, wholeNumber } from "./arguments.ts";
+import { amount, count, layOut } from "./comparison.ts";
+import { Connection, settle } from "./connection.ts";
+import { sleep, xorshift } from "./generator.ts";
+import { Lane } from "./lane.ts";
+import { describeMachine, machine } from "./machine.ts";
+import { makeFolder } from "./processes.ts";
+import { progress } from "./progress.ts";
+import { payload, type Requests } from "./requests.ts";
+import { type Resident, residentAfterRest } from "./resident.ts";
+import { planStandalone, rookery, type Server, type Subject, untilAnswered, zookeeper } from "./servers.ts";
+import { Tally } from "./tally.ts";
+import { fill, pathOf } from "./tree.ts";
+
+export const SOAK_FLAGS = {
+  minutes: wholeNumber("minutes of load", 60, 1, 10_000),
+  nodes: wholeNumber("znodes", 1_000_000, 1000, 100_000_000),
+  rate: wholeNumber("requests a second for each server", 5000, 1, 1_000_000),
+  heap: text("ZooKeeper's -Xmx (3g)", "size"),
+  data: text("folder for the servers' data (the system's temporary folder)", "folder"),
+  json: whether("print one JSON line instead of a table"),
+};
+
+const CONNECTIONS = 16;
+const DEPTH = 256;
+const SIZE = 100;
+const WARM_MS = 20_000;
+const ROWS_MAX = 12;
+
+/** Milliseconds, of reads and of writes. */
+type Minute = readonly [readP99: number, writeP99: number, longest: number];
+
+interface Side {
+  readonly server: Server;
+  readonly tally: Tally;
+  readonly minutes: Minute[];
+}
+
+export async function soak(words: readonly string[]): Promise<number> {
+  const options = readFlags(words, SOAK_FLAGS);
+  const subjects = [await zookeeper(options.heap ?? "3g"), rookery()];
+  const sides: Side[] = [];
+  for (const subject of subjects) sides.push(await prepare(subject, options));
+  const { promise: lost, reject } = settle<never>();
+  const lanes = (await Promise.all(sides.map((side) => lanesOf(side, options, reject)))).flat();
+  const timer = setInterval(() => {
+    for (const lane of lanes) lane.send();
+  }, 1);
+  await Promise.race([sleep(WARM_MS), lost]);
+  for (const { tally } of sides) tally.begin();
+  for (let minute = 1; minute <= options.minutes; minute++) {
+    await Promise.race([sleep(60_000), lost]);
+    for (const side of sides) side.minutes.push(takeMinute(side.tally));
+    const said = sides.map(({ minutes }) => minutes.at(-1)?.map(amount).join(" / "));
+    progress(`minute ${minute} of ${options.minutes}, reads / writes / longest in ms: ${said.join(" → ")}`);
+  }
+  const resident = await Promise.all(sides.map(({ server }) => residentAfterRest(server)));
+  clearInterval(timer);
+  const names = subjects.map(({ name }) => name);
+  const minutes = sides.map((side) => side.minutes);
+  const errors = sides.reduce((sum, { tally }) => sum + tally.report().errors, 0);
+  process.stdout.write(
+    options.json
+      ? `${JSON.stringify({ machine: machine(), names, minutes, resident, errors })}\n`
+      : `\n${table(names, minutes, resident)}${count(options.nodes)} znodes, ${count(options.rate)} requests a second, ${errors} errors.\n${describeMachine()}\n`,
+  );
+  return errors > 0 ? 1 : 0;
+}
+
+async function prepare(
+  subject: Subject,
+  { nodes, data }: { readonly nodes: number; readonly data: string | undefined },
+): Promise<Side> {
+  const plan = await planStandalone(makeFolder(data));
+  appendFileSync(plan.config, "autopurge.purgeInterval=1\n");
+  const server = subject.start(plan);
+  await untilAnswered(server, "/");
+  await fill(server, subject.name, { nodes, size: SIZE });
+  return { server, tally: new Tally([]), minutes: [] };
+}
+
+async function lanesOf(
+  { server, tally }: Side,
+  { nodes, rate }: { readonly nodes: number; readonly rate: number },
+  onLost: (error: Error) => void,
+): Promise<readonly Lane[]> {
+  const open = () => new Connection(server.address).open();
+  const connections = await Promise.all(Array.from({ length: CONNECTIONS }, open));
+  const every = (CONNECTIONS * 1000) / rate;
+  const from = performance.now();
+  return connections.map((connection, i) => {
+    connection.onLost = onLost;
+    const schedule = { startsAt: from + (i * every) / CONNECTIONS, every };
+    return new Lane(connection, changing(nodes, i), { depth: DEPTH, tally, schedule });
+  });
+}
+
+/** Of eight requests, four read a random znode and two write one. Then one znode is deleted, and made anew. */
+function changing(nodes: number, lane: number): Requests {
+  const random = xorshift();
+  const data = payload(SIZE);
+  const out = new JuteWriter(65_536);
+  // Each connection has znodes of its own, so that no read meets another's deletion.
+  const anyPath = () => pathOf(Math.floor(random() * Math.floor(nodes / CONNECTIONS)) * CONNECTIONS + lane);
+  let path = "";
+  let sent = 0;
+  return {
+    take(many) {
+      for (let i = 0; i < many; i++) {
+        const mark = out.beginFrame();
+        const step = sent++ % STEPS.length;
+        const type = STEPS[step] as number;
+        if (type !== OpCode.create) path = anyPath();
+        requestHeader.encode(out, { xid: step + 1, type });
+        if (type === OpCode.getData) getDataRequest.encode(out, { path, watch: false });
+        else if (type === OpCode.setData) setDataRequest.encode(out, { path, data, version: -1 });
+        else if (type === OpCode.delete) deleteRequest.encode(out, { path, version: -1 });
+        else createRequest.encode(out, { path, data, acl: OPEN_ACL, flags: 0 });
+        out.endFrame(mark);
+      }
+      return out.take();
+    },
+    nextReply: (xid) => (STEPS[xid - 1] === OpCode.getData ? "read" : "write"),
+  };
+}
+
+const { getData, setData } = OpCode;
+const STEPS: readonly number[] = [getData, setData, getData, setData, getData, OpCode.delete, OpCode.create, getData];
+
+function takeMinute({ latency: { read, write } }: Tally): Minute {
+  const longest = Math.max(read.percentileUs(1), write.percentileUs(1));
+  const minute: Minute = [read.percentileUs(0.99) / 1000, write.percentileUs(0.99) / 1000, longest / 1000];
+  read.reset();
+  write.reset();
+  return minute;
+}
+
+/** A row has the worst of its minutes. */
+function table(names: readonly string[], sides: readonly (readonly Minute[])[], resident: readonly Resident[]): string {
+  const [theirs = [], ours = []] = sides;
+  const span = Math.ceil(ours.length / ROWS_MAX);
+  const rows = [["the worst of minutes", "p99 of reads, ms", "p99 of writes, ms", "longest, ms"]];
+  for (let from = 0; from < ours.length; from += span) {
+    const worst = (column: number) =>
+      sides.map((minutes) => amount(Math.max(...minutes.slice(from, from + span).map((one) => one[column] ?? 0))));
+    rows.push([`${from + 1} to ${Math.min(ours.length, from + span)}`, ...[0, 1, 2].map((i) => worst(i).join(" → "))]);
+  }
+  const better = ours.filter(([read, write], i) => read < (theirs[i]?.[0] ?? 0) && write < (theirs[i]?.[1] ?? 0));
+  const memory = resident.map(({ anonymous }) => amount(anonymous)).join(" → ");
+  return `${layOut(rows)}\n${names.join(" → ")}. Rookery had both better percentiles in ${better.length} of ${ours.length} minutes.\nAnonymous memory at the end: ${memory} MiB.\n`;
+}
