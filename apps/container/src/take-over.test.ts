@@ -1,5 +1,5 @@
 /** Which names are where, and when. `tools/interop/image` does the same with real servers of both kinds. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -23,7 +23,9 @@ function write(...paths: string[]): void {
 }
 
 function start(volume: Partial<Volume> = {}): string[] {
-  takeOver({ dataDir, logDirs: [], myid: "1", source: "1", ...volume }, () => {
+  const usual = { dataDir, dataLogDir: undefined, logDirs: [], myid: "1", source: "1", hasLogin: false };
+  takeOver({ ...usual, ...volume }, ([command]) => {
+    if (command === "takeover") return rmSync(join(dataDir, "takeover"), { recursive: true });
     imports++;
     write("taking-over/log/1", "taking-over/state/whole", "taking-over/meta");
   });
@@ -51,6 +53,50 @@ it("nothing is imported over a server's data whose log is being moved", () => {
 it("an ensemble must name the server whose data counts, and the others begin empty", () => {
   expect(() => start({ source: undefined })).toThrow("ZOO_IMPORT_FROM");
   expect(start({ source: "2" })).toEqual(["initialize", "log", "taken-over", "version-2"]);
+});
+
+const ROLLS = { source: undefined, hasLogin: true };
+
+/** @param hasRun - Whether ZooKeeper has found a leader since the stage was written. */
+function writeStage(stage: string, hasRun: boolean): void {
+  write("takeover/stage.json", "version-2/currentEpoch");
+  writeFileSync(join(dataDir, "takeover/stage.json"), JSON.stringify({ stage }, undefined, 2));
+  utimesSync(join(dataDir, hasRun ? "takeover/stage.json" : "version-2/currentEpoch"), 1000, 1000);
+}
+
+it("with a login, the volume of an ensemble is left as it is for the server", () => {
+  expect(start(ROLLS)).toEqual(["version-2"]);
+});
+
+it("an ensemble does not roll unless the server's settings lead to ZooKeeper's log", () => {
+  write("elsewhere/version-2/log.1");
+  rmSync(join(dataDir, "version-2/log.1"));
+  const elsewhere = join(dataDir, "elsewhere");
+  expect(() => start({ ...ROLLS, logDirs: [elsewhere] })).toThrow("its log is not in");
+  expect(start({ ...ROLLS, logDirs: [elsewhere], dataLogDir: elsewhere })).toEqual(["elsewhere", "version-2"]);
+});
+
+it.each(["marking", "taking", "taken", "releasing", "returning"])("the stage %s is the server's business", (stage) => {
+  writeStage(stage, true);
+  expect(start()).toEqual(["takeover", "version-2"]);
+});
+
+it("a volume whose takeover is finished is the server's, whatever an earlier import has noted", () => {
+  write("version-2/log.7fffffffffffffff", "log/1", "meta", "taken-over");
+  expect(start({ source: undefined })).toEqual(["log", "meta", "taken-over", "version-2"]);
+});
+
+it.each(["following", "returned"])("a takeover that ended with %s is removed once ZooKeeper has run", (stage) => {
+  writeStage(stage, false);
+  expect(start(ROLLS)).toEqual(["takeover", "version-2"]);
+  writeStage(stage, true);
+  expect(start(ROLLS)).toEqual(["version-2"]);
+});
+
+it("a server that has waited without a vote can still be imported", () => {
+  writeStage("reading", false);
+  start();
+  expect(imports).toBe(1);
 });
 
 it("snapshots without their log are refused", () => {

@@ -1,6 +1,6 @@
 /**
  * Takes over a volume on which ZooKeeper has its data. ZooKeeper's files are only read. A server refuses the folder until `log` is in it,
- * so that name comes last, and a start that was cut off begins anew.
+ * so that name comes last, and a start that was cut off begins anew. The volume of an ensemble that goes on is left to `rookery serve`.
  */
 import {
   closeSync,
@@ -12,6 +12,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
@@ -19,26 +20,36 @@ import { Refusal } from "./container.ts";
 
 export interface Volume {
   readonly dataDir: string;
+  /** As the server's settings have it. */
+  readonly dataLogDir: string | undefined;
   /** The folders in which ZooKeeper may have had its log. */
   readonly logDirs: readonly string[];
   readonly myid: string;
   /** The server whose data counts. Undefined if nobody has said which of an ensemble that is. */
   readonly source: string | undefined;
+  /** Whether `takeover.login` is set. Without it, a changed image begins no takeover of an ensemble. */
+  readonly hasLogin: boolean;
 }
 
 /** Has the names of ZooKeeper's logs at the time of the import. ZooKeeper begins a new log with its first write after a start. */
 const TAKEN = "taken-over";
 const DRAFT = "taking-over";
+/** `rookery serve` writes these two: the stage of its takeover, and a log that keeps ZooKeeper from starting for good. */
+const STAGE = "takeover/stage.json";
+const FENCE = "log.7fffffffffffffff";
 
 /** @param rookery - Runs the binary with these words, and throws if it fails. */
-export function takeOver(
-  { dataDir, logDirs, myid, source }: Volume,
-  rookery: (words: readonly string[]) => void,
-): void {
+export function takeOver(volume: Volume, rookery: (words: readonly string[]) => void): void {
+  const { dataDir, logDirs, myid, source } = volume;
   const at = (...names: string[]) => join(dataDir, ...names);
   if (!existsSync(at("version-2"))) return;
+  if (existsSync(at(STAGE))) {
+    if (!isGivenUp(volume)) return;
+    rookery(["takeover", "finish", "--here"]);
+  }
   const logDir = [...logDirs, dataDir].find((folder) => logsIn(folder).length > 0);
   const logs = logDir === undefined ? [] : logsIn(logDir);
+  if (logs.includes(FENCE)) return;
   const names = readdirSync(dataDir);
   if (names.includes("log") && !["meta", "state", TAKEN].some((name) => names.includes(name))) {
     throw new Refusal(
@@ -56,9 +67,8 @@ export function takeOver(
     );
   }
   if (source === undefined) {
-    throw new Refusal(
-      `${dataDir} holds the data of a ZooKeeper ensemble. Stop all its servers, and give all new ones ZOO_IMPORT_FROM=N, where N is the server that led last`,
-    );
+    refuseUnlessItRolls(volume, logDir);
+    return;
   }
   rmSync(at(DRAFT), { recursive: true, force: true });
   if (source === myid) {
@@ -82,6 +92,32 @@ export function takeOver(
   renameSync(at(DRAFT, "log"), at("log"));
   sync(dataDir);
   rmSync(at(DRAFT), { recursive: true });
+}
+
+/** Whether the vote is ZooKeeper's, and the takeover that the volume speaks of is over. ZooKeeper's image has no program that could end it. */
+function isGivenUp({ dataDir, source }: Volume): boolean {
+  const path = join(dataDir, STAGE);
+  const { stage } = JSON.parse(readFileSync(path, "utf8")) as { readonly stage: string };
+  if (!["reading", "following", "returned"].includes(stage)) return false;
+  if (source !== undefined && stage !== "returned") return true;
+  // ZooKeeper writes this file whenever it finds a leader. Until then the container has only been restarted, and must not begin again.
+  const epoch = statSync(join(dataDir, "version-2/currentEpoch"), { throwIfNoEntry: false });
+  return epoch !== undefined && epoch.mtimeMs > statSync(path).mtimeMs;
+}
+
+function refuseUnlessItRolls({ dataDir, dataLogDir = dataDir, hasLogin }: Volume, logDir: string | undefined): void {
+  if (!hasLogin) {
+    throw new Refusal(
+      `${dataDir} holds the data of a ZooKeeper ensemble. To take it over one server after the other, set ROOKERY_TAKEOVER_LOGIN=rookery:PASSWORD. ` +
+        "Or stop all its servers, and give all new ones ZOO_IMPORT_FROM=N, where N is the server that led last",
+    );
+  }
+  // The next server would lack its log, too. By then ZooKeeper would have lost its majority.
+  if (logDir !== dataLogDir) {
+    throw new Refusal(
+      `${dataDir} holds the data of a ZooKeeper ensemble, and its log is not in ${dataLogDir}. A takeover needs the log on a volume that outlives the container, with the dataLogDir that ZooKeeper had`,
+    );
+  }
 }
 
 function logsIn(folder: string): readonly string[] {
