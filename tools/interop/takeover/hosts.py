@@ -1,4 +1,5 @@
 """Hosts with a real ZooKeeper server each, and `rookery serve` beside it. All of them are folders and ports of this machine."""
+import json
 import os
 import re
 import signal
@@ -114,6 +115,12 @@ class Host:
     def figure(self, name, port=None):
         found = re.search(rf"^zk_{name}\t(\S+)", word(port or self.word_port, "mntr"), re.M)
         return found and float(found[1])
+
+    def stage(self):
+        try:
+            return json.loads((self.data / "takeover/stage.json").read_text())["stage"]
+        except OSError:
+            return None
 
     def output(self):
         return (self.folder / "rookery.out").read_text()

@@ -10,7 +10,7 @@ import urllib.request
 from pathlib import Path
 
 import observer  # noqa: F401 (its trials are among these)
-from hosts import JARS, PATIENCE, ROOKERY, expect, until, word
+from hosts import JARS, LOGIN, PATIENCE, ROOKERY, expect, until, word
 from load import Load, close, connect, everything
 from plan import SEED, WORK, ensemble_of, run, secured, trial
 
@@ -421,6 +421,116 @@ def hard_way_back():
         expect(trees == [["committed", "zookeeper"]] * 3, f"the servers have {trees}")
 
 
+def replace(host):
+    """As a StatefulSet changes a pod's image: the old process ends, the new one begins, and a probe asks `ruok`."""
+    host.kill_zookeeper()
+    host.serve()
+    until(lambda: word(host.port, "ruok") == "imok", f"host {host.id} is ready")
+
+
+def roll(ensemble, load, is_leader_first=False):
+    """Returns the longest pause."""
+    def move():
+        leader, followers = ensemble.leader(), ensemble.followers()[::-1]
+        for host in [leader, *followers] if is_leader_first else [*followers, leader]:
+            replace(host)
+        ensemble.served_by("Rookery")
+    return load.the_same_across(move)
+
+
+def roll_back(ensemble):
+    """No Rookery knows how to start ZooKeeper, as in a pod."""
+    command = ensemble[1].begin("return", "--at-once", "--anyway")
+    for host in ensemble.hosts:
+        expect(host.rookery.wait(PATIENCE) == 0, f"Rookery ends on host {host.id} with code {host.rookery.returncode}")
+    ensemble.start()
+    expect(command.wait(PATIENCE) == 0, f"return fails: {command.stdout.read()}")
+    digest_is_right(ensemble)
+
+
+@trial("pods", **{
+    f"{release}-{size}-leader-{when}": {"release": release, "size": size, "is_leader_first": when == "first"}
+    for release, size, when in (("3.9", 3, "last"), ("3.9", 3, "first"), ("3.8", 5, "last"), ("3.9", 5, "first"), ("3.5", 3, "first"))
+}, observer={"size": 4, "observers": [4], "is_leader_first": False})
+def rolled(is_leader_first, **arguments):
+    """One server after the other is replaced by Rookery on its folder. The ensemble goes back, and is replaced again to the end."""
+    with ensemble_of(lines=["snapCount=500"], **arguments) as ensemble:
+        ensemble.start()
+        with Load(ensemble) as load:
+            load.works()
+            first = roll(ensemble, load, is_leader_first)
+            load.works()
+            returned = load.the_same_across(lambda: roll_back(ensemble))
+            load.works()
+            for host in ensemble.hosts:
+                host.takeover("finish", "--here")
+            second = roll(ensemble, load, is_leader_first)
+            until(lambda: ensemble[1].takeover("status", code=None) == 0, "all serve")
+            ensemble[1].takeover("finish", says="The takeover is finished")
+            print(f"  writes paused for {first:.2f} s and {second:.2f} s, and for {returned:.2f} s on the way back; {load.works()} are all there")
+
+
+@trial("pods", three={"size": 3}, five={"size": 5})
+def rolled_with_kills(**arguments):
+    """Servers are replaced in any order, while Rookery's processes are killed at random moments and started again."""
+    chance = random.Random(SEED)
+    with ensemble_of(lines=["snapCount=2000"], **arguments) as ensemble:
+        ensemble.start()
+        with Load(ensemble) as load:
+            for round in range(1, int(os.environ.get("ROUNDS", 3)) + 1):
+                order, found = chance.sample(ensemble.hosts, len(ensemble.hosts)), []
+                for count, host in enumerate(order, 1):
+                    host.kill_zookeeper()
+                    host.serve()
+                    for _ in range(chance.randint(1, 3)):
+                        # Most stages are over too soon to be met by chance.
+                        stage, end = chance.choice(["marking", "taking", "taken"]), time.monotonic() + chance.uniform(0.5, 6)
+                        while host.stage() not in (stage, "taken") and time.monotonic() < end:
+                            time.sleep(0.002)
+                        time.sleep(chance.expovariate(1 / (0.5 if host.stage() == "taken" else 0.03)))
+                        for one in chance.choice([[host], [host], order[:count]]):
+                            one.stop_rookery()
+                            found.append(f"{one.id} {one.stage()}")
+                            one.serve()
+                    for one in order[:count]:
+                        until(lambda: word(one.port, "ruok") == "imok", f"host {one.id} is ready")
+                ensemble.served_by("Rookery")
+                print(f"  round {round}: killed {', '.join(found)}; {load.works()} writes are all there")
+                until(lambda: ensemble[1].takeover("return", "--dry-run", code=None) == 0, "all answer")
+                roll_back(ensemble)
+                load.works()
+                for host in ensemble.hosts:
+                    host.takeover("finish", "--here")
+
+
+@trial("pods")
+def rolled_halfway():
+    """The first server gives its vote back. A later one whose files lack the mark waits without a vote, and joins in the end."""
+    with ensemble_of(size=5) as ensemble:
+        ensemble.start()
+        with Load(ensemble) as load:
+            first, late, *rest = ensemble.followers() + [ensemble.leader()]
+            replace(first)
+            first.takeover("release", says="has given its vote back: start ZooKeeper")
+            first.stop_rookery(signal.SIGTERM)
+            first.start_zookeeper()
+            ensemble.served_by("ZooKeeper")
+            load.works()
+            first.takeover("finish", "--here")
+            load.own.retry(load.own.add_auth, "digest", LOGIN)
+            load.own.retry(load.own.delete, "/zookeeper/rookery", recursive=True)
+            late.takeover("check")
+            late.kill_zookeeper()
+            replace(first)
+            late.serve()
+            until(lambda: "waits without a vote" in late.output(), "the late server waits")
+            load.works()
+            for host in rest:
+                replace(host)
+            ensemble.served_by("Rookery")
+            print(f"  {load.works()} writes are all there")
+
+
 @trial("short", "ways")
 def stopped_alone():
     """`serve` on the folder of a stopped server that ran alone serves its data and its sessions."""
@@ -448,19 +558,33 @@ def stopped_alone():
         close(client)
 
 
+def fill(ensemble, znodes):
+    client = connect(ensemble.addresses)
+    for part in range(znodes // 1000):
+        together = client.transaction()
+        together.create(f"/part-{part}")
+        for n in range(999):
+            together.create(f"/part-{part}/znode-{n}", b"x" * 100)
+        together.commit()
+    close(client)
+
+
+@trial("figures", thousands={"znodes": 10_000}, hundred_thousand={"znodes": 100_000}, million={"znodes": 1_000_000})
+def rolled_size(znodes):
+    """Where servers are replaced, the pause grows with the tree."""
+    with ensemble_of(heap="3g") as ensemble:
+        ensemble.start()
+        fill(ensemble, znodes)
+        with Load(ensemble) as load:
+            print(f"  writes paused for {roll(ensemble, load):.2f} s; {load.works()} are all there")
+
+
 @trial("figures", thousands={"znodes": 10_000}, million={"znodes": 1_000_000}, million_at_once={"znodes": 1_000_000, "flags": ["--at-once"]})
 def size(znodes, flags=()):
     """The pause does not grow with the tree."""
     with ensemble_of(heap="3g") as ensemble:
         ensemble.start()
-        client = connect(ensemble.addresses)
-        for part in range(znodes // 1000):
-            together = client.transaction()
-            together.create(f"/part-{part}")
-            for n in range(999):
-                together.create(f"/part-{part}/znode-{n}", b"x" * 100)
-            together.commit()
-        close(client)
+        fill(ensemble, znodes)
         with Load(ensemble) as load:
             for _ in range(int(os.environ.get("ROUNDS", 3))):
                 began = time.monotonic()
