@@ -19,7 +19,7 @@ const MOVED = "moved";
  * The size of the log's segments while the folder is filled. Zeroing larger ones would take most of the time. The server goes on with
  * segments of its own size.
  */
-const SEGMENT_BYTES = 4 << 20;
+export const SEGMENT_BYTES = 4 << 20;
 /** Names that may be in a folder that counts as empty. Operators and file systems put them there. */
 const HARMLESS = ["myid", "initialize", "lost+found", "lock", DRAFT];
 

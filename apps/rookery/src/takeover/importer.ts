@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { totalmem } from "node:os";
 import type { EngineOptions } from "@rookery/storage";
 import { type Base, importBase, type Mark, type Settings, TakeoverError } from "@rookery/takeover";
+import { SEGMENT_BYTES } from "../backup/new-folder.ts";
 import { openEngine } from "../engine.ts";
 
 /** The word behind `rookery takeover` by which the process is started. */
@@ -50,7 +51,8 @@ export async function importForParent(): Promise<void> {
   process.once("disconnect", () => process.exit(1));
   const [{ settings, mark, engine: options }] = (await once(process, "message")) as [Request];
   const read = async (): Promise<Reply> => {
-    await using engine = await openEngine(undefined, { ...options });
+    // Writes may pause meanwhile. With the usual segments, 200 MB of zeros would be written first.
+    await using engine = await openEngine(undefined, { ...options, segmentBytes: SEGMENT_BYTES });
     return { base: await importBase(engine, settings, mark) };
   };
   const reply = await read().catch(({ code, message }: NodeJS.ErrnoException) => ({ code, message }));
