@@ -38,3 +38,28 @@ chart() {
 }
 
 rolled_out() { k rollout status "statefulset/$1" --timeout 10m >/dev/null; }
+
+# start_writer <service> <session timeout, ms>
+start_writer() {
+  k create configmap writer "--from-literal=writer.mjs=$(cat "$here/writer.mjs")" >/dev/null
+  sed "s|image: .*|image: $IMAGE|; s|value: rookery|value: $1|; s|30000|$2|" "$here/writer.yaml" | k apply -f - >/dev/null
+}
+ask() { k exec writer -- curl -sf --max-time 60 "http://127.0.0.1:8000/$1"; }
+
+row() { printf '%-18s %7s %7s %15s %5s %8s  %s\n' "$@"; }
+begin_table() {
+  row step seconds writes "longest gap, ms" lost session ""
+  began=$SECONDS failed=0
+}
+
+# judge <step> <longest gap that is right, ms> <pod>...: a row of what the writer has seen since the last one.
+judge() {
+  local hosts figures writes gap_ms lost session verdict=right
+  hosts=$(k get pod "${@:3}" -o 'jsonpath={.items[*].status.podIP}')
+  figures=$(eventually ask "${hosts// /,}")
+  read -r writes gap_ms lost session <<<"$figures"
+  # shellcheck disable=SC2034 # read by the suites
+  if ((writes == 0 || gap_ms > $2 || lost > 0)) || [ "$session" != kept ]; then verdict=WRONG failed=1; fi
+  row "$1" $((SECONDS - began)) "$writes" "$gap_ms" "$lost" "$session" $verdict
+  began=$SECONDS
+}

@@ -8,7 +8,6 @@ esac
 . "$(dirname "$0")/lib.sh"
 [ "${NEW_IMAGE:-$IMAGE}" != "$IMAGE" ] || not_run "NEW_IMAGE, another name or tag than IMAGE"
 gap_ms_max=${GAP_MS_MAX:-1000}
-failed=0
 
 # apply <replicas> <image>
 apply() {
@@ -21,29 +20,19 @@ apply() {
   rolled_out rookery
 }
 
-ask() { k exec writer -- curl -sf --max-time 60 "http://127.0.0.1:8000/$1"; }
 voters_are() { [ "$(ask voters)" = "$1" ]; }
 volume_of() { k get pvc "data-rookery-$1" -o 'jsonpath={.metadata.uid}'; }
-row() { printf '%-18s %7s %7s %15s %5s %8s  %s\n' "$@"; }
 
 # report <step> <servers>
 report() {
-  local hosts figures writes gap_ms lost session verdict=right
   eventually voters_are "$2"
   # shellcheck disable=SC2046 # one word for each pod
-  hosts=$(k get pod $(seq -f rookery-%g "$2") -o 'jsonpath={.items[*].status.podIP}')
-  figures=$(eventually ask "${hosts// /,}")
-  read -r writes gap_ms lost session <<<"$figures"
-  if ((writes == 0 || gap_ms > gap_ms_max || lost > 0)) || [ "$session" != kept ]; then verdict=WRONG failed=1; fi
-  row "$1" $((SECONDS - began)) "$writes" "$gap_ms" "$lost" "$session" $verdict
-  began=$SECONDS
+  judge "$1" "$gap_ms_max" $(seq -f rookery-%g "$2")
 }
 
-row step seconds writes "longest gap, ms" lost session ""
-began=$SECONDS
+begin_table
 apply 3 "$IMAGE"
-k create configmap writer "--from-literal=writer.mjs=$(cat "$here/writer.mjs")" >/dev/null
-sed "s|image: .*|image: $IMAGE|" "$here/writer.yaml" | k apply -f - >/dev/null
+start_writer rookery 30000
 report begin 3
 
 apply 5 "$IMAGE"
