@@ -76,6 +76,14 @@ it("an ensemble does not roll unless the server's settings lead to ZooKeeper's l
   expect(start({ ...ROLLS, logDirs: [elsewhere], dataLogDir: elsewhere })).toEqual(["elsewhere", "version-2"]);
 });
 
+it("an ensemble that has written no log yet rolls, and one whose log has ended with its container does not", () => {
+  rmSync(join(dataDir, "version-2/log.1"));
+  const dataLogDir = join(dataDir, "elsewhere");
+  for (const volume of [ROLLS, { ...ROLLS, dataLogDir }]) expect(() => start(volume)).toThrow("its log is not in");
+  mkdirSync(join(dataLogDir, "version-2"), { recursive: true });
+  expect(start({ ...ROLLS, dataLogDir })).toEqual(["elsewhere", "version-2"]);
+});
+
 it.each(["marking", "taking", "taken", "releasing", "returning"])("the stage %s is the server's business", (stage) => {
   writeStage(stage, true);
   expect(start()).toEqual(["takeover", "version-2"]);

@@ -112,8 +112,10 @@ function refuseUnlessItRolls({ dataDir, dataLogDir = dataDir, hasLogin }: Volume
         "Or stop all its servers, and give all new ones ZOO_IMPORT_FROM=N, where N is the server that led last",
     );
   }
+  // ZooKeeper makes the folder at its start, and a log only with the first write.
+  const isUnwritten = logDir === undefined && dataLogDir !== dataDir && existsSync(join(dataLogDir, "version-2"));
   // The next server would lack its log, too. By then ZooKeeper would have lost its majority.
-  if (logDir !== dataLogDir) {
+  if (logDir !== dataLogDir && !isUnwritten) {
     throw new Refusal(
       `${dataDir} holds the data of a ZooKeeper ensemble, and its log is not in ${dataLogDir}. A takeover needs the log on a volume that outlives the container, with the dataLogDir that ZooKeeper had`,
     );
