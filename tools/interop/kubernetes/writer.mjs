@@ -6,7 +6,10 @@ import { createServer } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "@rookery/client";
 
-const zk = await connect(`${process.env.SERVICE}:2181`, { connectTimeoutMs: 120_000, sessionTimeoutMs: Number(process.env.SESSION_MS) });
+const zk = await connect(`${process.env.SERVICE}:2181`, {
+  connectTimeoutMs: 120_000,
+  sessionTimeoutMs: Number(process.env.SESSION_MS),
+});
 await zk.create("/written", "");
 await zk.create("/session", "", { mode: "ephemeral" });
 const acknowledged = [];

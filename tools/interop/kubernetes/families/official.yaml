@@ -24,7 +24,8 @@ spec:
       containers:
         - name: zookeeper
           image: IMAGE
-          command: [bash, -c, "ZOO_MY_ID=$((${HOSTNAME##*-} + 1)) exec /docker-entrypoint.sh zkServer.sh start-foreground"]
+          command:
+            [bash, -c, "ZOO_MY_ID=$((${HOSTNAME##*-} + 1)) exec /docker-entrypoint.sh zkServer.sh start-foreground"]
           env:
             - name: ZOO_SERVERS
               value: >-
@@ -40,5 +41,8 @@ spec:
           livenessProbe: { <<: *ruok, initialDelaySeconds: 30, periodSeconds: 10, failureThreshold: 6 }
           volumeMounts: [{ name: data, mountPath: /data }, { name: datalog, mountPath: /datalog }]
   volumeClaimTemplates:
-    - { metadata: { name: data }, spec: &claim { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } }
+    - {
+        metadata: { name: data },
+        spec: &claim { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } },
+      }
     - { metadata: { name: datalog }, spec: *claim }
