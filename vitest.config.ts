@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Siblings are read from their sources, so that tests wait for no build. */
 const conditions = ["@rookery/source"];
@@ -23,6 +24,31 @@ const alone = [
   "packages/storage-lmdb/src/parts.test.ts",
 ];
 
+/** Files that take long, mostly since they wait for real servers. A fresh clone knows no durations, and would begin some of them last. */
+const long = [
+  "apps/rookery/src/statefulset.test.ts",
+  "apps/examples/src/database/database.test.ts",
+  "apps/rookery/src/pages.test.ts",
+  "tools/simulator/src/members/world.test.ts",
+  "packages/client/test/process.test.ts",
+  "apps/examples/src/service/service.test.ts",
+  "packages/backup/src/folder/thirty-days.test.ts",
+  "packages/recipes/test/leak.test.ts",
+  "apps/rookery/src/process.test.ts",
+  "tools/simulator/src/simulator.test.ts",
+];
+
+class LongFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    // A worker is kept only while the next file can share it, so the files that are alone stay in front.
+    const rank = ({ moduleId }: TestSpecification) => {
+      const at = [...alone, ...long].findIndex((path) => moduleId.endsWith(path));
+      return at < 0 ? alone.length + long.length : at;
+    };
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+  }
+}
+
 /** A project's own number would count in place of `--maxWorkers`. With 0 it takes the number of the whole run. */
 const inherited = { maxWorkers: 0 };
 
@@ -39,8 +65,9 @@ export default defineConfig({
     /** `vi.waitFor` has the same, by the file of set-up. */
     expect: { poll: { timeout: 30_000 } },
     setupFiles: [fileURLToPath(new URL("vitest.setup.ts", import.meta.url))],
-    /** By default two cores get one worker, which waits much of its time. Four of them need less than half of the time. */
-    maxWorkers: Math.max(4, availableParallelism() - 1),
+    /** By default two cores get one worker, which waits much of its time. It takes six to keep them busy. */
+    maxWorkers: Math.max(6, availableParallelism() - 1),
+    sequence: { sequencer: LongFirst },
     reporters: results === undefined ? ["default"] : ["default", ["json", { outputFile: results }]],
     projects: [
       {

@@ -7,6 +7,8 @@ import type { File, Files } from "../src/files.ts";
 
 interface Inode {
   bytes: Buffer;
+  /** Begins with `bytes`, and has room behind them. So a growing file is not copied at each write. */
+  room?: Buffer;
 }
 
 interface Write {
@@ -153,6 +155,11 @@ export class MemoryFiles implements Files {
 
 function apply({ inode, bytes, position }: Write): void {
   const end = position + bytes.length;
-  if (inode.bytes.length < end) inode.bytes = Buffer.concat([inode.bytes, Buffer.alloc(end - inode.bytes.length)]);
+  const size = inode.bytes.length;
+  if (size < end) {
+    if (inode.room === undefined || inode.room.length < end)
+      inode.room = Buffer.concat([inode.bytes], Math.max(end, 2 * size));
+    inode.bytes = inode.room.subarray(0, end).fill(0, size);
+  }
   bytes.copy(inode.bytes, position);
 }
