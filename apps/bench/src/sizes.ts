@@ -1,12 +1,6 @@
 /** The four ways in which a server's state gets large, and what is measured of each. */
 import { readFileSync } from "node:fs";
-import {
-  existsRequest,
-  getChildrenRequest,
-  OpCode,
-  requestHeader,
-  setDataRequest,
-} from "@rookery/protocol/client";
+import { existsRequest, getChildrenRequest, OpCode, requestHeader, setDataRequest } from "@rookery/protocol/client";
 import { Connection, settle } from "./connection.ts";
 import { payload } from "./requests.ts";
 import type { Server } from "./servers.ts";

@@ -2,6 +2,8 @@
  * `soak`: the 99th percentile over an hour, on a large tree that changes. Both servers get the same requests at the same
  * moments, so that whatever else the machine does falls on both.
  */
+
+import { appendFileSync } from "node:fs";
 import {
   createRequest,
   deleteRequest,
@@ -12,7 +14,6 @@ import {
   requestHeader,
   setDataRequest,
 } from "@rookery/protocol/client";
-import { appendFileSync } from "node:fs";
 import { readFlags, text, whether, wholeNumber } from "./arguments.ts";
 import { amount, count, layOut } from "./comparison.ts";
 import { Connection, settle } from "./connection.ts";
