@@ -1,5 +1,5 @@
 /** Does faults to an ensemble. */
-import { cpSync, lstatSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, lstatSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { cp, open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -108,8 +108,10 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
     case "kill-all-flushing": {
       // The delay comes before the call. So what a server had begun to write is not in the system's cache, as after a loss of power.
       const words = ["-e", `trace=${DISK_CALLS}`, "-e", `inject=${DISK_CALLS}:delay_enter=${WRITE_DELAY_US}`];
-      const traces = await Promise.all(all.map((server) => trace(server, "slow", words)));
-      const healed = sleep(lastsMs / 2).then(async () => {
+      const traces = await Promise.all(
+        all.map((server) => trace(server, "slow", [...words, ...onlySegments(ensemble.members[server - 1] as Member)])),
+      );
+      const healed = sleep(lastsMs - 500).then(async () => {
         await Promise.all(all.map((server) => ensemble.kill(server)));
         await Promise.all(traces.map(({ healed }) => healed));
         for (const server of all) ensemble.start(server);
@@ -388,6 +390,13 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
       await done();
     });
   }
+}
+
+/** Tells strace to leave all other files alone. The newest acknowledged entries are then in side files only. */
+function onlySegments({ dataFolder }: Member): string[] {
+  const log = join(dataFolder, "log");
+  const names = existsSync(log) ? readdirSync(log) : [];
+  return names.filter((name) => /^[0-9a-f]{12}\.log$/.test(name)).flatMap((name) => ["-P", join(log, name)]);
 }
 
 /** More writes than a leader keeps in memory. */

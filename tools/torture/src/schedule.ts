@@ -20,9 +20,9 @@ export const FAULT_KINDS = {
   "kill-follower": { about: "SIGKILL, started again later", area: "process", lasts: [1, 4] },
   "kill-all": { about: "SIGKILL to all at once", area: "process", lasts: [0.5, 2] },
   "kill-all-flushing": {
-    about: "SIGKILL to all at once, while each has several slow flushes under way",
+    about: "SIGKILL to all at once, while the segments of their logs lag behind the side files",
     area: "process",
-    lasts: [2.5, 3],
+    lasts: [3.5, 4],
     alone: true,
   },
   "hunt-leaders": {
