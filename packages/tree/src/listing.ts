@@ -6,7 +6,7 @@
 import { JuteReader, JuteWriter } from "@rookery/protocol/client";
 import type { StateSnapshot, StateStore } from "@rookery/storage";
 import { childRange, ID_BYTES, isHashed, keyAfter, nodeKey, TABLE } from "./schema.ts";
-import { TextMap } from "./text-keys.ts";
+import { TextMap, TextSet } from "./text-keys.ts";
 import { longNameOf, type Znode } from "./znode.ts";
 
 /** How many bytes a list that is kept may have, and how many changes it may have to put right each time. */
@@ -41,6 +41,8 @@ export class Listing {
   private readonly pieces: Piece[] = [];
   /** Children that came (true) or went (false). Some may have done so before the store's state that is read, which does no harm. */
   private readonly changes = new TextMap<boolean>();
+  /** Those of them that came. {@link finish} need not look at the others, which may be very many. */
+  private readonly came = new TextSet();
   /** The changed names that the pieces may still hold. */
   private fresh: string[] = [];
   /** What had changed before this list was begun, the newest first. */
@@ -59,6 +61,8 @@ export class Listing {
   note(name: string, came: boolean): void {
     if (this.changes.get(name) === undefined) this.fresh.push(name);
     this.changes.set(name, came);
+    if (came) this.came.add(name);
+    else this.came.delete(name);
   }
 
   /** Whether a new list would be cheaper than all that this one must put right. */
@@ -143,18 +147,14 @@ export class Listing {
   finish(): Listed {
     const came = new JuteWriter();
     const concerned = new Set<Piece>();
-    let count = 0;
+    let count = this.came.size;
     for (const name of this.fresh) {
       const piece = this.pieceOf(nodeKey(this.id, name).key);
       if (piece !== undefined) concerned.add(piece);
     }
     this.fresh = [];
     for (const piece of concerned) this.leaveOut(piece);
-    for (const [name, is] of this.changes) {
-      if (!is) continue;
-      came.string(name);
-      count++;
-    }
+    for (const name of this.came) came.string(name);
     const names: Buffer[] = [];
     for (const piece of this.pieces) {
       names.push(piece.names);
