@@ -48,6 +48,15 @@ describe("an election", () => {
     expect(lone.taken("notify").at(-1)?.message.round).toBe(2);
   });
 
+  it("E5 stands in every round after split votes, if no older log can win without it", () => {
+    const lone = new Lone({ sid: 2, members: ensembleOf(2), log });
+    for (let round = 10; round <= 200; round += 10) {
+      lone.hear(1, looking(1, round));
+      expect(lone.taken("notify").at(-1)?.message).toMatchObject({ round, vote: { sid: 2 } });
+      lone.wait(lone.electionMs);
+    }
+  });
+
   it("E2 votes for nobody it has not heard from itself", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(5) });
     lone.hear(2, looking(5, 1, END));

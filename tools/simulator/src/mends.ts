@@ -243,8 +243,8 @@ export const MENDS: readonly Mend[] = [
   {
     name: "the only server that can be elected stays out of a round by chance",
     edits: [edit(`${CONSENSUS}/election.ts`, "!this.standsByChance && this.blocks(notify.vote)", "false")],
-    file: "tools/simulator/src/members/world.test.ts",
-    test: "elect the newest log at once beside a lost disk",
+    file: `${CONSENSUS}/election.test.ts`,
+    test: "stands in every round after split votes",
   },
   {
     name: "the end of ZooKeeper's log is left out when its vote is taken",
