@@ -22,7 +22,7 @@ export function greet(
   const secure = secureAddress && `${bold(joined(secureAddress.host, secureAddress.port))} (TLS)`;
   const where = [...plain, ...(secure === undefined ? [] : [secure])].join(" and ");
   const data = relative(process.cwd(), folder);
-  const shortest = data !== "" && !data.startsWith("..") ? `./${data}` : folder;
+  const shortest = data !== "" && !data.startsWith("..") && data.length + 2 < folder.length ? `./${data}` : folder;
   const own = ownOf(ensemble);
   const who = own === undefined ? "" : `, server ${idOf(own)} of ${ensemble?.members.length},`;
   process.stdout.write(`Rookery${who} listens on ${where}, keeps its data in ${shortest} and stops on Ctrl+C.\n`);

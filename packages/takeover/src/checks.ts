@@ -188,7 +188,8 @@ function checkProcess(host: Host, found: OldProcess | undefined): readonly Findi
           ),
         ];
   const remedy = "Say in takeover.stopCommand how to stop it for good";
-  if (settings.stopCommand !== undefined) return [ok("takeover.stopCommand stops ZooKeeper"), ...starts, ...flags];
+  if (settings.stopCommand !== undefined)
+    return [ok("takeover.stopCommand is set. `go --dry-run` tries it"), ...starts, ...flags];
   if (found === undefined) return [stop(`ZooKeeper's process is not found. ${remedy}`), ...starts];
   if (!found.maySignal)
     return [stop(`ZooKeeper's process ${found.pid} is another user's. ${remedy}`), ...starts, ...flags];

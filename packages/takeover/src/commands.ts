@@ -233,7 +233,7 @@ export class Commands {
         ? ""
         : ` Before that, server ${early.join(" and ")} send their clients to the others while ZooKeeper loads the data.`;
     say(
-      `With ${count(facts.znodes, "znode")}, writes will pause for up to ${Math.ceil(pauseMs / 1000)} s.${meanwhile}`,
+      `With ${count(facts.znodes, "znode")}, writes will pause for about ${Math.ceil(pauseMs / 1000)} s, and longer on a busy host.${meanwhile}`,
     );
     const byHand = present.filter((id) => answers.get(id)?.canStart !== true);
     if (byHand.length > 0) say(`You start ZooKeeper yourself on server ${byHand.join(", ")}. This command says when.`);
@@ -465,7 +465,10 @@ export class Commands {
   async #marked(): Promise<View> {
     const view = await this.#read();
     if (view.mark === undefined)
-      throw refusal("No takeover is under way. It begins with `rookery serve` beside each ZooKeeper server.");
+      throw refusal(
+        "No takeover is under way. It begins with `rookery serve` beside each ZooKeeper server. " +
+          "After `finish`, the way back is `rookery takeover return --here` on each stopped server.",
+      );
     return view;
   }
 

@@ -29,8 +29,11 @@ export interface OldServer {
   find(): Promise<OldProcess | undefined>;
   /** Whether there is any sign of a server: a process, a port that is taken, a file that is open. */
   isRunning(): Promise<boolean>;
-  /** Resolves when the process has ended and its ports are free. */
-  stop(): Promise<void>;
+  /**
+   * Resolves when the process has ended and its ports are free.
+   * @param mayRefuse - Rejects, and kills nothing, if the operator's command fails. A supervisor would then start the server again and again.
+   */
+  stop(mayRefuse?: boolean): Promise<void>;
   canStart(launch: Launch | undefined): boolean;
   /** @param onFailure - Is told if the start fails. */
   start(launch: Launch | undefined, onFailure: (why: string) => void): Promise<void>;

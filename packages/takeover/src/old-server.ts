@@ -4,6 +4,7 @@ import { closeSync, existsSync, openSync, readdirSync, readlinkSync, writeFileSy
 import { createServer } from "node:net";
 import { devNull } from "node:os";
 import { join } from "node:path";
+import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { logFolder } from "./fence.ts";
 import type { OldServer } from "./host.ts";
@@ -14,6 +15,9 @@ import { codeOf, messageOf, refusal } from "./takeover-error.ts";
 
 const STOP_MS = 30_000;
 const LOOK_MS = 5;
+/** How much of a failed command's words is kept, and how long they are waited for. */
+const SAID_CHARS_MAX = 300;
+const SAID_MS = 500;
 const OWN_FILES = "/proc/self/fd";
 /** `zkServer.sh stop` reads it. */
 const PID_FILE = "zookeeper_server.pid";
@@ -31,11 +35,14 @@ export function oldServer(settings: () => Settings): OldServer {
       return pid === undefined ? undefined : describeProcess(pid);
     },
     isRunning,
-    async stop() {
+    async stop(mayRefuse = false) {
       const now = settings();
       const endMs = Date.now() + STOP_MS;
       let pids = await serversOn(now.dataDir);
-      if (now.stopCommand !== undefined) await run(now.stopCommand);
+      const failure = now.stopCommand === undefined ? undefined : await run(now.stopCommand);
+      // A command may also fail because the server has stopped already.
+      if (failure !== undefined && mayRefuse && (await isRunning()))
+        throw refusal(`ZooKeeper runs on, since takeover.stopCommand ${failure}`);
       for (;;) {
         // ZooKeeper has no orderly end: all that it has acknowledged is on its disk.
         for (const pid of pids) kill(pid);
@@ -100,12 +107,27 @@ function kill(pid: number): void {
   }
 }
 
-function run(command: string): Promise<void> {
+/** Resolves to how the command has failed, with the end of what it said. */
+function run(command: string): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, { shell: true, stdio: "ignore", timeout: STOP_MS, env: ownVariables() });
+    const child = spawn(command, {
+      shell: true,
+      stdio: ["ignore", "ignore", "pipe"],
+      timeout: STOP_MS,
+      env: ownVariables(),
+    });
+    let said = "";
+    child.stderr.setEncoding("utf8").on("data", (text: string) => {
+      said = (said + text).slice(-SAID_CHARS_MAX);
+    });
     child.once("error", reject);
-    // A command may fail because the server has stopped already. The ports tell whether it has.
-    child.once("exit", () => resolve());
+    child.once("exit", async (code, signal) => {
+      // A child of the command may keep the pipe open.
+      if (code !== 0) await finished(child.stderr, { signal: AbortSignal.timeout(SAID_MS) }).catch(() => {});
+      child.stderr.destroy();
+      const words = said.replace(/\s+/g, " ").trim();
+      resolve(code === 0 ? undefined : `ended with ${signal ?? `code ${code}`}${words === "" ? "." : `: ${words}`}`);
+    });
   });
 }
 

@@ -196,11 +196,11 @@ export function silenceOf(status: Status | undefined): string {
 
 /**
  * About how long no write is acknowledged on the way back, in milliseconds. A JVM starts, loads the tree, and writes a snapshot once it leads.
- * The figures are from `tools/interop/takeover`, with room for a machine that is half as fast.
+ * The figures are from `tools/interop/takeover`, where three servers share two cores.
  */
 export function pauseOfReturn({ znodes, stateBytes }: Pick<Answer, "znodes" | "stateBytes">, isEarly: boolean): number {
   const millions = Math.max(znodes / 1e6, stateBytes / 400e6);
-  return Math.round(isEarly ? 3000 + 6000 * millions : 6000 + 20_000 * millions);
+  return Math.round(isEarly ? 5000 + 8000 * millions : 8000 + 20_000 * millions);
 }
 
 function votes(servers: readonly Voter[], id: number): boolean {

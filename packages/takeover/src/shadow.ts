@@ -109,10 +109,10 @@ export class Shadow {
     const seat = this.#seat;
     const { host } = seat;
     const view = viewOfTree(copy.tree, host.settings.login);
+    seat.problem = undefined;
     if (!this.#hasSaid) host.say(this.#progress().text);
     this.#hasSaid = true;
     if (performance.now() - this.#openedMs > HELD_MS) [this.#renewals, this.#differences] = [0, 0];
-    seat.problem = undefined;
     const order = this.#orderFor(view);
     if (view.order?.kind === "go" && view.order.id === seat.record.doneWith && seat.failure !== undefined)
       await this.#cancel(board, view, seat.failure);

@@ -23,7 +23,7 @@ export async function beginTaking(disks: Disks, record: TakeoverRecord): Promise
 /** Stops ZooKeeper for good. */
 export async function stopForGood(disks: Disks): Promise<void> {
   await block(disks);
-  await disks.old.stop();
+  await disks.old.stop(true);
   await fenceEpoch(disks);
 }
 

@@ -240,6 +240,22 @@ def refusals():
 
 
 @trial("ways")
+def failing_stop():
+    """A stop command that fails calls the dry run and the takeover off with its own words, and kills nothing."""
+    with ensemble_of(release="3.5") as ensemble:
+        ensemble.start()
+        pids = [host.zookeeper_pid() for host in ensemble.hosts]
+        for host in ensemble.hosts:
+            host.serve(ROOKERY_TAKEOVER_STOP_COMMAND="echo user NOT in sudoers >&2; exit 1")
+        for flags in (["--dry-run"], []):
+            ensemble.ready()
+            ensemble[1].takeover("go", *flags, code=1, says="called off.*stopCommand ended with code 1: user NOT in sudoers")
+        ensemble.ready()
+        expect([host.zookeeper_pid() for host in ensemble.hosts] == pids, "the same processes of ZooKeeper run")
+        expect(not list(ensemble.folder.glob("**/log.7fffffffffffffff")), "no fence is left")
+
+
+@trial("ways")
 def login():
     """An ensemble with ACLs is taken over only with a login, and only with the right one."""
     with ensemble_of() as ensemble:

@@ -13,7 +13,9 @@ const ASK_MS = 2000;
 export function EnsembleScreen() {
   const { data, problem, isSlow } = usePoll("state", ASK_MS, (signal) => get<StateAnswer>("state", {}, signal));
   if (data === undefined)
-    return problem === undefined ? <Loading shown={isSlow} what="the servers" /> : <Problem error={problem} />;
+    return (
+      <main>{problem === undefined ? <Loading shown={isSlow} what="the servers" /> : <Problem error={problem} />}</main>
+    );
   const { state, text, more } = verdictOf(data);
   return (
     <main class="ensemble">

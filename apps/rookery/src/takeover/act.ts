@@ -59,7 +59,7 @@ async function run(step: Step, asked: Asked, host: Host, signal: AbortSignal): P
       const isReady = await check(host, signal);
       host.say(
         isReady
-          ? `Rookery can take over. Next: rookery serve --config ${asked.config ?? "zoo.cfg"}`
+          ? `Rookery can take over. Next: rookery serve${asked.config === undefined ? "" : ` --config ${asked.config}`}`
           : "Rookery cannot take over yet.",
       );
       return isReady;
@@ -73,7 +73,7 @@ async function run(step: Step, asked: Asked, host: Host, signal: AbortSignal): P
       if (asked.here !== true)
         return order((commands) => (step === "return" ? commands.giveBack(asked) : commands.release(asked.anew)));
       await here(host, () => giveBackHere(host, step));
-      return host.say("The vote of this server is ZooKeeper's again.");
+      return host.say("The vote of this server is ZooKeeper's again. Start ZooKeeper here, unless it runs.");
     case "finish": {
       const stage = (await readRecord(host.settings.dataDir))?.stage;
       const isOurs = stage !== "returned" && stage !== "following" && stage !== "reading";

@@ -1,0 +1,31 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { oldServer } from "./old-server.ts";
+import type { Settings } from "./settings.ts";
+
+/** A server that is known by its port alone, as one within another program is. */
+async function running(stopCommand: string) {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => void server.close());
+  const clientPlace = { host: "127.0.0.1", port: (server.address() as AddressInfo).port };
+  const dataDir = join(tmpdir(), `rookery-no-such-folder-${clientPlace.port}`);
+  const settings: Partial<Settings> = { dataDir, members: [], clientPlace, stopCommand };
+  return { server, old: oldServer(() => settings as Settings) };
+}
+
+describe("a stop command that fails", () => {
+  it("refuses with the end of its words while ZooKeeper runs on", async () => {
+    const { old } = await running(`echo ${"x".repeat(2000)} user NOT in sudoers >&2; exit 3`);
+    await expect(old.stop(true)).rejects.toThrow(/stopCommand ended with code 3: x{1,300} user NOT in sudoers$/);
+  });
+
+  it("is no obstacle when ZooKeeper has stopped already", async () => {
+    const { server, old } = await running("exit 1");
+    await once(server.close(), "close");
+    await expect(old.stop(true)).resolves.toBeUndefined();
+  });
+});
