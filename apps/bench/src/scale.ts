@@ -2,6 +2,7 @@
 import { appendFileSync } from "node:fs";
 import { readFlags, someOf, text, whether, wholeNumber } from "./arguments.ts";
 import { amount, count, layOut, times } from "./comparison.ts";
+import { settle } from "./connection.ts";
 import { describeMachine, machine } from "./machine.ts";
 import { makeFolder, removeFolder } from "./processes.ts";
 import { progress } from "./progress.ts";
@@ -12,6 +13,7 @@ import { connectionsMax, SESSION_TIMEOUT_MS, SIZES, type Size } from "./sizes.ts
 export const SCALE_FLAGS = {
   sizes: someOf("what gets large", Object.keys(SIZES)),
   percent: wholeNumber("percent of the full amounts, for a short run", 100, 1, 100),
+  minutes: wholeNumber("minutes after which a server is given up with one amount", 10, 1, 1000),
   heap: text("ZooKeeper's -Xmx, or default for the JVM's own choice (default)", "size"),
   data: text("folder for the servers' data (the system's temporary folder)", "folder"),
   json: whether("print one JSON line instead of a table"),
@@ -41,8 +43,8 @@ export async function scale(words: readonly string[]): Promise<number> {
     const large = (size.large * options.percent) / 100;
     const measured: Measured[][] = [];
     for (const subject of subjects) {
-      const usual = await measure(subject, size, large / 10, options.data);
-      measured.push([usual, await measure(subject, size, large, options.data)]);
+      const usual = await measure(subject, size, large / 10, options);
+      measured.push([usual, await measure(subject, size, large, options)]);
     }
     grown.push({ unit: size.unit, amounts: [large / 10, large], measured });
   }
@@ -55,7 +57,12 @@ export async function scale(words: readonly string[]): Promise<number> {
   return grown.some(({ measured }) => measured.at(-1)?.some(({ failure }) => failure !== undefined)) ? 1 : 0;
 }
 
-async function measure(subject: Subject, size: Size, many: number, data: string | undefined): Promise<Measured> {
+async function measure(
+  subject: Subject,
+  size: Size,
+  many: number,
+  { data, minutes }: { readonly data: string | undefined; readonly minutes: number },
+): Promise<Measured> {
   progress(`${subject.name}: ${count(many)} ${size.unit}`);
   const folder = makeFolder(data);
   const start = async () => {
@@ -65,6 +72,8 @@ async function measure(subject: Subject, size: Size, many: number, data: string 
   };
   const measured: Measured = { figures: {} };
   let server: Server = await start();
+  const { promise: late, reject } = settle<never>();
+  const timer = setTimeout(() => reject(new Error(`not done after ${minutes} min`)), minutes * 60_000);
   try {
     await untilAnswered(server, "/");
     const empty = await residentAfterRest(server);
@@ -87,11 +96,12 @@ async function measure(subject: Subject, size: Size, many: number, data: string 
         await bench.time("restart", () => untilAnswered(server, path));
       },
     };
-    await size.measure(bench, many);
+    await Promise.race([size.measure(bench, many), late]);
   } catch (error) {
     if (error instanceof NotRun) throw error;
     measured.failure = (error as Error).message.split("\n")[0] ?? "";
   } finally {
+    clearTimeout(timer);
     await server.process.kill();
     removeFolder(folder);
   }

@@ -31,7 +31,7 @@ import { fill, pathOf } from "./tree.ts";
 export const SOAK_FLAGS = {
   minutes: wholeNumber("minutes of load", 60, 1, 10_000),
   nodes: wholeNumber("znodes", 1_000_000, 1000, 100_000_000),
-  rate: wholeNumber("requests a second for each server", 5000, 1, 1_000_000),
+  rate: wholeNumber("requests a second for each server", 2000, 1, 1_000_000),
   heap: text("ZooKeeper's -Xmx (3g)", "size"),
   data: text("folder for the servers' data (the system's temporary folder)", "folder"),
   json: whether("print one JSON line instead of a table"),
