@@ -11,7 +11,7 @@ pods=(zk-0 zk-1 zk-2)
 typed() {
   local block
   block=$(awk -v n="$1" '/^```/ { on = 0 } on; /^```sh kubernetes/ { on = ++count == n }' "$repo/apps/docs/pages/takeover.md" |
-    sed "s|=rookery:1\.0\.0|=$IMAGE|; s|=zookeeper:3\.9|=$ZOOKEEPER_IMAGE|; s|^kubectl |$KUBECTL --namespace $namespace |")
+    sed "s|=rookery:1\$|=$IMAGE|; s|=zookeeper:3\.9|=$ZOOKEEPER_IMAGE|; s|^kubectl |$KUBECTL --namespace $namespace |")
   [ -n "$block" ]
   # The command `return` ends with its container.
   bash -ec "$(sed '/takeover return/s/$/ --anyway || true/' <<<"$block")" >"$cache/kubernetes-takeover.out" 2>&1 ||

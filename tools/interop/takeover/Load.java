@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.StandardLockInternalsDriver;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryForever;
 import org.apache.zookeeper.CreateMode;
@@ -23,6 +24,27 @@ public class Load {
     daemon(() -> write(args[0], sessionMs));
     // The trial ends this program by closing its input.
     while (System.in.read() >= 0) {}
+  }
+
+  /**
+   * Curator 5.9 returns null from a protected create that loses its connection twice, if the first try has made nothing: the look for the
+   * znode ends the retries of the create, too. The second try may have made one.
+   */
+  static class Driver extends StandardLockInternalsDriver {
+    @Override
+    public String createsTheLock(CuratorFramework client, String path, byte[] data) throws Exception {
+      for (;;) {
+        String made = super.createsTheLock(client, path, data);
+        if (made != null) return made;
+        String parent = path.substring(0, path.lastIndexOf('/'));
+        long session = client.getZookeeperClient().getZooKeeper().getSessionId();
+        if (client.checkExists().forPath(parent) == null) continue;
+        for (String name : client.getChildren().forPath(parent)) {
+          Stat stat = client.checkExists().forPath(parent + "/" + name);
+          if (stat != null && stat.getEphemeralOwner() == session) return parent + "/" + name;
+        }
+      }
+    }
   }
 
   interface Work {
@@ -80,7 +102,7 @@ public class Load {
       if (state == ConnectionState.LOST) System.out.println("broken a session of Curator's is lost");
     });
     client.start();
-    InterProcessMutex mutex = new InterProcessMutex(client, "/load/curator");
+    InterProcessMutex mutex = new InterProcessMutex(client, "/load/curator", new Driver());
     for (;;) {
       mutex.acquire();
       try {
