@@ -258,13 +258,21 @@ export class Commands {
     if (view.order?.kind === "prepare" || view.order?.kind === "return")
       throw refusal("The way back has begun. Wait for its end.");
     if (view.order?.kind !== "finish") {
-      const silent = this.#present(without).filter((id) => view.statuses.get(id)?.stage !== "serving");
+      const present = this.#present(without);
+      const silentIn = ({ statuses }: View) => present.filter((id) => statuses.get(id)?.stage !== "serving");
+      // A server that has just begun to serve says so a moment later.
+      const endMs = performance.now() + ANSWER_MS;
+      const settled = await this.#watch(
+        (now) => silentIn(now).length === 0 || performance.now() > endMs,
+        () => undefined,
+      );
+      const silent = silentIn(settled);
       if (silent.length > 0) {
         throw refusal(
           `Server ${silent.join(", ")} does not serve. Start it, or leave it out with --without, and later run \`rookery takeover finish --here\` there.`,
         );
       }
-      refuseProblems(view, this.#present(without));
+      refuseProblems(settled, present);
       await this.#give({ kind: "finish", id: randomUUID() }, view);
     }
     const isStuck = ({ order, problem }: Status) => problem !== undefined && order !== undefined;
