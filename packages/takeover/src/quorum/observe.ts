@@ -38,7 +38,7 @@ export interface ObserverHost {
   /** Resolves to an exit code if the member does not start. The engine stays open when the member has ended. */
   startMember(
     engine: StorageEngine,
-    ensemble: EnsembleOptions,
+    ensemble: Readonly<EnsembleOptions>,
     peers: OwnPeers,
   ): Promise<Pick<Member, "ended" | "stop"> | number>;
 }
