@@ -322,6 +322,10 @@ export class Commands {
     const view = await this.#read();
     if (view.order?.kind === "release")
       throw refusal(`The takeover was called off, and the votes go back to ZooKeeper: ${view.order.why}`);
+    if (view.order === undefined)
+      throw refusal(
+        "The servers make their copies anew. Go on when `rookery takeover status` says that all are ready.",
+      );
     if (isOff(view)) throw refusal("The order was replaced. See `rookery takeover status`.");
     if (order.isDry) {
       await this.#give({ kind: "release", id: order.id, why: "the dry run is over" }, view);

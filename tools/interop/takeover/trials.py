@@ -50,7 +50,8 @@ def the_manual():
     (WORK / "bin").mkdir(exist_ok=True)
     (WORK / "bin/rookery").write_text(f'#!/bin/sh\nexec {" ".join(ROOKERY)} "$@"\n')
     (WORK / "bin/rookery").chmod(0o755)
-    with ensemble_of(lines=["snapCount=500"]) as ensemble:
+    # As takeover.md advises. On a busy machine the server of the dry run would otherwise come back with the leader's whole state.
+    with ensemble_of(lines=["snapCount=500", "commitLogCount=100000"]) as ensemble:
         def shell(host, block):
             # Each block is typed into a shell that has seen the first one.
             script = "\n".join(["set -e", *re.findall(r"^export .*", blocks[0], re.M), block]).replace("/etc/zookeeper/conf/zoo.cfg", str(host.config))
