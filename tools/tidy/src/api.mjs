@@ -2,6 +2,7 @@
  * Keeps each package's public surface in `api/*.api.md`, one file an entry point, so that a change of it is a diff
  * someone reviews. Run it after a build: without arguments it fails when the declarations no
  * longer match the reports; with `--update` it rewrites them. Left to others: whether the change is a good one.
+ * `./internal` has no report, because it guarantees nothing.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join, relative } from "node:path";
@@ -21,23 +22,28 @@ const compilerOptions = {
 };
 const update = process.argv.includes("--update");
 const { $schema: _, ...shared } = JSON.parse(readFileSync(join(root, "api-extractor.base.json"), "utf8"));
-const packages = published().filter((one) => entriesOf(one).length > 0);
-const entryPoints = packages.flatMap(entriesOf).map(({ types }) => types);
+const packages = published().filter((one) => publicEntriesOf(one).length > 0);
+const entryPoints = packages.flatMap(publicEntriesOf).map(({ types }) => types);
 /** One program has all entry points of all packages. @type {CompilerState | undefined} */
 let compilerState;
 
 for (const one of packages) {
   const { folder } = one;
-  const reports = new Map(entriesOf(one).map(({ entry, types }) => [reportName(basename(folder), entry), types]));
+  const reports = new Map(publicEntriesOf(one).map(({ entry, types }) => [reportName(basename(folder), entry), types]));
   mkdirSync(join(folder, "api"), { recursive: true });
   for (const name of readdirSync(join(folder, "api")).filter((name) => !reports.has(name))) {
     if (update) rmSync(join(folder, "api", name));
-    else complain(folder, `api/${name} belongs to no entry point of package.json`);
+    else complain(folder, `api/${name} belongs to no public entry point of package.json`);
   }
   for (const [file, types] of reports) {
     if (existsSync(types)) report(folder, file, types);
     else complain(folder, `${types} is missing: run \`pnpm build\` first`);
   }
+}
+
+/** @param {import("./published.mjs").Published} one */
+function publicEntriesOf(one) {
+  return entriesOf(one).filter(({ entry }) => entry !== "./internal");
 }
 
 /** Compares, or writes, one report. @param {string} folder @param {string} file @param {string} types */
