@@ -50,8 +50,8 @@ const MAY_USE = new Map(
   }),
 );
 
-/** The one tool that others import: tests, and whatever is not published. */
-const STAGE = "tools/stage";
+/** The tools that others import: tests, and whatever is not published. */
+const SHARED_TOOLS = ["tools/stage", "tools/testkit"];
 
 /** Who may use whom for types alone, so that nothing is loaded: positions, entries and messages are defined once. */
 const MAY_NAME_TYPES_OF = new Map(Object.entries({ consensus: ["protocol"], storage: ["protocol"] }));
@@ -106,7 +106,7 @@ export function importDirection(members) {
             .join("/"),
         );
         if (target === undefined || target.manifest.name === manifest.name) continue;
-        if (target.folder === STAGE && (isTest(path) || manifest.private === true)) continue;
+        if (SHARED_TOOLS.includes(target.folder) && (isTest(path) || manifest.private === true)) continue;
         if (!target.folder.startsWith("packages/")) problems.push(`${where}: nothing may import ${target.folder}`);
         const short = target.folder.split("/")[1] ?? "";
         if (typesOnly && MAY_NAME_TYPES_OF.get(name)?.includes(short)) continue;
