@@ -1,16 +1,19 @@
-"""Clients that work all the time, and what must hold for them: no acknowledged write is lost, no name is given twice, no lock has two holders."""
+"""Clients under constant load, and their invariants: no acknowledged write is lost, no name is given twice, no lock has two holders."""
 import logging
 import os
 import random
 import subprocess
 import threading
 import time
+from functools import partial
+from itertools import pairwise
 
 from hosts import JARS, expect, until
 from kazoo.client import KazooClient
 from kazoo.exceptions import ConnectionLoss, KazooException, NodeExistsError, NoNodeError, SessionMovedError
 from kazoo.retry import KazooRetry
 from kazoo.security import make_acl, make_digest_acl
+from plan import SEED
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 SESSION = 120
@@ -19,7 +22,7 @@ UNKNOWN = (ConnectionLoss, SessionMovedError)
 
 def connect(addresses, timeout=SESSION, login="ann:secret"):
     # By default kazoo doubles its pause between attempts, and the figures would be kazoo's.
-    retry = lambda: KazooRetry(max_tries=-1, delay=0.05, backoff=1, max_jitter=0.2)
+    retry = partial(KazooRetry, max_tries=-1, delay=0.05, backoff=1, max_jitter=0.2)
     client = KazooClient(addresses, timeout, connection_retry=retry(), command_retry=retry(), auth_data=[("digest", login)])
     client.start(120)
     return client
@@ -43,7 +46,7 @@ def everything(client, top):
 
 class Load:
     def __init__(self, ensemble):
-        self.folder = ensemble.folder
+        self.folder, self.chance = ensemble.folder, random.Random(SEED)
         self.made, self.times, self.broken = [], [], []
         self.held = {"kazoo": 0, "Curator": 0}
         self.watching = {"kazoo": -1, "Java": -1}
@@ -57,13 +60,15 @@ class Load:
         self.sessions = [client.client_id[0] for client in self.clients]
         for n, client in enumerate(self.clients):
             client.create(f"/load/kazoo-{n}", ephemeral=True)
-            client.add_listener(lambda state: state == "LOST" and not self.over.is_set() and self.broken.append("a session of kazoo's is lost"))
+            client.add_listener(lambda state: state == "LOST" and not self.over.is_set()
+                                and self.broken.append("a session of kazoo's is lost"))
         classes = f"{self.folder.parent}/classes:{JARS['3.9']}/*"
-        command = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", classes, "Load", ensemble.addresses, str(self.folder / "curator"), f"{SESSION}000"]
+        command = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", classes, "Load",
+                   ensemble.addresses, str(self.folder / "curator"), f"{SESSION}000"]
         self.java = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.watch(self.clients[1])
         works = [self.write, self.write, self.lock, self.lock, self.change]
-        self.threads = [threading.Thread(target=self.repeat, args=pair, daemon=True) for pair in zip(works, self.clients[1:])]
+        self.threads = [threading.Thread(target=self.repeat, args=pair, daemon=True) for pair in zip(works, self.clients[1:], strict=True)]
         for thread in [*self.threads, threading.Thread(target=self.hear_java, daemon=True)]:
             thread.start()
 
@@ -113,14 +118,15 @@ class Load:
 
     def change(self, client):
         """Changes of every kind, also those that fail."""
-        path = f"/still/{random.choice(['quota/', '', 'größe '])}{random.randrange(12)}"
-        acl = [make_digest_acl("ann", "secret", all=True), make_acl("ip", f"10.0.0.{random.randrange(5)}", read=True)]
-        data = random.choice([None, b"", os.urandom(random.choice([5, 500, 50_000]))])
+        chance = self.chance
+        path = f"/still/{chance.choice(['quota/', '', 'größe '])}{chance.randrange(12)}"
+        acl = [make_digest_acl("ann", "secret", all=True), make_acl("ip", f"10.0.0.{chance.randrange(5)}", read=True)]
+        data = chance.choice([None, b"", chance.randbytes(chance.choice([5, 500, 50_000]))])
         with self.changing:
             try:
-                kind = random.randrange(7)
+                kind = chance.randrange(7)
                 if kind == 0:
-                    client.create(path, data, acl=random.choice([None, acl]))
+                    client.create(path, data, acl=chance.choice([None, acl]))
                 elif kind == 1:
                     client.set(path, data)
                 elif kind == 2:
@@ -133,7 +139,7 @@ class Load:
                     together = client.transaction()
                     together.create(f"{path}/a", data or b"")
                     together.set_data(path, b"together")
-                    together.check(path, random.choice([-1, -1, 999]))
+                    together.check(path, chance.choice([-1, -1, 999]))
                     together.delete(f"{path}/a")
                     together.commit()
                 else:
@@ -156,16 +162,19 @@ class Load:
     def pause_since(self, began):
         """The longest time without an acknowledged write."""
         times = [began, *sorted(at for at in list(self.times) if at > began), time.monotonic()]
-        return max(later - earlier for earlier, later in zip(times, times[1:]))
+        return max(later - earlier for earlier, later in pairwise(times))
 
     def works(self):
         """All kinds of clients go on, and nothing that they were told is lost."""
         own, held, count = self.own, dict(self.held), len(self.made)
         version = own.retry(own.set, "/load/bell", b"").version
-        is_heard = lambda: all(seen >= version for seen in self.watching.values())
-        are_locking = lambda: all(self.held[name] > before for name, before in held.items())
-        are_writing = lambda: len({path[12:16] for path, _ in self.made[count:]}) == 2
-        until(lambda: self.broken or (is_heard() and are_locking() and are_writing()), "watches fire, locks are taken, and writes go on")
+
+        def all_progress():
+            is_heard = all(seen >= version for seen in self.watching.values())
+            are_locking = all(self.held[name] > before for name, before in held.items())
+            return is_heard and are_locking and len({path[12:16] for path, _ in self.made[count:]}) == 2
+
+        until(lambda: self.broken or all_progress(), "watches fire, locks are taken, and writes go on")
         expect(not self.broken, "; ".join(self.broken[:3]))
         made = list(self.made)
         own.retry(own.sync, "/")
@@ -173,7 +182,7 @@ class Load:
         lost = [path for path, _ in made if path[12:] not in there]
         expect(not lost, f"{len(lost)} acknowledged writes are lost: {lost[:3]}")
         numbered = sorted((int(path[-10:]), zxid) for path, zxid in made)
-        expect(all(a[0] < b[0] and a[1] < b[1] for a, b in zip(numbered, numbered[1:])), "a name was given twice, or a zxid went back")
+        expect(all(a[0] < b[0] and a[1] < b[1] for a, b in pairwise(numbered)), "a name was given twice, or a zxid went back")
         for n, session in enumerate(self.sessions):
             stat = own.retry(own.exists, f"/load/kazoo-{n}")
             expect(stat and stat.ephemeralOwner == session, "an ephemeral is lost")

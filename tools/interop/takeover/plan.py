@@ -1,6 +1,5 @@
 """Which trials there are, the ensembles that they begin with, and how those that were asked for are run."""
 import os
-import random
 import shutil
 import signal
 import subprocess
@@ -11,7 +10,7 @@ from pathlib import Path
 from hosts import ROOKERY, Ensemble, Failed
 
 WORK, PORT = Path(sys.argv[1]), int(sys.argv[2])
-SEED = int(os.environ.get("SEED", random.randrange(10**6)))
+SEED = int(os.environ.get("SEED", "1"))
 TRIALS = {}
 
 
@@ -33,10 +32,14 @@ def ensemble_of(**arguments):
 def secured(how):
     folder = WORK / "secrets"
     if how == "tls":
-        subprocess.run([*ROOKERY, "certs", "-d", folder, *[f"--server={n}=localhost,127.0.0.1" for n in range(1, 6)]], check=True, capture_output=True)
+        subprocess.run([*ROOKERY, "certs", "-d", folder, *[f"--server={n}=localhost,127.0.0.1" for n in range(1, 6)]],
+                       check=True, capture_output=True)
         password = (folder / "password").read_text().strip()
-        stores = lambda host: [f"ssl.quorum.{name}Store.{key}" for name, file in (("key", f"server-{host.id}"), ("trust", "truststore"))
-                               for key in (f"location={folder}/{file}.p12", f"password={password}")]
+
+        def stores(host):
+            return [f"ssl.quorum.{name}Store.{key}" for name, file in (("key", f"server-{host.id}"), ("trust", "truststore"))
+                    for key in (f"location={folder}/{file}.p12", f"password={password}")]
+
         return {"lines": ["sslQuorum=true"], "own": stores}
     if how == "kerberos":
         folder.mkdir(exist_ok=True)
@@ -44,11 +47,13 @@ def secured(how):
             keyTab="{WORK}/kdc/zkquorum.localhost.keytab" principal="zkquorum/localhost@KAZOOTEST.ORG"; }};'''
         (folder / "jaas.conf").write_text(f"QuorumServer {module}\nQuorumLearner {module}\n")
         lines = [f"quorum.auth.{key}=true" for key in ("enableSasl", "learnerRequireSasl", "serverRequireSasl")]
-        return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={folder}/jaas.conf", f"-Djava.security.krb5.conf={os.environ['KRB5_CONFIG']}"]}
+        return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={folder}/jaas.conf",
+                                          f"-Djava.security.krb5.conf={os.environ['KRB5_CONFIG']}"]}
     if how == "password":
         folder.mkdir(exist_ok=True)
         module = "org.apache.zookeeper.server.auth.DigestLoginModule required"
-        (folder / "jaas.conf").write_text(f'QuorumServer {{ {module} user_peer="secret"; }};\nQuorumLearner {{ {module} username="peer" password="secret"; }};\n')
+        (folder / "jaas.conf").write_text(f'QuorumServer {{ {module} user_peer="secret"; }};\n'
+                                          f'QuorumLearner {{ {module} username="peer" password="secret"; }};\n')
         lines = [f"quorum.auth.{key}=true" for key in ("enableSasl", "learnerRequireSasl", "serverRequireSasl")]
         return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={folder}/jaas.conf", "-Dzookeeper.fips-mode=false"]}
     return {}
@@ -64,7 +69,8 @@ def in_own_network(name):
     """Runs a trial in a new network namespace. Returns whether it has passed."""
     env = os.environ | {"NETWORK_LEFT": os.readlink("/proc/self/ns/net"), "ROOKERY_MAIN": ROOKERY[1], "SEED": str(SEED)}
     command = [sys.executable, "-u", *sys.argv[:3], name]
-    return subprocess.run(["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", *command], env=env).returncode == 0
+    unshare = ["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
+    return subprocess.run([*unshare, *command], env=env).returncode == 0
 
 
 def run():
