@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC1090,SC1091
+# shellcheck shell=bash disable=SC1090,SC1091 # it sources the operator's files
 # Finds the configuration where ZooKeeper's scripts find it, and runs the files beside it. zkServer.sh and zkCli.sh source this.
 ZOOBINDIR=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 

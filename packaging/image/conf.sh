@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC1091
+# shellcheck shell=bash disable=SC1091 # it sources a file that the entrypoint writes
 # Where the configuration is in a container. What the entrypoint cannot write into /conf goes into memory, which every runtime provides.
 : "${ZOOCFGDIR:=${ZOO_CONF_DIR:-/conf}}"
 zoo_memory=/dev/shm/rookery-$HOSTNAME

@@ -6,6 +6,7 @@ interop=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 repo=$(cd "$interop/../.." && pwd)
 # Every tool of this repository passes over folders of this name.
 cache=$interop/temp
+# shellcheck disable=SC2034 # read by the suites
 zookeeper_version=3.9.5
 export INTEROP_JARS=$cache/jars
 export ROOKERY_MAIN=${ROOKERY_MAIN:-$repo/apps/rookery/dist/main.js}
@@ -80,7 +81,6 @@ apt_install() {
 }
 
 need_java() {
-  # shellcheck disable=SC2034 # read by the suites
   need java default-jdk-headless
   need javac default-jdk-headless
 }

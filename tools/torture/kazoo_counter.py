@@ -70,7 +70,7 @@ def run(target):
         target()
     except Exception as error:  # What kazoo does not expect is what the run wants to know.
         with guard:
-            report["problems"].append("%s: %s" % (type(error).__name__, error))
+            report["problems"].append(f"{type(error).__name__}: {error}")
 
 
 admin = connect()

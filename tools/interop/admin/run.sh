@@ -124,6 +124,7 @@ promtool check config "$work/prometheus.yml" || status=1
 (cd "$repo/packages/admin/monitoring" && promtool test rules alerts.test.yml) || status=1
 # It also says what it thinks of ZooKeeper's names, which cannot be changed: 3. What cannot be read is 1.
 curl -s "${rookery%/commands}/metrics" | promtool check metrics >"$work/lint" 2>&1 || [ $? = 3 ] || { cat "$work/lint"; status=1; }
+# shellcheck disable=SC2016 # these are Grafana's variables
 node -e '
   const { panels } = JSON.parse(require("fs").readFileSync(process.argv[1], "utf8"));
   for (const { targets } of panels) for (const { expr } of targets)

@@ -33,6 +33,7 @@ zookeeper() {
     -Dzookeeper.snapCount=300 -Dzookeeper.preAllocSize=64 "${@:3}" \
     org.apache.zookeeper.server.quorum.QuorumPeerMain "$folder/zoo.cfg" >"$folder/log" 2>&1 &
   server=$!
+  # shellcheck disable=SC2016 # the inner shell expands $0
   until timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && printf mntr >&3 && grep -q zk_server_state <&3' "$2" 2>/dev/null; do
     kill -0 "$server"
     sleep 0.1
@@ -61,7 +62,7 @@ for kind in ${SNAPSHOTS:-plain gz snappy undigested}; do
   node "$here/move.mjs" write "$port" "$folder/seen.json" || { tail -n 15 "$folder/log"; exit 1; }
   stop KILL
   cp "$folder/seen.json" "$folder/seen-$kind.json"
-  echo "$(ls "$data/version-2" | grep -c '^snapshot') snapshots"
+  echo "$(find "$data/version-2" -name 'snapshot*' | grep -c .) snapshots"
   node "$ROOKERY_MAIN" import "$data" --log-dir "$data-log" --data-dir "$folder/rookery-$kind"
   rookery "$folder/rookery-$kind" "$port" --admin-server-port "$((port + 1))"
   node "$here/move.mjs" compare "$port" "$folder/seen.json"

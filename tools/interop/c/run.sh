@@ -16,5 +16,5 @@ trap 'rm -rf "$work"' EXIT
 gcc -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror -O1 -o "$work/client" "$interop/c/main.c" -lzookeeper_mt -lpthread
 mkdir "$work/server"
 INTEROP_SERVE=$interop/bin/serve timeout --foreground 600 "$work/client" "$work/server" && status=0 || status=$?
-[ $status -eq 0 ] || echo "c: failed (status $status); the tests after the one named did not run"
-exit $status
+[ "$status" -eq 0 ] || echo "c: failed (status $status); the tests after the one named did not run"
+exit "$status"

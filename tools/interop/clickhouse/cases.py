@@ -68,7 +68,8 @@ class ClickHouse(unittest.TestCase):
         tap = Tap(self.stand, port)
         url = self.stand.bucket({f"{n}.csv": f"{n}\n" for n in range(50)})
         query = self.stand.engine([tap.port])
-        query(f"CREATE TABLE d.q (x UInt64) ENGINE = S3Queue('{url}/*.csv', NOSIGN, 'CSV') SETTINGS mode = 'unordered', keeper_path = '/queues/q'")
+        query(f"CREATE TABLE d.q (x UInt64) ENGINE = S3Queue('{url}/*.csv', NOSIGN, 'CSV') "
+              "SETTINGS mode = 'unordered', keeper_path = '/queues/q'")
         query("CREATE TABLE d.taken (x UInt64) ENGINE = Memory")
         query("CREATE MATERIALIZED VIEW d.v TO d.taken AS SELECT x FROM d.q")
         until(lambda: shell(port, "getAllChildrenNumber", "/queues/q/processed") == "50")
@@ -114,9 +115,9 @@ class ClickHouse(unittest.TestCase):
                 self.stand.processes[with_mode(ports, "leader")].kill()
             # The second insert is a duplicate, which ClickHouse must find in its Keeper.
             for query in servers:
-                until(lambda: query(f"INSERT INTO d.t VALUES ({n})") == "")
+                until(lambda query=query, n=n: query(f"INSERT INTO d.t VALUES ({n})") == "")
         for query in servers:
-            until(lambda: query("SELECT count(), sum(x) FROM d.t") == "20\t190")
+            until(lambda query=query: query("SELECT count(), sum(x) FROM d.t") == "20\t190")
 
 
 unittest.main()

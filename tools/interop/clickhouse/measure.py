@@ -42,6 +42,6 @@ print("| Table | ClickHouse | Keeper | Requests | Seconds (least to most) |\n| -
 for table in TABLES:
     runs = [{name: run(table, *keeper) for name, keeper in KEEPERS.items()} for _ in range(rounds)]
     for name in KEEPERS:
-        versions, requests, seconds = zip(*(one[name] for one in runs))
+        versions, requests, seconds = zip(*(one[name] for one in runs), strict=True)
         took = f"{statistics.median(seconds):.1f} ({min(seconds):.1f} to {max(seconds):.1f})"
         print(f"| `{table}` | {versions[0]} | {name} | {statistics.median(requests):,.0f} | {took} |", flush=True)

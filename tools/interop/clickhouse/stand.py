@@ -74,7 +74,8 @@ class Stand(contextlib.ExitStack):
         for at, port in enumerate(ports):
             folder = self.folder()
             (folder / "data").mkdir()
-            lines = [f"dataDir={folder}/data", f"clientPort={port}", "clientPortAddress=127.0.0.1", "admin.enableServer=false", settings[at]]
+            lines = [f"dataDir={folder}/data", f"clientPort={port}", "clientPortAddress=127.0.0.1",
+                     "admin.enableServer=false", settings[at]]
             if len(ports) > 1:
                 (folder / "data/myid").write_text(f"{at + 1}")
                 lines += members
@@ -82,7 +83,8 @@ class Stand(contextlib.ExitStack):
             command = [HERE.parent / "bin/serve", "zoo.cfg"]
             if target == "zookeeper":
                 # bin/serve would cut the JVM's heap and compiler down, and this one is measured.
-                command = ["java", "-cp", f"{os.environ['INTEROP_JARS']}/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg"]
+                command = ["java", "-cp", f"{os.environ['INTEROP_JARS']}/*",
+                           "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg"]
             self.processes[port] = self.start(folder, command)
         until(lambda: all("Mode" in srvr(port) for port in ports))
         return ports
@@ -112,12 +114,14 @@ class Stand(contextlib.ExitStack):
         """A whole server of ClickHouse's. Returns a function that runs a query in it."""
         folder, port = self.folder(), next(self.ports)
         (folder / "config.xml").write_text(f"""<clickhouse>{zookeeper_xml(keepers, "")}
-            <logger><level>warning</level><console>1</console></logger><path>{folder}/data/</path><mark_cache_size>5368709120</mark_cache_size>
+            <logger><level>warning</level><console>1</console></logger><path>{folder}/data/</path>
+            <mark_cache_size>5368709120</mark_cache_size>
             <listen_host>127.0.0.1</listen_host><http_port>{port}</http_port><tcp_port>{next(self.ports)}</tcp_port>
             <interserver_http_host>127.0.0.1</interserver_http_host><interserver_http_port>{next(self.ports)}</interserver_http_port>
             <merge_tree><parts_to_delay_insert>3000</parts_to_delay_insert><parts_to_throw_insert>3000</parts_to_throw_insert></merge_tree>
             <profiles><default/></profiles><quotas><default/></quotas>
-            <users><default><password/><profile>default</profile><quota>default</quota><networks><ip>127.0.0.1</ip></networks></default></users>
+            <users><default><password/><profile>default</profile><quota>default</quota>
+            <networks><ip>127.0.0.1</ip></networks></default></users>
             </clickhouse>""")
         other = os.environ.get("CLICKHOUSE_SERVER")
         program = [other] if other else [f"{os.environ['ENGINES']}/25.8/bin/python", HERE / "server.py"]
@@ -139,5 +143,5 @@ class Stand(contextlib.ExitStack):
         flags += " -s3 -s3.port.iceberg=0 -s3.config=s3.json"
         self.start(folder, [os.environ["WEED"], "server", *flags.split(), *(f"-{name}={port}" for name, port in ports.items())])
         for path, text in [("/files", ""), *((f"/files/{name}", text) for name, text in files.items())]:
-            until(lambda: request(ports["s3.port"], "PUT", path, text) == "")
+            until(lambda path=path, text=text: request(ports["s3.port"], "PUT", path, text) == "")
         return f"http://127.0.0.1:{ports['s3.port']}/files"

@@ -88,4 +88,4 @@ recipes() {
 
 status=0
 for package in $packages; do "$package" "$@"; done
-exit $status
+[ "$status" = 0 ]

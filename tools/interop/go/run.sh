@@ -11,6 +11,6 @@ download go mod download
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 INTEROP_SERVE=$interop/bin/serve go test -count=1 -timeout 900s -v "$@" . >"$log" 2>&1 && status=0 || status=$?
-[ $status -eq 0 ] || grep -vE '^(=== |--- PASS|    --- PASS|PASS$)' "$log" || true
+[ "$status" -eq 0 ] || grep -vE '^(=== |--- PASS|    --- PASS|PASS$)' "$log" || true
 echo "go: $(grep -cE '^ *--- PASS' "$log" || true) of $(grep -cE '^ *--- (PASS|FAIL)' "$log" || true) tests passed"
-exit $status
+exit "$status"

@@ -64,13 +64,13 @@ suite required 180 "$ports" -q --tb=short --show-capture=no >"$work/required.log
 required=$!
 wait $required && status=0 || status=$?
 wait $listed || true
-if [ $status -gt 1 ]; then
+if [ "$status" -gt 1 ]; then
   tail -n 40 "$work/required.log"
 fi
-if [ $status -eq 1 ]; then
+if [ "$status" -eq 1 ]; then
   # The short tracebacks; what kazoo logged stays in the file.
   sed -n '/^=* \(FAILURES\|ERRORS\)/,/^=* short test summary/p' "$work/required.log" | head -n 300
 fi
 "$kazoo/python" "$interop/kazoo/left_out.py" "$work/required.xml" "$work/listed.xml" && result=0 || result=$?
-if [ $result -eq 0 ]; then rm -rf "$work"; else echo "logs: $work"; fi
-exit $result
+if [ "$result" -eq 0 ]; then rm -rf "$work"; else echo "logs: $work"; fi
+exit "$result"

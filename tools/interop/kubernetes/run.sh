@@ -52,4 +52,4 @@ done
 apply 3 "$NEW_IMAGE"
 [ "$(k get pod rookery-{1,2,3} -o 'jsonpath={.items[*].spec.containers[0].image}')" = "$NEW_IMAGE $NEW_IMAGE $NEW_IMAGE" ]
 report "new image" 3
-exit $failed
+[ "$failed" = 0 ]

@@ -67,4 +67,4 @@ k exec zk-0 -- rookery takeover finish >/dev/null
 k rollout restart statefulset/zk >/dev/null
 rolled_out zk
 report "finish, restart" Rookery
-exit "$failed"
+[ "$failed" = 0 ]

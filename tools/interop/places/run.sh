@@ -33,7 +33,7 @@ running+=($!)
 end=$((SECONDS + 120))
 s3() { curl -sSf --aws-sigv4 aws:amz:us-east-1:s3 --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" "$@"; }
 until s3 -X PUT "$AWS_ENDPOINT_URL/$BUCKET" 2>/dev/null; do
-  kill -0 "${running[0]}" && [ "$SECONDS" -lt "$end" ] || { tail -n 15 "$folder/log"; exit 1; }
+  { kill -0 "${running[0]}" && [ "$SECONDS" -lt "$end" ]; } || { tail -n 15 "$folder/log"; exit 1; }
   sleep 0.2
 done
 
@@ -66,7 +66,7 @@ rookery shell -server "127.0.0.1:$port" set /a second >/dev/null
 rookery backup "$place" --data-dir origin --incremental --compress --encrypt-to "$recipient" | tee increment
 grep -q 'Backed up [0-9]* changes\?' increment
 rookery verify "$place" --identity key
-! rookery restore "$place" --data-dir none
+rookery restore "$place" --data-dir none && { echo "FAILED: restored without the key"; exit 1; }
 grep -q 'is encrypted: say with --identity' said
 rookery restore "$place" --data-dir last --identity key
 rookery restore "$place" --data-dir earlier --identity key --to-time "$moment"
@@ -77,5 +77,5 @@ serve earlier "$((port + 2))"
 full=$(s3 "$AWS_ENDPOINT_URL/$BUCKET?list-type=2" | grep -o 'rookery/[^<]*full[^<]*age' | head -n 1)
 s3 "$AWS_ENDPOINT_URL/$BUCKET/$full" | age --decrypt --identity key | gunzip >plain
 grep -q '^ROOKBAK1' plain
-! grep -F "$AWS_SECRET_ACCESS_KEY" said
+grep -F "$AWS_SECRET_ACCESS_KEY" said && { echo "FAILED: the secret key is in the output"; exit 1; }
 echo "each moment is there, for whoever has the key"

@@ -16,7 +16,8 @@ def iptables(*words):
 
 def cut(host, chance):
     """Packets to or from some ports of a host are lost. Returns which."""
-    kind, ports = chance.choice([("clients", [host.port]), ("peers", [host.peer_port, host.election_port]), ("all", [host.port, host.peer_port, host.election_port])])
+    kind, ports = chance.choice([("clients", [host.port]), ("peers", [host.peer_port, host.election_port]),
+                                 ("all", [host.port, host.peer_port, host.election_port])])
     side = chance.choice(["--sport", "--sport", "--dport"])
     # TCP sends again what was dropped. After a reset, a reply is lost for good.
     how = chance.choice([["DROP"], ["REJECT", "--reject-with", "tcp-reset"]])
@@ -32,8 +33,7 @@ def with_cuts(ensemble, chance, words, who):
     if chance.random() < 0.5:
         # The decisive steps are over too soon to be met by chance.
         count = chance.randint(1, len(ensemble.hosts))
-        moved = lambda: sum(host.stage() != stage for host, stage in zip(ensemble.hosts, before))
-        while moved() < count and command.poll() is None:
+        while command.poll() is None and sum(host.stage() != stage for host, stage in zip(ensemble.hosts, before, strict=True)) < count:
             time.sleep(0.002)
     else:
         time.sleep(chance.uniform(0.5, 2.5 if who == "Rookery" else 7))
@@ -48,8 +48,7 @@ def with_cuts(ensemble, chance, words, who):
     text, _ = command.communicate(timeout=3 * PATIENCE)
     with open(ensemble.folder / "commands.out", "a") as out:
         out.write(f"$ rookery takeover {words[0]}, while {cuts} were cut\n{text}")
-    is_done = lambda: all((host.server() or "-")[0] == who for host in ensemble.hosts)
-    until(lambda: is_done() or ensemble[1].takeover(*words, code=None) == 0, f"{words[0]} succeeds")
+    until(lambda: ensemble.is_served_by(who) or ensemble[1].takeover(*words, code=None) == 0, f"{words[0]} succeeds")
     ensemble.served_by(who)
     return ", ".join(cuts) + ("" if command.returncode == 0 else f" [{text.splitlines()[-1]}]")
 

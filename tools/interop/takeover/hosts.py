@@ -140,8 +140,11 @@ class Ensemble:
         self.variables = os.environ | {"ROOKERY_TAKEOVER_LOGIN": LOGIN, "SERVER_JVMFLAGS": " ".join(flags)}
         self.hosts = [Host(self, id, port + 6 * (id - 1)) for id in range(1, size + 1)]
         self.addresses = ",".join(f"127.0.0.1:{host.port}" for host in self.hosts)
-        role = lambda host: "observer" if host.id in observers else "participant"
-        line = lambda host: f"server.{host.id}=localhost:{host.peer_port}:{host.election_port}:{role(host)};127.0.0.1:{host.port}"
+
+        def line(host):
+            role = "observer" if host.id in observers else "participant"
+            return f"server.{host.id}=localhost:{host.peer_port}:{host.election_port}:{role};127.0.0.1:{host.port}"
+
         for host in self.hosts:
             host.data.mkdir(parents=True)
             (host.data / "myid").write_text(str(host.id))
@@ -161,7 +164,8 @@ class Ensemble:
         for host in self.hosts:
             host.end()
         for path in sorted(self.folder.glob("**/*.out")) if kind else ():
-            print(f"--- {path.relative_to(self.folder)}", *[line[:400] for line in path.read_text().splitlines()[-int(os.environ.get("LINES_SHOWN", 14)):]], sep="\n")
+            tail = path.read_text().splitlines()[-int(os.environ.get("LINES_SHOWN", 14)):]
+            print(f"--- {path.relative_to(self.folder)}", *[line[:400] for line in tail], sep="\n")
 
     def __getitem__(self, id):
         return self.hosts[id - 1]
@@ -171,12 +175,16 @@ class Ensemble:
             host.start_zookeeper()
         self.served_by("ZooKeeper")
 
+    def is_served_by(self, who):
+        return all((host.server() or "-")[0] == who for host in self.hosts)
+
     def served_by(self, who, hosts=None):
         for host in hosts or self.hosts:
-            until(lambda: (host.server() or "-")[0] == who, f"{who} serves on host {host.id}")
+            until(lambda host=host: (host.server() or "-")[0] == who, f"{who} serves on host {host.id}")
 
     def leader(self):
-        return until(lambda: next((host for host in self.hosts if (host.server() or "--")[1] in ("leader", "standalone")), None), "a leader")
+        return until(lambda: next((host for host in self.hosts if (host.server() or "--")[1] in ("leader", "standalone")), None),
+                     "a leader")
 
     def followers(self):
         leader = self.leader()
@@ -189,7 +197,7 @@ class Ensemble:
 
     def ready(self):
         for host in self.hosts:
-            until(lambda: host.figure("takeover_following") == 1, f"host {host.id} follows")
+            until(lambda host=host: host.figure("takeover_following") == 1, f"host {host.id} follows")
         until(lambda: self[1].takeover("status", code=None) == 0, "all are ready")
 
     def finish_back(self):

@@ -93,7 +93,8 @@ def replies_are_zookeepers(observer):
     client.set("/ann", b"by her login")
     harmful = stranger.create_async("/zookeeper/quota/zookeeper_limits")
     for result, error in ((harmful, BadArgumentsError), (stranger.set_async("/ann", b""), NoAuthError)):
-        expect(result.wait(PATIENCE) and isinstance(result.exception, error), f"{result.exception!r} comes in the place of {error.__name__}")
+        expect(result.wait(PATIENCE) and isinstance(result.exception, error),
+               f"{result.exception!r} comes in the place of {error.__name__}")
     together = client.transaction()
     together.set_data("/ann", b"never")
     together.check("/ann", 999)
@@ -152,7 +153,7 @@ def observer_under_load(release):
             for _ in range(2):
                 leader, joins = ensemble.leader(), len(observer.joins())
                 leader.kill_zookeeper()
-                until(lambda: len(observer.joins()) > joins, "the observer joins the next leader")
+                until(lambda joins=joins: len(observer.joins()) > joins, "the observer joins the next leader")
                 load.works()
                 leader.start_zookeeper()
                 ensemble.served_by("ZooKeeper")
@@ -211,7 +212,8 @@ def observer_reconfig(release):
         reads_the_same(ensemble, observer, "/zookeeper/quota")
         client.get("/zookeeper/config", watch=lambda _: changed.set())
         one = ensemble.followers()[0]
-        text, _ = client.reconfig(f"server.{one.id}=localhost:{one.peer_port}:{one.election_port}:observer;127.0.0.1:{one.port}", None, None)
+        text, _ = client.reconfig(f"server.{one.id}=localhost:{one.peer_port}:{one.election_port}:observer;127.0.0.1:{one.port}",
+                                  None, None)
         expect(b":observer;" in text and changed.wait(PATIENCE), "the reply has the new members, and the watch fires")
         reads_the_same(ensemble, observer, "/zookeeper/quota")
         close(client)

@@ -1,4 +1,4 @@
-"""The trials. Each is a sentence about what an operator may rely on. Arguments: a folder, the first of fifty ports, and names of trials or groups."""
+"""The tests: each states what an operator may rely on. Arguments: a directory, the first of fifty ports, and names of tests or groups."""
 import os
 import random
 import re
@@ -38,7 +38,8 @@ def there_and_back(ensemble, load, *flags):
     there = load.the_same_across(lambda: go(ensemble))
     load.works()
     returned = load.the_same_across(lambda: back(ensemble, *flags))
-    print(f"  writes paused for {there:.2f} s, and for {returned:.2f} s on the way back; {load.works()} are all there")
+    print(f"  writes paused for {there:.2f} s, and for {returned:.2f} s on the way back; "
+                  f"{load.works()} are all there")
     ensemble.finish_back()
 
 
@@ -54,8 +55,10 @@ def the_manual():
     with ensemble_of(lines=["snapCount=500"]) as ensemble:
         def shell(host, block):
             # Each block is typed into a shell that has seen the first one.
-            script = "\n".join(["set -e", *re.findall(r"^export .*", blocks[0], re.M), block]).replace("/etc/zookeeper/conf/zoo.cfg", str(host.config))
-            env = os.environ | {"PATH": f"{WORK}/bin:{os.environ['PATH']}", "ROOKERY_TAKEOVER_WORD_PORT": str(host.word_port), "ROOKERY_TAKEOVER_ADMIN_PORT": str(host.admin_port)}
+            script = "\n".join(["set -e", *re.findall(r"^export .*", blocks[0], re.M), block])
+            script = script.replace("/etc/zookeeper/conf/zoo.cfg", str(host.config))
+            env = os.environ | {"PATH": f"{WORK}/bin:{os.environ['PATH']}", "ROOKERY_TAKEOVER_WORD_PORT": str(host.word_port),
+                                "ROOKERY_TAKEOVER_ADMIN_PORT": str(host.admin_port)}
             with open(host.folder / "rookery.out", "a") as out:
                 return subprocess.Popen(["bash", "-c", script], env=env, stdout=out, stderr=out)
 
@@ -97,7 +100,8 @@ def the_manual():
             expect(not load.own.retry(load.own.exists, "/zookeeper/rookery"), "the mark is gone")
             for host in ensemble.hosts:
                 expect(not list(host.folder.glob("**/snapshot.*")), "the old files are gone")
-                expect("LOGIN" not in host.output() and ensemble.variables["ROOKERY_TAKEOVER_LOGIN"][8:] not in host.output(), "no secret is in the log")
+                expect("LOGIN" not in host.output() and ensemble.variables["ROOKERY_TAKEOVER_LOGIN"][8:] not in host.output(),
+                       "no secret is in the log")
             ensemble[3].stop_rookery()
             ensemble[3].serve()
             ensemble.served_by("Rookery")
@@ -157,8 +161,7 @@ def with_kills(ensemble, chance, words, who):
     text, _ = command.communicate(timeout=3 * PATIENCE)
     with open(ensemble.folder / "commands.out", "a") as out:
         out.write(f"$ rookery takeover {words[0]}, while {killed} were killed\n{text}")
-    is_done = lambda: all((host.server() or "-")[0] == who for host in ensemble.hosts)
-    until(lambda: is_done() or ensemble[1].takeover(*words, code=None) == 0, f"{words[0]} succeeds")
+    until(lambda: ensemble.is_served_by(who) or ensemble[1].takeover(*words, code=None) == 0, f"{words[0]} succeeds")
     ensemble.served_by(who)
     return ", ".join(killed)
 
@@ -193,7 +196,8 @@ def refusals():
         # A supervisor is known by its name.
         shutil.copy("/bin/bash", WORK / "runsv")
         java = f"java -Xmx256m -cp '{JARS['3.9']}/*' org.apache.zookeeper.server.quorum.QuorumPeerMain {ensemble[2].config}"
-        ensemble[2].children.append(subprocess.Popen([WORK / "runsv", "-c", f"{java} >/dev/null 2>&1 & echo -n $! >{ensemble[2].data}/zookeeper_server.pid; wait"]))
+        supervise = f"{java} >/dev/null 2>&1 & echo -n $! >{ensemble[2].data}/zookeeper_server.pid; wait"
+        ensemble[2].children.append(subprocess.Popen([WORK / "runsv", "-c", supervise]))
         ensemble.served_by("ZooKeeper")
         ensemble[1].takeover("check", code=1, says=r"(?s)stop with forceSync=no.*stop ZooKeeper runs with -Djute.maxbuffer")
         ensemble[2].takeover("check", code=1, says="runsv would start ZooKeeper again.*takeover.stopCommand")
@@ -211,7 +215,7 @@ def refusals():
             host.start_zookeeper()
             ensemble.served_by("ZooKeeper")
             host.serve()
-            until(lambda: host.figure("takeover_following") == 1, "it follows")
+            until(lambda host=host: host.figure("takeover_following") == 1, "it follows")
         ensemble[1].takeover("go", code=1, says="server 3 does not follow")
         ensemble[3].serve()
         ensemble.ready()
@@ -299,7 +303,8 @@ def dead_before():
         dead.kill_zookeeper()
         ensemble.served_by("ZooKeeper", others)
         client = connect(f"127.0.0.1:{others[0].port}", login=LOGIN)
-        until(lambda: not any("server-" in name for name in client.retry(client.get_children, "/zookeeper/rookery")), "the members' sessions end")
+        until(lambda: not any("server-" in name for name in client.retry(client.get_children, "/zookeeper/rookery")),
+              "the members' sessions end")
         close(client)
         again = others[0].begin("return")
         expect(any("All members stop" in line for line in again.stdout), "the order stands")
@@ -327,8 +332,9 @@ def login():
 
 @trial("ways")
 def away():
-    """A server that has taken the whole state from its leader makes a new mark. One that is down is left out, and joins later, both ways."""
-    with ensemble_of(release="3.5", lines=["snapCount=300"], flags=["-Dzookeeper.forceSnapshotSync=true", "-Dzookeeper.snapshotSizeFactor=-1"]) as ensemble:
+    """A server that has taken the full state from its leader makes a new mark. One that is down is left out and joins later, both ways."""
+    with ensemble_of(release="3.5", lines=["snapCount=300"],
+                     flags=["-Dzookeeper.forceSnapshotSync=true", "-Dzookeeper.snapshotSizeFactor=-1"]) as ensemble:
         ensemble.start()
         with Load(ensemble) as load:
             ensemble.follow()
@@ -410,8 +416,7 @@ def by_hand():
             ensemble.start()
             fresh = connect(ensemble.addresses)
             fresh.create("/new-clients-are-served")
-            refused = lambda: sum(host.figure("connection_request_count", host.port) for host in ensemble.hosts)
-            until(lambda: refused() > 100, "the old clients try")
+            until(lambda: sum(host.figure("connection_request_count", host.port) for host in ensemble.hosts) > 100, "the old clients try")
             expect(len(load.made) <= count + 3, "old servers serve clients that have been at Rookery")
             close(fresh)
             for host in ensemble.hosts:
@@ -535,7 +540,8 @@ def rolled(is_leader_first, **arguments):
             second = roll(ensemble, load, is_leader_first)
             until(lambda: ensemble[1].takeover("status", code=None) == 0, "all serve")
             ensemble[1].takeover("finish", says="The takeover is finished")
-            print(f"  writes paused for {first:.2f} s and {second:.2f} s, and for {returned:.2f} s on the way back; {load.works()} are all there")
+            print(f"  writes paused for {first:.2f} s and {second:.2f} s, and for {returned:.2f} s on the way back; "
+                  f"{load.works()} are all there")
 
 
 @trial("pods", three={"size": 3}, five={"size": 5})
@@ -561,7 +567,7 @@ def rolled_with_kills(**arguments):
                             found.append(f"{one.id} {one.stage()}")
                             one.serve()
                     for one in order[:count]:
-                        until(lambda: word(one.port, "ruok") == "imok", f"host {one.id} is ready")
+                        until(lambda one=one: word(one.port, "ruok") == "imok", f"host {one.id} is ready")
                 ensemble.served_by("Rookery")
                 print(f"  round {round}: killed {', '.join(found)}; {load.works()} writes are all there")
                 until(lambda: ensemble[1].takeover("return", "--dry-run", code=None) == 0, "all answer")
@@ -647,7 +653,8 @@ def rolled_size(znodes):
             print(f"  writes paused for {roll(ensemble, load):.2f} s; {load.works()} are all there")
 
 
-@trial("figures", thousands={"znodes": 10_000}, million={"znodes": 1_000_000}, million_at_once={"znodes": 1_000_000, "flags": ["--at-once"]})
+@trial("figures", thousands={"znodes": 10_000}, million={"znodes": 1_000_000},
+       million_at_once={"znodes": 1_000_000, "flags": ["--at-once"]})
 def size(znodes, flags=()):
     """The pause does not grow with the tree."""
     with ensemble_of(heap="3g") as ensemble:

@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # lib.sh sets cache and interop
 # Apache's C client with TLS and SASL, which Debian's library is built without: from Debian's source package. Sourced behind lib.sh.
 
 c_client=$cache/c-client/program
@@ -26,6 +26,7 @@ fetch_c_client() {
       [ ! -e "$apt" ] || sed -e 's/^Types: .*/Types: deb-src/' -e 's/^deb /deb-src /' "$apt" >"$folder/sources/$(basename "$apt")"
     done
     apt=(apt-get -qq -o APT::Sandbox::User=root -o Dir::Etc::sourcelist=/dev/null -o Dir::Etc::sourceparts="$folder/sources" -o Dir::State::lists="$folder/lists")
+    # shellcheck disable=SC2317,SC2329 # download calls it
     fetch_source() { (cd "$folder" && "${apt[@]}" update && "${apt[@]}" source --download-only zookeeper) >/dev/null; }
     download fetch_source || exit 1
     mkdir "$folder/zookeeper"

@@ -46,9 +46,9 @@ failed() {
   tail -n 5 "$folder"/*.log
   exit 1
 }
+port_rookery='' port_zookeeper=''
 start rookery
 start zookeeper
-# shellcheck disable=SC2154 # set by start
 until_serving $((port_rookery + 1)) || failed "Rookery starts"
 
 java=(java -Xmx128m -XX:TieredStopAtLevel=1 -cp "$INTEROP_JARS/*")
@@ -70,8 +70,9 @@ elif [ "${CI:-}" = true ]; then
 fi
 
 if (fetch_c_client); then
-  who=$("$c_client" "localhost:$port_rookery" /c tls "$folder/certs/ca.pem,$folder/certs/alice.pem,$folder/certs/alice.pem") &&
-    [ "$who" = x509:CN=alice ] || failed "the C client: $who"
+  who=$("$c_client" "localhost:$port_rookery" /c tls "$folder/certs/ca.pem,$folder/certs/alice.pem,$folder/certs/alice.pem") ||
+    failed "the C client: $who"
+  [ "$who" = x509:CN=alice ] || failed "the C client: $who"
   echo "ok   the C client: what it makes belongs to its certificate"
 elif [ "${CI:-}" = true ]; then
   failed "the C client cannot be built"
