@@ -159,6 +159,9 @@ importers:
       '@rookery/storage-sqlite':
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -550,6 +553,9 @@ importers:
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -714,6 +720,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../../packages/protocol
       '@rookery/recipes':
         specifier: workspace:^
         version: link:../../packages/recipes
@@ -723,6 +732,9 @@ importers:
       '@rookery/storage-lmdb':
         specifier: workspace:^
         version: link:../../packages/storage-lmdb
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -798,6 +810,9 @@ importers:
       '@rookery/storage':
         specifier: workspace:*
         version: link:../../packages/storage
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../testkit
       '@rookery/tree':
         specifier: workspace:*
         version: link:../../packages/tree
@@ -831,6 +846,10 @@ importers:
         version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
 
   tools/testkit:
+    dependencies:
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../../packages/protocol
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -871,6 +890,9 @@ importers:
       '@rookery/storage-sqlite':
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../testkit
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
