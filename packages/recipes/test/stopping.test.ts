@@ -1,6 +1,7 @@
 /** Programs are told to stop at the worst of times, and many are killed ten seconds later. */
+import { setImmediate } from "node:timers/promises";
 import type { Client } from "@rookery/client";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import {
   ChildrenCache,
   Config,
@@ -28,8 +29,10 @@ import { CLEAN_UP_MS } from "../src/support/cleaned-up.ts";
 import { Deferred } from "../src/support/deferred.ts";
 import { type RecipeServer, worldOfTest } from "./world.ts";
 
-/** What a busy machine may add, ms. */
-const LATE_MS = 1500;
+/** The fake clock moves in steps of so many milliseconds, and sockets are served between them. */
+const STEP_MS = 10;
+/** Each wait in a row may end one step late. */
+const LATE_MS = 10 * STEP_MS;
 
 /** Both last until the test ends. The client notices the second one only when the session's time is nearly over. */
 const OUTAGES: Readonly<Record<string, (server: RecipeServer) => Promise<unknown> | void>> = {
@@ -203,6 +206,26 @@ async function underLock(use: (work: () => Promise<void>) => Promise<void>): Pro
   };
 }
 
+/** Runs `work` for `ms` milliseconds of a fake clock, which the machine's load does not affect. Throws if it has failed by then. */
+async function onFakeClock(ms: number, work: () => Promise<unknown>): Promise<void> {
+  let nowMs = performance.now();
+  const now = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  try {
+    const failures: unknown[] = [];
+    work().catch((error: unknown) => failures.push(error));
+    for (const endMs = nowMs + ms; nowMs < endMs; ) {
+      await setImmediate();
+      nowMs += STEP_MS;
+      await vi.advanceTimersByTimeAsync(STEP_MS);
+    }
+    expect(failures).toEqual([]);
+  } finally {
+    vi.useRealTimers();
+    now.mockRestore();
+  }
+}
+
 describe.each(Object.keys(OUTAGES))("%s", (outage) => {
   it("everything stops within its limit", async () => {
     const { server, client } = await worldOfTest();
@@ -213,11 +236,11 @@ describe.each(Object.keys(OUTAGES))("%s", (outage) => {
     const running = await Promise.all(begun);
     await OUTAGES[outage]?.(server);
     const late = new Set(Object.keys(RUNNING));
-    const stopping = running.map(async ({ name, stop }) => {
+    const stopOne = async ({ name, stop }: (typeof running)[number]) => {
       await stop();
       late.delete(name);
-    });
-    await Promise.race([Promise.all(stopping), new Promise((end) => setTimeout(end, CLEAN_UP_MS + LATE_MS))]);
+    };
+    await onFakeClock(CLEAN_UP_MS + LATE_MS, () => Promise.all(running.map(stopOne)));
     expect([...late]).toEqual([]);
   });
 
@@ -226,9 +249,14 @@ describe.each(Object.keys(OUTAGES))("%s", (outage) => {
     const zk = await client();
     const leases = await Promise.all(["/a", "/b", "/c", "/d"].map((path) => new Mutex(zk, path).acquire()));
     await OUTAGES[outage]?.(server);
-    const from = performance.now();
-    for (const lease of leases) await lease.release();
-    expect(performance.now() - from).toBeLessThan(CLEAN_UP_MS + LATE_MS);
+    let released = 0;
+    await onFakeClock(CLEAN_UP_MS + LATE_MS, async () => {
+      for (const lease of leases) {
+        await lease.release();
+        released++;
+      }
+    });
+    expect(released).toBe(leases.length);
   });
 
   it("a znode that no session takes along is not left in silence", async () => {

@@ -19,12 +19,9 @@ const faults = fc.array(
 );
 
 const SETTINGS = { seed: 20_240_607, numRuns: 12 };
-/** After this many milliseconds no further run begins. A run that is under way is finished. */
-const BUDGET_MS = 4000;
 const ITEMS = 25;
 
 it("loses no acknowledged item, and gives each to one taker at most", async () => {
-  const inTrouble = troubles();
   await fc.assert(
     fc.asyncProperty(faults, async (plan) => {
       await inTrouble(plan, async (clients, whenDone) => {
@@ -58,7 +55,6 @@ it("loses no acknowledged item, and gives each to one taker at most", async () =
 }, 300_000);
 
 it("gives each acknowledged item to a consumer at least once", async () => {
-  const inTrouble = troubles();
   await fc.assert(
     fc.asyncProperty(faults, async (plan) => {
       await inTrouble(plan, async (clients, whenDone) => {
@@ -90,14 +86,6 @@ it("gives each acknowledged item to a consumer at least once", async () => {
 }, 300_000);
 
 type Act = (clients: readonly Client[], whenDone: () => Promise<void>) => Promise<void>;
-
-/** Runs the plans of one test within a common time budget. */
-function troubles(): (plan: readonly Fault[], act: Act) => Promise<void> {
-  const endMs = performance.now() + BUDGET_MS;
-  return async (plan, act) => {
-    if (performance.now() < endMs) await inTrouble(plan, act);
-  };
-}
 
 async function inTrouble(plan: readonly Fault[], act: Act): Promise<void> {
   await using server = await startServer();
