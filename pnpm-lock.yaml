@@ -123,6 +123,9 @@ importers:
       esbuild:
         specifier: 0.27.7
         version: 0.27.7
+      fast-check:
+        specifier: 4.10.2
+        version: 4.10.2
       knip:
         specifier: 6.44.2
         version: 6.44.2

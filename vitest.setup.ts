@@ -1,5 +1,11 @@
 /** What all tests have in common. */
+import fc from "fast-check";
 import { vi } from "vitest";
+
+/** The seed of every property test that names none. `.ci/full properties` sets a new one for each run. */
+const { PROPERTY_SEED = "1" } = process.env;
+if (!/^\d{1,9}$/.test(PROPERTY_SEED)) throw new Error(`PROPERTY_SEED must be 1 to 9 digits, not "${PROPERTY_SEED}"`);
+fc.configureGlobal({ seed: Number(PROPERTY_SEED) });
 
 /** As the `expect.poll` of vitest.config.ts: only a failure waits so long, and a busy machine takes its time. */
 const WAIT_MS = 30_000;

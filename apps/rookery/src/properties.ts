@@ -2,7 +2,7 @@
  * Reads zoo.cfg in the line format of `java.util.Properties`, to the letter, since existing files rely on it. Other files know what the
  * keys mean. Every entry keeps its place in the file and its original text, so that a message can name them.
  *
- * Source: OpenJDK 17, java.util.Properties, LineReader and load0; `properties.test.ts` compares with it where there is
+ * Source: OpenJDK 17, java.util.Properties, LineReader and load0; `properties.integration.test.ts` compares with it where there is
  * a JVM.
  */
 

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Properties;
 
-/** Reads one text a line, in base64, and prints what java.util.Properties makes of it; see src/properties.test.ts. */
+/** Reads one text a line, in base64, and prints what java.util.Properties makes of it; see src/properties.integration.test.ts. */
 public class PropertiesEntries {
     public static void main(String[] arguments) throws Exception {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, "UTF-8"));

@@ -8,9 +8,8 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { reservePorts } from "@rookery/server/internal";
-import { afterEach, beforeAll, beforeEach, onTestFinished } from "vitest";
+import { afterEach, beforeEach, onTestFinished } from "vitest";
 import { ELECTION_PORT_AWAY, PEER_PORT_AWAY } from "../src/dev.ts";
-import { buildRookery } from "./build.ts";
 
 const main = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 
@@ -46,7 +45,6 @@ export interface Rookery {
 export function useRookery(): Rookery {
   let folder = "";
   let children: ChildProcess[] = [];
-  beforeAll(buildRookery, 300_000);
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), "rookery-"));

@@ -1,5 +1,5 @@
 /**
- * Run by process.test.ts: does one thing with a client, says so, and must then end by itself. At its end it prints how long it has waited
+ * Run by process.integration.test.ts: does one thing with a client, says so, and must then end by itself. At its end it prints how long it has waited
  * for anything since, in milliseconds. Time that a busy machine took from it does not count.
  */
 import { once } from "node:events";

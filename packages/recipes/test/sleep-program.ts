@@ -1,5 +1,5 @@
 /**
- * Run by sleep.test.ts, which lets this process sleep: keeps all recipes busy until a line comes on standard input, and prints the promises
+ * Run by sleep.integration.test.ts, which lets this process sleep: keeps all recipes busy until a line comes on standard input, and prints the promises
  * that were broken, or have not come to an end.
  */
 import { once } from "node:events";

@@ -291,7 +291,7 @@ export const DIFFERENCES = {
     zookeeper: "takes any certificate of a trusted authority for a server's, unless fips-mode is off",
     rookery: "demands one for the host in the server.N line, in both directions",
     why: "a certificate of any client would open the port that can do everything",
-    untested: "packages/server/src/peer/peer-security.test.ts has both directions",
+    untested: "packages/server/src/peer/peer-security.integration.test.ts has both directions",
   },
   "tls-versions": {
     subject: "configuration",
@@ -307,7 +307,7 @@ export const DIFFERENCES = {
     zookeeper: "takes such a certificate after its end, and when it is revoked",
     rookery: "refuses it after its end, and when a list names it",
     why: "a short life and revocation must help against a stolen key",
-    untested: "packages/server/src/secure/examiner.test.ts has both",
+    untested: "packages/server/src/secure/examiner.integration.test.ts has both",
   },
   "foreign-principals": {
     subject: "configuration",

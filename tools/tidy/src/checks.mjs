@@ -226,6 +226,20 @@ export function versionsAgree(members, root, workspace) {
   ];
 }
 
+/** Modules that start processes. */
+const SPAWNING =
+  /^node:child_process$|^@rookery\/(stage\/compile|testkit\/(process|server|zookeeper))$|\/(test|support)\/processes\.ts$/;
+
+/** Unit tests start no process. @param {readonly Member[]} members @returns {readonly string[]} */
+export function testTiers(members) {
+  return members.flatMap(({ folder, sources }) =>
+    [...sources]
+      .filter(([path]) => /(?<!\.integration)\.test\.ts$/.test(path))
+      .filter(([, text]) => importsOf(text).some(({ from }) => SPAWNING.test(from)))
+      .map(([path]) => `${folder}/${path} starts processes: rename it to *.integration.test.ts`),
+  );
+}
+
 /** The map names every folder there is. @param {readonly Member[]} members @param {string | undefined} map @returns {readonly string[]} */
 export function mapNamesAll(members, map) {
   if (map === undefined) return ["ARCHITECTURE.md is missing"];

@@ -7,6 +7,7 @@ import {
   type Member,
   manifests,
   mapNamesAll,
+  testTiers,
   versionsAgree,
 } from "./checks.mjs";
 
@@ -186,4 +187,17 @@ describe("the root's versions, which a git URL installs", () => {
       "package.json: needs the dependency lmdb ^3.5.6, for who installs from a git URL",
     ]);
   });
+});
+
+describe("a test that starts processes", () => {
+  it.each(["node:child_process", "@rookery/testkit/server", "../test/processes.ts"])(
+    "through %s must be an integration test",
+    (from) => {
+      const text = `import { x } from "${from}";`;
+      const sources = { "src/a.ts": text, "src/a.isolated.test.ts": text, "src/a.integration.test.ts": text };
+      expect(testTiers([member("apps/rookery", sources)])).toEqual([
+        "apps/rookery/src/a.isolated.test.ts starts processes: rename it to *.integration.test.ts",
+      ]);
+    },
+  );
 });

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { documentsHold, importDirection, manifests, mapNamesAll, versionsAgree } from "./checks.mjs";
+import { documentsHold, importDirection, manifests, mapNamesAll, testTiers, versionsAgree } from "./checks.mjs";
 import { importCircles } from "./circles.mjs";
 import { citationsLead } from "./citations.mjs";
 import { declarationProblems } from "./declarations.mjs";
@@ -31,6 +31,7 @@ const documents = new Map(
 const problems = [
   ...importDirection(members),
   ...importCircles(members),
+  ...testTiers(members),
   ...manifests(members, rootManifest),
   ...versionsAgree(members, rootManifest, text("pnpm-workspace.yaml") ?? ""),
   ...mapNamesAll(members, text("ARCHITECTURE.md")),

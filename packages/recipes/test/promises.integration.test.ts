@@ -1,6 +1,6 @@
 /**
  * All recipes at once, while connections break, replies are lost, sessions end and nothing passes for a time. For a longer run:
- * `RECIPES_SECONDS=60 RECIPES_SEED=7 pnpm test packages/recipes/test/promises`; without a seed it takes a new one and names it.
+ * `RECIPES_SECONDS=60 RECIPES_SEED=7 pnpm test:integration packages/recipes/test/promises`; without a seed it takes a new one and names it.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it } from "vitest";

@@ -1,15 +1,12 @@
 /** What commands print reaches a reader that is slower than they are. */
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { beforeAll, expect, it } from "vitest";
-import { buildRookery } from "../../test/build.ts";
+import { expect, it } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 const BACKUP = fileURLToPath(
   new URL("../../../../packages/backup/test/golden/backups/rookery-0000000100000050-full.backup", import.meta.url),
 );
-
-beforeAll(buildRookery, 300_000);
 
 it("prints the whole state into a pipe", { timeout: 120_000 }, () => {
   const script = `"$0" "$1" state "$2" --json | { read -r first; cat; } | wc -c`;

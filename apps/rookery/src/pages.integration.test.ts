@@ -6,8 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { reservePorts } from "@rookery/server/internal";
-import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { buildRookery } from "../test/build.ts";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { blocksOf, isAs, PORTS, withPorts } from "../test/pages.ts";
 
 const PAGES = new URL("../../docs/pages/", import.meta.url);
@@ -81,8 +80,6 @@ const LATE_MS = 300_000;
 const OUTPUT_MAX = 5000;
 
 describe("commands on the pages", () => {
-  beforeAll(buildRookery, 300_000);
-
   for (const { name, blocks } of pages) {
     it(`of ${name} do what the page says`, { timeout: 2 * LATE_MS }, async () => {
       const free = await freePorts();

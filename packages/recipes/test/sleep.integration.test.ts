@@ -1,6 +1,6 @@
 /**
  * All recipes at once in a process that sleeps, again and again, for longer than its sessions last: a laptop that is closed, a virtual
- * machine that is moved. The longer run is that of promises.test.ts.
+ * machine that is moved. The longer run is that of promises.integration.test.ts.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
