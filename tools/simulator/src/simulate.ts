@@ -7,13 +7,15 @@ import { minimize } from "./minimize.ts";
 import { type Plan, planOf } from "./plan.ts";
 import { run } from "./run.ts";
 import { parse, print } from "./script.ts";
+import { fixedRanges, parseRanges, seedsFor, seedsIn } from "./seeds.ts";
 import { SWARMS } from "./swarms.ts";
 import type { Violation } from "./violation.ts";
 import type { Result } from "./world.ts";
 
 const HELP = `Runs whole ensembles under faults, on a clock, network and disk of its own, while checkers watch.
 
-  --seeds A..B     these seeds, 1..1000 by default
+  --seeds A..B     these seeds, 1..1000 by default; commas separate several ranges
+  --fixed          the tier's seeds in seeds.txt: a broad sample, and every seed that once failed
   --seed N         this one; its transcript is printed when it fails
   --script FILE    a plan from a file, as a failure prints it
   --minutes M      fresh seeds for so long, from --seeds' first on
@@ -42,6 +44,7 @@ interface Totals {
 const { values } = parseArgs({
   options: {
     seeds: { type: "string", default: "1..1000" },
+    fixed: { type: "boolean", default: false },
     seed: { type: "string" },
     script: { type: "string" },
     minutes: { type: "string" },
@@ -71,33 +74,41 @@ async function main(): Promise<number> {
     console.error(`There is no swarm ${values.swarm}.`);
     return 2;
   }
-  if (values.tier === "2") return members();
-  if (values.tier !== "1") {
+  if (values.tier !== "1" && values.tier !== "2") {
     console.error(`There is no tier ${values.tier}.`);
     return 2;
   }
+  let seeds: Iterable<number>;
+  try {
+    seeds = chosenSeeds();
+  } catch (error) {
+    console.error((error as Error).message);
+    return 2;
+  }
+  if (values.tier === "2") return members(seeds);
   if (values.script !== undefined) return one(parse(readFileSync(values.script, "utf8")));
   if (values.seed !== undefined) return one(planOf(Number(values.seed), swarm));
-  return many();
+  return many(seeds);
+}
+
+function chosenSeeds(): Iterable<number> {
+  if (values.seed !== undefined && !/^\d+$/.test(values.seed)) throw new RangeError("--seed takes one whole number");
+  const ranges = values.fixed ? fixedRanges(values.tier) : parseRanges(values.seed ?? values.seeds);
+  const minutes = Number(values.minutes ?? 0);
+  return minutes > 0 ? seedsFor(minutes, ranges[0]?.[0] ?? 1) : seedsIn(ranges);
 }
 
 /** Loads the members only when they are asked for, since they need the server, its storage and the tree. */
-async function members(): Promise<number> {
+async function members(seeds: Iterable<number>): Promise<number> {
   const { membersCommand } = await import("./members/command.ts");
   return membersCommand({
-    seeds: values.seed === undefined ? range() : [Number(values.seed), Number(values.seed)],
-    minutes: values.minutes === undefined ? 0 : Number(values.minutes),
+    seeds,
+    isSingle: values.seed !== undefined,
     twice: Number(values.twice),
     lines: Number(values.lines),
     transcript: values.transcript,
     failuresMax: Number(values.failures),
   });
-}
-
-/** First and last seed. */
-function range(): [number, number] {
-  const [first = 1, last = first] = values.seeds.split("..").map(Number);
-  return [first, last];
 }
 
 /** Runs one plan. Prints its transcript if the plan fails, or if that was asked for. */
@@ -114,9 +125,7 @@ function one(plan: Plan): number {
   return 0;
 }
 
-function many(): number {
-  const [first, last] = range();
-  const minutes = values.minutes === undefined ? 0 : Number(values.minutes);
+function many(seeds: Iterable<number>): number {
   const twice = Number(values.twice);
   const failuresMax = Number(values.failures);
   const totals: Totals = {
@@ -130,11 +139,8 @@ function many(): number {
     reads: 0,
     failures: 0,
   };
-  // The only real clock. It decides how many seeds run, and never what happens in a run.
-  const began = Date.now();
-  let told = began;
-  for (let seed = first; minutes > 0 || seed <= last; seed++) {
-    if (minutes > 0 && Date.now() - began >= minutes * 60_000) break;
+  let told = Date.now();
+  for (const seed of seeds) {
     const plan = planOf(seed, swarm);
     const again = twice > 0 && seed % twice === 0;
     const result = run(plan, { hash: again, eventsMax });
@@ -145,6 +151,7 @@ function many(): number {
     if (failure !== undefined) {
       totals.failures++;
       console.log(`seed ${seed} FAILED at ${result.ms} ms: ${failure}`);
+      console.log(`replay: pnpm simulate --seed ${seed}${swarm === undefined ? "" : ` --swarm "${values.swarm}"`}`);
       if (values.minimize && result.violation !== undefined) report(plan, result.violation);
       if (totals.failures >= failuresMax) break;
     }

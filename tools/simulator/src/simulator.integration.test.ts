@@ -49,16 +49,6 @@ describe("ensembles under faults", () => {
     expect(outcome(160_777_819, run(planOf(160_777_819)))).toBe("ok");
   });
 
-  const fresh = Number(process.env.SIMULATE_FRESH_SEEDS ?? 0);
-  it.runIf(fresh > 0)(
-    `keep every rule in ${fresh} seeds that nobody has run before`,
-    () => {
-      const first = Date.now();
-      for (let seed = first; seed < first + fresh; seed++) expect(outcome(seed, run(planOf(seed)))).toBe("ok");
-    },
-    3_600_000,
-  );
-
   it("do the same to the last bit when a seed is run again, and when its messages pass as bytes", () => {
     const hashes = SMALL.map((seed) => {
       const plan = planOf(seed);

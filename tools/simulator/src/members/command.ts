@@ -3,10 +3,9 @@ import { membersPlanOf } from "./plan.ts";
 import { type MembersResult, runMembers } from "./world.ts";
 
 export interface MembersCommand {
-  /** The first and the last seed. */
-  readonly seeds: readonly [number, number];
-  /** How long to run seeds from the first on, in minutes. With 0, only `seeds` are run. */
-  readonly minutes: number;
+  readonly seeds: Iterable<number>;
+  /** One seed was asked for, to replay it. */
+  readonly isSingle: boolean;
   /** Every seed that is a multiple of this number runs twice, and the two runs are compared. 0: no seed does. */
   readonly twice: number;
   /** How many lines of a transcript to print. */
@@ -19,13 +18,10 @@ export interface MembersCommand {
 
 /** Runs the seeds, prints failures, and returns the exit code. */
 export async function membersCommand(command: MembersCommand): Promise<number> {
-  const { seeds, minutes, twice, failuresMax } = command;
-  const [first, last] = seeds;
-  // The only real clock. It decides how many seeds run, and never what happens in a run.
+  const { seeds, isSingle, twice, failuresMax } = command;
   const began = Date.now();
   const totals: Record<string, number> = { seeds: 0, events: 0, failures: 0 };
-  for (let seed = first; minutes > 0 || seed <= last; seed++) {
-    if (minutes > 0 && Date.now() - began >= minutes * 60_000) break;
+  for (const seed of seeds) {
     const result = await runMembers(seed);
     count(totals, result);
     let failure = failureOf(result);
@@ -34,8 +30,9 @@ export async function membersCommand(command: MembersCommand): Promise<number> {
     if (failure !== undefined) {
       totals.failures = (totals.failures ?? 0) + 1;
       console.log(`seed ${seed} FAILED at ${result.ms} ms: ${failure}`);
+      if (!isSingle) console.log(`replay: pnpm simulate --tier 2 --seed ${seed}`);
     }
-    if (command.transcript || (failure !== undefined && first === last)) await showTranscript(seed, command.lines);
+    if (command.transcript || (failure !== undefined && isSingle)) await showTranscript(seed, command.lines);
     if ((totals.failures ?? 0) >= failuresMax) break;
   }
   const seconds = Math.max(0.001, (Date.now() - began) / 1000);

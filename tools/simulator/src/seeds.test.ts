@@ -1,0 +1,32 @@
+import { describe, expect, it } from "vitest";
+import { membersPlanOf } from "./members/plan.ts";
+import { fixedRanges, parseRanges, seedsIn } from "./seeds.ts";
+
+describe("a list of seeds", () => {
+  it("has single seeds and inclusive ranges, in the order given", () => {
+    expect([...seedsIn(parseRanges("7,1..3"))]).toEqual([7, 1, 2, 3]);
+  });
+
+  it.each(["", "x", "5..1", "1..", "-1", "1.5", "1,,2"])("rejects %j", (text) => {
+    expect(() => parseRanges(text)).toThrow("is neither a seed nor an ascending range");
+  });
+});
+
+describe("the fixed seeds", () => {
+  it("are listed by tier", () => {
+    expect([...seedsIn(fixedRanges("2", "# comment\n\n1 1..9 why\n2 4..5 why\n2 77 why\n"))]).toEqual([4, 5, 77]);
+    expect([...seedsIn(fixedRanges("1"))].length).toBeGreaterThanOrEqual(600);
+  });
+
+  it("each need a reason", () => {
+    expect(() => fixedRanges("1", "1 1 why\n2 77\n")).toThrow("seeds.txt:2: expected a tier, seeds and a reason");
+  });
+
+  it("cover the features that only higher seeds of tier 2 have", () => {
+    const plans = [...seedsIn(fixedRanges("2"))].map((seed) => membersPlanOf(seed));
+    const kinds = plans.flatMap(({ faults }) => faults.map(({ kind }) => kind));
+    expect(kinds).toEqual(expect.arrayContaining(["reconfigure", "empty", "alone"]));
+    expect(plans.map(({ appendsMax }) => appendsMax)).toContain(3);
+    expect(plans.map(({ voters }) => voters)).toContain(1);
+  });
+});

@@ -1,0 +1,37 @@
+/** Which seeds a command runs: ranges from the command line, or the fixed ones in `seeds.txt`. */
+import { readFileSync } from "node:fs";
+
+export type Range = readonly [first: number, last: number];
+
+/** Parses seeds and ranges such as `7,20..29`. */
+export function parseRanges(text: string): Range[] {
+  return text.split(",").map((part) => {
+    const [, first, last = first] = /^(\d{1,15})(?:\.\.(\d{1,15}))?$/.exec(part) ?? [];
+    if (first === undefined || Number(last) < Number(first))
+      throw new RangeError(`"${part}" is neither a seed nor an ascending range such as 1..100`);
+    return [Number(first), Number(last)];
+  });
+}
+
+/** The fixed seeds of a tier. */
+export function fixedRanges(
+  tier: string,
+  text = readFileSync(new URL("../seeds.txt", import.meta.url), "utf8"),
+): Range[] {
+  return text.split("\n").flatMap((line, at) => {
+    if (/^(#|$)/.test(line)) return [];
+    const [, own, seeds] = /^([12]) +(\S+) +\S/.exec(line) ?? [];
+    if (seeds === undefined) throw new RangeError(`seeds.txt:${at + 1}: expected a tier, seeds and a reason`);
+    return own === tier ? parseRanges(seeds) : [];
+  });
+}
+
+export function* seedsIn(ranges: readonly Range[]): Generator<number> {
+  for (const [first, last] of ranges) for (let seed = first; seed <= last; seed++) yield seed;
+}
+
+/** Counts up from a seed until the time is over. The clock decides how many seeds run, and never what happens in a run. */
+export function* seedsFor(minutes: number, first: number): Generator<number> {
+  const endMs = Date.now() + minutes * 60_000;
+  for (let seed = first; Date.now() < endMs; seed++) yield seed;
+}
