@@ -7,7 +7,7 @@ export default defineConfig({
   target: "node20",
   sourcemap: true,
   clean: true,
-  external: ["tsup"],
+  external: ["tsup", "typescript", "vitest"],
   esbuildOptions(options) {
     options.conditions = ["@rookery/source"];
   },

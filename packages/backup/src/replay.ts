@@ -30,6 +30,7 @@ export async function replay(engine: StorageEngine, index: number, withMembers =
       } else if (entry.kind === ENTRY.reconfig || entry.kind === ENTRY.reconfigDone) {
         if (entry.kind === ENTRY.reconfig && !keepsMembers(entry)) applyTransaction(tree, entry, tellingOf(entry));
         else tree.advance(entry);
+        // mutation: replay-membership
         if (withMembers) tree.setMembers(writeMembers(entry));
       } else {
         applyTransaction(tree, entry, decodeTransaction(entry.payload));

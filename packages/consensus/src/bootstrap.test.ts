@@ -167,6 +167,7 @@ describe("a disk that was emptied (D11)", () => {
     expect(lone.fatal).toBeUndefined();
   });
 
+  // kills mutation: refusal-of-other-disk
   it("is not stopped by the refusal of another disk that its server had before", () => {
     const witness = new Lone({ sid: 1, promises: { founders: FOUNDERS, belongs: true } });
     witness.sent = [];
@@ -393,6 +394,7 @@ describe("a disk that was put back to an older day", () => {
     expect(lone.taken("refuse")).toEqual([]);
   });
 
+  // kills mutation: levels-need-current-log
   it("is not taken for one by a follower that lacks entries, which may give the vote to another disk", () => {
     const lone = new Lone({ sid: 3, log: older });
     lone.led(2, 2, older[2] as Entry);
@@ -402,6 +404,7 @@ describe("a disk that was put back to an older day", () => {
     expect(lone.core.witnessed.get(1)).toMatchObject({ index: 3 });
   });
 
+  // kills mutation: needs-vouching
   it("may come with another identity: what was seen of its server counts until an operator vouches for the disk", () => {
     const lone = new Lone({ sid: 3, log: older });
     lone.led(2, 2, older[2] as Entry);

@@ -132,6 +132,7 @@ export class Bootstrap {
     if (before === undefined && vouched === true) this.context.witnessed.delete(from);
     if (before === undefined || before === nonce) return;
     // Members that do not report `vouched` have to be believed.
+    // mutation: needs-vouching
     const believed = vouched !== false;
     this.context.trace(believed ? "a new disk, vouched for" : "another disk than before", { peer: from });
     if (believed) this.context.witnessed.delete(from);
@@ -145,6 +146,7 @@ export class Bootstrap {
     const { guests, replacesDisks } = context.config;
     const disk = context.roster.diskOf(from);
     if (!named && disk !== hail.nonce) {
+      // mutation: admit-empty-disk
       if (replacesDisks === true || disk === NO_DISK) {
         // Who serves has a leader, so a quorum of other disks is there. Who is vouched for asks nobody.
         if (context.level && hail.vouched !== true) {
@@ -219,6 +221,7 @@ export class Bootstrap {
       }
       // The sender belongs, so it has seen every founder write down the same founders. This server
       // must be one of those that did, or be vouched for.
+      // mutation: initial-disk
       if (context.vouched || (promises.founders.length > 0 && sameFounders(promises.founders, hail.founders))) {
         this.write({ founders: hail.founders, belongs: true });
         return;
@@ -297,6 +300,7 @@ export class Bootstrap {
       // A late hail of another disk may have been refused.
       const isOther = disk !== undefined && disk !== context.promises.nonce;
       const isSafe = context.guest ? context.isEntitled : context.belongs;
+      // mutation: refusal-of-other-disk
       if (isOther || isSafe || context.vouched || this.writing) return;
       context.fail(
         "emptied",

@@ -127,6 +127,7 @@ export class Context {
   /** This member's vote for itself, if it stands. Among equal logs, a fit member ranks before an unfit one (E9). */
   get vote(): Vote {
     const { epoch, counter } = this.log.last;
+    // mutation: unhealthy-priority
     const priority = this.config.priority - (this.fit ? 0 : UNFIT);
     return { epoch, counter, priority, sid: this.sid };
   }
@@ -162,6 +163,7 @@ export class Context {
   private newRoster(): Roster {
     const { configuration } = this.config;
     // Members of earlier versions go by server ids. As long as such a version may have to lead, so does everybody.
+    // mutation: named-disks
     const disks = this.format >= DISKS_FORMAT ? this.named?.disks : undefined;
     this.hasBegun = disks !== undefined || this.log.configurations.length > 0;
     return new Roster({ ...configuration, disks }, this.log.configurations, this.commit);
@@ -257,6 +259,7 @@ export class Context {
    */
   lifeFor(sid: number): number {
     const before = (this.connected.get(sid) ?? 1) - 1;
+    // mutation: life-per-connection
     return before === 0 ? this.bootId : (this.bootId % HALF) + ((before * LIFE_STEP) % HALF);
   }
 
@@ -348,10 +351,13 @@ export class Context {
     if (seen === undefined || !this.membership.isVoter(from)) return false;
     const named = this.roster.diskOf(from) || undefined;
     // A disk without the vote has promised nothing in its server's name, and follows like any other guest.
+    // mutation: guest-disk-history
     if (guest !== undefined && guest !== named) return false;
+    // mutation: replaced-disk-history
     if (named !== undefined && ((disk !== undefined && disk !== named) || seen.disk !== named)) return false;
     const same = acceptedEpoch === seen.epoch;
     const elsewhere = same && acceptedLeader !== undefined && acceptedLeader !== seen.leader;
+    // mutation: detect-rollback
     const behind = acceptedEpoch < seen.epoch || (same && lastIndex < seen.index) || elsewhere;
     if (behind) this.send(from, { type: "refuse", reason: "rolledBack", ...seen, disk: named });
     return behind;

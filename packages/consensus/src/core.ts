@@ -192,6 +192,7 @@ export class Core {
     const isKnown = this.context.links.has(from) || this.context.isKnown(from);
     if (!this.at(now) || !isKnown || from === this.context.sid) return;
     if (message.type === "hail") {
+      // mutation: note-new-disk
       this.leader?.meet(from, message.nonce);
       this.bootstrap.receive(from, message);
       return;
@@ -532,6 +533,7 @@ export class Core {
     const { context, leader, follower } = this;
     // A server that votes for itself reports the end of its own log. That is checked before the server can win votes.
     const own = notify.state === "looking" && notify.vote.sid === from;
+    // mutation: rollback-in-election
     if (own && context.isRolledBack(from, notify.acceptedEpoch, indexOf(context.log.rows, notify.vote), {})) {
       // The message does not name the disk. One that has no vote any more may follow, and has to hear whom.
       if (context.roster.diskOf(from) && !this.election.active) context.send(from, this.notifyMessage());

@@ -48,6 +48,7 @@ describe("an election", () => {
     expect(lone.taken("notify").at(-1)?.message.round).toBe(2);
   });
 
+  // kills mutation: only-candidate-stands
   it("E5 stands in every round after split votes, if no older log can win without it", () => {
     const lone = new Lone({ sid: 2, members: ensembleOf(2), log });
     for (let round = 10; round <= 200; round += 10) {

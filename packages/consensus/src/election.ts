@@ -66,6 +66,7 @@ export class Election {
     const { electionMs } = context.config.timeouts;
     const heard = (sid: number) => sid === context.sid || this.votes.has(sid);
     if (this.active && context.now >= this.roundSince + electionMs && context.membership.isQuorum(heard)) this.splits++;
+    // mutation: random-backoff
     this.standsByChance = this.splits === 0 || context.random() < 0.5;
     this.round = round;
     this.roundSince = context.now;
@@ -123,6 +124,7 @@ export class Election {
       // The sender is an observer that asks for the leader. There is none to name yet.
       return;
     }
+    // mutation: answer-without-vote
     if (notify.asks === true && !context.isElector) {
       this.echo(from, notify);
       return;
@@ -138,6 +140,7 @@ export class Election {
       this.broadcast();
     }
     this.votes.set(from, notify.vote);
+    // mutation: only-candidate-stands
     if (!this.standsByChance && this.blocks(notify.vote)) this.standsByChance = true;
     // An unfit member stands as soon as no fit one is left.
     if (this.vote.sid !== context.sid) this.standUp();
@@ -197,6 +200,7 @@ export class Election {
     // E2 applies as long as the vote stands: a candidate that has fallen silent is no candidate any more.
     const { vote } = this;
     const gone = vote !== NOBODY && vote.sid !== context.sid && !this.canBeReached(vote.sid, 0);
+    // mutation: restart-round
     if (gone || context.now >= this.anewAt) this.start();
     else this.broadcast();
   }
@@ -212,6 +216,7 @@ export class Election {
       leader: 0,
       established: false,
       unfit: !context.fit,
+      // mutation: ask-for-vote
       asks: context.log.configurations.length > 0 && context.isElector && context.isGivenVote ? true : undefined,
     };
   }
@@ -234,7 +239,9 @@ export class Election {
     const { context } = this;
     const { membership, links } = context;
     const connected = (sid: number) => sid === context.sid || links.has(sid);
+    // mutation: may-stand
     if (context.isNewcomer || (this.round > 1 && !membership.isQuorum(connected))) return false;
+    // mutation: unhealthy-waits
     return this.standsByChance && (context.fit || this.splits > 0 || !this.isAnybodyFit());
   }
 

@@ -449,6 +449,7 @@ describe("D12 a disk that fails", () => {
 });
 
 describe("who comes back", () => {
+  // kills mutation: serve-when-caught-up
   it("serves nobody before it has applied what its leader had committed when it came", () => {
     const lone = new Lone({ sid: 1, log: leaderLog.slice(0, 5), applied: 5 });
     lone.led(2, 2, at(4));

@@ -52,12 +52,14 @@ export class Follower {
   }
 
   get nextWakeup(): number {
+    // mutation: leader-timeout-timer
     return Math.min(this.retryAt, this.contactAt + this.context.config.timeouts.electionMs);
   }
 
   tick(): void {
     const { context } = this;
     const { electionMs, heartbeatMs } = context.config.timeouts;
+    // mutation: leader-timeout
     if (context.now >= this.contactAt + electionMs) {
       this.leave("the leader is silent");
       return;
@@ -93,10 +95,12 @@ export class Follower {
     this.contactAt = context.now;
     const again = message.epoch === acceptedEpoch && acceptedLeader === this.leader;
     // The next regular `join` reports the higher promise. If it were sent at once, two members could answer each other without end.
+    // mutation: epoch-acceptance
     if (message.epoch < acceptedEpoch || (message.epoch === acceptedEpoch && !again)) {
       if (this.stage === "led") this.stage = "join";
       return;
     }
+    // mutation: follower-recency
     if (!message.established && compareZxid(message.last, context.log.last) < 0) {
       this.leave("the leader's log is older than this one's"); // I10
       return;
@@ -109,6 +113,7 @@ export class Follower {
       this.ackReadSeq = 0;
       this.ackSentAt = 0;
     }
+    // mutation: repeated-ack-durable
     const onDisk = context.durablePromises === context.promises && context.log.durable === context.log.last.index;
     if (again && onDisk) {
       this.promised();
@@ -120,6 +125,7 @@ export class Follower {
     this.heardInEpoch = false;
     const { epoch } = message;
     context.trace("promises", { epoch, leader: this.leader });
+    // mutation: promise-before-ack
     context.persist({ acceptedEpoch: epoch, acceptedLeader: this.leader }, () => {
       if (this.stage === "promising" && context.promises.acceptedEpoch === epoch) this.promised();
     });
@@ -145,6 +151,7 @@ export class Follower {
     const { context } = this;
     const { log } = context;
     // `tick` tries again later, when everything that was appended or installed meanwhile is on the disk, too.
+    // mutation: ack-epoch-durable
     if (log.durable < log.last.index) return;
     context.send(this.leader, {
       type: "ackEpoch",
@@ -164,6 +171,7 @@ export class Follower {
   /** S1: entries count only from the leader, in the epoch that this member acknowledged to it. */
   private isCurrent(epoch: number): boolean {
     const { promises } = this.context;
+    // mutation: entries-after-promise
     return this.stage === "led" && epoch === promises.acceptedEpoch && promises.acceptedLeader === this.leader;
   }
 
@@ -188,6 +196,7 @@ export class Follower {
     this.ackDue = true;
     this.ackReadSeq = Math.max(this.ackReadSeq, message.readSeq);
     // A log that lacks something committed may name disks whose votes others have got since.
+    // mutation: levels-need-current-log
     if (this.verified >= message.commit)
       for (const level of message.levels) context.witness(message.epoch, this.leader, level);
     this.commit(message.commit);
@@ -206,6 +215,7 @@ export class Follower {
     const { log } = this.context;
     if (prev.index <= this.verified) return true;
     const own = log.positionAt(prev.index);
+    // mutation: prev-zxid
     if (own === undefined || !sameZxid(own, prev)) return false;
     return own.chain === prev.chain || own.chain === UNKNOWN_CHAIN || prev.chain === UNKNOWN_CHAIN;
   }
@@ -219,7 +229,9 @@ export class Follower {
       if (entry.index !== before.index + 1) throw broken(`entry ${entry.index} sent after ${before.index}`);
       if (entry.index > this.verified) {
         const own = entry.index <= log.last.index ? log.positionAt(entry.index) : undefined;
+        // mutation: cut-only-conflicts
         if (own !== undefined && !sameZxid(own, entry)) {
+          // mutation: conflict-below-commit
           if (entry.index <= context.commit) {
             this.diverged(own, entry);
             return;
@@ -242,6 +254,7 @@ export class Follower {
   private commit(leaderCommit: number): void {
     const { context } = this;
     invariant(this.verified <= context.log.last.index, () => `verified ${this.verified} beyond the log`); // I12
+    // mutation: commit-only-verified
     context.commitTo(Math.min(leaderCommit, this.verified));
   }
 
@@ -257,10 +270,12 @@ export class Follower {
   install(position: Position, rows: readonly EpochRow[], configuration: ConfigurationRow | undefined): boolean {
     const { context } = this;
     const { log } = context;
+    // mutation: snapshot-is-newer
     if (this.stage !== "led" || position.index <= context.commit || position.index <= this.verified) return false;
     // The two logs may agree up to the snapshot's end or beyond. Then the snapshot is not needed, and installing it would
     // delete entries that this log shares with the leader's.
     const match = matchPoint(log.rows, log.last.index, rows, position.index);
+    // mutation: log-holds-snapshot
     if (match !== undefined && match >= position.index) {
       // This log holds everything in the snapshot. The leader needs to know that, so that it goes on with entries.
       this.verified = Math.max(this.verified, position.index);
@@ -268,13 +283,16 @@ export class Follower {
       return false;
     }
     // The logs share no epoch. Nothing shows that the entries behind the snapshot were not committed, so they must stay.
+    // mutation: snapshot-of-unrelated-log
     if (match === undefined && log.last.index > position.index) return false;
     context.trace("installs a snapshot", { index: position.index });
     log.install(position, rows, context.out.stores, context.commit, configuration);
     this.verified = position.index;
     this.serving = false;
     this.installing = position.index;
+    // mutation: snapshot-is-contact
     this.heardInEpoch = true;
+    // mutation: snapshot-commits
     context.commit = position.index;
     log.committed = position.index;
     log.onConfiguration();
@@ -288,6 +306,7 @@ export class Follower {
   flush(): void {
     const { context } = this;
     if (this.stage !== "led") return;
+    // mutation: ack-index
     const durable = Math.min(context.log.durable, this.verified);
     if (this.heardInEpoch && (this.ackDue || durable !== this.ackedDurable)) this.ack(durable, undefined);
     if (this.rejectDue && context.now >= this.rejectAt) {
@@ -295,6 +314,7 @@ export class Follower {
       this.rejectAt = context.now + context.config.timeouts.heartbeatMs;
       this.ack(durable, { last: positionOf(context.log.last), epochs: [...context.log.rows] });
     }
+    // mutation: serve-when-caught-up
     if (!this.serving) this.serving = this.isUpToDate();
   }
 
@@ -327,6 +347,7 @@ export class Follower {
     const row = context.log.rows.at(-1);
     if (context.applied < this.installing) return false;
     if (row === undefined || row.epoch !== context.promises.acceptedEpoch || row.leader !== this.leader) return false;
+    // mutation: follower-up-to-date
     return Math.min(context.commit, context.applied, this.verified) >= Math.max(row.startIndex, this.committedThen);
   }
 }

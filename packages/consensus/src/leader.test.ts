@@ -226,6 +226,7 @@ describe("synchronization (§7.2)", () => {
     expect(lone.snapshots).toEqual([2]);
   });
 
+  // kills mutation: outdated-log-read
   it("needs no snapshot for entries that cannot be read any more and that the learner has meanwhile", () => {
     const lone = new Lone({ sid: 3, log: history({ epoch: 1, leader: 2, writes: 2 }) });
     for (const from of [1, 2]) lone.hear(from, looking(3, 1, { epoch: 1, counter: 2 }));
@@ -390,6 +391,7 @@ describe("commitment", () => {
     expect(lone.taken("append").filter(({ message }) => message.entries.length > 0)).toEqual([]);
   });
 
+  // kills mutation: progress-of-same-disk
   it("a server that comes back with another disk has none of what the one before had", () => {
     const lone = established({}, 1);
     lone.hear(4, ackEpoch(1));
@@ -418,6 +420,7 @@ describe("commitment", () => {
     expect(lone.core.learners.get(4)).toMatchObject({ match: 0, disk: 7 });
   });
 
+  // kills mutation: note-new-disk
   it("a server with a new disk is not taken for one that is in line, whatever its lost disk says late", () => {
     const lone = established({}, 1);
     lone.hear(4, { ...join(), disk: 9 });

@@ -124,6 +124,7 @@ export class Leader {
   }
 
   get canPropose(): boolean {
+    // mutation: may-propose
     return this.settled && !this.transfer.draining && this.context.applied >= this.start; // I8
   }
 
@@ -142,6 +143,7 @@ export class Leader {
       this.canPropose &&
       last.index - Math.min(context.commit, durable) < limits.uncommittedEntries &&
       Math.max(this.uncommittedBytes, undurableBytes) + bytes <= limits.uncommittedBytes &&
+      // mutation: counter-limit
       last.counter < limits.counterMax - 1
     );
   }
@@ -189,6 +191,7 @@ export class Leader {
     const { context, phase } = this;
     if (context.isRolledBack(from, message.acceptedEpoch, message.last.index, message)) return;
     const voter = this.counts(from, message);
+    // mutation: yield-to-longer-log
     if (voter && this.keepsOut(message)) {
       this.leave("no quorum is in line, and a voter with a newer log cannot join");
       return;
@@ -225,6 +228,7 @@ export class Leader {
     const { context } = this;
     if (!context.membership.isQuorum((sid) => this.joins.has(sid))) return;
     let highest = context.promises.acceptedEpoch;
+    // mutation: claim-above-promises
     for (const { acceptedEpoch } of this.joins.values()) highest = Math.max(highest, acceptedEpoch);
     this.claimEpoch(highest + 1);
   }
@@ -248,23 +252,27 @@ export class Leader {
   private offerEpochIfJoined(sid: number): void {
     // The offer goes only over the connection on which the server joined or was admitted. On another
     // connection it must join first, so that its log is checked.
+    // mutation: offer-to-active
     if (this.joins.has(sid) || this.learners.get(sid)?.active === true) this.offerEpoch(sid);
   }
 
   private offerEpoch(to: number): void {
     const { claim, open } = this.phase;
+    // mutation: own-promise-first
     if (claim !== undefined && !claim.durable) return;
     // The receiver compares `last` with its own log and refuses a leader with an older one. Every claim is an election in this
     // respect, also the claim of a leader in place (§10). Only `established` lifts the check: a server that comes back to an
     // established epoch may have more entries than the leader had, and those were not committed.
     const { epoch, last } = claim ?? (open as Open);
     const leaderBoot = this.context.lifeFor(to);
+    // mutation: new-epoch-established
     this.context.send(to, { type: "newEpoch", epoch, leaderBoot, last, established: this.settled });
   }
 
   ackEpoch(from: number, message: AckEpoch): void {
     const { context } = this;
     const { claim } = this.phase;
+    // mutation: ack-to-earlier-life
     if (message.leaderBoot !== context.lifeFor(from)) {
       // P3: to an earlier life, or over an earlier connection. Behind this one there may be another disk.
       if (this.elected || claim !== undefined) this.offerEpochIfJoined(from);
@@ -275,7 +283,9 @@ export class Leader {
     // The promise counts from now on, whatever the log of that server holds.
     const voter = this.counts(from, message);
     if (voter) context.witness(message.epoch, context.sid, { sid: from, index: 0 }, message.disk);
+    // mutation: ack-of-claimed-epoch
     if (claim?.durable && message.epoch === claim.epoch) {
+      // mutation: leader-recency
       if (compareZxid(message.last, claim.last) > 0) {
         if (voter) this.leave("a follower's log is newer"); // P3
         return;
@@ -290,7 +300,9 @@ export class Leader {
   /** Opens the epoch in the log as soon as a quorum has promised it (P4). */
   private electWhenAcknowledged(claim: Claim): void {
     const { context, established: inPlace } = this;
+    // mutation: promise-quorum
     if (!context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;
+    // mutation: intact-quorum
     if (!this.isIntact(claim)) return;
     const start = encodeEpochStart(context.sid, this.givenMembers(claim));
     const open = { epoch: claim.epoch, last: claim.last, electedAt: context.now };
@@ -298,10 +310,12 @@ export class Leader {
     this.phase = { state: "synchronising", open, claim: undefined, until };
     // A learner that has not acknowledged the new epoch counts for nothing in it.
     for (const progress of [...this.learners.values()]) {
+      // mutation: learners-of-new-epoch
       if (claim.acks.has(progress.sid)) {
         progress.link = "outdated";
         continue;
       }
+      // mutation: bump-frees-snapshot
       this.sending.freeSnapshot(progress);
       this.learners.delete(progress.sid);
       // It is offered the epoch over the connection by which it joined. On another connection it joins anew, and its log is checked anew.
@@ -368,6 +382,7 @@ export class Leader {
     const match = matchPoint(log.rows, log.last.index, ack.epochs, ack.last.index);
     const known = this.learners.get(sid);
     // Behind another disk is another life of the server, whatever an old message has said since.
+    // mutation: progress-of-same-disk
     if (known?.active && known.disk === ack.disk) {
       known.guest = ack.guest;
       this.judgeVotes(known);
@@ -377,6 +392,7 @@ export class Leader {
       this.sending.onRejoined(known);
       return;
     }
+    // mutation: rejoin-frees-snapshot
     if (known !== undefined) this.sending.freeSnapshot(known);
     const progress = new Progress(sid, this.counts(sid, ack), match, context.now);
     progress.guest = ack.guest;
@@ -416,6 +432,7 @@ export class Leader {
     const { counterMax } = context.config.limits;
     const full = context.log.last.counter >= counterMax - Math.min(COUNTER_RESERVE, Math.floor(counterMax / 4));
     const rested = context.now >= this.bumpedAt + 2 * context.config.timeouts.electionMs;
+    // mutation: bump-when-full
     if (!full && !(this.bumpTo > this.epoch && rested)) return;
     this.bumpedAt = context.now;
     phase.until = context.now + context.config.timeouts.electionMs;
@@ -479,9 +496,11 @@ export class Leader {
     const { context, phase } = this;
     if (phase.state === "claiming") return;
     const index = context.membership.quorumIndex((sid, at) => {
+      // mutation: own-vote-durable
       if (sid === context.sid) return this.isOwnVote(at) ? context.log.durable : 0;
       return this.voter(sid, at)?.match ?? 0;
     });
+    // mutation: commit-in-own-epoch
     if (index < this.start || index <= context.commit) return;
     invariant(index <= context.log.last.index, () => `commit of ${index} beyond the log`);
     for (let at = context.commit + 1; at <= index; at++)
@@ -498,11 +517,13 @@ export class Leader {
 
   appendAck(from: number, message: AppendAck): void {
     const { context, phase } = this;
+    // mutation: ack-of-own-epoch
     if (!this.elected || message.epoch !== this.epoch) return;
     const progress = this.learners.get(from);
     if (progress === undefined) return;
     // Another disk of that server has sent this, in its time.
     const isOther = message.guest !== undefined && progress.disk !== undefined && message.guest !== progress.disk;
+    // mutation: ack-of-earlier-life
     if (isOther || message.sentAt < progress.since) return;
     invariant(message.durable <= context.log.last.index, () => `server ${from} acknowledged ${message.durable}`);
     if (!progress.active) {
@@ -573,6 +594,7 @@ export class Leader {
 
   tick(): void {
     const { context, phase } = this;
+    // mutation: leader-needs-quorum
     if (context.now >= phase.until) this.leave(WHY_TOO_LATE[phase.state]);
     else if (context.now < this.heartbeatAt) return;
     else if (phase.state !== "claiming" && !this.isHeard(phase.open)) this.leave("no quorum is heard");
@@ -595,6 +617,7 @@ export class Leader {
     const { context } = this;
     const { heartbeatMs } = context.config.timeouts;
     this.heartbeatAt = context.now + heartbeatMs;
+    // mutation: replace-lost-disk
     this.reconfiguring.replaceDisk();
     const message = this.elected ? this.heartbeatMessage() : undefined;
     for (const sid of context.peers) {
@@ -612,6 +635,7 @@ export class Leader {
       }
       if (message === undefined || progress?.active !== true) continue;
       context.send(sid, message);
+      // mutation: probe-stalled
       if (progress.outstanding && context.now - progress.movedAt > 2 * heartbeatMs) this.sending.probe(progress); // B3
     }
   }
@@ -634,6 +658,7 @@ export class Leader {
     const { context } = this;
     // A disk that is only now getting its vote is left out: who has not heard of that would take it for the one before.
     const levels: Level[] = this.isOwnVote(0) ? [{ sid: context.sid, index: context.log.durable }] : [];
+    // mutation: levels-of-committed-voters
     for (const { sid, votes, match } of this.learners.values()) if (votes[0]) levels.push({ sid, index: match });
     return {
       type: "heartbeat",
@@ -726,12 +751,14 @@ export class Leader {
   flush(): void {
     const { context } = this;
     this.commitWhenDurable();
+    // mutation: leader-serves
     if (this.established && context.applied >= this.start) this.serving = true;
     this.reconfiguring.goOn();
     this.transfer.goOn();
     if (this.stopped || !this.elected) return;
     this.bumpWhenDue();
     this.sending.flush();
+    // mutation: notify-of-capacity
     this.tellOfRoom();
   }
 }

@@ -61,6 +61,7 @@ export class CoreLog {
     this.configurations = [...(boot.configurations ?? [])];
     // If the oldest row begins with the first entry, no row is missing. Row 0 then stands for the beginning, which all logs of
     // an ensemble share even if they share nothing else.
+    // mutation: complete-epoch-table
     const complete = (boot.epochs[0]?.startIndex ?? 1) === 1;
     this.rows = complete ? [GENESIS_ROW, ...boot.epochs] : [...boot.epochs];
     const zxid = zxidAt(this.rows, boot.last.index);
@@ -129,6 +130,7 @@ export class CoreLog {
       this.rows.push(row);
       // Drops the oldest rows. Epochs of entries that may still be compared with a leader's stay: the
       // epoch of the last committed entry, and all later ones.
+      // mutation: keep-uncommitted-epochs
       while (this.rows.length > this.limits.epochRows && (this.rows[1] as EpochRow).startIndex <= this.committed)
         this.rows.shift();
       if (row.members !== undefined) this.onConfiguration();
@@ -152,6 +154,7 @@ export class CoreLog {
   /** Deletes everything behind `position`. The caller passes the whole position, since the log may not have its chain in memory. */
   truncate(position: Position, stores: StoreOperation[], commit: number): void {
     const { index } = position;
+    // mutation: truncate-below-commit
     invariant(index >= commit, () => `truncation to ${index}, below the committed ${commit}`); // I7
     this.store(stores, commit);
     while (this.tail.length > 0 && (this.tail.at(-1) as Entry).index > index) {
@@ -161,9 +164,11 @@ export class CoreLog {
     const rows = this.rows.length;
     while (this.rows.length > 1 && (this.rows.at(-1) as EpochRow).startIndex > index) this.rows.pop();
     const before = this.configurations.length;
+    // mutation: truncate-configurations
     while ((this.configurations.at(-1)?.index ?? 0) > index) this.configurations.pop();
     this.last = position;
     this.durable = Math.min(this.durable, index);
+    // mutation: truncate-pending-writes
     for (const pending of this.pending) pending.upTo = Math.min(pending.upTo, index);
     const sequence = this.push(this.durable, undefined);
     stores.push({ sequence, type: "truncate", index });
@@ -187,6 +192,7 @@ export class CoreLog {
     this.before = position;
     this.last = position;
     this.rows = [...rows];
+    // mutation: snapshot-configuration
     this.configurations = configuration === undefined ? [] : [configuration];
     this.firstIndex = position.index + 1;
     this.durable = 0;

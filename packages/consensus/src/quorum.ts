@@ -31,6 +31,7 @@ export function quorumSystemOf(members: readonly MemberSpec[]): QuorumSystem {
     for (const { team, half } of teams) {
       let weight = 0;
       for (const member of team) if (has(member.sid)) weight += member.weight;
+      // mutation: strict-majority
       if (weight > half) won++;
     }
     return won > teams.length / 2;

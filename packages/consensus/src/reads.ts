@@ -50,6 +50,7 @@ export class Reads {
 
   /** A follower's question. */
   asks(from: number, id: number, leader: Leader | undefined): void {
+    // mutation: read-when-established
     if (leader?.established === true) this.enqueue(from, id, leader);
     else this.context.send(from, { type: "readIndexAck", id, index: 0 });
   }
@@ -117,12 +118,14 @@ export class Reads {
     // A follower may repeat a question. The cookies of this member's own driver are unique.
     const repeated = from !== context.sid && this.waiting.some((read) => read.from === from && read.id === id);
     if (repeated) return;
+    // mutation: refuse-early-read
     if (!leader.established || this.waiting.length >= context.config.limits.pendingReads) {
       if (from === context.sid) context.out.failedReads.push(id);
       else context.send(from, { type: "readIndexAck", id, index: 0 });
       return;
     }
     // The answer covers everything proposed so far, including what the asking client has written before.
+    // mutation: read-index
     this.waiting.push({ from, id, index: context.log.last.index, round: 0 });
   }
 
@@ -136,6 +139,7 @@ export class Reads {
     }
     const answered = leader.roundAnswered;
     let done = 0;
+    // mutation: read-round
     while (done < this.waiting.length && (this.waiting[done] as Waiting).round <= answered) {
       const { from, id, index } = this.waiting[done++] as Waiting;
       if (from === this.context.sid) this.context.out.reads.push({ cookie: id, index });

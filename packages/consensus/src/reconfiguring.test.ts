@@ -225,6 +225,7 @@ describe("a voter that is away when it is added", () => {
     return cluster;
   }
 
+  // kills mutation: add-absent-voter
   it("counts in the size of a quorum and for nothing else, and gets its vote with the first disk that comes", () => {
     const cluster = joined();
     const disks = () =>
@@ -244,6 +245,7 @@ describe("a voter that is away when it is added", () => {
     expect(cluster.values(4)).toEqual(["a", "b"]);
   });
 
+  // kills mutation: absent-voter-has-no-disk
   it("may come with another disk than the one with which it was a guest", () => {
     const cluster = ensemble(3, 4);
     cluster.crash(4);
@@ -437,6 +439,7 @@ describe("a vote belongs to a disk, and not to a server id (§13.4)", () => {
     expect(lone.core.commit).toBe(index);
   });
 
+  // kills mutation: levels-of-committed-voters
   it("what a disk acknowledges before its vote is committed is not told to others, who may know another one", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(2), links: [2, 3], guests: true });
     const epoch = lone.lead([2]);

@@ -75,6 +75,7 @@ export class Reconfiguring {
     // A server that keeps its vote counts with the disk that has the vote, and not with another one that follows.
     const isThere = (sid: number) =>
       this.isReady(sid) && (sid === self || !membership.isVoter(sid) || lead.voter(sid, newest) !== undefined);
+    // mutation: add-absent-voter
     const mayBeAway = format >= DISKS_FORMAT;
     return isQuorum(isThere) && (mayBeAway || voters.every((sid) => membership.isVoter(sid) || isThere(sid)));
   }
@@ -155,6 +156,7 @@ export class Reconfiguring {
       if (membership.isVoter(sid)) continue;
       const learner = this.lead.learners.get(sid);
       const isKnown = nonces.has(sid) || this.isHeard(learner);
+      // mutation: absent-voter-has-no-disk
       const disk = sid === self ? promises.nonce : isKnown ? learner?.disk : undefined;
       nonces.set(sid, disk ?? nonces.get(sid) ?? NO_DISK);
     }
@@ -168,8 +170,10 @@ export class Reconfiguring {
   goOn(): void {
     const { context, lead } = this;
     // This comes before the proposers hear of the room. They could otherwise take all of it, for ever.
+    // mutation: disk-vote-before-clients
     if (this.wantsRoom) this.replaceDisk();
     const last = context.log.configurations.at(-1);
+    // mutation: change-ends-committed
     if (last === undefined || last.index > context.commit || !lead.settled) return;
     if (last.kind === ENTRY.reconfigDone) {
       if (!context.isVoter && this.isKnown(last.index)) lead.transfer.begin(0);

@@ -41,8 +41,10 @@ export class Roster {
     const kept = rows
       .slice(Math.max(0, settled))
       .map((row) => inForceBy(row, row === rows.at(-1) ? given : { ...given, disks: undefined }));
+    // mutation: joint-quorum
     this.membership = new Membership(kept.at(-1) ?? [given]);
     this.configurations = distinct(kept.length === 0 ? [given] : kept.flat());
+    // mutation: removed-voters-stand
     this.electors = new Membership(this.configurations).voters;
     this.settlesAt = rows[settled + 1]?.index ?? Number.POSITIVE_INFINITY;
   }
@@ -63,6 +65,7 @@ export class Roster {
   private isVote({ sid, nonce, isGuest }: Disk, at: number): boolean {
     const { inForce } = this.membership;
     const here = inForce[at];
+    // mutation: vote-belongs-to-disk
     if (here?.quorum.voters.includes(sid) !== true) return false;
     const named = nonceIn(here.configuration, sid);
     if (named) return nonce === undefined ? !isGuest : nonce === named;

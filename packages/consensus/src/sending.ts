@@ -51,12 +51,15 @@ export class Sending {
     if (context.now < progress.rejectAt || progress.installing > 0) return;
     progress.rejectAt = context.now + context.config.timeouts.heartbeatMs;
     const { log } = context;
+    // mutation: reject-is-no-ack
     this.continueFrom(progress, matchPoint(log.rows, log.last.index, reject.epochs, reject.last.index));
   }
 
   /** The learner has joined again over the same connection. A snapshot that arrived while it followed nobody was thrown away. */
   onRejoined(progress: Progress): void {
+    // mutation: rejoin-rewinds
     progress.rewind(this.context.now);
+    // mutation: rejoin-resends-commit
     progress.sentCommit = 0;
     if (progress.installing > 0) progress.flow = ENTRIES;
   }
@@ -77,6 +80,7 @@ export class Sending {
       progress.flow = ENTRIES;
     }
     // §9: only voters may hold entries that are not committed.
+    // mutation: observers-get-committed
     const to = progress.voter ? log.last.index : context.commit;
     while (progress.next <= to && progress.hasRoom(limits)) {
       if (progress.next < log.firstIndex) {
@@ -141,6 +145,7 @@ export class Sending {
     if (progress === undefined || progress.reading !== id) return;
     progress.flow = ENTRIES;
     // The learner has reported meanwhile that it holds them.
+    // mutation: outdated-log-read
     if (progress.next !== read.from) return;
     if (entries === undefined) {
       // The entries were deleted meanwhile, or cannot be read. A snapshot contains them.

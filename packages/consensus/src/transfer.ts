@@ -32,6 +32,7 @@ export class Transfer {
   }
 
   goOn(): void {
+    // mutation: unhealthy-hands-over
     this.leaveToTheFit();
     this.tryTransfer();
   }
@@ -82,6 +83,7 @@ export class Transfer {
     let best: Progress | undefined;
     for (const sid of context.membership.voters) {
       const progress = this.lead.learners.get(sid);
+      // mutation: successor-has-everything
       if (progress?.voter !== true || !progress.active || progress.match !== last.index || progress.ackAt < heard)
         continue;
       if (asked.to === sid || (asked.to === 0 && (progress.fit || best === undefined))) best = progress;

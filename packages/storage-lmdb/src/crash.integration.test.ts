@@ -54,6 +54,7 @@ describe("kill -9 under load", () => {
     writer = await compile(new URL("../test/writer.ts", import.meta.url));
   }, 120_000);
 
+  // kills mutation: recover-side-files
   it("loses no acknowledged entry and no commit, in eighteen rounds", { timeout: 180_000 }, async () => {
     const seed = 4711;
     const random = lcg(seed);

@@ -292,6 +292,7 @@ async function renewRecord(file: MetaFile, identity: Meta, state: number, damage
   if (!clean && isSame && file.damage === damage) return;
   const renewed = { meta: identity, state, start: start && { ...start, begun: true }, damage };
   // Write both slots. If one of them is damaged later, the other must not name an old state, or an old end of the log.
+  // mutation: renew-both-slots
   await file.write(renewed);
   await file.write(renewed);
 }

@@ -171,6 +171,7 @@ describe("a folder", () => {
     await expect(openLmdbEngine({ folder, tables, segmentBytes })).rejects.toMatchObject({ code: "CORRUPT" });
   });
 
+  // kills mutation: renew-both-slots
   it("does not go back to the end of an earlier close when a slot of its meta record is damaged", async () => {
     await (await openLmdbEngine({ folder, tables, segmentBytes })).close();
     const path = join(folder, "meta");

@@ -232,6 +232,7 @@ export class LogFiles {
 
   /** Forgets every entry behind `cut`, and begins a new generation. */
   async truncate(cut: LogPosition): Promise<void> {
+    // mutation: settle-before-truncation
     await this.#settle();
     const generation = this.#activeSegment.header.generation + 1;
     await this.#begin(0, { generation, salt: newSalt(), previous: cut, ackedThrough: cut.index });

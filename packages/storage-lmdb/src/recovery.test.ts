@@ -242,6 +242,7 @@ describe("any run of operations and power losses", () => {
     },
   );
 
+  // kills mutation: oldest-side-file
   it.each([
     ["one flush at a time", false],
     ["several flushes that end in any order", true],

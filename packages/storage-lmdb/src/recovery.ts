@@ -109,12 +109,15 @@ export async function recoverLog(input: RecoveryInput): Promise<Recovered> {
   const read = await readAfter(input, live, applied);
   const { offset, acked, behind } = read;
   const sides = await readSides(input.files, input.folder, tail.header);
+  // mutation: recover-side-files
+  // mutation: recover-behind-hole
   const more = continuation(read.last, tail.header.generation, [...behind.records, ...sides]);
   const entries = more.map(({ entry }) => entry);
   const last = positionOf(entries.at(-1) ?? read.last);
   const bad = read.last.index + 1;
   const end = endOf({
     ...{ ...behind, bad, last: last.index, applied: applied.index, hasTornHeader: found.tornHeader !== undefined },
+    // mutation: side-files-prove
     proven: Math.max(acked, clean?.last.index ?? 0, ...sides.map(({ ackedThrough }) => ackedThrough)),
     isMarked: clean?.sequence === tail.header.sequence && clean.last.index === last.index && clean.offset === offset,
   });
@@ -362,7 +365,9 @@ async function renew(
   }
   entries.push(...more);
 
+  // mutation: new-generation
   const generation = owner.header.generation + 1;
+  // mutation: new-salt
   const salt = newSalt();
   let bytes = SEGMENT_HEADER_BYTES;
   for (const { payload } of entries) bytes += recordBytes(payload.length);

@@ -129,6 +129,7 @@ describe("an append during a flush", () => {
 });
 
 describe("records that were left in a side file", () => {
+  // kills mutation: settle-before-truncation
   it("do not come back after a truncation", async () => {
     const { files, log, entries, append, end } = await heldLog();
     await append();
@@ -140,6 +141,7 @@ describe("records that were left in a side file", () => {
     expect(await recovered(files.crash(NOTHING))).toEqual(chains(entries.slice(0, 2)));
   });
 
+  // kills mutation: new-generation
   it("do not come back behind a hole that a later life fills with the same entry", async () => {
     const first = await heldLog();
     await first.append();
@@ -156,6 +158,7 @@ describe("records that were left in a side file", () => {
 });
 
 describe("a damaged record", () => {
+  // kills mutation: recover-behind-hole, side-files-prove
   it("costs no entry unnoticed, but for those that the newest write alone holds", { timeout: 120_000 }, async () => {
     const { files, log, held, entries, append, end } = await heldLog();
     let [refused, mended] = [0, 0];

@@ -62,6 +62,7 @@ export class SideFiles {
 
   /** Overwrites the oldest file. `encode` fills the buffer, and returns the length. */
   async write(encode: (into: Buffer) => number): Promise<void> {
+    // mutation: oldest-side-file
     const side = this.#idle.shift() as Side;
     side.turn = ++this.#turn;
     try {

@@ -7,6 +7,7 @@ import { GENESIS, type LogEntry } from "./log.ts";
 import { type MemoryEngine, openMemoryEngine } from "./memory.ts";
 import { type Flush, MemoryDisk } from "./memory-medium.ts";
 
+// kills mutation: appends-end-in-order
 for (const appendsMax of [1, 3]) storageEngineSuite(subjectWith(appendsMax));
 
 function subjectWith(appendsMax: number): Subject {

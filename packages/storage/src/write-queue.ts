@@ -84,6 +84,7 @@ export class WriteQueue {
     } catch (error) {
       this.#engine.fail(error as Error);
     }
+    // mutation: appends-end-in-order
     job.hasEnded = true;
     this.#goOn();
   }

@@ -62,12 +62,14 @@ export async function makeMark(seat: Seat): Promise<void> {
   let mark: Mark | undefined;
   try {
     if (secret !== undefined) {
+      // mutation: fence-before-cutover
       await stopForGood(host);
       mark = await committedMark(seat, secret);
     }
   } finally {
     if (mark === undefined) {
       // The secret goes first. A mark with it may still come, and must not count once ZooKeeper could have run here.
+      // mutation: forget-cutover
       await seat.write({ secret: undefined });
       await lift(host);
       await seat.write({ stage: "reading" });
@@ -91,6 +93,7 @@ async function committedMark(seat: Seat, secret: string): Promise<Mark | undefin
           await seat.board?.replace(view, markText(secret, seat.id));
           view = await readBoard(seat);
         }
+        // mutation: own-cutover-only
         if (view.mark?.secret !== secret) return undefined;
         // The members may have changed since the first look. A change behind the mark shows in the others' logs.
         if (!srvr.isRookery) await refuseObstacles(seat, srvr);

@@ -78,6 +78,7 @@ export class LiveCopy {
       if (this.#engine.space !== "ok") throw refusal("the disk has no room for the copy. Make room.");
       const batch = new Batch(this.#engine.log.last);
       try {
+        // mutation: copy-only-applied
         for await (const transaction of staleOnGap(this.#tail.read(applied))) {
           this.#apply(batch, transaction);
           if (batch.isFull) break;
@@ -186,6 +187,7 @@ export async function appendRest(engine: StorageEngine, tail: LogTail, epoch: nu
     await batch.appendTo(engine, committed);
     batch = new Batch(engine.log.last);
   }
+  // mutation: end-in-current-epoch
   batch.begin(epoch);
   await batch.appendTo(engine, committed);
 }
@@ -208,6 +210,7 @@ class Batch {
   add(from: ZkTransaction): { readonly entries: readonly LogEntry[]; readonly digest: bigint | undefined } {
     // Votes are counted among the servers that the ensemble had at the mark. A majority of them has such a transaction before any other
     // majority counts, and none of these lets its vote be taken.
+    // mutation: stop-at-reconfig
     if (from.type === OpCode.reconfig)
       throw new TakeoverError("STALE", `The members of the ensemble have changed at ${hex(from.zxid)}.`);
     const { transaction, digest } = fromZooKeeper(from);

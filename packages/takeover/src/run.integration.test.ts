@@ -128,6 +128,7 @@ describe("a vote that is taken", () => {
     );
   });
 
+  // kills mutation: take-vote-once
   it("keeps what the member has promised since, though the stage was not written", async () => {
     const host = await promised(await taken(LOG, 2), 2 ** 30);
     await writeRecord(host.files, host.settings.dataDir, { ...(await recordOf(host)), stage: "taking" });
@@ -151,6 +152,7 @@ describe("a vote that is taken", () => {
     expect(others[3]).toBe(others[4]);
   });
 
+  // kills mutation: stop-at-reconfig
   it.each([
     {
       what: "a change of the members",
@@ -190,6 +192,7 @@ describe("a vote that is taken", () => {
 describe("the votes of a majority", () => {
   // Server 1 led epoch 1 and has a write that nobody else has. Server 3 led epoch 2, and acknowledged a write with server 2.
   // In the second case server 2 and 3 had begun epoch 2 without a write, so ZooKeeper would have cut that of server 1, too.
+  // kills mutation: copy-log-tail, end-in-current-epoch
   it.each([
     { present: [1, 2], later: 3, second: [written(at(2, 1))], names: ["100000001", "100000003", "200000001"] },
     { present: [1, 3], later: 2, second: [], names: ["100000001", "100000003"] },
@@ -262,6 +265,7 @@ describe("a stopped server without the mark, while the others serve", () => {
     expect(readdirSync(logFolder(host.settings))).toContain(BLOCKING_LOG);
   }
 
+  // kills mutation: fence-before-cutover
   it("is fenced before it makes the mark, and is a founder with an empty log, wherever the power is cut", async () => {
     const writes = await atEachWrite(
       () => board.remove().then(() => pod()),
@@ -281,6 +285,7 @@ describe("a stopped server without the mark, while the others serve", () => {
     expect(writes).toBeGreaterThan(7);
   });
 
+  // kills mutation: forget-cutover
   it("forgets a mark that it gives up before ZooKeeper can start again, wherever the power is cut", async () => {
     const failing = async () => {
       await board.remove();
@@ -321,6 +326,7 @@ describe("a stopped server without the mark, while the others serve", () => {
     expect([children.length, children.includes("last")]).toEqual([counter + 1, true]);
   });
 
+  // kills mutation: own-cutover-only
   it("is the only blank voter, though another makes a mark at the same moment", async () => {
     const host = await pod();
     const { stop } = host.old;
@@ -373,6 +379,7 @@ describe("a stopped server without the mark, while the others serve", () => {
     expect(left).toEqual([undefined, false, undefined]);
   });
 
+  // kills mutation: blank-is-no-copy
   it("releases its vote wherever the power is cut, and has no copy then", async () => {
     const blank = async () => {
       const host = await pod();
@@ -402,6 +409,7 @@ describe("a stopped server without the mark, while the others serve", () => {
 });
 
 describe("a copy", () => {
+  // kills mutation: copy-only-applied
   it("has only what its server has applied, though the log has more", async () => {
     const host = await StoppedHost.with(LOG, 2);
     await host.importBase("stored", GOES_ON);
@@ -452,6 +460,7 @@ describe("a vote that is released", () => {
     expect(host.hasData()).toBe(false);
   });
 
+  // kills mutation: no-release-after-promise
   it("is refused once the member has promised an epoch", async () => {
     const host = await promised(await taken(LOG, 2), 2 ** 30);
     await expect(giveBackHere(host, "release")).rejects.toThrow("rookery takeover return");
@@ -462,6 +471,7 @@ describe("a vote that is released", () => {
 describe("a vote that is returned", () => {
   const member = async (log = LOG) => promised(await taken(log, 3), 2 ** 30);
 
+  // kills mutation: record-rollback-first
   it("brings ZooKeeper the whole log and both epochs, wherever the power is cut", async () => {
     await atEachWrite(
       member,

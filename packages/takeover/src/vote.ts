@@ -33,9 +33,11 @@ export async function stopForGood(disks: Disks): Promise<void> {
  */
 export async function found(disks: Disks, engine: StorageEngine, base: Base, tail?: LogTail): Promise<void> {
   // A second time would forget what the member has promised since.
+  // mutation: take-vote-once
   if (engine.meta.belongs) return;
   const { settings } = disks;
   const [current, accepted] = [await epochOf(settings, "currentEpoch"), await epochOf(settings, "acceptedEpoch")];
+  // mutation: copy-log-tail
   if (!isBlank(base)) await appendRest(engine, tail ?? (await tailBehind(engine, settings)), current);
   // Epochs leap ahead, by the same amount on all servers. ZooKeeper servers that somebody starts from old copies then turn away every client
   // that has been at Rookery.
@@ -65,6 +67,7 @@ export async function release(
   record: TakeoverRecord,
 ): Promise<TakeoverRecord> {
   const { files, settings } = disks;
+  // mutation: no-release-after-promise
   if (engine !== undefined && hasPromised(engine))
     throw refusal(
       "This server has followed a leader of Rookery's, so ZooKeeper's old data is out of date. Use `rookery takeover return`.",
@@ -78,6 +81,7 @@ export async function release(
   await lift(disks);
   await startOld(disks, record);
   // ZooKeeper may now acknowledge writes behind the mark, so this server can never be blank under it again (T4).
+  // mutation: blank-is-no-copy
   const kept = { ...record, base: isBlank(record.base) ? undefined : record.base, secret: undefined };
   const following = { ...kept, stage: "following", order: undefined, doneWith: record.order } as const;
   await writeRecord(files, settings.dataDir, following);

@@ -131,6 +131,7 @@ export async function giveBack(
   if (record.stage !== "returning" || (await isFenced(settings))) {
     const { position, pin } = await withLog(disks, engine, record, prepared);
     pin.release();
+    // mutation: record-rollback-first
     await writeRecord(files, settings.dataDir, { ...record, stage: "returning" });
     const { epoch } = engine.log.last;
     const accepted = Math.max(engine.meta.acceptedEpoch, epoch);

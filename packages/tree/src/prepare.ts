@@ -161,6 +161,7 @@ export class Preparer {
   }
 
   private giveUp(): void {
+    // mutation: undo-abandoned-multi
     this.unfinished?.steps.return(undefined as never);
     this.unfinished = undefined;
   }

@@ -1,28 +1,63 @@
-import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { MEMBERS_MUTATIONS } from "./members/mutations.ts";
-import { MENDS } from "./mends.ts";
-import { type Edit, HARMLESS, MUTATIONS } from "./mutations.ts";
+import { parseMutations, readMutations } from "./mutation/list.ts";
+import { findMarkers, mutantOf, testsOf } from "./mutation/markers.ts";
+import { rewrite, titleAfter } from "./mutation/rewrite.ts";
 
-const repository = fileURLToPath(new URL("../../../", import.meta.url));
+describe("the mutations", () => {
+  const repository = fileURLToPath(new URL("../../..", import.meta.url));
+  const mutations = readMutations(repository);
+  const markers = findMarkers(repository);
 
-describe("the mistakes that must be found", () => {
+  it("all still apply, and those that need a test have one", () => {
+    for (const mutation of mutations) {
+      expect.soft(() => mutantOf(mutation, markers), mutation.name).not.toThrow();
+      if (mutation.test !== undefined) expect.soft(() => testsOf(mutation, markers), mutation.name).not.toThrow();
+    }
+  });
+
+  it("use every marker", () => {
+    const used = mutations.flatMap(({ edits }) => edits.map(({ marker }) => marker));
+    expect(markers.map(({ name }) => name).filter((name) => !used.includes(name))).toEqual([]);
+  });
+
   it.each([
-    ["the core", "packages/consensus/src/", [...MUTATIONS, ...HARMLESS]],
-    ["whole members", "packages/server/src/member/", MEMBERS_MUTATIONS],
-    ["mends", "", MENDS],
-  ])(
-    "can still be made in %s: each text occurs once",
-    (_, folder, all: readonly { name: string; edits: readonly Edit[] }[]) => {
-      const sources = new Map<string, string>();
-      const read = (file: string): string => {
-        const text = sources.get(file) ?? readFileSync(`${repository}${folder}${file}`, "utf8");
-        sources.set(file, text);
-        return text;
-      };
-      const stale = all.filter(({ edits }) => edits.some(({ file, find }) => read(file).split(find).length !== 2));
-      expect(stale.map(({ name }) => name)).toEqual([]);
-    },
-  );
+    ["a | test", "changes nothing"],
+    ["a\n  m: drop", "needs either"],
+    ["a | test | seeds 1\n  m: drop", "needs either"],
+    ["a | seed 1\n  m: drop", "unknown field"],
+    ["a | seeds 1 | swarm none\n  m: drop", "there is no swarm"],
+    ["a | test\n  m drop", 'expected "marker: operator"'],
+  ])("cannot be written as %j", (text, problem) => {
+    expect(() => parseMutations(text)).toThrow(problem);
+  });
+});
+
+describe("an operator", () => {
+  const around = (code: string) => `f(x && y);\n// mutation: m\n${code}\nf(x && y);`;
+  const apply = (operator: string) => rewrite(around("if (a && b + 1 > c) f(a, b,);"), { marker: "m", operator });
+
+  it.each([
+    ["drop", "{}"],
+    ["if false", "if (false) f(a, b,);"],
+    ["$x && $y -> !$y", "if ((!(b + 1 > c))) f(a, b,);"],
+    ["$f($x, $y) -> $f($y, c)", "if (a && b + 1 > c) (f(b, c));"],
+    ["if ($x) $y; -> return $x;", "return (a && b + 1 > c);"],
+  ])("changes only the marked code: %s", (operator, expected) => {
+    expect(apply(operator)).toBe(around(expected));
+  });
+
+  it.each([
+    ["$x || $y -> $x", "nothing at"],
+    ["$x && $y -> $x.renamed", 'uses "renamed"'],
+    ["$x && $y -> $z", 'uses "$z"'],
+    ["$x && $y -> $x &&", "is not one expression"],
+    ["delete", "is no operator"],
+  ])("is rejected if it cannot give working code: %s", (operator, problem) => {
+    expect(() => apply(operator)).toThrow(problem);
+  });
+});
+
+it("selects a marked test by its title, whatever fills the placeholders", () => {
+  expect(titleAfter('\nit.each([1])("has %i (or more)", () => {});', 0)).toBe("has .* \\(or more\\)");
 });

@@ -109,6 +109,7 @@ async function reconfigured(folder: string): Promise<void> {
   running = undefined;
 }
 
+// kills mutation: replay-membership
 it("a folder that ended just behind a reconfig stays as it is, and is read with the new members", async () => {
   await reconfigured(join(work, "data"));
   for (const folder of [join(work, "copy"), join(work, "data")]) {

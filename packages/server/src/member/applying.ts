@@ -92,6 +92,7 @@ export class Applying implements StateMachine {
         this.base.stats.metrics.propagation_latency.add(Math.max(0, this.base.runtime.wallMs() - this.decidedMs));
       this.decidedMs = 0;
       this.syncs.wake();
+      // mutation: resume-after-apply
       this.role.leading?.resume();
     }
     this.throttle?.release();
@@ -102,6 +103,7 @@ export class Applying implements StateMachine {
 
   mayApply(): boolean {
     if (this.base.tree.busy || this.base.isOverfull || this.base.failure !== undefined) return false;
+    // mutation: writes-wait-for-read
     if (this.base.tree.isHeld) this.waitForRead();
     if (this.waitsForRead) return false;
     if (this.operationsInRun < this.operationsAllowed) return true;

@@ -196,6 +196,7 @@ describe("requests at a follower (specification §3.5)", () => {
     }
   });
 
+  // kills mutation: send-held-writes
   it("sends the leader no more at a time than the connection has room for, however many clients write", async () => {
     const cluster = await Cluster.start({ ports: { bounds: { forwardedBytesMax: 2000 } } });
     const [follower] = two(cluster.followers);
@@ -418,6 +419,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     }
   });
 
+  // kills mutation: expiry-waits-for-follower
   it("does not expire a session while its follower, which it does not hear, may still answer the client", async () => {
     const timeoutMs = 400;
     const cluster = await Cluster.start({ options: { tickTimeMs: 200 } });
@@ -577,6 +579,7 @@ describe("when the leader dies (specification §12)", () => {
     await cluster.until(() => clients.every(({ closed }) => closed === "destroyed"), 5000);
   });
 
+  // kills mutation: detect-pause
   it("a leader that was paused answers nobody before it knows whether it still leads", async () => {
     const cluster = await Cluster.start();
     const old = cluster.leader;
@@ -665,6 +668,7 @@ describe("when the leader dies (specification §12)", () => {
 });
 
 describe("servers that are not equally fast", () => {
+  // kills mutation: resume-on-capacity, proposal-bytes
   it("answer every forwarded write, also one that has room only when the log is empty", async () => {
     const cluster = await Cluster.start({ ports: { limits: { uncommittedBytes: 500 } } });
     const client = await cluster.open(two(cluster.followers)[0]);

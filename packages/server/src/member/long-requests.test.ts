@@ -37,6 +37,7 @@ async function start() {
 describe.each(["leader", "follower"] as const)("a long multi of a client of the %s", (where) => {
   const CREATES = op.multi(...PATHS.map((path) => op.create(path)));
 
+  // kills mutation: finish-forwarded-batch
   it("is decided over many passes, and before the writes that come meanwhile", async () => {
     const { cluster, open, sids } = await start();
     const [client, other] = [await open(sids[where]), await open(sids.leader)];
@@ -52,6 +53,7 @@ describe.each(["leader", "follower"] as const)("a long multi of a client of the 
     expect(await client.ask()).toEqual([PATHS.map((path) => `1:${path}`).join(" "), "ok"]);
   });
 
+  // kills mutation: undo-abandoned-multi
   it("leaves no trace if its session moves away in the middle", async () => {
     const { cluster, open, sids } = await start();
     const [client, other] = [await open(sids[where]), await open(sids.leader)];
@@ -67,6 +69,7 @@ describe.each(["leader", "follower"] as const)("a long multi of a client of the 
 });
 
 describe("a long multiRead", () => {
+  // kills mutation: writes-wait-for-read
   it.each([false, true])("shows one moment, whatever is written meanwhile (ClickHouse: %s)", async (isKeeper) => {
     const { cluster, open, sids } = await start();
     const [reader, writer] = [await open(sids.follower), await open(sids.leader)];

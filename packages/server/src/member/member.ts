@@ -200,6 +200,7 @@ export class Member {
       onPeerMessage: (from, message) => roleChanges.onPeerMessage(from, message),
       onLinkDown: (sid) => roleChanges.onLinkDown(sid),
       onConfigurations: (configurations) => this.membership.connect(configurations),
+      // mutation: resume-on-capacity
       onRoom: () => turn.run(() => this.role.leading?.resume()),
       onLooked: () => {
         if (turn.overslept) turn.run(() => this.replies.resume());

@@ -47,6 +47,7 @@ export class Sessions {
    */
   private skipIds(given: bigint): void {
     const number = BigInt.asUintN(56, given);
+    // mutation: skip-used-session-ids
     if (number >= BigInt.asUintN(56, this.nextId))
       this.nextId = ((this.nextId >> 56n) << 56n) | BigInt.asUintN(56, number + 1n);
   }

@@ -220,6 +220,7 @@ export class StateCommits {
     this.base.stats.committedMs = this.base.runtime.wallMs();
     this.connections.unstall();
     this.base.turn.end();
+    // mutation: resume-after-commit
     this.replication.resume();
     await this.trimLog();
   }

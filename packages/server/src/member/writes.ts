@@ -94,6 +94,7 @@ export class Writes {
   /** Only the leader checks its own disk. Other members pass a write on, because the ensemble may have room though one disk has none. */
   private lacksRoomFor(opcode: number, buffer: Buffer, start: number, end: number): boolean {
     const { space } = this.base.engine;
+    // mutation: only-leader-refuses
     if (space === "ok" || this.role.leading === undefined) return false;
     if (space === "none") return true;
     this.input.reset(buffer, start + 8, end);

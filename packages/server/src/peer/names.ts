@@ -82,6 +82,7 @@ export class Names {
    * disk.
    */
   private resolve(name: string, done: (error: Error | null, addresses: readonly LookupAddress[]) => void): void {
+    // mutation: shared-lookup
     const others = this.waiting.get(name);
     if (others !== undefined) {
       others.push(done);

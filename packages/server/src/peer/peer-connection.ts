@@ -139,6 +139,7 @@ export class PeerConnection {
     }
     // Looking up a name may take longer than everything else, and says nothing about the other member. So the time counts from the end of
     // the look-up.
+    // mutation: timeout-after-lookup
     if (dialled === undefined || isIP(dialled.host) !== 0) this.limitOpening();
     else socket.once("lookup", () => this.limitOpening());
   }

@@ -271,6 +271,7 @@ describe("heartbeats and data", () => {
   };
   const data: PeerMessage = { type: "touch", sessions: Buffer.alloc(1 << 20) };
 
+  // kills mutation: heartbeat-connection
   it("a heartbeat does not wait behind data, and neither does its answer", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
@@ -343,6 +344,7 @@ describe("a member that is known by a name", () => {
   const named = (port: number): EnsembleMember => ({ ...member(2, port), host: "two.example" });
   const LOOPBACK = [{ address: "127.0.0.1", family: 4 }];
 
+  // kills mutation: timeout-after-lookup
   it("is found however long its name takes to look up, and the log says which name is slow", async () => {
     const server = await listening(0);
     let found: (() => void) | undefined;
@@ -796,6 +798,7 @@ describe("a change of the members", () => {
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
   });
 
+  // kills mutation: ask-unknown-peer
   it("leaves a server that slept through it able to ask those that it has never heard of", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const asleep = station(1, [member(1, a)], OPEN);

@@ -325,6 +325,7 @@ export class PeerMesh implements PeerNetwork {
     const control = peer?.connections.control;
     if (peer === undefined || control === undefined || control.ended) return;
     const frame = encodePeerMessage(message);
+    // mutation: heartbeat-connection
     if (isBulk(message)) this.sendBulk(peer, frame);
     else if (isPulse(message)) (this.pulseFor(peer, message) ?? control).send(frame);
     else control.send(frame);
@@ -500,6 +501,7 @@ export class PeerMesh implements PeerNetwork {
     const { security, loginDemanded } = this.options;
     if (line !== undefined) return this.impostor(proof, line);
     // Who has logged in knows what no client knows.
+    // mutation: guest-needs-server-certificate
     if (loginDemanded === true || security?.couldBeServer(proof, this.peers.members.flatMap(addressesOf)) !== false)
       return undefined;
     return (
@@ -626,6 +628,7 @@ export class PeerMesh implements PeerNetwork {
     }
     // The other side has called, from an address that is not known here. It opens the bulk connection when it has something for it.
     if (peer.member === undefined) {
+      // mutation: ask-unknown-peer
       peer.connections.control?.send(frame);
       return;
     }

@@ -121,6 +121,7 @@ describe("TLS between members", () => {
       return { one, two, lines };
     }
 
+    // kills mutation: guest-needs-server-certificate
     it.each<[string, Credential]>([
       ["a client's certificate", client],
       ["a certificate for a host of its own", elsewhere],

@@ -43,6 +43,7 @@ export function overlapCases(stand: Stand): void {
       expect(log.durableIndex).toBe(5);
     });
 
+    // kills mutation: appends-end-in-order
     it("keeps what it has confirmed when the oldest flush fails last, and confirms nothing after that", async () => {
       const { engine, log, medium, entries, settled, all } = await withThreeHeld();
       await medium.releaseNewest();

@@ -37,6 +37,7 @@ async function askMeanwhile({ send, runtime }: Rig, client: HandTransport, reque
 }
 
 describe("long work", () => {
+  // kills mutation: reads-wait-for-transaction
   it("ends a session with many ephemerals over many turns, and every read sees all of them or none", async () => {
     const made = await small();
     const [holder, other, writer] = [await made.connect(), await made.connect(), await made.connect()];
@@ -192,6 +193,7 @@ describe("long work", () => {
   });
 });
 
+// kills mutation: slice-steps
 describe("a turn of long work", () => {
   it.each([
     ["some steps", 0, 16],

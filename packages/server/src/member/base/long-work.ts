@@ -17,6 +17,7 @@ interface Task {
 }
 
 /** How many steps a lane may take in a turn. This limit is for a clock that stands still during a turn, as a simulator's does. */
+// mutation: slice-steps
 const SLICE_STEPS = 16;
 
 export class LongWork {
@@ -122,6 +123,7 @@ export class LongWork {
           task.done(step.value as never);
           return;
         }
+        // mutation: slice-budget
         if (stepsMax === SLICE_STEPS && this.turn.isSpent(BUDGET.longWork, begunMs)) return;
       }
     } catch (error) {

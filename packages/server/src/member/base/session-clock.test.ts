@@ -35,6 +35,7 @@ describe("a clock of sessions", () => {
     expect(expired).toEqual([paused]);
   });
 
+  // kills mutation: pause-credit
   it("gives a session that was heard after the pause its timeout from then and no more", () => {
     const clock = new SessionClock(TICK_MS, CHECK_MS, 0);
     const heard = session(0);

@@ -57,6 +57,7 @@ export class SessionClock<T extends Timed> {
     this.checkedMs = nowMs;
     if (lateMs <= this.tickMs / 2) return;
     for (const bucket of this.buckets.values())
+      // mutation: pause-credit
       for (const session of bucket)
         session.heardMs = Math.min(session.heardMs + lateMs, Math.max(session.heardMs, nowMs));
   }

@@ -299,6 +299,7 @@ export class Connections {
     for (; at < stalled.length && !this.turnSpent; at++) {
       const client = stalled[at] as Client;
       client.stalled = false;
+      // mutation: resume-reading
       if (client.state !== "closed" && this.hasRoom(client)) client.transport.resume();
     }
     // Clients that had no time in this turn go before those that had some.

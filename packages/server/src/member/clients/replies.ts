@@ -57,6 +57,7 @@ export class Replies {
   /** Takes a read that has just come. Answers it now, or behind what its client waits for. */
   take(client: Client, xid: number, opcode: number, buffer: Buffer, start: number, end: number): void {
     const { tree, turn } = this.base;
+    // mutation: reads-wait-for-transaction
     if (client.waiting.length === 0 && !turn.overslept && (!tree.busy || opcode === OpCode.ping)) {
       this.answer(client, xid, opcode, buffer, start, end, this.arrivalOf(client));
       return;
@@ -312,6 +313,7 @@ export class Replies {
       return;
     }
     const { waiting } = client;
+    // mutation: sync-waits
     for (let next = waiting.peek(); next !== undefined && !next.isWrite && next.ready; next = waiting.peek()) {
       waiting.shift();
       this.answerHeld(client, next);

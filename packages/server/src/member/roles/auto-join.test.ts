@@ -62,6 +62,7 @@ describe("a server that the ensemble does not name", () => {
     expect(sidsOf(cluster)).toEqual([1, 2, 3]);
   });
 
+  // kills mutation: notice-removal
   it("comes back although the time away seemed short to it, as after a pause", async () => {
     const cluster = await withFourth();
     Object.assign(cluster.member(4).base.options, { autoLeaveMs: 100 * AWAY_MS });

@@ -44,6 +44,7 @@ export class AutoJoin {
     const { nowMs } = this.base.turn;
     if (options.autoJoin !== true || options.ensemble === undefined || nowMs - this.lookedMs < LOOK_MS) return;
     this.lookedMs = nowMs;
+    // mutation: notice-removal
     this.noteRemoval(options.ensemble.sid);
     if (leading !== undefined) {
       this.removeAbsent(leading);

@@ -152,6 +152,7 @@ export class Forwarding {
         refused(proposal, codes[refusals++] ?? 0);
       }
     }
+    // mutation: send-held-writes
     this.sayHeld();
     return true;
   }

@@ -294,6 +294,7 @@ export class Leading {
     // `globalOutstandingLimit` is for this member's own clients. Requests that other members forward come on top; those members bound them.
     if (replication.uncommittedBytes > bounds.undecidedBytesMax) return false;
     if (inFlight.length >= bounds.undecidedMax + options.globalOutstandingLimit) return false;
+    // mutation: proposal-bytes
     const room = replication.mayPropose(bytes);
     // A request that is too long for the log is refused, and the log needs room for the refusal.
     return room === "yes" || (room === "never" && replication.canPropose);
@@ -301,6 +302,7 @@ export class Leading {
 
   /** Lets held requests go on. Called when something was applied, when the log has room, and when the epoch is open again. */
   resume(): void {
+    // mutation: finish-forwarded-batch
     while (this.isWithinBatch) if (!this.takeNextBatch()) return;
     for (let next = this.heldWrites.peek(); next !== undefined; next = this.heldWrites.peek()) {
       const { proposal, frame, client } = next;
@@ -497,6 +499,7 @@ export class Leading {
     if (expired.length === EXPIRED_AT_ONCE) this.base.turn.runNext(this.expireMore);
     for (const session of expired) {
       if (session.closing) continue;
+      // mutation: expiry-waits-for-follower
       if (this.mayBeHeard(session)) {
         this.clock.add(session);
         continue;

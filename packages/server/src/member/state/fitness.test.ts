@@ -97,6 +97,7 @@ describe("an ensemble of which one disk is not fit", () => {
     },
   );
 
+  // kills mutation: only-leader-refuses
   it("takes writes at a follower with little room, which the others have", async () => {
     const cluster = await Cluster.start();
     const [follower] = cluster.followers as [number];
@@ -105,6 +106,7 @@ describe("an ensemble of which one disk is not fit", () => {
     expect(await cluster.ask(client, requests.create(1, "/a"))).toEqual(["1: /a"]);
   });
 
+  // kills mutation: stale-follower
   it("sends the clients of a follower elsewhere while its data is old, and serves them there again when it is not", async () => {
     const cluster = await Cluster.start({ ports: { limits: { windowEntries: 4 } } });
     const [follower] = cluster.followers as [number];

@@ -72,6 +72,7 @@ export class Fitness {
 
   /** Whether reads show everything that was committed more than `syncLimit` ago. */
   get follows(): boolean {
+    // mutation: stale-follower
     return this.state.ms <= this.limits.syncMs;
   }
 

@@ -126,6 +126,7 @@ describe("an engine with several flushes at once", () => {
     expect((await alone({}, engine.crash())).machine.applied).toEqual(["a"]);
   });
 
+  // kills mutation: overlap-only-next
   it("gets no entry before one that found the disk full", async () => {
     const { replication, machine, engine, settle, propose } = await withThree();
     await propose("a");

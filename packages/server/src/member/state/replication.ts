@@ -388,6 +388,7 @@ export class Replication {
    * have taken its place, and this one finds that out with its next look.
    */
   isOverdue(nowMs: number): boolean {
+    // mutation: detect-pause
     return nowMs - this.timerAt > this.timeouts.electionMs;
   }
 
@@ -520,6 +521,7 @@ export class Replication {
     const { log } = this.ports.engine;
     if (next.type !== "append" || !this.isAppending) return false;
     // An append that found no room is not in the log. It is tried again, and nothing may pass it.
+    // mutation: overlap-only-next
     return next.entries[0]?.index === log.last.index + 1 && log.overlaps?.(next.entries) === true;
   }
 
@@ -544,6 +546,7 @@ export class Replication {
           this.events.onFlushed(this.ports.runtime.monotonicMs() - begunMs, isAsked);
         }
         if (next.type === "install") this.installed(next.position);
+        // mutation: confirm-one-append
         this.guard(() => this.core.stored(this.now(), next.sequence));
         // The disk gets its next batch first. Only then is there work on the entries that have become durable.
         this.guard(() => this.store());

@@ -127,6 +127,7 @@ export class Snapshots {
   /** Makes room for a snapshot that somebody waits for. Those that were called off go first, and then those that were sent whole. */
   private makeRoom(): void {
     const all = [...this.sendings.values()];
+    // mutation: reuse-finished-transfer
     const spare = all.find(({ wanted }) => !wanted) ?? all.find(({ finished }) => finished);
     if (spare !== undefined && all.length >= KEPT_MAX) this.close(spare);
   }

@@ -1,0 +1,56 @@
+/** Parses `mutations.txt`. The README describes its format. */
+import { readFileSync } from "node:fs";
+import { parseRanges } from "../seeds.ts";
+import { SWARMS } from "../swarms.ts";
+
+export interface Edit {
+  /** Names a marker comment in the sources. */
+  readonly marker: string;
+  /** What to do to the marked code: see `rewrite`. */
+  readonly operator: string;
+}
+
+const FIELDS = ["test", "tier", "seeds", "swarm", "rules", "script", "redundant"] as const;
+type Field = (typeof FIELDS)[number];
+
+export interface Mutation extends Readonly<Partial<Record<Field, string>>> {
+  /** What is wrong with the mutated code. */
+  readonly name: string;
+  readonly edits: readonly [Edit, ...Edit[]];
+}
+
+export function parseMutations(text: string): Mutation[] {
+  const entries = text.replace(/^#.*$/gm, "").split(/\n(?=\S)/);
+  return entries.filter((entry) => entry.trim() !== "").map(parseEntry);
+}
+
+export function readMutations(repository: string): Mutation[] {
+  return parseMutations(readFileSync(`${repository}/tools/simulator/mutations.txt`, "utf8"));
+}
+
+function parseEntry(entry: string): Mutation {
+  const [head = "", ...lines] = entry.trim().split(/\s*\n\s*/);
+  const [name = "", ...parts] = head.split(" | ");
+  const invalid = (problem: string) => new SyntaxError(`mutations.txt: "${name}": ${problem}`);
+
+  const fields: Partial<Record<Field, string>> = {};
+  for (const part of parts) {
+    const field = FIELDS.find((field) => field === part.split(" ")[0]);
+    if (field === undefined) throw invalid(`unknown field "${part}"`);
+    fields[field] = part.slice(field.length).trim();
+  }
+  const { test, seeds, tier = "1", swarm } = fields;
+  if (test === undefined ? seeds === undefined : parts.length > 1) throw invalid("needs either `seeds` or only `test`");
+  if (seeds !== undefined) parseRanges(seeds);
+  if (tier !== "1" && tier !== "2") throw invalid(`there is no tier ${tier}`);
+  if (swarm !== undefined && !(swarm in SWARMS)) throw invalid(`there is no swarm ${swarm}`);
+  if (tier === "2" && (swarm ?? fields.script) !== undefined) throw invalid("tier 2 has no swarms or scripts");
+
+  const [first, ...others] = lines.map((line) => {
+    const [, marker, operator] = /^([\w-]+): (.+)$/.exec(line) ?? [];
+    if (marker === undefined || operator === undefined) throw invalid(`expected "marker: operator", not "${line}"`);
+    return { marker, operator };
+  });
+  if (first === undefined) throw invalid("changes nothing");
+  return { name, ...fields, edits: [first, ...others] };
+}
