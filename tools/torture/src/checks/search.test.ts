@@ -15,7 +15,7 @@ describe("the search by time", () => {
     history.read([2, 8], ZXID, created, 0, ZXID);
     history.read([4, 11], ZXID, first, 1, ZXID);
     history.read([12, 13], ZXID, second, 2, ZXID);
-    expect(found(history)).toBe("yes");
+    expect(found(history)).toBe("linearizable");
   });
 
   it("finds none for a read that misses a write answered before it began", () => {
@@ -23,7 +23,7 @@ describe("the search by time", () => {
     const created = history.create([0, 1], ZXID);
     history.set([2, 3], ZXID, 1);
     history.read([4, 5], ZXID, created, 0, ZXID);
-    expect(found(history)).toBe("no");
+    expect(found(history)).toBe("not linearizable");
   });
 
   it("finds none for two writes answered in the wrong order of versions", () => {
@@ -31,7 +31,7 @@ describe("the search by time", () => {
     history.create([0, 1], ZXID);
     history.set([2, 3], ZXID, 2);
     history.set([4, 5], ZXID, 1);
-    expect(found(history)).toBe("no");
+    expect(found(history)).toBe("not linearizable");
   });
 
   it("lets a write without a reply happen late, once, or never", () => {
@@ -41,13 +41,13 @@ describe("the search by time", () => {
     late.set([3], ZXID, 0);
     late.read([4, 5], ZXID, created, 0, ZXID);
     late.read([6, 7], ZXID, unknown, 1, ZXID);
-    expect(found(late)).toBe("yes");
+    expect(found(late)).toBe("linearizable");
     const undone = new Histories();
     const before = undone.create([0, 1], ZXID);
     const shown = undone.set([2], ZXID, 0);
     undone.read([4, 5], ZXID, shown, 1, ZXID);
     undone.read([6, 7], ZXID, before, 0, ZXID);
-    expect(found(undone)).toBe("no");
+    expect(found(undone)).toBe("not linearizable");
   });
 
   it("says so when it has seen too many positions", () => {
@@ -60,6 +60,6 @@ describe("the search by time", () => {
   });
 });
 
-function found(history: Histories): "yes" | "no" | "undecided" {
+function found(history: Histories) {
   return search([...stepsByPath(history.operations).values()][0] ?? []);
 }
