@@ -28,7 +28,7 @@ export async function storm({ hosts, connections, seconds, warm }: Crowd, tally:
     if (counts) tally.begin();
     const opened = Array.from({ length: connections }, async (_, i) => {
       const from = performance.now();
-      const connection = await new Connection(hosts[i % hosts.length] as Address).open(OPEN_TIMEOUT_MS);
+      const connection = await new Connection(hosts[i % hosts.length] as Address).open({ waitMs: OPEN_TIMEOUT_MS });
       if (counts) tally.latency.write.record(performance.now() - from);
       return connection;
     });
@@ -87,7 +87,7 @@ export async function idle(hosts: readonly Address[], count: number): Promise<()
   const ping = pingFrame();
   while (connections.length < count) {
     const next = Array.from({ length: Math.min(OPENED_AT_ONCE, count - connections.length) }, (_, i) =>
-      new Connection(hosts[i % hosts.length] as Address).open(OPEN_TIMEOUT_MS),
+      new Connection(hosts[i % hosts.length] as Address).open({ waitMs: OPEN_TIMEOUT_MS }),
     );
     const opened = await Promise.all(next);
     connections.push(...opened);

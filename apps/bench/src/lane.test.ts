@@ -21,7 +21,7 @@ function start(options: { readonly depth: number; readonly schedule?: { startsAt
   const answer = (count: number, at: number) => {
     connection.receivedAt = at;
     for (let i = 0; i < count; i++) connection.onReply(1, 0);
-    connection.onTurn();
+    connection.onChunkEnd();
   };
   return { lane, sent, answer, tally };
 }

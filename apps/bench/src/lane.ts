@@ -45,7 +45,7 @@ export class Lane {
       this.#oldest = this.#oldest + 1 === depth ? 0 : this.#oldest + 1;
       this.#unanswered -= 1;
     };
-    connection.onTurn = () => this.send();
+    connection.onChunkEnd = () => this.send();
   }
 
   /** Sends what is due and has room. What has none waits, and its latency counts from when it was due. */

@@ -138,7 +138,7 @@ export async function untilAnswered(server: Server, path: string): Promise<void>
   await poll([server], async () => {
     const connection = new Connection(server.address);
     try {
-      await connection.open(ASK_TIMEOUT_MS);
+      await connection.open({ waitMs: ASK_TIMEOUT_MS });
       const errors = await pipeline(connection, { count: 1, depth: 1 }, (out) => {
         requestHeader.encode(out, { xid: 1, type: OpCode.exists });
         existsRequest.encode(out, { path, watch: false });

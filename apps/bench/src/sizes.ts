@@ -119,5 +119,5 @@ async function children({ server, time, weigh }: Bench, amount: number): Promise
 }
 
 function open({ address }: Server, from?: string): Promise<Connection> {
-  return new Connection(address, SESSION_TIMEOUT_MS, from).open(OPEN_TIMEOUT_MS);
+  return new Connection(address, SESSION_TIMEOUT_MS, from).open({ waitMs: OPEN_TIMEOUT_MS });
 }

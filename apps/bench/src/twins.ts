@@ -28,7 +28,7 @@ export async function measureTwins(
   try {
     for (let i = 0; i < connections; i++) {
       const open = (servers: readonly Server[]) =>
-        new Connection(servers[i % servers.length]?.address as Address).open(OPEN_TIMEOUT_MS);
+        new Connection(servers[i % servers.length]?.address as Address).open({ waitMs: OPEN_TIMEOUT_MS });
       const pair = await Promise.all([open(sides.before), open(sides.after)]);
       if (i === 0) await Promise.all(pair.map((connection) => prepare(connection, { ...shape, mode: "set" })));
       twins.push(new Twins(pair, tape, { depth, from: Math.floor((i * tape.length) / connections), onLost: reject }));
@@ -81,7 +81,7 @@ class Twins {
         if (err !== 0) onLost(new Error(`a request failed: ${nameOfError(err)}`));
         this.#answered[side] = (this.#answered[side] as number) + 1;
       };
-      connection.onTurn = () => this.#send();
+      connection.onChunkEnd = () => this.#send();
     }
   }
 

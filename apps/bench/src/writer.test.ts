@@ -11,9 +11,9 @@ import {
   replyHeader,
   requestHeader,
 } from "@rookery/protocol/client";
+import { SessionExpired } from "@rookery/testkit/client";
 import { afterEach, describe, expect, it } from "vitest";
 import type { Address } from "./arguments.ts";
-import { SessionExpired } from "./connection.ts";
 import { Writer } from "./writer.ts";
 
 const PASSWORD = Buffer.alloc(16, 7);

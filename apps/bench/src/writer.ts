@@ -3,8 +3,9 @@
  * loses the one it has: what an application sees of a failover.
  */
 import { ErrorCode, JuteWriter, OpCode, requestHeader, setDataRequest } from "@rookery/protocol/client";
+import { type Session, SessionExpired } from "@rookery/testkit/client";
 import type { Address } from "./arguments.ts";
-import { Connection, nameOfError, SessionExpired, settle } from "./connection.ts";
+import { Connection, nameOfError, settle } from "./connection.ts";
 import { Pauses } from "./pauses.ts";
 import { payload } from "./requests.ts";
 
@@ -68,11 +69,11 @@ export class Writer {
 
   async #run(): Promise<void> {
     const { hosts } = this.#options;
-    let session: Connection["session"] | undefined;
+    let session: Session | undefined;
     for (let next = 0; !this.#stopping; next = (next + 1) % hosts.length) {
       const connection = new Connection(hosts[next] as Address);
       try {
-        await connection.open(CONNECT_TIMEOUT_MS, session);
+        await connection.open({ session, waitMs: CONNECT_TIMEOUT_MS });
         await this.#writeOn(connection);
         await connection.close();
       } catch (error) {
