@@ -1,6 +1,6 @@
-/** What the README's examples test: users' code, with a client of a few lines. */
+/** What the README's examples test: users' code, on the test kit's raw client. */
 import { CreateFlag } from "@rookery/protocol/client";
-import { RawClient } from "./testing-client.ts";
+import { RawClient, SessionExpired } from "@rookery/testkit/client";
 
 const WORKER = "/worker";
 const NODE_EXISTS = -110;
@@ -8,13 +8,13 @@ const NODE_EXISTS = -110;
 /** Asks again until it has an answer. */
 export async function addJob(connectString: string, path: string): Promise<void> {
   const ports = portsOf(connectString);
-  let client = await RawClient.openSomewhere(ports);
+  let client = await RawClient.openAny(ports);
   for (;;) {
     const answer = await client.create(path);
     if (answer?.error === 0 || answer?.error === NODE_EXISTS) break;
-    client = await RawClient.openSomewhere(ports, client);
+    client = await RawClient.openAny(ports, { session: client.session });
   }
-  await client.close();
+  client.drop();
 }
 
 export class Worker {
@@ -50,7 +50,7 @@ export class Worker {
 
   async stop(): Promise<void> {
     this.stopped = true;
-    await this.client.close();
+    this.client.drop();
     await this.working;
   }
 
@@ -65,17 +65,20 @@ export class Worker {
       }
       await this.client.closed;
       if (this.stopped) return;
-      this.client = await RawClient.openSomewhere(this.ports, this.client);
-      if (this.client.timeoutMs > 0) continue;
-      isNew = true;
-      this.client = await RawClient.openSomewhere(this.ports);
+      try {
+        this.client = await RawClient.openAny(this.ports, { session: this.client.session });
+      } catch (error) {
+        if (!(error instanceof SessionExpired)) throw error;
+        isNew = true;
+        this.client = await RawClient.openAny(this.ports);
+      }
     }
   }
 }
 
 export async function startWorker(connectString: string): Promise<Worker> {
   const ports = portsOf(connectString);
-  const worker = new Worker(ports, await RawClient.openSomewhere(ports));
+  const worker = new Worker(ports, await RawClient.openAny(ports));
   await worker.registered(1);
   return worker;
 }

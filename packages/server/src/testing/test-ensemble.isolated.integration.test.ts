@@ -1,7 +1,7 @@
 import { CreateFlag } from "@rookery/protocol/client";
+import { RawClient, SessionExpired } from "@rookery/testkit/client";
 import { expect, it, onTestFinished } from "vitest";
 import { held, heldAtLast } from "../../test/held.ts";
-import { RawClient } from "../../test/testing-client.ts";
 import { startTestEnsemble, type TestEnsemble, type TestEnsembleOptions, type TestServer } from "./index.ts";
 
 it("serves one state at every server", async () => {
@@ -22,7 +22,7 @@ it("elects another leader when the leader is killed, and takes it back when it s
   await client.closed;
   const second = await ensemble.leader();
   expect(second).not.toBe(first);
-  const again = await RawClient.openSomewhere([second.port], client);
+  const again = await RawClient.openAny([second.port], { session: client.session });
   expect(again.id).toBe(client.id);
   expect(await again.exists("/kept")).toMatchObject({ error: 0 });
   await first.start();
@@ -39,7 +39,7 @@ it("serves nobody without a quorum, has no leader, and goes on with one", async 
   await expect(ensemble.leader()).rejects.toThrow("there can be no leader: 1 of 3 servers run");
   await two.start();
   await ensemble.leader();
-  await RawClient.openSomewhere([one.port, two.port], client);
+  await RawClient.openAny([one.port, two.port], { session: client.session });
 });
 
 it("starts again from nothing but its members' data", async () => {
@@ -49,19 +49,19 @@ it("starts again from nothing but its members' data", async () => {
   await client.create("/kept");
   await Promise.all(ensemble.servers.map((each) => each.kill()));
   await Promise.all(ensemble.servers.map((each) => each.start()));
-  const again = await RawClient.openSomewhere([server.port], client);
+  const again = await RawClient.openAny([server.port], { session: client.session });
   expect(await again.exists("/kept")).toMatchObject({ error: 0 });
 });
 
 it("restarts one server after the other under a session that lives on", async () => {
   const ensemble = await start();
   const ports = ensemble.servers.map(({ port }) => port);
-  let client = await RawClient.openSomewhere(ports);
+  let client = await RawClient.openAny(ports);
   const { id } = client;
   await client.create("/mine", CreateFlag.EPHEMERAL);
   for (const server of ensemble.servers) {
     await server.restart();
-    client = await RawClient.openSomewhere(ports, client);
+    client = await RawClient.openAny(ports, { session: client.session });
     expect(client.id).toBe(id);
     expect(await client.exists("/mine")).toMatchObject({ error: 0 });
   }
@@ -74,7 +74,7 @@ it("ends a session through any server", async () => {
   await client.create("/mine", CreateFlag.EPHEMERAL);
   await two.expireSession(client.id);
   await client.closed;
-  expect((await RawClient.openSomewhere([one.port], client)).timeoutMs).toBe(0);
+  await expect(RawClient.openAny([one.port], { session: client.session })).rejects.toThrow(SessionExpired);
 });
 
 it("may have one server", async () => {
@@ -118,8 +118,6 @@ async function start(options: TestEnsembleOptions = {}): Promise<TestEnsemble> {
   return ensemble;
 }
 
-async function open(server: TestServer): Promise<RawClient> {
-  const client = await RawClient.open(server.port);
-  if (client === undefined) throw new Error("the connection ended before the handshake");
-  return client;
+function open(server: TestServer): Promise<RawClient> {
+  return RawClient.open(server.port);
 }

@@ -1,5 +1,5 @@
+import { RawClient, SessionExpired } from "@rookery/testkit/client";
 import { expect, it, onTestFinished } from "vitest";
-import { RawClient } from "../../test/testing-client.ts";
 import { startTestGate, startTestServer } from "./index.ts";
 
 /** Starts a server, and a gate in front of it that treats it as a foreign one. */
@@ -13,15 +13,9 @@ async function startBoth() {
   return { server, gate };
 }
 
-async function open(port: number, session?: RawClient): Promise<RawClient> {
-  const client = await RawClient.open(port, session);
-  if (client === undefined) throw new Error("the connection was closed before the handshake");
-  return client;
-}
-
 it("lets through what clients and server say, and knows the sessions", async () => {
   const { gate, server } = await startBoth();
-  const client = await open(gate.port);
+  const client = await RawClient.open(gate.port);
   expect(await client.create("/a")).toMatchObject({ error: 0 });
   expect(gate.sessions).toEqual([client.id]);
   expect(server.sessions).toEqual([client.id]);
@@ -29,15 +23,15 @@ it("lets through what clients and server say, and knows the sessions", async () 
 
 it("drops connections whose sessions live on", async () => {
   const { gate } = await startBoth();
-  const client = await open(gate.port);
+  const client = await RawClient.open(gate.port);
   expect(await gate.dropConnections()).toBe(1);
   await client.closed;
-  expect(await open(gate.port, client)).toMatchObject({ id: client.id });
+  expect(await RawClient.open(gate.port, { session: client.session })).toMatchObject({ id: client.id });
 });
 
 it("loses the reply to what was done", async () => {
   const { gate } = await startBoth();
-  const client = await open(gate.port);
+  const client = await RawClient.open(gate.port);
   const lost = gate.loseNextReply();
   expect(await client.create("/a")).toBeUndefined();
   expect(await lost).toMatchObject({ error: 0, session: client.id });
@@ -45,10 +39,10 @@ it("loses the reply to what was done", async () => {
 
 it("ends a session by its password, which the server's kind derives from the id", async () => {
   const { gate } = await startBoth();
-  const client = await open(gate.port);
+  const client = await RawClient.open(gate.port);
   await gate.expireSession(client.id);
   await client.closed;
-  expect(await open(gate.port, client)).toMatchObject({ timeoutMs: 0 });
+  await expect(RawClient.open(gate.port, { session: client.session })).rejects.toThrow(SessionExpired);
 });
 
 it("refuses a port that is none, and says so when its own cannot be had", async () => {

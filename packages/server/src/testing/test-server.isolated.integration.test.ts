@@ -1,20 +1,9 @@
 import { connect } from "node:net";
-import {
-  authPacket,
-  CreateFlag,
-  createRequest,
-  createTTLRequest,
-  getDataRequest,
-  type JuteWriter,
-  OPEN_ACL,
-  OpCode,
-  READ_ACL,
-  setDataRequest,
-} from "@rookery/protocol/client";
+import { CreateFlag, EventType, OPEN_ACL, OpCode, READ_ACL } from "@rookery/protocol/client";
 import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
+import { ConnectionLost, RawClient, SessionExpired } from "@rookery/testkit/client";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { held, heldAtLast } from "../../test/held.ts";
-import { RawClient } from "../../test/testing-client.ts";
 import { type OpenTestEngine, startTestServer, type TestServer, type TestServerOptions } from "./index.ts";
 import type { LocalServer } from "./test-server.ts";
 
@@ -22,7 +11,6 @@ const EPHEMERAL = CreateFlag.EPHEMERAL;
 const NO_AUTH = -102;
 const NO_NODE = -101;
 const NODE_EXISTS = -110;
-const SESSION_GONE = 0;
 
 describe("a test server", () => {
   it("serves on a port of the system's choice on 127.0.0.1", async () => {
@@ -57,27 +45,26 @@ describe("a test server", () => {
 
   it("grants short session timeouts, and long ones too", async () => {
     const server = await start();
-    expect(await RawClient.open(server.port, undefined, 1)).toMatchObject({ timeoutMs: 200 });
-    expect(await RawClient.open(server.port, undefined, 30_000)).toMatchObject({ timeoutMs: 30_000 });
+    expect(await open(server, undefined, 1)).toMatchObject({ timeoutMs: 200 });
+    expect(await open(server, undefined, 30_000)).toMatchObject({ timeoutMs: 30_000 });
   });
 
   it("ends the session of a client that says nothing", async () => {
     const server = await start({ minSessionTimeoutMs: 50, tickTimeMs: 20 });
     const silent = await open(server, undefined, 50);
     await silent.closed;
-    expect(await open(server, silent)).toMatchObject({ timeoutMs: SESSION_GONE });
+    await expect(open(server, silent)).rejects.toThrow(SessionExpired);
   });
 
   it("has TTL nodes by default, and a superuser when told", async () => {
     const server = await start({ superPassword: "secret" });
     const client = await open(server);
     const ttl = { path: "/ttl", data: null, acl: READ_ACL, flags: CreateFlag.PERSISTENT_WITH_TTL, ttl: 60_000n };
-    expect(await client.ask(OpCode.createTTL, (out) => createTTLRequest.encode(out, ttl))).toMatchObject({ error: 0 });
-    const set = (out: JuteWriter) => setDataRequest.encode(out, { path: "/ttl", data: null, version: -1 });
-    expect(await client.ask(OpCode.setData, set)).toMatchObject({ error: NO_AUTH });
-    const secret = { type: 0, scheme: "digest", auth: Buffer.from("super:secret") };
-    expect(await client.ask(OpCode.auth, (out) => authPacket.encode(out, secret))).toMatchObject({ error: 0 });
-    expect(await client.ask(OpCode.setData, set)).toMatchObject({ error: 0 });
+    expect(await client.request(OpCode.createTTL, ttl)).toMatchObject({ error: 0 });
+    const set = { path: "/ttl", data: null, version: -1 };
+    expect(await client.request(OpCode.setData, set)).toMatchObject({ error: NO_AUTH });
+    expect(await client.auth("digest", "super:secret")).toMatchObject({ error: 0 });
+    expect(await client.request(OpCode.setData, set)).toMatchObject({ error: 0 });
   });
 
   it.each<[Record<string, unknown>, RegExp]>([
@@ -111,12 +98,10 @@ describe("the way through the gate", () => {
     const client = await open(server);
     const data = Buffer.alloc(4 << 20, "rookery");
     const large = { path: "/large", data, acl: OPEN_ACL, flags: 0 };
-    expect(await client.ask(OpCode.create, (out) => createRequest.encode(out, large))).toMatchObject({ error: 0 });
-    const reads = Array.from({ length: 8 }, () =>
-      client.ask(OpCode.getData, (out) => getDataRequest.encode(out, { path: "/large", watch: false })),
-    );
+    expect(await client.request(OpCode.create, large)).toMatchObject({ error: 0 });
+    const reads = Array.from({ length: 8 }, () => client.request(OpCode.getData, { path: "/large", watch: false }));
     for (const answer of await Promise.all(reads))
-      expect(answer).toMatchObject({ error: 0, bytes: 4 + data.length + 68 });
+      expect([answer?.error, answer?.body.length]).toEqual([0, 4 + data.length + 68]);
     const creates = Array.from({ length: 2000 }, (_, at) => client.create(`/small-${at}`));
     for (const answer of await Promise.all(creates)) expect(answer).toMatchObject({ error: 0 });
   });
@@ -161,7 +146,7 @@ describe("refuseConnections", () => {
     const server = await start();
     const client = await open(server);
     server.refuseConnections(true);
-    expect(await RawClient.open(server.port)).toBeUndefined();
+    await expect(RawClient.open(server.port)).rejects.toThrow(ConnectionLost);
     expect(await client.exists("/")).toMatchObject({ error: 0 });
     server.refuseConnections(false);
     await open(server);
@@ -183,8 +168,8 @@ describe("pause", () => {
     expect(heard).toBe(false);
     server.resume();
     expect(await answer).toMatchObject({ error: 0 });
-    expect((await newcomer)?.id).not.toBe(0n);
-    expect(server.sessions).toContain((await newcomer)?.id);
+    expect((await newcomer).id).not.toBe(0n);
+    expect(server.sessions).toContain((await newcomer).id);
     expect(await other.exists("/a")).toMatchObject({ error: 0 });
   });
 
@@ -201,13 +186,13 @@ describe("pause", () => {
       });
     server.pause("replies");
     const done = create("/done");
-    await expect.poll(async () => (await inner?.exists("/done"))?.error).toBe(0);
+    await expect.poll(async () => (await inner.exists("/done"))?.error).toBe(0);
     expect(heard).toBe(0);
     server.pause("requests");
     expect(await done).toMatchObject({ error: 0 });
     const held = create("/held");
     await turns();
-    expect((await inner?.exists("/held"))?.error).not.toBe(0);
+    expect((await inner.exists("/held"))?.error).not.toBe(0);
     server.resume();
     expect(await held).toMatchObject({ error: 0 });
     expect(await other.exists("/held")).toMatchObject({ error: 0 });
@@ -229,7 +214,7 @@ describe("pause", () => {
     expect(closed).toBe(false);
     server.resume();
     await client.closed;
-    expect(await open(server, client)).toMatchObject({ timeoutMs: SESSION_GONE });
+    await expect(open(server, client)).rejects.toThrow(SessionExpired);
   });
 });
 
@@ -314,9 +299,9 @@ describe("expireSession", () => {
     await other.exists("/mine", true);
     await server.expireSession(client.id);
     await client.closed;
-    expect(await other.event()).toBe("2 /mine");
+    expect(await other.event()).toMatchObject({ type: EventType.NodeDeleted, path: "/mine" });
     expect(await other.exists("/mine")).toMatchObject({ error: NO_NODE });
-    expect(await open(server, client)).toMatchObject({ timeoutMs: SESSION_GONE });
+    await expect(open(server, client)).rejects.toThrow(SessionExpired);
     expect(server.sessions).toEqual([other.id]);
   });
 
@@ -327,14 +312,14 @@ describe("expireSession", () => {
     await server.expireSession(client.id);
     server.resume();
     await client.closed;
-    expect(await open(server, client)).toMatchObject({ timeoutMs: SESSION_GONE });
+    await expect(open(server, client)).rejects.toThrow(SessionExpired);
   });
 
   it("works where every client must authenticate", async () => {
     const server = await start({ enforceAuthSchemes: ["digest"] });
     const client = await open(server);
     await server.expireSession(client.id);
-    expect(await open(server, client)).toMatchObject({ timeoutMs: SESSION_GONE });
+    await expect(open(server, client)).rejects.toThrow(SessionExpired);
   });
 
   it("rejects for a session that there is not", async () => {
@@ -366,7 +351,7 @@ describe("restart, kill and start", () => {
     await client.create("/kept");
     await server.kill();
     await client.closed;
-    expect(await RawClient.open(server.port)).toBeUndefined();
+    await expect(RawClient.open(server.port)).rejects.toThrow(ConnectionLost);
     await expect(server.expireSession(client.id)).rejects.toThrow(/does not run/);
     await server.start();
     expect(await (await open(server, client)).exists("/kept")).toMatchObject({ error: 0 });
@@ -395,7 +380,7 @@ describe("stop", () => {
     expect(held(/TCP/)).toEqual([]);
     expect(await heldAtLast(/Timeout/)).toEqual([]);
     await expect(server.restart()).rejects.toThrow("the test server was stopped");
-    expect(await RawClient.open(server.port)).toBeUndefined();
+    await expect(RawClient.open(server.port)).rejects.toThrow(ConnectionLost);
   });
 
   it("comes with the end of the block", async () => {
@@ -404,7 +389,7 @@ describe("stop", () => {
       await using server = await startTestServer();
       port = server.port;
     }
-    expect(await RawClient.open(port)).toBeUndefined();
+    await expect(RawClient.open(port)).rejects.toThrow(ConnectionLost);
   });
 });
 
@@ -414,10 +399,8 @@ async function start(options: TestServerOptions = {}): Promise<TestServer> {
   return server;
 }
 
-async function open(server: TestServer, session?: RawClient, timeoutMs?: number): Promise<RawClient> {
-  const client = await RawClient.open(server.port, session, timeoutMs);
-  if (client === undefined) throw new Error("the connection ended before the handshake");
-  return client;
+function open(server: TestServer, before?: RawClient, timeoutMs = 10_000): Promise<RawClient> {
+  return RawClient.open(server.port, { session: before?.session, timeoutMs });
 }
 
 /** Waits some turns of the event loop. After that, everything sent between the sockets of this process has arrived. */
