@@ -1,5 +1,6 @@
 /** Loads that are not a stream of requests: many sessions at once, many watches at once, and sessions that only stay. */
-import { getDataRequest, JuteWriter, multiRequest, OpCode, requestHeader, Xid } from "@rookery/protocol/client";
+import { getDataRequest, multiRequest, OpCode, requestHeader, Xid } from "@rookery/protocol/client";
+import { frame } from "@rookery/testkit/client";
 import type { Address } from "./arguments.ts";
 import { Connection, pipeline, settle } from "./connection.ts";
 import { keyPath, payload, type Shape } from "./requests.ts";
@@ -112,9 +113,7 @@ async function repeat(seconds: number, warm: number, act: (counts: boolean) => P
 }
 
 function pingFrame(): Buffer {
-  const out = new JuteWriter(64);
-  const mark = out.beginFrame();
-  requestHeader.encode(out, { xid: Xid.ping, type: OpCode.ping });
-  out.endFrame(mark);
-  return out.take();
+  return frame((out) => {
+    requestHeader.encode(out, { xid: Xid.ping, type: OpCode.ping });
+  });
 }

@@ -1,3 +1,4 @@
+import { JuteReader } from "@rookery/protocol/client";
 import { describe, expect, it, vi } from "vitest";
 import type { Connection } from "./connection.ts";
 import { Lane } from "./lane.ts";
@@ -20,7 +21,7 @@ function start(options: { readonly depth: number; readonly schedule?: { startsAt
   const lane = new Lane(connection, requests, { ...options, tally });
   const answer = (count: number, at: number) => {
     connection.receivedAt = at;
-    for (let i = 0; i < count; i++) connection.onReply(1, 0);
+    for (let i = 0; i < count; i++) connection.onReply(1, 0, new JuteReader());
     connection.onChunkEnd();
   };
   return { lane, sent, answer, tally };

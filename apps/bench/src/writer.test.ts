@@ -6,12 +6,12 @@ import {
   ErrorCode,
   FrameSplitter,
   JuteReader,
-  JuteWriter,
+  type JuteWriter,
   OpCode,
   replyHeader,
   requestHeader,
 } from "@rookery/protocol/client";
-import { SessionExpired } from "@rookery/testkit/client";
+import { frame, SessionExpired } from "@rookery/testkit/client";
 import { afterEach, describe, expect, it } from "vitest";
 import type { Address } from "./arguments.ts";
 import { Writer } from "./writer.ts";
@@ -178,9 +178,5 @@ class FakeServer {
 }
 
 function send(socket: Socket, encode: (out: JuteWriter) => void): void {
-  const out = new JuteWriter(256);
-  const mark = out.beginFrame();
-  encode(out);
-  out.endFrame(mark);
-  socket.write(out.take());
+  socket.write(frame(encode));
 }

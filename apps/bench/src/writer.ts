@@ -2,8 +2,8 @@
  * A client that writes steadily, one write after the other, and goes on with its session on the next server when it
  * loses the one it has: what an application sees of a failover.
  */
-import { ErrorCode, JuteWriter, OpCode, requestHeader, setDataRequest } from "@rookery/protocol/client";
-import { type Session, SessionExpired } from "@rookery/testkit/client";
+import { ErrorCode, OpCode, requestHeader, setDataRequest } from "@rookery/protocol/client";
+import { frame, type Session, SessionExpired } from "@rookery/testkit/client";
 import type { Address } from "./arguments.ts";
 import { Connection, nameOfError, settle } from "./connection.ts";
 import { Pauses } from "./pauses.ts";
@@ -120,10 +120,8 @@ export class Writer {
 
 /** The same bytes every time: servers leave the meaning of an xid to the client, and there is one write at a time. */
 function setRequest(path: string, data: Buffer): Buffer {
-  const out = new JuteWriter(256);
-  const mark = out.beginFrame();
-  requestHeader.encode(out, { xid: 1, type: OpCode.setData });
-  setDataRequest.encode(out, { path, data, version: -1 });
-  out.endFrame(mark);
-  return out.take();
+  return frame((out) => {
+    requestHeader.encode(out, { xid: 1, type: OpCode.setData });
+    setDataRequest.encode(out, { path, data, version: -1 });
+  });
 }
