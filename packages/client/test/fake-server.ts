@@ -6,10 +6,11 @@ import {
   connectResponse,
   FrameSplitter,
   JuteReader,
-  JuteWriter,
+  type JuteWriter,
   OpCode,
   Xid,
 } from "@rookery/protocol/client";
+import { frame } from "@rookery/testkit/client";
 
 export interface FakeRequest {
   readonly xid: number;
@@ -151,7 +152,7 @@ export class Peer {
   }
 
   send(write: (out: JuteWriter) => void): void {
-    this.socket.write(frameOf(write));
+    this.socket.write(frame(write));
   }
 
   /** Answers all there is to answer with an empty success, until the client goes. */
@@ -162,14 +163,6 @@ export class Peer {
       if (op === OpCode.closeSession) this.socket.end();
     }
   }
-}
-
-export function frameOf(write: (out: JuteWriter) => void): Buffer {
-  const out = new JuteWriter();
-  const mark = out.beginFrame();
-  write(out);
-  out.endFrame(mark);
-  return Buffer.from(out.take());
 }
 
 /** 68 bytes that are a Stat. */

@@ -2,11 +2,19 @@
 import { once } from "node:events";
 import { type AddressInfo, connect as connectTcp } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
+import { createAuthority, issue, pemPair } from "@rookery/credentials";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { connect } from "../src/index.ts";
-import { certificateAuthority } from "./certificates.ts";
 import { errorOf, errorOfTrying, untilState } from "./support.ts";
+
+/** A CA. What it issues is valid for `localhost` and 127.0.0.1, as a server or as a client. */
+function certificateAuthority(name = "test authority") {
+  const validity = { from: new Date("2020-01-01"), to: new Date("2049-12-31") };
+  const ca = createAuthority({ commonName: name, ...validity });
+  const hosts = ["localhost", "127.0.0.1"];
+  return { ...pemPair(ca), issue: (commonName: string) => pemPair(issue(ca, { commonName, hosts, ...validity })) };
+}
 
 const authority = certificateAuthority();
 const identity = authority.issue("a server");

@@ -2,19 +2,21 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
-import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import {
   CreateFlag,
   createRequest,
-  FrameSplitter,
   JuteWriter,
   KEEPER_PATHS,
   KeeperOpCode,
   OPEN_ACL,
   OpCode,
+  requestHeader,
+  Xid,
 } from "@rookery/protocol/client";
+import { Connection, frame } from "@rookery/testkit/client";
+import { fourLetterWord } from "@rookery/testkit/server";
 
 const MAIN = resolve(process.argv[2] ?? "../../apps/rookery/dist/main.js");
 /** Of the workloads' sizes: 1 is what the README's table has. */
@@ -22,9 +24,9 @@ const SCALE = Number(process.argv[3] ?? 1);
 /** Only workloads whose names match. */
 const ONLY = new RegExp(process.argv[4] ?? "");
 const PROBE = resolve("bench/probe.mjs");
-const FRAME_BYTES_MAX = 1 << 30;
+const WAIT_MS = 120_000;
 const PING_MS = 5000;
-const PING_XID = -2;
+const PING = frame((out) => requestHeader.encode(out, { xid: Xid.ping, type: OpCode.ping }));
 
 type Write = (out: JuteWriter) => void;
 
@@ -47,47 +49,22 @@ function numbered(name: string, number: number): Write {
 }
 
 /** A client that sends ahead and counts the answers. */
-class Client {
-  private readonly socket: Socket;
-  private readonly splitter = new FrameSplitter(FRAME_BYTES_MAX);
+class Client extends Connection {
   private readonly out = new JuteWriter();
-  private answered = -1;
+  private answered = 0;
   private asked = 0;
   private isOver = false;
   private wake: () => void = () => {};
 
-  private constructor(socket: Socket) {
-    this.socket = socket;
-    // A server that is started again resets its connections.
-    socket.on("error", () => {});
-    socket.on("data", (chunk) => {
-      this.splitter.push(chunk, (buffer, start) => {
-        // Events have the xid −1, and answers to pings −2.
-        if (this.answered < 0 || buffer.readInt32BE(start) >= 0) this.answered++;
-        return true;
-      });
-      this.wake();
-    });
-  }
-
   static async open(port: number, timeoutMs = 40_000): Promise<Client> {
-    const socket = connect(port, "127.0.0.1");
-    await once(socket, "connect");
-    const client = new Client(socket);
-    const { out } = client;
-    const frame = out.beginFrame();
-    out.int(0);
-    out.long(0n);
-    out.int(timeoutMs);
-    out.long(0n);
-    out.buffer(new Uint8Array(16));
-    out.bool(false);
-    out.endFrame(frame);
-    socket.write(out.take());
-    await client.until(0);
+    const client = await new Client(port, timeoutMs).open({ waitMs: WAIT_MS });
+    client.onReply = (xid) => {
+      if (xid !== Xid.ping) client.answered++;
+    };
+    client.onChunkEnd = () => client.wake();
     // Some workloads take longer to prepare than a session lasts.
-    const pings = setInterval(() => client.ping(), PING_MS);
-    socket.on("close", () => {
+    const pings = setInterval(() => client.write(PING), PING_MS);
+    void client.closed.then(() => {
       clearInterval(pings);
       client.isOver = true;
       client.wake();
@@ -97,20 +74,11 @@ class Client {
 
   ask(opcode: number, write: Write): void {
     const { out } = this;
-    const frame = out.beginFrame();
+    const mark = out.beginFrame();
     out.int(++this.asked);
     out.int(opcode);
     write(out);
-    out.endFrame(frame);
-  }
-
-  private ping(): void {
-    const { out } = this;
-    const frame = out.beginFrame();
-    out.int(PING_XID);
-    out.int(OpCode.ping);
-    out.endFrame(frame);
-    this.socket.write(out.take());
+    out.endFrame(mark);
   }
 
   create(path: string, data = "", flags: number = CreateFlag.PERSISTENT): void {
@@ -139,7 +107,7 @@ class Client {
 
   /** Resolves when all but so many are answered. */
   async done(ahead = 0): Promise<void> {
-    if (this.out.position > 0) this.socket.write(this.out.take());
+    if (this.out.position > 0) this.write(this.out.take());
     await this.until(this.asked - ahead);
   }
 
@@ -150,10 +118,6 @@ class Client {
         this.wake = wake;
       });
     }
-  }
-
-  leave(): void {
-    this.socket.destroy();
   }
 }
 
@@ -171,14 +135,6 @@ async function longest(server: ChildProcess): Promise<Longest> {
   const answer = once(server, "message");
   server.send("longest");
   return (await answer)[0] as Longest;
-}
-
-/** Asks a four-letter word, and reads its answer to the end. */
-async function report(port: number, word: string): Promise<void> {
-  const socket = connect(port, "127.0.0.1");
-  socket.write(word);
-  socket.resume();
-  await once(socket, "close");
 }
 
 const folder = await mkdtemp(join(tmpdir(), "rookery-turns-"));
@@ -301,8 +257,8 @@ try {
       watcher = await watch(200_000, "told");
     },
     async () => {
-      for (const word of ["wchc", "wchp", "wchs"]) await report(port, word);
-      watcher.leave();
+      for (const word of ["wchc", "wchp", "wchs"]) await fourLetterWord(port, word, WAIT_MS);
+      watcher.drop();
     },
   );
   await measure(
@@ -310,7 +266,7 @@ try {
     async () => {
       watcher = await watch(1_000_000, "absent");
     },
-    async () => watcher.leave(),
+    async () => watcher.drop(),
   );
   await measure("a multiRead of 10 lists of 200,000 children", list, async () => {
     other.several(OpCode.multiRead, 10, OpCode.getChildren, () => path("/list"));
@@ -331,7 +287,7 @@ try {
         }
       });
       await client.done();
-      client.leave();
+      client.drop();
     });
   }
   let crowd: Client[] = [];
@@ -343,7 +299,7 @@ try {
     await Promise.all(crowd.map(own));
   };
   const expire = async () => {
-    for (const client of crowd) client.leave();
+    for (const client of crowd) client.drop();
     await new Promise((end) => setTimeout(end, 20_000));
   };
   await measure("3,000 sessions with 20 ephemerals each close and expire together", gather(3000, 20), expire);
@@ -352,7 +308,7 @@ try {
     for (const client of crowd) await client.all(1, () => client.ask(OpCode.exists, path("/watched", true)));
     await other.all(1, () => other.create("/watched"));
   });
-  for (const client of crowd) client.leave();
+  for (const client of crowd) client.drop();
   await measure("1,000,000 reads are sent at once", nothing, async () => {
     for (let n = 0; n < size(1_000_000); n++) other.ask(OpCode.exists, path("/list"));
     await other.done();

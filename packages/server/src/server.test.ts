@@ -1,26 +1,9 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { openMemoryEngine } from "@rookery/storage";
+import { ConnectionLost, RawClient } from "@rookery/testkit/client";
 import { expect, it, vi } from "vitest";
 import { SILENT, STATE_TABLES, startServer } from "./index.ts";
-
-/** The request for a new session. */
-const CONNECT_REQUEST = Buffer.alloc(49);
-CONNECT_REQUEST.writeInt32BE(45, 0);
-CONNECT_REQUEST.writeInt32BE(30_000, 16);
-CONNECT_REQUEST.writeInt32BE(16, 28);
-
-/** An exists request that sets a watch. */
-function existsRequest(xid: number, path: string): Buffer {
-  const frame = Buffer.alloc(4 + 8 + 4 + path.length + 1);
-  frame.writeInt32BE(frame.length - 4, 0);
-  frame.writeInt32BE(xid, 4);
-  frame.writeInt32BE(3, 8);
-  frame.writeInt32BE(path.length, 12);
-  frame.write(path, 16, "latin1");
-  frame[frame.length - 1] = 1;
-  return frame;
-}
 
 const engine = () => openMemoryEngine({ tables: STATE_TABLES });
 
@@ -45,13 +28,9 @@ it("tells through `stopped` that storage has failed, and takes no more connectio
   const failing = engine();
   const server = await startServer(failing, { clientPort: 0 });
   failing.failNext("log");
-  const socket = connect(server.address.port);
-  const request = Buffer.alloc(49);
-  request.writeInt32BE(45, 0);
-  request.writeInt32BE(16, 28);
-  socket.write(request);
+  const refusal = expect(RawClient.open(server.address.port)).rejects.toThrow(ConnectionLost);
   await expect(server.stopped).rejects.toMatchObject({ name: "StorageError", code: "FAILED" });
-  await once(socket, "close");
+  await refusal;
   const refused = connect(server.address.port);
   const [error] = (await once(refused, "error")) as [NodeJS.ErrnoException];
   expect(error.code).toBe("ECONNREFUSED");
@@ -90,13 +69,11 @@ it("refuses a request above jute.maxbuffer with one warning that names both leng
   const logger = { ...SILENT, warn: (fields: object, message: string) => warnings.push({ ...fields, message }) };
   await using server = await startServer(engine(), { clientPort: 0, frameBytesMax: 1000 }, logger);
   for (let time = 0; time < 2; time++) {
-    const socket = connect(server.address.port);
-    socket.write(CONNECT_REQUEST);
-    await once(socket, "data");
+    const client = await RawClient.open(server.address.port);
     const length = Buffer.alloc(4);
     length.writeInt32BE(1001);
-    socket.write(length);
-    await once(socket, "close");
+    client.write(length);
+    await client.closed;
   }
   expect(warnings).toEqual([
     {
@@ -108,13 +85,9 @@ it("refuses a request above jute.maxbuffer with one warning that names both leng
 
 it("gives the whole of a long answer to somebody who reads it slowly", async () => {
   await using server = await startServer(engine(), { clientPort: 0, fourLetterWords: "*" });
-  const watcher = connect(server.address.port);
-  watcher.write(CONNECT_REQUEST);
+  const watcher = await RawClient.open(server.address.port);
   const name = "x".repeat(8000);
-  for (let xid = 0; xid < 1000; xid++) watcher.write(existsRequest(xid, `/${name}${xid}`));
-  let replies = 0;
-  // The answer to the connect request has 41 bytes, and each answer to an exists has 20.
-  while (replies < 41 + 20 * 1000) replies += ((await once(watcher, "data")) as [Buffer])[0].length;
+  await Promise.all(Array.from({ length: 1000 }, (_, n) => watcher.exists(`/${name}${n}`, true)));
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   try {
     const reader = connect(server.address.port);
@@ -129,7 +102,7 @@ it("gives the whole of a long answer to somebody who reads it slowly", async () 
     expect(answer.endsWith("\n\n")).toBe(true);
   } finally {
     vi.useRealTimers();
-    watcher.destroy();
+    watcher.drop();
   }
 });
 

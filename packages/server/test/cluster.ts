@@ -2,7 +2,15 @@
  * An ensemble in one process: members on one clock, disks in memory and a network that the test moves by hand. Nothing
  * happens by itself and nothing by chance, so a run is the same each time.
  */
-import { connectRequest, JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
+import {
+  CREATOR_ALL_ACL,
+  connectRequest,
+  JuteReader,
+  JuteWriter,
+  OPEN_ACL,
+  OpCode,
+  STAT_BYTES,
+} from "@rookery/protocol/client";
 import { FORMAT, isBulk, type PeerMessage } from "@rookery/protocol/peer";
 import { INSTANT, NO_DICE, PeerLinks } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Survivors } from "@rookery/storage";
@@ -13,7 +21,7 @@ import type { Runtime, Transport } from "../src/member/base/ports.ts";
 import type { Client } from "../src/member/clients/client.ts";
 import { Member, type MemberPorts } from "../src/member/member.ts";
 import { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "../src/options.ts";
-import { ask, frame, HandRuntime } from "./harness.ts";
+import { ask, HandRuntime, request } from "./harness.ts";
 
 // ── Network ──────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -235,8 +243,6 @@ function multiText(body: JuteReader): string {
   }
 }
 
-const STAT_BYTES = 68;
-
 interface Reconfig {
   readonly joining?: string;
   readonly leaving?: string;
@@ -253,59 +259,30 @@ type MultiOperation =
 /** What a client can ask, beside what a server alone is asked. */
 export const requests = {
   ...ask,
-  delete: (xid: number, path: string, version = -1) =>
-    frame(xid, OpCode.delete, (out) => {
-      out.string(path);
-      out.int(version);
-    }),
-  sync: (xid: number, path = "/") => frame(xid, OpCode.sync, (out) => out.string(path)),
-  reconfig: (xid: number, { joining, leaving, members, from = -1n }: Reconfig) =>
-    frame(xid, OpCode.reconfig, (out) => {
-      for (const text of [joining, leaving, members]) out.string(text ?? null);
-      out.long(from);
-    }),
+  sync: (xid: number, path = "/") => request(xid, OpCode.sync, { path }),
+  reconfig: (xid: number, { joining, leaving, members, from = -1n }: Reconfig) => {
+    const servers = { joiningServers: joining ?? null, leavingServers: leaving ?? null, newMembers: members ?? null };
+    return request(xid, OpCode.reconfig, { ...servers, curConfigId: from });
+  },
   /** Readable and writable by the identities of the creator alone. */
   createPrivate: (xid: number, path: string) =>
-    frame(xid, OpCode.create, (out) => {
-      out.string(path);
-      out.buffer(Buffer.from("private"));
-      out.int(1);
-      out.int(31);
-      out.string("auth");
-      out.string("");
-      out.int(0);
-    }),
+    request(xid, OpCode.create, { path, data: Buffer.from("private"), acl: CREATOR_ALL_ACL, flags: 0 }),
   multi: (xid: number, ...operations: readonly MultiOperation[]) =>
-    frame(xid, OpCode.multi, (out) => {
-      for (const operation of operations) {
-        out.int(MULTI_OPCODES[operation.type]);
-        out.bool(false);
-        out.int(-1);
-        out.string(operation.path);
-        if (operation.type === "create") {
-          out.buffer(Buffer.alloc(0));
-          out.int(1);
-          out.int(31);
-          out.string("world");
-          out.string("anyone");
-          out.int(operation.flags ?? 0);
-        } else {
-          if (operation.type === "set") out.buffer(Buffer.from("set"));
-          out.int(operation.version ?? -1);
-        }
-      }
-      out.int(-1);
-      out.bool(true);
-      out.int(-1);
-    }),
+    request(xid, OpCode.multi, { operations: operations.map(recordOf) }),
 };
 
-const MULTI_OPCODES = {
-  create: OpCode.create,
-  delete: OpCode.delete,
-  set: OpCode.setData,
-  check: OpCode.check,
-} as const;
+function recordOf(operation: MultiOperation) {
+  const { path } = operation;
+  if (operation.type === "create") {
+    const { flags = 0 } = operation;
+    return { type: OpCode.create, request: { path, data: Buffer.alloc(0), acl: OPEN_ACL, flags } };
+  }
+  const { type, version = -1 } = operation;
+  if (type === "set") return { type: OpCode.setData, request: { path, data: Buffer.from("set"), version } };
+  return type === "delete"
+    ? { type: OpCode.delete, request: { path, version } }
+    : { type: OpCode.check, request: { path, version } };
+}
 
 interface ConnectOptions {
   /** The session of this connection, to be gone on with. */

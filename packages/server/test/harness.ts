@@ -1,5 +1,16 @@
 /** A member on a clock, a disk and connections that the test moves by hand. */
-import { type Codec, connectRequest, JuteReader, JuteWriter, OpCode, type SessionId } from "@rookery/protocol/client";
+import {
+  type Codec,
+  connectRequest,
+  JuteReader,
+  JuteWriter,
+  OPEN_ACL,
+  OpCode,
+  type RequestOf,
+  type RequestOpCode,
+  requestCodecs,
+  type SessionId,
+} from "@rookery/protocol/client";
 import { Clock, timersOn } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
@@ -216,44 +227,22 @@ export function frame(xid: number, opcode: number, body: (out: JuteWriter) => vo
   return Buffer.from(out.take());
 }
 
+/** A well-formed request's frame. */
+export function request<O extends RequestOpCode>(xid: number, op: O, record: RequestOf<O>): Buffer {
+  return frame(xid, op, (out) => (requestCodecs[op] as Codec<unknown>).encode(out, record));
+}
+
 export const ask = {
   create: (xid: number, path: string, data = "", flags = 0) =>
-    frame(xid, OpCode.create, (out) => {
-      out.string(path);
-      out.buffer(Buffer.from(data));
-      out.int(1);
-      out.int(31);
-      out.string("world");
-      out.string("anyone");
-      out.int(flags);
-    }),
+    request(xid, OpCode.create, { path, data: Buffer.from(data), acl: OPEN_ACL, flags }),
   set: (xid: number, path: string, data: string | Buffer, version = -1) =>
-    frame(xid, OpCode.setData, (out) => {
-      out.string(path);
-      out.buffer(Buffer.from(data));
-      out.int(version);
-    }),
-  get: (xid: number, path: string, watch = false) =>
-    frame(xid, OpCode.getData, (out) => {
-      out.string(path);
-      out.bool(watch);
-    }),
-  exists: (xid: number, path: string, watch = false) =>
-    frame(xid, OpCode.exists, (out) => {
-      out.string(path);
-      out.bool(watch);
-    }),
-  children: (xid: number, path: string, watch = false) =>
-    frame(xid, OpCode.getChildren, (out) => {
-      out.string(path);
-      out.bool(watch);
-    }),
+    request(xid, OpCode.setData, { path, data: Buffer.from(data), version }),
+  delete: (xid: number, path: string, version = -1) => request(xid, OpCode.delete, { path, version }),
+  get: (xid: number, path: string, watch = false) => request(xid, OpCode.getData, { path, watch }),
+  exists: (xid: number, path: string, watch = false) => request(xid, OpCode.exists, { path, watch }),
+  children: (xid: number, path: string, watch = false) => request(xid, OpCode.getChildren, { path, watch }),
   ping: () => frame(-2, OpCode.ping),
   close: (xid: number) => frame(xid, OpCode.closeSession),
   auth: (xid: number, scheme: string, credentials: string) =>
-    frame(xid, OpCode.auth, (out) => {
-      out.int(0);
-      out.string(scheme);
-      out.buffer(Buffer.from(credentials));
-    }),
+    request(xid, OpCode.auth, { type: 0, scheme, auth: Buffer.from(credentials) }),
 };

@@ -1,8 +1,8 @@
-import { OpCode } from "@rookery/protocol/client";
+import { CREATOR_ALL_ACL, OPEN_ACL, OpCode } from "@rookery/protocol/client";
 import { MemoryDisk, openMemoryEngine, StorageError } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
-import { ask, frame, type Rig, rig } from "../../test/harness.ts";
+import { ask, frame, type Rig, request, rig } from "../../test/harness.ts";
 import { SILENT } from "../logger.ts";
 
 describe("order (specification §3.5)", () => {
@@ -57,15 +57,7 @@ describe("order (specification §3.5)", () => {
     const client = await connect();
     client.take();
     engine.hold();
-    const onlyMine = frame(3, OpCode.create, (out) => {
-      out.string("/mine");
-      out.buffer(null);
-      out.int(1);
-      out.int(31);
-      out.string("auth");
-      out.string("");
-      out.int(0);
-    });
+    const onlyMine = request(3, OpCode.create, { path: "/mine", data: null, acl: CREATOR_ALL_ACL, flags: 0 });
     send(client, ask.create(1, "/a"), ask.auth(-4, "digest", "bob:pw"), onlyMine);
     engine.release();
     await runtime.settle();
@@ -324,11 +316,7 @@ describe("storage", () => {
     await runtime.settle();
     client.take();
     engine.setSpace("low");
-    const remove = (xid: number, path: string) =>
-      frame(xid, OpCode.delete, (out) => {
-        out.string(path);
-        out.int(-1);
-      });
+    const remove = (xid: number, path: string) => ask.delete(xid, path);
     const multi = (xid: number, type: number) =>
       frame(xid, OpCode.multi, (out) => {
         out.int(type);
@@ -492,13 +480,7 @@ describe("what one client may cost the others", () => {
     const [watcher, writer] = [await connect(), await connect()];
     send(writer, ask.create(1, path));
     await runtime.settle();
-    send(
-      watcher,
-      frame(1, OpCode.addWatch, (out) => {
-        out.string(path);
-        out.int(0);
-      }),
-    );
+    send(watcher, request(1, OpCode.addWatch, { path, mode: 0 }));
     watcher.reads = false;
     send(writer, ...Array.from({ length: 100 }, (_, at) => ask.set(at + 2, path, "x")));
     await runtime.settle();
@@ -511,18 +493,8 @@ describe("what one client may cost the others", () => {
     const client = await connect();
     send(client, ask.create(1, "/big"), ask.set(2, "/big", Buffer.alloc(1_000_000)));
     await runtime.settle();
-    const many = frame(3, OpCode.multiRead, (out) => {
-      for (let left = 2000; left > 0; left--) {
-        out.int(OpCode.getData);
-        out.bool(false);
-        out.int(-1);
-        out.string("/big");
-        out.bool(false);
-      }
-      out.int(-1);
-      out.bool(true);
-      out.int(-1);
-    });
+    const read = { type: OpCode.getData, request: { path: "/big", watch: false } };
+    const many = request(3, OpCode.multiRead, { operations: Array(2000).fill(read) });
     const sentBefore = member.base.stats.metrics.response_bytes;
     client.take();
     send(client, many);
@@ -597,16 +569,7 @@ it("gives no session id twice, though the clock stands still over a restart", as
 it("proposes no collecting while there is no room at all, and some while there is little", async () => {
   const { connect, send, engine, runtime, member } = await rig({ containerCheckIntervalMs: 1000 });
   const client = await connect({ timeoutMs: 20_000 });
-  const ttl = frame(1, OpCode.createTTL, (out) => {
-    out.string("/t");
-    out.buffer(null);
-    out.int(1);
-    out.int(31);
-    out.string("world");
-    out.string("anyone");
-    out.int(5);
-    out.long(100n);
-  });
+  const ttl = request(1, OpCode.createTTL, { path: "/t", data: null, acl: OPEN_ACL, flags: 5, ttl: 100n });
   send(client, ttl);
   await runtime.settle();
   engine.setSpace("none");

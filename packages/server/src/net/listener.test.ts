@@ -1,10 +1,8 @@
 /** The ports for clients, on a real server whose ensemble a client changes. */
-import { once } from "node:events";
-import { connect } from "node:net";
-import { connectRequest, JuteWriter } from "@rookery/protocol/client";
+import { OpCode, type RequestOf, type RequestOpCode } from "@rookery/protocol/client";
 import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
+import { RawClient } from "@rookery/testkit/client";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { requests } from "../../test/cluster.ts";
 import { STATE_TABLES } from "../index.ts";
 import { SILENT } from "../logger.ts";
 import type { EnsembleMember } from "../options.ts";
@@ -33,49 +31,39 @@ function start(peerPort: number, clientPort: number): Promise<RunningServer> {
   return startServer(engine, { clientPort, ensemble, reconfigEnabled: true, skipAcl: true }, logger);
 }
 
-/** What the server at that port answers to a frame in a new session, or the code of the error. */
-async function ask(port: number, frame: Buffer): Promise<Buffer | string> {
-  const socket = connect(port, "127.0.0.1");
+/** The reply of the server at that port to one request in a new session, or the code of the system's error. */
+async function ask<O extends RequestOpCode>(port: number, op: O, request: RequestOf<O>) {
+  const client = new RawClient(port);
   try {
-    await once(socket, "connect");
-    const out = new JuteWriter();
-    const session = { sessionId: 0n, password: new Uint8Array(16), timeoutMs: 10_000 };
-    connectRequest.encode(out, { protocolVersion: 0, lastZxidSeen: 0n, readOnly: false, ...session });
-    socket.write(withLength(Buffer.from(out.take())));
-    await once(socket, "data");
-    socket.write(withLength(frame));
-    return ((await once(socket, "data")) as [Buffer])[0];
+    return (await (await client.open()).request(op, request))?.body;
   } catch (error) {
-    return `${(error as NodeJS.ErrnoException).code}`;
+    return ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code;
   } finally {
-    socket.destroy();
+    client.drop();
   }
-}
-
-function withLength(frame: Buffer): Buffer {
-  const length = Buffer.alloc(4);
-  length.writeInt32BE(frame.length);
-  return Buffer.concat([length, frame]);
 }
 
 it("opens the port to which a reconfig sends clients, at once and after a restart, and closes it when there is another", async () => {
   const [peer = 0, own = 0, second = 0, third = 0] = ports;
-  const line = (port: number) => ({ joining: `server.1=127.0.0.1:${peer}:${peer}:participant;127.0.0.1:${port}` });
-  const root = requests.get(1, "/");
+  const root = (port: number) => ask(port, OpCode.getData, { path: "/", watch: false });
+  const move = (at: number, to: number) => {
+    const joiningServers = `server.1=127.0.0.1:${peer}:${peer}:participant;127.0.0.1:${to}`;
+    return ask(at, OpCode.reconfig, { joiningServers, leavingServers: null, newMembers: null, curConfigId: -1n });
+  };
   {
     await using server = await start(peer, own);
     await server.serving;
-    await ask(own, requests.reconfig(1, line(second)));
-    expect(await ask(second, root)).toBeInstanceOf(Buffer);
-    expect(await ask(own, root)).toBeInstanceOf(Buffer);
+    await move(own, second);
+    expect(await root(second)).toBeInstanceOf(Buffer);
+    expect(await root(own)).toBeInstanceOf(Buffer);
   }
   await using server = await start(peer, own);
   await server.serving;
-  expect(await ask(second, root)).toBeInstanceOf(Buffer);
-  await ask(second, requests.reconfig(1, line(third)));
-  expect([await ask(third, root), await ask(second, root)]).toEqual([expect.any(Buffer), "ECONNREFUSED"]);
+  expect(await root(second)).toBeInstanceOf(Buffer);
+  await move(second, third);
+  expect([await root(third), await root(second)]).toEqual([expect.any(Buffer), "ECONNREFUSED"]);
   warnings.length = 0;
-  await ask(third, requests.reconfig(1, line(peer)));
+  await move(third, peer);
   await vi.waitFor(() => expect(warnings.join()).toMatch(/cannot listen where the ensemble says/));
-  expect(await ask(own, root)).toBeInstanceOf(Buffer);
+  expect(await root(own)).toBeInstanceOf(Buffer);
 });

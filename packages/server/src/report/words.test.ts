@@ -1,8 +1,9 @@
 /** The texts of the four-letter words on real sockets. They are compared to the byte, except ports, ids and times. */
 import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
-import { JuteWriter, OpCode } from "@rookery/protocol/client";
+import { OpCode } from "@rookery/protocol/client";
 import { openMemoryEngine } from "@rookery/storage";
+import { RawClient } from "@rookery/testkit/client";
 import { afterEach, describe, expect, it } from "vitest";
 import { type RunningServer, type ServerOptions, STATE_TABLES, startServer } from "../index.ts";
 import { VERSION } from "./version.ts";
@@ -139,33 +140,30 @@ describe("four-letter words of a fresh server", () => {
 describe("four-letter words of a server in use", () => {
   it("cons tells each session's last operation and times", async () => {
     const { port } = await start();
-    const client = await Session.open(port);
+    const client = await open(port);
     const line = async () =>
       (await ask(port, "cons")).split("\n").find((each) => each.includes(`:${client.port}[`)) ?? "";
     const times =
       "est=\\d{13},to=6000,lcxid=LCXID,lzxid=0x100000001,lresp=\\d+,llat=\\d+,minlat=\\d+,avglat=\\d+,maxlat=\\d+\\)$";
     const shape = (counts: string, operation: string, lcxid: string) =>
       new RegExp(
-        `^ /127\\.0\\.0\\.1:${client.port}\\[1\\]\\(queued=0,${counts},sid=0x${client.id},lop=${operation},${times.replace("LCXID", lcxid)}`,
+        `^ /127\\.0\\.0\\.1:${client.port}\\[1\\]\\(queued=0,${counts},sid=0x${client.hex},lop=${operation},${times.replace("LCXID", lcxid)}`,
       );
     expect(await line()).toMatch(shape("recved=1,sent=1", "SESS", "0x0"));
-    await client.call(OpCode.exists, 0x2a, (out) => {
-      out.string("/");
-      out.bool(false);
-    });
-    expect(await line()).toMatch(shape("recved=2,sent=2", "EXIS", "0x2a"));
-    await client.call(OpCode.ping, -2);
-    expect(await line(), "a negative xid is not remembered").toMatch(shape("recved=3,sent=3", "PING", "0x2a"));
+    await Promise.all(Array.from({ length: 0x2a }, () => client.exists("/")));
+    expect(await line()).toMatch(shape("recved=43,sent=43", "EXIS", "0x2a"));
+    await client.call(OpCode.ping, undefined);
+    expect(await line(), "a negative xid is not remembered").toMatch(shape("recved=44,sent=44", "PING", "0x2a"));
     expect(await ask(port, "crst")).toBe("Connection stats reset.\n");
     expect((await line()).replace(/est=\d+/, "est=EST")).toBe(
-      ` /127.0.0.1:${client.port}[1](queued=0,recved=0,sent=0,sid=0x${client.id},lop=NA,est=EST,to=6000,` +
+      ` /127.0.0.1:${client.port}[1](queued=0,recved=0,sent=0,sid=0x${client.hex},lop=NA,est=EST,to=6000,` +
         "lzxid=0xffffffffffffffff,lresp=0,llat=0,minlat=0,avglat=0,maxlat=0)",
     );
   });
 
   it("hash tells the digest as of every 128th zxid", async () => {
     const { port } = await start();
-    const client = await Session.open(port);
+    const client = await open(port);
     await Promise.all(Array.from({ length: 256 }, (_, n) => client.create(`/n${n}`, 0)));
     const lines = (await ask(port, "hash")).trimEnd().split("\n");
     for (const line of lines) expect(line).toMatch(/^[1-9a-f][0-9a-f]*[08]0: [1-9]\d{0,15}$|^80: [1-9]\d{0,15}$/);
@@ -176,8 +174,8 @@ describe("four-letter words of a server in use", () => {
   it("dump lists sessions by their true expiry, ephemerals and connections", async () => {
     const { port } = await start({ tickTimeMs: 1000, maxSessionTimeoutMs: 60_000 });
     const beganMs = Date.now();
-    const long = await Session.open(port, 50_000);
-    const short = await Session.open(port, 5000);
+    const long = await open(port, 50_000);
+    const short = await open(port, 5000);
     await short.create("/e", EPHEMERAL);
     const text = await ask(port, "dump");
     const endedMs = Date.now();
@@ -186,21 +184,21 @@ describe("four-letter words of a server in use", () => {
         "SessionTracker dump:",
         "Session Sets (2)/(2):",
         "1 expire at DATE:",
-        `\t0x${short.id}`,
+        `\t0x${short.hex}`,
         "1 expire at DATE:",
-        `\t0x${long.id}`,
+        `\t0x${long.hex}`,
         "ephemeral nodes dump:",
         "Sessions with Ephemerals (1):",
-        `0x${short.id}:`,
+        `0x${short.hex}:`,
         "\t/e",
         "Connections dump:",
         "Connections Sets (3)/(3):",
         "1 expire at DATE:",
-        `\tip: /127.0.0.1:PORT sessionId: 0x${short.id}`,
+        `\tip: /127.0.0.1:PORT sessionId: 0x${short.hex}`,
         "1 expire at DATE:",
         "\tip: /127.0.0.1:PORT sessionId: 0x0",
         "1 expire at DATE:",
-        `\tip: /127.0.0.1:PORT sessionId: 0x${long.id}`,
+        `\tip: /127.0.0.1:PORT sessionId: 0x${long.hex}`,
         "",
       ].join("\n"),
     );
@@ -214,40 +212,37 @@ describe("four-letter words of a server in use", () => {
 
   it("wchs, wchc and wchp know the data watches and not those for children", async () => {
     const { port } = await start();
-    const client = await Session.open(port);
-    await client.watch(OpCode.getData, "/zookeeper");
-    await client.watch(OpCode.exists, "/none");
-    await client.watch(OpCode.getChildren, "/");
-    await client.call(OpCode.addWatch, 9, (out) => {
-      out.string("/deep");
-      out.int(PERSISTENT_RECURSIVE);
-    });
+    const client = await open(port);
+    await client.call(OpCode.getData, { path: "/zookeeper", watch: true });
+    await client.exists("/none", true);
+    await client.call(OpCode.getChildren, { path: "/", watch: true });
+    await client.call(OpCode.addWatch, { path: "/deep", mode: PERSISTENT_RECURSIVE });
     expect(await ask(port, "wchs")).toBe("1 connections watching 3 paths\nTotal watches:3\n");
-    expect(await ask(port, "wchc")).toBe(`0x${client.id}\n\t/zookeeper\n\t/none\n\t/deep\n\n`);
+    expect(await ask(port, "wchc")).toBe(`0x${client.hex}\n\t/zookeeper\n\t/none\n\t/deep\n\n`);
     expect(await ask(port, "wchp")).toBe(
-      `/zookeeper\n\t0x${client.id}\n/none\n\t0x${client.id}\n/deep\n\t0x${client.id}\n\n`,
+      `/zookeeper\n\t0x${client.hex}\n/none\n\t0x${client.hex}\n/deep\n\t0x${client.hex}\n\n`,
     );
     expect(await metrics(port)).toMatchObject({ zk_watch_count: "4" });
   });
 
   it("wchc, wchp and dump tell of more than one turn can print", async () => {
     const { port } = await start();
-    const client = await Session.open(port);
+    const client = await open(port);
     const names = Array.from({ length: 2500 }, (_, n) => `/${n}`);
     // One after the other, they would take a busy machine half a minute.
     await Promise.all(names.map((name) => client.create(name, EPHEMERAL)));
-    await Promise.all(names.map((name) => client.watch(OpCode.exists, name)));
+    await Promise.all(names.map((name) => client.exists(name, true)));
     const lines = async (word: string) => (await ask(port, word)).split("\n");
     const paths = names.map((name) => `\t${name}`).sort();
-    expect((await lines("wchc")).sort()).toEqual(["", "", `0x${client.id}`, ...paths].sort());
+    expect((await lines("wchc")).sort()).toEqual(["", "", `0x${client.hex}`, ...paths].sort());
     expect((await lines("wchp")).filter((line) => line.startsWith("/")).sort()).toEqual([...names].sort());
     expect((await lines("dump")).filter((line) => line.startsWith("\t/")).sort()).toEqual(paths);
   });
 
   it("srvr's and mntr's counts move as their names say", async () => {
     const { port } = await start();
-    const client = await Session.open(port);
-    await client.watch(OpCode.exists, "/e");
+    const client = await open(port);
+    await client.exists("/e", true);
     await client.create("/e", EPHEMERAL);
     await client.create("/e", EPHEMERAL);
     expect(await ask(port, "srvr")).toMatch(
@@ -300,7 +295,7 @@ describe("four-letter words of a server in use", () => {
 
   it("mntr sums quotas by the first name of their paths", async () => {
     const { port } = await start({ enforceQuota: true });
-    const client = await Session.open(port);
+    const client = await open(port);
     for (const path of ["/a", "/a/b", "/a/c", "/zookeeper/quota/a", "/zookeeper/quota/a/b", "/zookeeper/quota/a/c"]) {
       await client.create(path);
     }
@@ -463,91 +458,10 @@ function stmk(mask: string): Buffer {
   return Buffer.concat([Buffer.from("stmk"), Buffer.from(mask, "hex")]);
 }
 
-/** The part of a client that these tests need. It reads only that replies have come. Requests on their way together have one xid. */
-class Session {
-  readonly id: string;
-  readonly port: number;
-  private readonly socket: Socket;
-  private readonly frames: AsyncIterator<Buffer>;
-
-  static async open(port: number, timeoutMs = 6000): Promise<Session> {
-    const socket = connect(port, "127.0.0.1");
-    sockets.push(socket);
-    const frames = framesOf(socket);
-    socket.write(
-      frame((out) => {
-        out.int(0);
-        out.long(0n);
-        out.int(timeoutMs);
-        out.long(0n);
-        out.buffer(Buffer.alloc(16));
-        out.bool(false);
-      }),
-    );
-    const { value } = await frames.next();
-    return new Session(socket, frames, (value as Buffer).readBigUInt64BE(8));
-  }
-
-  private constructor(socket: Socket, frames: AsyncIterator<Buffer>, id: bigint) {
-    this.socket = socket;
-    this.frames = frames;
-    this.id = id.toString(16);
-    this.port = socket.localPort as number;
-  }
-
-  /** Resolves when the reply to this xid has come. Events before it are ignored. */
-  async call(opcode: number, xid: number, body: (out: JuteWriter) => void = () => {}): Promise<void> {
-    this.socket.write(
-      frame((out) => {
-        out.int(xid);
-        out.int(opcode);
-        body(out);
-      }),
-    );
-    for (;;) {
-      const { value, done } = await this.frames.next();
-      if (done === true) throw new Error("closed instead of a reply");
-      if (value.readInt32BE(0) === xid) return;
-    }
-  }
-
-  create(path: string, flags = 0, data = ""): Promise<void> {
-    return this.call(OpCode.create, 1, (out) => {
-      out.string(path);
-      out.buffer(Buffer.from(data));
-      out.int(1);
-      out.int(31);
-      out.string("world");
-      out.string("anyone");
-      out.int(flags);
-    });
-  }
-
-  watch(opcode: number, path: string): Promise<void> {
-    return this.call(opcode, 1, (out) => {
-      out.string(path);
-      out.bool(true);
-    });
-  }
-}
-
-function frame(body: (out: JuteWriter) => void): Buffer {
-  const out = new JuteWriter();
-  const start = out.beginFrame();
-  body(out);
-  out.endFrame(start);
-  return out.take();
-}
-
-async function* framesOf(socket: Socket): AsyncGenerator<Buffer, undefined> {
-  let held = Buffer.alloc(0);
-  for await (const chunk of socket as AsyncIterable<Buffer>) {
-    held = Buffer.concat([held, chunk]);
-    while (held.length >= 4 && held.length >= 4 + held.readInt32BE(0)) {
-      const end = 4 + held.readInt32BE(0);
-      yield held.subarray(4, end);
-      held = held.subarray(end);
-    }
-  }
-  return undefined;
+/** A session, with its id and its local port as the reports show them. */
+async function open(port: number, timeoutMs = 6000) {
+  const socket = connect(port, "127.0.0.1");
+  sockets.push(socket);
+  const client = await RawClient.open(socket, { timeoutMs });
+  return Object.assign(client, { hex: BigInt.asUintN(64, client.id).toString(16), port: socket.localPort });
 }

@@ -2,7 +2,7 @@ import { OpCode } from "@rookery/protocol/client";
 import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
-import { ask, frame, type HandTransport, type Rig, rig } from "../../../test/harness.ts";
+import { ask, frame, type HandTransport, type Rig, request, rig } from "../../../test/harness.ts";
 import { LongWork } from "./long-work.ts";
 import type { Runtime } from "./ports.ts";
 import { Turn } from "./turn.ts";
@@ -88,18 +88,11 @@ describe("long work", () => {
     const again = await rig({}, made.engine.crash(), { bounds: { step: 1 } });
     const [reader, other] = [await again.connect(), await again.connect()];
     for (const one of [reader, other]) one.take();
-    const both = frame(1, OpCode.multiRead, (out) => {
-      for (const path of ["/p", "/q", "/p"]) {
-        out.int(OpCode.getChildren);
-        out.bool(false);
-        out.int(-1);
-        out.string(path);
-        out.bool(false);
-      }
-      out.int(-1);
-      out.bool(true);
-      out.int(-1);
-    });
+    const operations = ["/p", "/q", "/p"].map((path) => ({
+      type: OpCode.getChildren,
+      request: { path, watch: false },
+    }));
+    const both = request(1, OpCode.multiRead, { operations });
     for (const request of [both, ask.get(2, "/p")]) again.send(reader, request);
     expect(reader.take()).toEqual([]);
     // Each comes while one of the lists is being read.
@@ -122,14 +115,12 @@ describe("long work", () => {
     const made = await small();
     const [client, other] = [await made.connect(), await made.connect()];
     await createAll(made, other);
-    const watches = frame(1, OpCode.setWatches, (out) => {
-      out.long(0n);
+    const watches = request(1, OpCode.setWatches, {
+      relativeZxid: 0n,
       // Data that has changed since zxid 0, then znodes that are absent still.
-      out.int(many.length);
-      for (const n of many) out.string(`/p/${n}`);
-      out.int(many.length);
-      for (const n of many) out.string(`/absent${n}`);
-      out.int(0);
+      dataWatches: many.map((n) => `/p/${n}`),
+      existWatches: many.map((n) => `/absent${n}`),
+      childWatches: [],
     });
     for (const behind of [[], [ask.create(2, "/absent7")]]) {
       client.take();

@@ -1,7 +1,7 @@
 import { CLIENT_PLACE, DigestMd5Client } from "@rookery/credentials/internal";
 import { OpCode } from "@rookery/protocol/client";
 import { describe, expect, it, vi } from "vitest";
-import { ask, frame, type HandTransport, type Rig, rig } from "../../../test/harness.ts";
+import { ask, frame, type HandTransport, type Rig, request, rig } from "../../../test/harness.ts";
 import type { ServerOptions } from "../../options.ts";
 import type { AuthenticationProvider } from "../../sasl/provider.ts";
 
@@ -15,15 +15,7 @@ function saslFrame(xid: number, token: Uint8Array | null): Buffer {
 }
 
 const create = (xid: number, path: string, scheme: string, id: string) =>
-  frame(xid, OpCode.create, (out) => {
-    out.string(path);
-    out.buffer(null);
-    out.int(1);
-    out.int(31);
-    out.string(scheme);
-    out.string(id);
-    out.int(0);
-  });
+  request(xid, OpCode.create, { path, data: null, acl: [{ perms: 31, scheme, id }], flags: 0 });
 
 /** Both steps of a login, and what the client was told. */
 async function login({ send, runtime }: Rig, client: HandTransport, user: string, password: string): Promise<string[]> {
