@@ -212,6 +212,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/credentials
     devDependencies:
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -319,6 +322,9 @@ importers:
       '@rookery/console':
         specifier: workspace:^
         version: link:../console
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -359,6 +365,9 @@ importers:
       '@rookery/storage':
         specifier: workspace:^
         version: link:../storage
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -393,6 +402,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../client
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -418,12 +430,18 @@ importers:
         specifier: workspace:^
         version: link:../protocol
     devDependencies:
+      '@rookery/credentials':
+        specifier: workspace:^
+        version: link:../credentials
       '@rookery/server':
         specifier: workspace:^
         version: link:../server
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -449,6 +467,9 @@ importers:
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -467,6 +488,9 @@ importers:
 
   packages/credentials:
     devDependencies:
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -603,6 +627,9 @@ importers:
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -625,6 +652,9 @@ importers:
         specifier: workspace:^
         version: link:../storage
     devDependencies:
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -687,6 +717,9 @@ importers:
         specifier: workspace:^
         version: link:../storage
     devDependencies:
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

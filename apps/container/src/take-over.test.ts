@@ -1,19 +1,18 @@
 /** Which names are where, and when. `tools/interop/image` does the same with real servers of both kinds. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, expect, it } from "vitest";
 import { takeOver, type Volume } from "./take-over.ts";
 
 let dataDir: string;
 let imports: number;
 
 beforeEach(() => {
-  dataDir = mkdtempSync(join(tmpdir(), "rookery-"));
+  dataDir = testDirectory();
   imports = 0;
   write("version-2/snapshot.0", "version-2/log.1");
 });
-afterEach(() => rmSync(dataDir, { recursive: true }));
 
 function write(...paths: string[]): void {
   for (const path of paths) {

@@ -1,14 +1,13 @@
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { openEngine } from "./engine.ts";
 
 let folder: string;
 
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), "rookery-engine-")));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  folder = testDirectory();
 });
 
 const open = (name?: string) => openEngine(name, { folder, tables: ["t"] });

@@ -1,25 +1,24 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { type EnsembleMember, type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import { reservePorts } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 
 let folder: string;
 const servers = new Map<number, RunningServer>();
 const engines = new Map<number, StorageEngine>();
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-lost-"));
+beforeEach(() => {
+  folder = testDirectory();
 });
 
 afterEach(async () => {
   await Promise.all([...servers.values()].map((server) => server.stop()));
   servers.clear();
-  await rm(folder, { recursive: true, force: true });
 });
 
 async function start(sid: number, members: readonly EnsembleMember[]): Promise<void> {

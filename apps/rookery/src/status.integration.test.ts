@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { startTestEnsemble, startTestServer } from "@rookery/server/testing";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { openShell } from "../test/shell.ts";
 import { status } from "./status.ts";
@@ -21,11 +21,8 @@ async function statusOf(server: string | undefined, config?: string) {
 
 it("status finds the server by its configuration, as zkServer.sh does, and ends with 1 when it does not answer", async () => {
   const server = await startTestServer();
-  const folder = mkdtempSync(join(tmpdir(), "rookery-status-"));
-  onTestFinished(async () => {
-    rmSync(folder, { recursive: true });
-    await server.stop();
-  });
+  const folder = testDirectory();
+  onTestFinished(() => server.stop());
   const running = {
     code: 0,
     out: `Client port found: ${server.port}. Client address: 127.0.0.1. Client SSL: false.\nMode: standalone\n`,

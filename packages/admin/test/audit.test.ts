@@ -1,7 +1,7 @@
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type AuditEvent, openAuditSink, SERVER_USER, SILENT } from "@rookery/server";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
 import { run } from "./running.ts";
 
@@ -23,7 +23,7 @@ user=${SERVER_USER} operation=ephemeralZNodeDeletionOnSessionCloseOrExpire znode
 `;
 
 it("tells who changed what, as ZooKeeper does", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "audit-"));
+  const folder = testDirectory();
   const file = join(folder, "logs", "audit.log");
   const sink = await openAuditSink({ file, format: "text", fileBytesMax: 1 << 20, filesKept: 1 }, SILENT);
   const { connect, server } = await run({}, {}, sink);
@@ -47,7 +47,6 @@ it("tells who changed what, as ZooKeeper does", async () => {
   await server.stop();
   await sink.close();
   const lines = (await readFile(file, "utf8")).trimEnd().split("\n");
-  await rm(folder, { recursive: true });
   expect(lines[0]).toMatch(
     /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} INFO audit\.Slf4jAuditLogger: session=0x[0-9a-f]+\tuser=/,
   );
@@ -56,7 +55,7 @@ it("tells who changed what, as ZooKeeper does", async () => {
 });
 
 it("begins a new file when one is long, keeps as many as it is told, and writes JSON if asked", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "audit-"));
+  const folder = testDirectory();
   const file = join(folder, "audit.log");
   const event: AuditEvent = { user: "me", operation: "delete", znode: "/tab\tbed", result: "success" };
   const write = async () => {
@@ -69,5 +68,4 @@ it("begins a new file when one is long, keeps as many as it is told, and writes 
   };
   await write();
   expect(JSON.parse((await readFile(`${file}.1`, "utf8")).split("\n", 1)[0] as string)).toMatchObject(event);
-  await rm(folder, { recursive: true });
 });

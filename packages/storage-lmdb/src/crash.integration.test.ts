@@ -1,22 +1,21 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtemp, readdir, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { compile } from "@rookery/stage/compile";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { openLmdbEngine } from "./index.ts";
 
 let folder: string;
 const children = new Set<ChildProcess>();
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-crash-"));
+beforeEach(() => {
+  folder = testDirectory();
 });
 
-afterEach(async () => {
+afterEach(() => {
   for (const child of children) child.kill("SIGKILL");
   children.clear();
-  await rm(folder, { recursive: true, force: true });
 });
 
 function run(program: string, ...args: string[]) {

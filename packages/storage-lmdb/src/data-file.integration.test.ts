@@ -1,8 +1,8 @@
-import { copyFile, mkdir, mkdtemp, readFile, rm, truncate, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { copyFile, mkdir, readFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { GENESIS, type StateChange, type StorageEngine } from "@rookery/storage";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { checkDataFile } from "./data-file.ts";
 import { realFiles } from "./files.ts";
 import { openLmdbEngine } from "./index.ts";
@@ -14,14 +14,10 @@ let folder: string;
 let data: string;
 let path: string;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-data-file-"));
+beforeEach(() => {
+  folder = testDirectory();
   data = join(folder, "data");
   path = join(data, "state", "data.mdb");
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
 });
 
 function openData(): Promise<StorageEngine> {

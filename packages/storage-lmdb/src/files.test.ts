@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
-import { mkdtemp, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { stat } from "node:fs/promises";
 import { join } from "node:path";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 import { durableFlag, freeBytesOf, realFiles } from "./files.ts";
 
@@ -33,11 +33,10 @@ describe("a write", () => {
 
 describe("a folder", () => {
   it("is made with those above it, and made again without harm", async () => {
-    const base = await mkdtemp(join(tmpdir(), "rookery-files-"));
+    const base = testDirectory();
     const path = join(base, "a", "b", "c");
     await realFiles.makeFolder(path);
     await realFiles.makeFolder(path);
     expect((await stat(path)).isDirectory()).toBe(true);
-    await rm(base, { recursive: true });
   });
 });

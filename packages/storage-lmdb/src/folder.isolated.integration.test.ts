@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { cp, mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { crc32 } from "node:zlib";
 import { GENESIS, type LogEntry, type Space, StorageError } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { SteppingFiles } from "../test/stepping-files.ts";
 import { type Files, openLmdbEngine, realFiles } from "./index.ts";
 
@@ -14,12 +14,8 @@ let folder: string;
 const tables = ["t"];
 const segmentBytes = 64 * 1024;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-folder-"));
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
+beforeEach(() => {
+  folder = testDirectory();
 });
 
 /** The names in a folder, and for each file also its time and contents. */

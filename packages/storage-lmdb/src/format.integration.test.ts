@@ -1,23 +1,19 @@
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { chainOf, EPOCH_START, type LogEntry, type StateChange, type StorageEngine } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { open } from "lmdb";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { openLmdbEngine } from "./index.ts";
 
 let folder: string;
 const tables = ["t"];
 const KEYS = 40;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-format-"));
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
+beforeEach(() => {
+  folder = testDirectory();
 });
 
 function openHere(): Promise<StorageEngine> {

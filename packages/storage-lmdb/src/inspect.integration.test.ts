@@ -1,20 +1,16 @@
-import { mkdtemp, open, readdir, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { entriesAfter } from "@rookery/storage/conformance";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, expect, it } from "vitest";
 import { FaultyFiles } from "../test/faulty-files.ts";
 import { cutStoredLog, openLmdbEngine, readLmdbEngine, readStoredLog } from "./index.ts";
 
 let folder: string;
 const options = { tables: ["t"], segmentBytes: 64 * 1024 };
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-inspect-"));
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
+beforeEach(() => {
+  folder = testDirectory();
 });
 
 async function indexesIn(path: string): Promise<number[]> {

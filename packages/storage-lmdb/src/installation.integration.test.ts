@@ -1,9 +1,9 @@
-import { cp, mkdir, mkdtemp, open, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, mkdir, open, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { LogEntry, LogPosition, StateChange, StorageEngine, StorageError } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { type Step, SteppingFiles } from "../test/stepping-files.ts";
 import { openLmdbEngine } from "./index.ts";
 
@@ -14,14 +14,10 @@ const tables = ["t", "u"];
 const segmentBytes = 64 * 1024;
 const target: LogPosition = { index: 500, epoch: 3, counter: 7, chain: 99 };
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-installation-"));
+beforeEach(() => {
+  folder = testDirectory();
   data = join(folder, "data");
   files = new SteppingFiles();
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
 });
 
 function openData(at = data): Promise<StorageEngine> {

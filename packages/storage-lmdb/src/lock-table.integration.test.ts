@@ -1,15 +1,14 @@
-import { existsSync, lstatSync, mkdtempSync, readlinkSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, lstatSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { open } from "lmdb";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { withLockTable } from "./lock-table.ts";
 
 it.skipIf(!existsSync("/dev/shm"))(
   "LMDB's lock table is in memory where writes take new room, and nowhere else",
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), "rookery-lock-table-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = testDirectory();
     const file = join(folder, "lock.mdb");
     const write = async (inMemory: boolean, value: number) => {
       const db = withLockTable(folder, () => open<number, string>({ path: folder, noSubdir: false }), inMemory);

@@ -1,35 +1,19 @@
-import {
-  cp,
-  lstat,
-  mkdir,
-  mkdtemp,
-  readdir,
-  readlink,
-  realpath,
-  rename,
-  rm,
-  symlink,
-  writeFile,
-} from "node:fs/promises";
+import { cp, lstat, mkdir, mkdtemp, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { entriesAfter } from "@rookery/storage/conformance";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { type LmdbEngineOptions, openLmdbEngine } from "./index.ts";
 
 let folder: string;
 let disk: string;
 let warnings: string[];
 
-beforeEach(async () => {
-  folder = await realpath(await mkdtemp(join(tmpdir(), "rookery-data-")));
-  disk = await realpath(await mkdtemp(join(tmpdir(), "rookery-log-")));
+beforeEach(() => {
+  folder = testDirectory();
+  disk = testDirectory();
   warnings = [];
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
-  await rm(disk, { recursive: true, force: true });
 });
 
 const logger = { info: () => {}, warn: (_fields: object, message: string) => void warnings.push(message) };

@@ -1,9 +1,8 @@
 import { cpSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { StateChange, StateReader, StorageEngine } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
+import { testDirectory } from "@rookery/testkit/vitest";
 import type { RootDatabase, RootDatabaseOptionsWithPath } from "lmdb";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { openLmdbEngine } from "./index.ts";
@@ -28,12 +27,11 @@ vi.mock("lmdb", async (original) => {
 });
 
 let folder: string;
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-parts-"));
+beforeEach(() => {
+  folder = testDirectory();
 });
-afterEach(async () => {
+afterEach(() => {
   hook.look = undefined;
-  await rm(folder, { recursive: true, force: true });
 });
 
 const at = (path: string) =>

@@ -1,10 +1,10 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type StateChange, type StorageEngine, type StorageError } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { open } from "lmdb";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { openLmdbEngine } from "./index.ts";
 
 let folder: string;
@@ -12,12 +12,8 @@ const tables = ["a", "b"];
 const segmentBytes = 64 * 1024;
 const END = new Uint8Array(5).fill(255);
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-sums-"));
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
+beforeEach(() => {
+  folder = testDirectory();
 });
 
 function openHere(): Promise<StorageEngine> {

@@ -1,8 +1,9 @@
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mediumSuite } from "@rookery/storage/conformance";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { describe, expect, it } from "vitest";
 import { openEngine, openSqliteMedium, readEngine } from "./index.ts";
 import { findSqlite } from "./sqlite.ts";
 
@@ -22,8 +23,7 @@ describe.runIf(here)("sqlite", () => {
 
 describe.runIf(here)("a folder of SQLite's", () => {
   it("of a newer format is refused, and is read without a change", async () => {
-    const folder = await mkdtemp(join(tmpdir(), "rookery-sqlite-"));
-    onTestFinished(() => rm(folder, { recursive: true }));
+    const folder = testDirectory();
     const options = { folder, tables: ["t"] };
     const engine = await openEngine(options);
     await expect(readEngine(options)).rejects.toMatchObject({ code: "LOCKED" });

@@ -1,6 +1,5 @@
 /** `rookery backup` of a running server, by the socket in its folder. */
-import { mkdir, mkdtemp, readdir, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { gunzipSync } from "node:zlib";
@@ -8,6 +7,7 @@ import { type Client, connect } from "@rookery/client";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { backup } from "./backup.ts";
 import { Backed, type Control, openControl } from "./control.ts";
@@ -24,7 +24,7 @@ let control: Control;
 let hasLeader: boolean;
 
 beforeEach(async () => {
-  work = await mkdtemp(join(tmpdir(), "rookery-backup-"));
+  work = testDirectory();
   folder = join(work, "data");
   target = join(work, "backups/");
   await mkdir(folder);
@@ -42,7 +42,6 @@ afterEach(async () => {
   await zk.close();
   await control.close();
   await server.stop();
-  await rm(work, { recursive: true, force: true });
 });
 
 function run(more: { incremental?: boolean; target?: string; keep?: number; compress?: boolean } = {}) {

@@ -1,23 +1,18 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { type Part, restore, verify } from "@rookery/backup";
 import { connect } from "@rookery/client";
 import { STATE_TABLES, startServer } from "@rookery/server";
 import { openMemoryEngine, StorageError } from "@rookery/storage";
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { backup } from "./backup.ts";
 import { askForBackup, askForSnapshot, Backed, openControl } from "./control.ts";
 
 let folder: string;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-control-"));
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
+beforeEach(() => {
+  folder = testDirectory();
 });
 
 it("a server whose disk is full gives a backup at once, with all that was acknowledged", {

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { BackupError, restore, takeFull } from "@rookery/backup";
 import { STATE_TABLES } from "@rookery/server";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { openEngine } from "../engine.ts";
 import { serve } from "../serve.ts";
 import { cut } from "./log.ts";
@@ -20,7 +20,7 @@ let folder: string;
 let backup: { readonly name: string; open(): AsyncIterable<Uint8Array> };
 
 beforeEach(async () => {
-  work = await mkdtemp(join(tmpdir(), "rookery-restore-"));
+  work = testDirectory();
   folder = join(work, "data");
   const first = join(work, "first");
   // A state that no server has ever touched is valid, too: it is at the start of its first epoch.
@@ -34,10 +34,6 @@ beforeEach(async () => {
   for await (const piece of takeFull(engine, 1)) pieces.push(piece);
   await engine.close();
   backup = { name: "backup", open: () => Readable.from(pieces) };
-});
-
-afterEach(async () => {
-  await rm(work, { recursive: true, force: true });
 });
 
 function restoreHere() {

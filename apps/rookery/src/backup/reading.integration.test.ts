@@ -1,11 +1,11 @@
 /** Commands that read the folder of a stopped server leave every byte of it as it is. `tools/promises` has folders of earlier releases for the same. */
-import { cp, lstat, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, lstat, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import { reservePorts } from "@rookery/server/internal";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { exportData } from "./export.ts";
 import { log } from "./log.ts";
@@ -16,13 +16,12 @@ import { state } from "./state.ts";
 let work: string;
 let running: RunningServer | undefined;
 
-beforeEach(async () => {
-  work = await mkdtemp(join(tmpdir(), "rookery-reading-"));
+beforeEach(() => {
+  work = testDirectory();
 });
 
 afterEach(async () => {
   await running?.stop();
-  await rm(work, { recursive: true, force: true });
 });
 
 /** Everything that a write could change. */

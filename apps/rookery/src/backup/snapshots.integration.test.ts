@@ -1,20 +1,16 @@
-import { mkdir, mkdtemp, readdir, rm, truncate, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { SILENT, STATE_TABLES, startServer } from "@rookery/server";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Space } from "@rookery/storage";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { watchCopies, writeState } from "./snapshots.ts";
 
 let folder: string;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-snapshots-"));
+  folder = testDirectory();
   await mkdir(join(folder, "snapshots"));
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
 });
 
 /** A snapshot of this size. It takes no room on the disk, whose free room is what the test is about. */

@@ -1,9 +1,9 @@
 /** `cp` and `diff` between real servers and files. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect, OPEN_ACL, retry } from "@rookery/client";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { openShell } from "../../test/shell.ts";
 
@@ -20,7 +20,7 @@ afterAll(async () => {
   await Promise.all([here.stop(), there.stop()]);
 });
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "rookery-cp-"));
+  folder = testDirectory();
   file = join(folder, "tree.json");
   await using zk = await connect(here.connectString);
   await zk.create("/from", Buffer.from([0, 255, 10]));
@@ -47,7 +47,6 @@ afterEach(async () => {
       await zk.deleteRecursive(path);
     }
   }
-  rmSync(folder, { recursive: true });
 });
 
 describe("cp", () => {

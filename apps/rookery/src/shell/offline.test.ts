@@ -1,10 +1,10 @@
 /** What the shell does without a server: lines, histories, options of the command line, and what Java's client is told. */
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createAuthority, issue, keyPkcs12, trustPkcs12 } from "@rookery/credentials";
+import { testDirectory } from "@rookery/testkit/vitest";
 import fc from "fast-check";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { parseArguments } from "./arguments.ts";
 import { connectOptionsOf } from "./client-configuration.ts";
 import { HistoryFile } from "./history-file.ts";
@@ -13,9 +13,8 @@ import { quoted, splitLine } from "./words.ts";
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "rookery-shell-"));
+  folder = testDirectory();
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 const texts = (line: string) => splitLine(line).map(({ text }) => text);
 

@@ -1,10 +1,11 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are texts for a shell
+
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { describe, expect, it } from "vitest";
 import { configure } from "../configuration.ts";
 import type { Said } from "../said.ts";
 import { readScripts } from "./script.ts";
@@ -70,8 +71,7 @@ describe("flags for a JVM", () => {
     ["a condition", RAISED],
     ["a BOM and CRLF", "\uFEFFJVMFLAGS=-Djute.maxbuffer=3000000\r\n\r\n"],
   ])("are those that zkEnv.sh has got from a script with %s", (_, text) => {
-    const folder = mkdtempSync(join(tmpdir(), "rookery-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = testDirectory();
     const script = join(folder, "java.env");
     writeFileSync(script, text);
     const zkEnv = fileURLToPath(new URL("../../../../packaging/bin/zkEnv.sh", import.meta.url));

@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { observeZooKeeper, type Wanted } from "./observe.ts";
 
@@ -8,8 +8,7 @@ const SERVERS = [1, 2, 3].map((id) => `server.${id}=127.0.0.1:288${id}:388${id};
 
 /** Each of these ends before any server is called. The folder has no myid: an observer may be on any host. */
 async function observed(wanted: (folder: string) => Partial<Wanted>, lines = SERVERS) {
-  const folder = mkdtempSync(join(tmpdir(), "rookery-observe-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testDirectory();
   mkdirSync(join(folder, "theirs"));
   const config = join(folder, "zoo.cfg");
   writeFileSync(config, [`dataDir=${folder}/theirs`, `dataLogDir=${folder}/logs`, ...lines].join("\n"));

@@ -1,20 +1,14 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/world.ts";
 import { encryptedStore } from "./encrypted.ts";
 import { localFolder } from "./local-folder.ts";
 
 let folder: string;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-encrypted-"));
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
+beforeEach(() => {
+  folder = testDirectory();
 });
 
 async function newKey(): Promise<{ readonly identity: string; readonly recipient: string }> {

@@ -1,14 +1,12 @@
-import { mkdir, mkdtemp, readdir, rm, utimes, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { expect, it } from "vitest";
 import { localFolder } from "./local-folder.ts";
 import { objectStoreSuite } from "./suite.ts";
 
 async function emptyFolder(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "rookery-store-"));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
-  return join(folder, "backups");
+  return join(testDirectory(), "backups");
 }
 
 objectStoreSuite({

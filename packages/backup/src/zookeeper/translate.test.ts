@@ -1,11 +1,11 @@
-import { appendFile, cp, mkdtemp, readFile, rm, utimes, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { appendFile, cp, readFile, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { JuteWriter, OpCode } from "@rookery/protocol/client";
 import { GENESIS, type LogEntry } from "@rookery/storage";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { applyTransaction, type Change, KIND, Tree } from "@rookery/tree";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { bytesOf, openEngine } from "../../test/world.ts";
 import { contentsOfState, contentsOfZooKeeper } from "../contents.ts";
 import { describeZnode } from "../describe.ts";
@@ -23,11 +23,9 @@ import { writeTree } from "./write.ts";
 const GOLDEN = fileURLToPath(new URL("../../test/golden/version-2", import.meta.url));
 let dataDir: string;
 
-beforeEach(async () => {
-  dataDir = await mkdtemp(join(tmpdir(), "rookery-translate-"));
+beforeEach(() => {
+  dataDir = testDirectory();
 });
-
-afterEach(() => rm(dataDir, { recursive: true, force: true }));
 
 const at = (epoch: number, counter: number) => (BigInt(epoch) << 32n) | BigInt(counter);
 

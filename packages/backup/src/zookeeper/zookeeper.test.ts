@@ -1,8 +1,8 @@
-import { cp, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { bytesOf, everything, openEngine, partOf, startWorld } from "../../test/world.ts";
 import { BackupError } from "../backup-error.ts";
 import { contentsOfZooKeeper } from "../contents.ts";
@@ -20,12 +20,8 @@ const GOLDEN = fileURLToPath(new URL("../../test/golden/version-2", import.meta.
 let folder: string;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "rookery-zookeeper-"));
+  folder = testDirectory();
   await cp(GOLDEN, folder, { recursive: true });
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
 });
 
 async function pathsIn(dataDir: string): Promise<string[]> {

@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { AuditFile } from "./file.ts";
 
@@ -8,9 +8,9 @@ it.each([
   ["stays", 5],
   ["is removed a moment later", 0],
 ])("of a line that meets a file as it is moved, and the file %s, %i bytes count as written", async (fate, bytes) => {
-  const folder = mkdtempSync(join(tmpdir(), "audit-"));
+  const folder = testDirectory();
   const file = new AuditFile(join(folder, "new"), 1000, 1);
-  onTestFinished(() => file.close().then(() => rmSync(folder, { recursive: true })));
+  onTestFinished(() => file.close());
   const handle = await file.open();
   const old = join(folder, "old");
   vi.spyOn(handle, "write").mockImplementationOnce(async (line) => {

@@ -1,0 +1,31 @@
+/** Helpers that work only inside vitest. */
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { onTestFinished, vi } from "vitest";
+
+/** The real path of a new, empty directory. Call it in a test or in `beforeEach`. It is removed after the test's `afterEach` hooks. */
+export function testDirectory(): string {
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), "rookery-test-")));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+/** Runs the first TypeScript block of a package's README. `expected` is the comment after its `console.log`. */
+export async function runReadmeExample(
+  readme: URL,
+): Promise<{ readonly printed: unknown[]; readonly expected: string | undefined }> {
+  const [, example = ""] = /```ts\n([\s\S]*?)```/.exec(readFileSync(readme, "utf8")) ?? [];
+  // Inside the package, so that the example's imports resolve as the package's do.
+  mkdirSync(new URL("temp/", readme), { recursive: true });
+  const file = new URL("temp/readme-example.ts", readme);
+  writeFileSync(file, example);
+  const printed: unknown[] = [];
+  const log = vi.spyOn(console, "log").mockImplementation((line) => printed.push(line));
+  try {
+    await import(/* @vite-ignore */ file.href);
+  } finally {
+    log.mockRestore();
+  }
+  return { printed, expected: /console\.log.*\/\/ (.*)/.exec(example)?.[1] };
+}
