@@ -322,6 +322,9 @@ importers:
       '@rookery/console':
         specifier: workspace:^
         version: link:../console
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../../packages/protocol
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit

@@ -6,16 +6,7 @@ import { join } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { connect, retry } from "@rookery/client";
 import { describe, expect, it } from "vitest";
-import {
-  ask,
-  createRequest,
-  freePorts,
-  getRequest,
-  type Started,
-  string,
-  talk,
-  useRookery,
-} from "../test/processes.ts";
+import { ask, createZnode, freePorts, readZnode, type Started, useRookery } from "../test/processes.ts";
 
 const at = useRookery();
 const { run, start, startDev } = at;
@@ -33,15 +24,13 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     const flags = await threeOf();
     const servers = await startThree(flags);
     const leader = await leaderOf(servers);
-    expect(await talk(leader.port, [createRequest(1, "/kept", "yes")])).toMatchObject([{ xid: 1, error: 0 }]);
+    expect(await createZnode(leader.port, "/kept", "yes")).toBe("/kept");
     leader.child.kill("SIGKILL");
     await leader.ended;
     const others = servers.filter((server) => server !== leader);
     const next = await leaderOf(others);
     expect(next).not.toBe(leader);
-    const [reply] = await talk(next.port, [getRequest(2, "/kept")]);
-    expect(reply?.error).toBe(0);
-    expect(reply?.body.subarray(0, 7)).toEqual(string("yes"));
+    expect(await readZnode(next.port, "/kept")).toBe("yes");
     const again = await start(...(flags[servers.indexOf(leader)] ?? []));
     await until(async () => (await modeOf(again.port)) === "follower");
   });
@@ -50,11 +39,11 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     const flags = await threeOf();
     const servers = await startThree(flags);
     const leader = await leaderOf(servers);
-    expect(await talk(leader.port, [createRequest(1, "/kept", "yes")])).toMatchObject([{ error: 0 }]);
+    expect(await createZnode(leader.port, "/kept", "yes")).toBe("/kept");
     for (const { child } of servers) child.kill("SIGTERM");
     for (const { ended } of servers) expect(await ended).toEqual({ code: 0, signal: null });
     const again = await leaderOf(await startThree(flags));
-    expect(await talk(again.port, [getRequest(2, "/kept")])).toMatchObject([{ error: 0 }]);
+    expect(await readZnode(again.port, "/kept")).toBe("yes");
   });
 
   it("grows out of one server while a client writes, and loses nothing that was acknowledged", async () => {

@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import { ask, createRequest, getRequest, string, talk, useRookery } from "../test/processes.ts";
+import { ask, createZnode, readZnode, useRookery } from "../test/processes.ts";
 
 const at = useRookery();
 const { run, start, startIn } = at;
@@ -160,15 +160,11 @@ describe("rookery serve", { timeout: 120_000 }, () => {
 
   it("remembers what a client was told is written, also when it is killed", async () => {
     const first = await start("--client-port=0", "--data-dir=data");
-    expect(await talk(first.port, [createRequest(1, "/kept", "yes")])).toEqual([
-      { xid: 1, error: 0, body: string("/kept") },
-    ]);
+    expect(await createZnode(first.port, "/kept", "yes")).toBe("/kept");
     first.child.kill("SIGKILL");
     await first.ended;
     const second = await start("--client-port=0", "--data-dir=data");
-    const [reply] = await talk(second.port, [getRequest(2, "/kept")]);
-    expect(reply).toMatchObject({ xid: 2, error: 0 });
-    expect(reply?.body.subarray(0, 7)).toEqual(string("yes"));
+    expect(await readZnode(second.port, "/kept")).toBe("yes");
   });
 
   it("goes on when nobody reads what it says", async () => {

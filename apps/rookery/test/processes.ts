@@ -7,7 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
+import { OPEN_ACL, OpCode } from "@rookery/protocol/client";
 import { reservePorts } from "@rookery/server/internal";
+import { RawClient } from "@rookery/testkit/client";
 import { afterEach, beforeEach, onTestFinished } from "vitest";
 import { ELECTION_PORT_AWAY, PEER_PORT_AWAY } from "../src/dev.ts";
 
@@ -174,54 +176,15 @@ export async function ask(port: number, word: string): Promise<string> {
   return answer;
 }
 
-/** Opens a session, sends requests, and resolves to their replies. client-protocol: int32 length before every frame. */
-export async function talk(port: number, requests: readonly Buffer[]) {
-  const socket = connect(port, "127.0.0.1");
-  const connectRequest = Buffer.concat([
-    int(0),
-    long(),
-    int(30_000),
-    long(),
-    int(16),
-    Buffer.alloc(16),
-    Buffer.alloc(1),
-  ]);
-  for (const frame of [connectRequest, ...requests]) socket.write(Buffer.concat([int(frame.length), frame]));
-  const frames: Buffer[] = [];
-  let received = Buffer.alloc(0);
-  for await (const chunk of socket) {
-    received = Buffer.concat([received, chunk]);
-    while (received.length >= 4 && received.length >= 4 + received.readInt32BE()) {
-      const end = 4 + received.readInt32BE();
-      frames.push(received.subarray(4, end));
-      received = received.subarray(end);
-    }
-    if (frames.length > requests.length) break;
-  }
-  return frames
-    .slice(1)
-    .map((frame) => ({ xid: frame.readInt32BE(), error: frame.readInt32BE(12), body: frame.subarray(16) }));
+/** Creates a znode in a new session, and returns its path. */
+export async function createZnode(port: number, path: string, text: string): Promise<string | null> {
+  const client = await RawClient.open(port);
+  const request = { path, data: Buffer.from(text), acl: OPEN_ACL, flags: 0 };
+  return (await client.call(OpCode.create, request).finally(() => client.drop())).path;
 }
 
-export function createRequest(xid: number, path: string, data: string): Buffer {
-  const everybody = [int(1), int(31), string("world"), string("anyone")];
-  return Buffer.concat([int(xid), int(1), string(path), string(data), ...everybody, int(0)]);
-}
-
-export function getRequest(xid: number, path: string): Buffer {
-  return Buffer.concat([int(xid), int(4), string(path), Buffer.alloc(1)]);
-}
-
-function int(value: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32BE(value);
-  return bytes;
-}
-
-function long(): Buffer {
-  return Buffer.alloc(8);
-}
-
-export function string(text: string): Buffer {
-  return Buffer.concat([int(Buffer.byteLength(text)), Buffer.from(text)]);
+/** Reads a znode's data in a new session. */
+export async function readZnode(port: number, path: string): Promise<string> {
+  const client = await RawClient.open(port);
+  return String((await client.call(OpCode.getData, { path, watch: false }).finally(() => client.drop())).data);
 }
