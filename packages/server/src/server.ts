@@ -8,6 +8,7 @@ import type { AuditLog } from "./audit/event.ts";
 import { hostsOf } from "./ensemble/addresses.ts";
 import { type Logger, SILENT } from "./logger.ts";
 import type { PeerNetwork } from "./member/base/peers.ts";
+import type { Runtime } from "./member/base/ports.ts";
 import { Member } from "./member/member.ts";
 import { configHash, configurationOf } from "./member/state/boot.ts";
 import { fetchState } from "./member/state/lost-state.ts";
@@ -71,7 +72,18 @@ export async function startServer(
   engine: StorageEngine,
   options: Partial<ServerOptions> = {},
   logger: Logger = SILENT,
-  { audit, peers: own }: { readonly audit?: AuditLog | undefined; readonly peers?: OwnPeers | undefined } = {},
+  { audit, peers }: { readonly audit?: AuditLog | undefined; readonly peers?: OwnPeers | undefined } = {},
+): Promise<RunningServer> {
+  return startServerOn(RUNTIME, engine, options, logger, { audit, peers });
+}
+
+/** {@link startServer} with another clock. */
+export async function startServerOn(
+  runtime: Runtime,
+  engine: StorageEngine,
+  options: Partial<ServerOptions>,
+  logger: Logger,
+  { audit, peers: own }: Parameters<typeof startServer>[3] = {},
 ): Promise<RunningServer> {
   const full: SettledOptions = { ...DEFAULT_OPTIONS, ...options };
   const bootId = randomInt(1, 2 ** 48 - 1);
@@ -83,16 +95,16 @@ export async function startServer(
       if (full.ensemble === undefined) throw new StorageError("CORRUPT", engine.recovery.stateLost);
       // The members may have changed, and who they are now was in that state.
       const open = { ...full, reconfigEnabled: true };
-      await fetchState(engine, await meshOf(open, full.ensemble, engine, bootId, logger), RUNTIME, logger);
+      await fetchState(engine, await meshOf(open, full.ensemble, engine, bootId, runtime, logger), runtime, logger);
     }
-    const peers = own ?? (full.ensemble && (await meshOf(full, full.ensemble, engine, bootId, logger)));
-    const ports = { engine, runtime: RUNTIME, logger, bootId, jitterSeed: randomInt(0, 2 ** 32), audit };
+    const peers = own ?? (full.ensemble && (await meshOf(full, full.ensemble, engine, bootId, runtime, logger)));
+    const ports = { engine, runtime, logger, bootId, jitterSeed: randomInt(0, 2 ** 32), audit };
     member = await Member.open(full, peers === undefined ? ports : { ...ports, peers });
     const { base } = member;
     own?.opened(() => base.tree);
-    const report = new Report(member, RUNTIME);
+    const report = new Report(member, runtime);
     const answer: AnswerWord = (word, argument, asker) => answerWord(word, argument, asker, report);
-    const listener = new Listener(member, RUNTIME, logger, answer, identity);
+    const listener = new Listener(member, runtime, logger, answer, identity);
     const places = await listener.listen(full.ensemble === undefined ? 1 : listenAttempts(full.ensemble));
     report.clientPort = places.plain?.port ?? -1;
     report.outstandingHandshakes = () => listener.outstandingHandshakes;
@@ -137,6 +149,7 @@ async function meshOf(
   ensemble: EnsembleOptions,
   engine: StorageEngine,
   bootId: number,
+  runtime: Runtime,
   logger: Logger,
 ): Promise<PeerNetwork> {
   const { sid, members, listenOnAllIps } = ensemble;
@@ -161,7 +174,7 @@ async function meshOf(
     listenPort: self.peerPort,
     listenAttempts: listenAttempts(ensemble),
     bounds: peerBoundsFor(frameBytesMax),
-    runtime: RUNTIME,
+    runtime,
     random: Math.random,
     logger,
   });

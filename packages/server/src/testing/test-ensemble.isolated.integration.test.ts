@@ -30,6 +30,15 @@ it("elects another leader when the leader is killed, and takes it back when it s
   expect(await (await open(first)).exists("/kept")).toMatchObject({ error: 0 });
 });
 
+it("keeps its leader and its connections when the whole process is paused for longer than an election timeout", async () => {
+  const ensemble = await start();
+  const leader = await ensemble.leader();
+  const clients = await Promise.all(ensemble.servers.map(open));
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000);
+  for (const [at, client] of clients.entries()) expect(await client.create(`/${at}`)).toMatchObject({ error: 0 });
+  expect(await ensemble.leader()).toBe(leader);
+});
+
 it("serves nobody without a quorum, has no leader, and goes on with one", async () => {
   const ensemble = await start();
   const [one, two, three] = ensemble.servers as [TestServer, TestServer, TestServer];

@@ -3,6 +3,7 @@ import { connect } from "node:net";
 import type { Logger } from "../logger.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 import { type CheckedOptions, checkCount, checkOptions, type TestServerOptions } from "./options.ts";
+import { pauseFreeRuntime } from "./pause-free-runtime.ts";
 import { type ReservedPorts, reservePorts } from "./reserved-ports.ts";
 import { LocalServer, type TestServer } from "./test-server.ts";
 
@@ -51,6 +52,7 @@ export async function startTestEnsemble(options: TestEnsembleOptions = {}): Prom
 
 class LocalEnsemble implements TestEnsemble {
   readonly servers: readonly LocalServer[];
+  private readonly runtime = pauseFreeRuntime();
   private members: readonly EnsembleMember[] = [];
   /** A port stays free while its server is down. */
   private peerPorts: ReservedPorts | undefined;
@@ -61,7 +63,12 @@ class LocalEnsemble implements TestEnsemble {
     const logger = this.heard(checked.logger);
     this.servers = Array.from({ length: count }, (_, at) => {
       const sid = at + 1;
-      const membership = { sid, options: () => this.optionsOf(sid), hasQuorum: () => this.hasQuorum };
+      const membership = {
+        sid,
+        runtime: this.runtime,
+        options: () => this.optionsOf(sid),
+        hasQuorum: () => this.hasQuorum,
+      };
       return new LocalServer({ ...checked, logger }, membership);
     });
   }
@@ -108,6 +115,7 @@ class LocalEnsemble implements TestEnsemble {
     await Promise.all(this.servers.map((server) => server.kill().catch(() => {})));
     await Promise.all(this.servers.map((server) => server.stop()));
     this.peerPorts?.release();
+    this.runtime.stop();
     this.wake();
   }
 

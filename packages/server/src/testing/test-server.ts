@@ -6,8 +6,10 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { MemoryDisk, openMemoryEngine, type StorageEngine, StorageError } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import type { Logger } from "../logger.ts";
+import type { Runtime } from "../member/base/ports.ts";
 import type { EnsembleOptions, ServerOptions } from "../options.ts";
-import { type RunningServer, startServer } from "../server.ts";
+import { RUNTIME } from "../runtime.ts";
+import { type RunningServer, startServerOn } from "../server.ts";
 import { type CheckedOptions, checkOptions, type OpenTestEngine, type TestServerOptions } from "./options.ts";
 import { Gated, type TestGate } from "./test-gate.ts";
 
@@ -42,6 +44,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
 /** What a member of an ensemble has in addition to a server that stands alone. */
 export interface Membership {
   readonly sid: number;
+  readonly runtime: Runtime;
   /** Called at each start. */
   options(): EnsembleOptions;
   /** Whether enough servers run that clients will be served. */
@@ -146,7 +149,7 @@ export class LocalServer extends Gated implements TestServer {
     const { membership } = this;
     const engine = await this.openEngine({ tables: STATE_TABLES, sid: membership?.sid ?? 1 });
     const options = { ...this.options, ensemble: membership?.options(), clientPort: 0 };
-    const running = await startServer(engine, options, this.logger);
+    const running = await startServerOn(membership?.runtime ?? RUNTIME, engine, options, this.logger);
     let finish = () => {};
     const over = new Promise<void>((resolve) => {
       finish = resolve;
