@@ -270,6 +270,9 @@ importers:
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -546,6 +549,9 @@ importers:
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -698,6 +704,9 @@ importers:
         specifier: workspace:^
         version: link:../tree
     devDependencies:
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -741,6 +750,9 @@ importers:
 
   tools/behaviour:
     devDependencies:
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -929,10 +941,10 @@ importers:
       '@rookery/storage-sqlite':
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
+    devDependencies:
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit
-    devDependencies:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

@@ -74,7 +74,7 @@ export function environment(added) {
 /**
  * Polls until `check` is true: another process's readiness has no event. Rejects if `check` throws or one of the processes ends.
  * @param {string} what Completes "waiting for …".
- * @param {readonly Process[]} processes
+ * @param {readonly Pick<Process, "status" | "error">[]} processes
  * @param {() => boolean | Promise<boolean>} check
  * @param {Deadline & { readonly overlap?: boolean }} [options] With `overlap`, an unanswered check does not delay the next.
  * @returns {Promise<void>}

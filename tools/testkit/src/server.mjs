@@ -1,7 +1,8 @@
 /** Servers and ensembles as child processes, each with a zoo.cfg, a data directory and a client port. */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { connect } from "node:net";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { removeDirectory, temporaryDirectory } from "./cleanup.mjs";
 import { freePort, HOST } from "./ports.mjs";
 import { NotRun, start, until } from "./process.mjs";
@@ -34,6 +35,19 @@ export function rookeryCommand(args, main = ROOKERY_MAIN) {
 export function rookery(main = ROOKERY_MAIN) {
   if (!existsSync(main)) throw new NotRun(`needs Rookery built (pnpm build): ${main} is missing`);
   return (config) => rookeryCommand(["serve", "--config", config], main);
+}
+
+/**
+ * The path of a storage engine, since a server looks for packages from where it runs.
+ * @param {string} name A package or a file. @param {string} from The URL of a module that depends on the package.
+ * @throws {NotRun}
+ */
+export function storageEngineFile(name, from) {
+  try {
+    return createRequire(from).resolve(/^\.{0,2}\//.test(name) ? resolve(name) : name);
+  } catch (cause) {
+    throw new NotRun(`there is no storage engine ${name}`, { cause });
+  }
 }
 
 export class Server {

@@ -15,6 +15,9 @@ const FETCH_TIMEOUT_MS = 600_000;
 /** A mirror may fail once. */
 const RETRY_DELAYS_MS = [5000, 20_000];
 
+/** @type {Promise<string> | undefined} */
+let fetching;
+
 /**
  * @param {object} [options]
  * @param {readonly string[]} [options.flags] For the JVM.
@@ -23,14 +26,15 @@ const RETRY_DELAYS_MS = [5000, 20_000];
  * @throws {NotRun}
  */
 export async function zookeeper({ flags = [], logs = false } = {}) {
-  const directory = await fetchZooKeeper();
+  fetching ??= fetchZooKeeper();
+  const directory = await fetching;
   const jars = readdirSync(directory).filter((name) => !name.startsWith(logs ? "slf4j-nop" : "logback"));
   const classPath = jars.map((name) => join(directory, name)).join(delimiter);
   return (config) => ["java", ...flags, "-cp", classPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain", config];
 }
 
 /** Fetches the jars with Maven, once, and returns their directory. Several processes may do so at once. @throws {NotRun} */
-export async function fetchZooKeeper() {
+async function fetchZooKeeper() {
   if (!succeeds("java", "-version")) throw new NotRun("needs java and mvn");
   const jars = join(CACHE, `zookeeper-${createHash("sha256").update(readFileSync(POM)).digest("hex").slice(0, 16)}`);
   if (existsSync(jars)) return jars;
