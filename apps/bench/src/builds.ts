@@ -1,8 +1,11 @@
 /** Rookery as it was at another commit, built beside the working tree and kept there. */
+
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { makeFolder, removeFolder, run } from "./processes.ts";
+import { removeDirectory } from "@rookery/testkit/cleanup";
+import { outputOf } from "@rookery/testkit/process";
+import { makeFolder } from "./processes.ts";
 import { progress } from "./progress.ts";
 import type { Git } from "./revision.ts";
 
@@ -12,7 +15,7 @@ const builds = join(root, ".cache", "builds");
 const GIT_TIMEOUT_MS = 60_000;
 const BUILD_TIMEOUT_MS = 900_000;
 
-export const git: Git = (...words) => run("git", ["-C", root, ...words], GIT_TIMEOUT_MS);
+export const git: Git = (...words) => outputOf(["git", "-C", root, ...words], { timeoutMs: GIT_TIMEOUT_MS });
 
 /** @returns The program of the server as of this commit. */
 export async function buildOf(commit: string): Promise<string> {
@@ -24,18 +27,18 @@ export async function buildOf(commit: string): Promise<string> {
   try {
     const archive = join(fresh, "sources.tar");
     await git("archive", "--output", archive, commit);
-    await run("tar", ["-xf", archive, "-C", fresh], GIT_TIMEOUT_MS);
+    await outputOf(["tar", "-xf", archive, "-C", fresh], { timeoutMs: GIT_TIMEOUT_MS });
     rmSync(archive);
     // A repository of its own: turbo would take the files for ignored ones of the outer repository.
-    await run("git", ["init", "--quiet", fresh], GIT_TIMEOUT_MS);
+    await outputOf(["git", "init", "--quiet", fresh], { timeoutMs: GIT_TIMEOUT_MS });
     const install = ["install", "--frozen-lockfile", "--prefer-offline", "--ignore-scripts", "--filter", "rookery..."];
-    await run("pnpm", ["--dir", fresh, ...install], BUILD_TIMEOUT_MS);
+    await outputOf(["pnpm", "--dir", fresh, ...install], { timeoutMs: BUILD_TIMEOUT_MS });
     const build = ["turbo", "run", "build", "--filter=rookery", "--output-logs=errors-only"];
-    await run("pnpm", ["--dir", fresh, "exec", ...build], BUILD_TIMEOUT_MS);
+    await outputOf(["pnpm", "--dir", fresh, "exec", ...build], { timeoutMs: BUILD_TIMEOUT_MS });
     rmSync(folder, { recursive: true, force: true });
     renameSync(fresh, folder);
   } finally {
-    removeFolder(fresh);
+    removeDirectory(fresh);
   }
   return join(folder, program);
 }

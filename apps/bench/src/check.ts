@@ -2,16 +2,18 @@
  * `check`: whether the work tree takes more CPU time for an operation than an earlier commit does. Both builds run at
  * the same time and are asked the same at the same moments, so that what else the machine does falls on both.
  */
+import { removeDirectory } from "@rookery/testkit/cleanup";
+import { NotRun } from "@rookery/testkit/process";
 import { readFlags, someOf, text, whether, wholeNumber } from "./arguments.ts";
 import { buildOf, git } from "./builds.ts";
 import { CASES, type Case } from "./cases.ts";
 import { layOut, spread } from "./comparison.ts";
 import { machine } from "./machine.ts";
-import { makeFolder, removeFolder } from "./processes.ts";
+import { makeFolder } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { type CpuPair, isSlower, ratiosOf } from "./regression.ts";
 import { acceptedSlower, revisionToCompare } from "./revision.ts";
-import { NotRun, rookery, type Server, type Subject, startServers } from "./servers.ts";
+import { rookery, type Server, type Subject, startServers } from "./servers.ts";
 import { measureTwins } from "./twins.ts";
 
 interface CheckedCase extends Case {
@@ -126,8 +128,8 @@ async function measureStarted(sides: Sides, size: number, keys: readonly string[
     return pairs;
   } finally {
     await Promise.all([...servers.before, ...servers.after].map((server) => server.process.stop()));
-    removeFolder(folders.before);
-    removeFolder(folders.after);
+    removeDirectory(folders.before);
+    removeDirectory(folders.after);
   }
 }
 

@@ -1,13 +1,16 @@
 /** `clients`: our client beside the others of npm, against one and the same server. */
+
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { removeDirectory } from "@rookery/testkit/cleanup";
+import { NotRun, outputOf } from "@rookery/testkit/process";
 import { readFlags, seconds, text, whether, wholeNumber } from "./arguments.ts";
 import { amount, layOut, median, spread, times } from "./comparison.ts";
 import { describeMachine, machine } from "./machine.ts";
-import { makeFolder, removeFolder, run } from "./processes.ts";
+import { makeFolder } from "./processes.ts";
 import { progress, remaining } from "./progress.ts";
-import { NotRun, planStandalone, rookery, untilOk, zookeeper } from "./servers.ts";
+import { rookery, startStandalone, untilOk, zookeeper } from "./servers.ts";
 
 export const CLIENTS_FLAGS = {
   depth: wholeNumber("calls under way at a time", 256, 1, 1000),
@@ -45,8 +48,7 @@ export async function clients(words: readonly string[]): Promise<number> {
   await installOthers();
   const subject = options.zookeeper ? await zookeeper("1000m") : rookery();
   const folder = makeFolder(options.data);
-  const plan = await planStandalone(folder);
-  const server = subject.start(plan);
+  const server = await startStandalone(subject, folder);
   await untilOk(server);
   const results = empty();
   const runs = options.rounds * OPERATIONS.length * NAMES.length;
@@ -57,18 +59,15 @@ export async function clients(words: readonly string[]): Promise<number> {
       for (const name of round % 2 === 0 ? NAMES : [...NAMES].reverse()) {
         progress(`${operation}, ${name}; ${remaining(left * (options.seconds + options.warm + 1))} left`);
         left--;
-        const { port } = plan.address;
-        const line = await run(
-          process.execPath,
-          [worker, name, packages, port, operation, options.depth, options.warm, options.seconds].map(String),
-          120_000 + (options.seconds + options.warm) * 1000,
-        );
+        const args = [name, packages, server.address.port, operation, options.depth, options.warm, options.seconds];
+        const timeoutMs = 120_000 + (options.seconds + options.warm) * 1000;
+        const line = await outputOf([process.execPath, worker, ...args.map(String)], { timeoutMs });
         results[operation][name].push(JSON.parse(line.trim().split("\n").at(-1) ?? "") as Sample);
       }
     }
   }
   await server.process.stop();
-  removeFolder(folder);
+  removeDirectory(folder);
   const { depth } = options;
   if (options.json) {
     process.stdout.write(`${JSON.stringify({ machine: machine(), server: subject.name, depth, results })}\n`);
@@ -117,7 +116,9 @@ async function installOthers(): Promise<void> {
   writeFileSync(join(packages, "package.json"), "{}\n");
   const wanted = Object.entries(OTHERS).map(([name, version]) => `${name}@${version}`);
   try {
-    await run("npm", ["install", "--prefix", packages, "--no-audit", "--no-fund", ...wanted], INSTALL_TIMEOUT_MS);
+    await outputOf(["npm", "install", "--prefix", packages, "--no-audit", "--no-fund", ...wanted], {
+      timeoutMs: INSTALL_TIMEOUT_MS,
+    });
   } catch (error) {
     throw new NotRun(`the other clients cannot be installed: ${(error as Error).message}`);
   }

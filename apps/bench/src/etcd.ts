@@ -1,17 +1,18 @@
 /** etcd, built from its module: another protocol and another generator for the same logical work. */
+
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { freePort, HOST } from "@rookery/testkit/ports";
+import { NotRun, outputOf, start, succeeds } from "@rookery/testkit/process";
 import type { Peer } from "./peer.ts";
-import { freePort, run, start } from "./processes.ts";
 import { progress } from "./progress.ts";
-import { NotRun, poll, runs, type Server } from "./servers.ts";
+import { poll, type Server } from "./servers.ts";
 
 const sources = fileURLToPath(new URL("../etcd", import.meta.url));
 const built = fileURLToPath(new URL("../.cache/etcd", import.meta.url));
 const BUILD_TIMEOUT_MS = 1_800_000;
-const HOST = "127.0.0.1";
 
 export async function etcd(): Promise<Peer> {
   const version = /etcd\/server\/v3 v(\S+)/.exec(readFileSync(join(sources, "go.mod"), "utf8"))?.[1];
@@ -28,10 +29,12 @@ async function build(): Promise<void> {
       .slice(0, 16)}`,
   );
   if (existsSync(stamp)) return;
-  if (!runs("go", "version")) throw new NotRun("etcd needs go");
+  if (!succeeds("go", "version")) throw new NotRun("etcd needs go");
   progress("building etcd, once; this takes minutes");
   mkdirSync(built, { recursive: true });
-  await run("go", ["build", "-C", sources, "-o", `${built}/`, "./server", "./load"], BUILD_TIMEOUT_MS);
+  await outputOf(["go", "build", "-C", sources, "-o", `${built}/`, "./server", "./load"], {
+    timeoutMs: BUILD_TIMEOUT_MS,
+  });
   writeFileSync(stamp, "");
 }
 
@@ -52,10 +55,10 @@ async function launch(folder: string, size: number): Promise<readonly Server[]> 
     };
     const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
     const startedAt = performance.now();
-    return { address: { host: HOST, port: client }, process: start(join(built, "server"), words), startedAt };
+    return { address: { host: HOST, port: client }, process: start([join(built, "server"), ...words]), startedAt };
   });
-  await poll(servers, async () => {
-    const answers = await Promise.all(servers.map((server) => ask(server, "health")));
+  await poll("a healthy etcd", servers, async () => {
+    const answers = await Promise.all(servers.map((server) => ask(server, "health").catch(() => "")));
     return answers.every((answer) => answer.includes('"health":"true"'));
   });
   return servers;

@@ -2,19 +2,22 @@
  * `failover`: how long an ensemble takes no writes when its leader is killed, and how long writers pause when a killed
  * follower comes back. One ensemble runs at a time, under a small and steady load: a writer for each server.
  */
+
 import { createRequest, ErrorCode, OPEN_ACL, OpCode, requestHeader } from "@rookery/protocol/client";
+import { removeDirectory } from "@rookery/testkit/cleanup";
+import type { Server as Plan } from "@rookery/testkit/server";
 import { readFlags, seconds, text, whether, wholeNumber } from "./arguments.ts";
 import { type Figure, figureRows, layOut, timesBetter } from "./comparison.ts";
 import { Connection, nameOfError, pipeline } from "./connection.ts";
 import { sleep } from "./generator.ts";
 import { describeMachine, machine } from "./machine.ts";
 import { Pauses } from "./pauses.ts";
-import { IN_MEMORY, isInMemory, makeFolder, removeFolder } from "./processes.ts";
+import { IN_MEMORY, isInMemory, makeFolder } from "./processes.ts";
 import { progress, remaining } from "./progress.ts";
 import { payload } from "./requests.ts";
 import {
+  launch,
   modesOf,
-  type Plan,
   planEnsemble,
   rookery,
   type Server,
@@ -58,7 +61,6 @@ export interface Round {
 }
 
 interface Ensemble {
-  readonly subject: Subject;
   readonly plans: readonly Plan[];
   /** As many as plans; a killed one stays in its place until it is started again. */
   readonly servers: Server[];
@@ -92,10 +94,10 @@ export async function measureFailover(subject: Subject, options: Failover): Prom
   if (isInMemory(folder)) progress(IN_MEMORY);
   const servers: Server[] = [];
   try {
-    const plans = await planEnsemble(folder, options.servers);
+    const plans = await planEnsemble(subject, folder, options.servers);
     progress(`starting ${options.servers} servers of ${subject.name}`);
-    for (const plan of plans) servers.push(subject.start(plan));
-    const ensemble = { subject, plans, servers };
+    for (const plan of plans) servers.push(launch(plan));
+    const ensemble = { plans, servers };
     await allReady(ensemble);
     await prepare(servers[0] as Server, options);
     const rounds: Round[] = [];
@@ -107,7 +109,7 @@ export async function measureFailover(subject: Subject, options: Failover): Prom
     return rounds;
   } finally {
     await Promise.all(servers.map((server) => server.process.stop()));
-    removeFolder(folder);
+    removeDirectory(folder);
   }
 }
 
@@ -192,8 +194,8 @@ async function indexOf(servers: readonly Server[], mode: string): Promise<number
 }
 
 /** @returns How long it took until it answered, in milliseconds. */
-async function bringBack({ subject, plans, servers }: Ensemble, index: number): Promise<number> {
-  const server = subject.start(plans[index] as Plan);
+async function bringBack({ plans, servers }: Ensemble, index: number): Promise<number> {
+  const server = launch(plans[index] as Plan);
   servers[index] = server;
   await untilAnswered(server, ROOT);
   return performance.now() - server.startedAt;

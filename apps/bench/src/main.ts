@@ -1,7 +1,10 @@
 /** The command line: which command, its help, and what an error looks like. */
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
+import { exitOnSignals } from "@rookery/testkit/cleanup";
+import { NotRun } from "@rookery/testkit/process";
 import { describeFlags, type Flags, UsageError } from "./arguments.ts";
 import { CHECK_FLAGS, check } from "./check.ts";
 import { CLIENTS_FLAGS, clients } from "./clients.ts";
@@ -10,10 +13,8 @@ import { FLUSHES_FLAGS, flushes } from "./flushes.ts";
 import { GOALS_FLAGS, goals } from "./goals.ts";
 import { LOAD_FLAGS, load } from "./load.ts";
 import { MEMORY_FLAGS, memory } from "./memory.ts";
-import { cleanUpAtExit } from "./processes.ts";
 import { REPORT_FLAGS, report } from "./report.ts";
 import { SCALE_FLAGS, scale } from "./scale.ts";
-import { NotRun } from "./servers.ts";
 import { SOAK_FLAGS, soak } from "./soak.ts";
 import { VERSUS_FLAGS, versus } from "./versus.ts";
 
@@ -42,7 +43,7 @@ const FAILED = 1;
 const INVALID_INVOCATION = 2;
 const NOT_RUN = 77; // As the suites in tools/interop.
 
-cleanUpAtExit();
+exitOnSignals();
 process.exit(await main(process.argv.slice(2)));
 
 async function main([name = "", ...words]: readonly string[]): Promise<number> {

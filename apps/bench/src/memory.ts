@@ -1,20 +1,13 @@
 /** `memory`: how much of it a tree of a given size takes, and how long a restart with that tree does. */
+import { removeDirectory } from "@rookery/testkit/cleanup";
+import { NotRun } from "@rookery/testkit/process";
 import { readFlags, text, whether, wholeNumber } from "./arguments.ts";
 import { amount, count, layOut, times, timesBetter } from "./comparison.ts";
 import { describeMachine, machine } from "./machine.ts";
-import { makeFolder, removeFolder } from "./processes.ts";
+import { makeFolder } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { type Resident, residentAfterRest } from "./resident.ts";
-import {
-  NotRun,
-  planStandalone,
-  rookery,
-  type Server,
-  type Subject,
-  untilAnswered,
-  untilOk,
-  zookeeper,
-} from "./servers.ts";
+import { rookery, type Server, type Subject, startStandalone, untilAnswered, untilOk, zookeeper } from "./servers.ts";
 import { CHILDREN, fill, pathOf } from "./tree.ts";
 
 export const MEMORY_FLAGS = {
@@ -66,13 +59,13 @@ async function measure(subject: Subject, tree: Tree): Promise<Measured> {
   let server: Server | undefined;
   try {
     progress(`starting ${subject.name}`);
-    server = subject.start(await planStandalone(folder));
+    server = await startStandalone(subject, folder);
     await untilAnswered(server, "/");
     const createsPerSecond = await fill(server, subject.name, tree);
     const filled = await residentAfterRest(server);
     progress(`restarting ${subject.name}`);
     await (tree.crash ? server.process.kill() : server.process.stop());
-    server = subject.start(await planStandalone(folder));
+    server = await startStandalone(subject, folder);
     await untilOk(server);
     const untilOkSeconds = (performance.now() - server.startedAt) / 1000;
     await untilAnswered(server, pathOf(tree.nodes - 1));
@@ -81,7 +74,7 @@ async function measure(subject: Subject, tree: Tree): Promise<Measured> {
     return { name: subject.name, createsPerSecond, filled, untilOkSeconds, untilAnsweredSeconds, restarted };
   } finally {
     await server?.process.stop();
-    removeFolder(folder);
+    removeDirectory(folder);
   }
 }
 

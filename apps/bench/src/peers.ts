@@ -3,9 +3,17 @@ import { type Address, readAddresses, UsageError } from "./arguments.ts";
 import { buildOf, git } from "./builds.ts";
 import { etcd } from "./etcd.ts";
 import type { Peer } from "./peer.ts";
-import type { Running } from "./processes.ts";
 import { commitOf } from "./revision.ts";
-import { modesOf, rookery, rookeryOn, type Subject, startServers, untilAnswered, zookeeper } from "./servers.ts";
+import {
+  modesOf,
+  rookery,
+  rookeryOn,
+  type Server,
+  type Subject,
+  startServers,
+  untilAnswered,
+  zookeeper,
+} from "./servers.ts";
 
 export const PEERS_HELP =
   "zookeeper, etcd, rookery, rookery+PACKAGE with another storage engine, host:port,… of servers that run, or a commit of this repository";
@@ -40,11 +48,11 @@ function running(addresses: readonly Address[]): Peer {
   };
 }
 
-const NOT_OURS: Running = {
+const NOT_OURS: Server["process"] = {
   pid: 0,
+  status: undefined,
   ended: new Promise(() => {}),
-  said: () => "",
-  output: () => "",
+  error: (problem) => new Error(`a server of somebody else ${problem}`),
   stop: async () => {},
   kill: async () => {},
 };

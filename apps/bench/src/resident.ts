@@ -1,6 +1,8 @@
 /** The memory that a server holds, as Linux counts it. */
+
 import { readFileSync } from "node:fs";
-import { NotRun, type Server } from "./servers.ts";
+import { NotRun } from "@rookery/testkit/process";
+import type { Server } from "./servers.ts";
 
 export interface Resident {
   readonly rss: number;

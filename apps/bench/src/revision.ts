@@ -1,5 +1,5 @@
 /** Which commit a change is compared with, and what its commits say about their cost. */
-import { NotRun } from "./servers.ts";
+import { NotRun } from "@rookery/testkit/process";
 
 /** Runs git with these words in the repository. Rejects if git fails. */
 export type Git = (...words: readonly string[]) => Promise<string>;

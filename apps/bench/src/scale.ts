@@ -1,13 +1,14 @@
 /** `scale`: whether time and memory grow faster than the work, from the usual size to ten times that. */
-import { appendFileSync } from "node:fs";
+import { removeDirectory } from "@rookery/testkit/cleanup";
+import { NotRun } from "@rookery/testkit/process";
 import { readFlags, someOf, text, whether, wholeNumber } from "./arguments.ts";
 import { amount, count, layOut, times } from "./comparison.ts";
 import { settle } from "./connection.ts";
 import { describeMachine, machine } from "./machine.ts";
-import { makeFolder, removeFolder } from "./processes.ts";
+import { makeFolder } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { residentAfterRest } from "./resident.ts";
-import { NotRun, planStandalone, rookery, type Server, type Subject, untilAnswered, zookeeper } from "./servers.ts";
+import { rookery, type Server, type Subject, startStandalone, untilAnswered, zookeeper } from "./servers.ts";
 import { connectionsMax, SESSION_TIMEOUT_MS, SIZES, type Size } from "./sizes.ts";
 
 export const SCALE_FLAGS = {
@@ -65,11 +66,7 @@ async function measure(
 ): Promise<Measured> {
   progress(`${subject.name}: ${count(many)} ${size.unit}`);
   const folder = makeFolder(data);
-  const start = async () => {
-    const plan = await planStandalone(folder);
-    appendFileSync(plan.config, `maxSessionTimeout=${SESSION_TIMEOUT_MS}\n`);
-    return subject.start(plan);
-  };
+  const start = () => startStandalone(subject, folder, { maxSessionTimeout: SESSION_TIMEOUT_MS });
   const measured: Measured = { figures: {} };
   let server: Server = await start();
   const { promise: late, reject } = settle<never>();
@@ -103,7 +100,7 @@ async function measure(
   } finally {
     clearTimeout(timer);
     await server.process.kill();
-    removeFolder(folder);
+    removeDirectory(folder);
   }
   return measured;
 }

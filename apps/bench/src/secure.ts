@@ -1,37 +1,40 @@
 /** The same load over TLS: certificates for all that `versus --tls` starts. Where they are is told to other processes by a variable. */
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+
+import { readFileSync } from "node:fs";
 import { connect as connectPlain, type Socket } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, createSecureContext, type SecureContext } from "node:tls";
+import { temporaryDirectory } from "@rookery/testkit/cleanup";
+import { HOST } from "@rookery/testkit/ports";
+import { outputOf } from "@rookery/testkit/process";
+import { rookeryCommand, type Settings } from "@rookery/testkit/server";
 import type { Address } from "./arguments.ts";
 
 const VARIABLE = "BENCH_TLS";
 let context: SecureContext | undefined;
 
-/** From here on servers are started with TLS, and asked over it. @param program - Rookery's main.js, which makes the certificates. */
-export function useTls(program: string): void {
-  const folder = mkdtempSync(join(tmpdir(), "bench-tls-"));
-  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
-  const { status, stderr } = spawnSync(process.execPath, [program, "certs", "--dir", folder]);
-  if (status !== 0) throw new Error(`no certificates: ${stderr}`);
+/** From here on servers are started with TLS, and asked over it. */
+export async function useTls(): Promise<void> {
+  const folder = temporaryDirectory("bench-tls-");
+  await outputOf(rookeryCommand(["certs", "--dir", folder]));
   process.env[VARIABLE] = folder;
 }
 
-/** Lines of zoo.cfg, of both servers: where clients connect. */
-export function clientLines({ host, port }: Address): readonly string[] {
+/** The settings of both servers that differ from those of a plain client port. */
+export function clientSettings(port: number): Settings {
   const folder = process.env[VARIABLE];
-  if (folder === undefined) return [`clientPort=${port}`, `clientPortAddress=${host}`];
-  return [
-    `secureClientPort=${port}`,
-    `secureClientPortAddress=${host}`,
-    "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+  if (folder === undefined) return {};
+  return {
+    clientPort: undefined,
+    clientPortAddress: undefined,
+    secureClientPort: port,
+    secureClientPortAddress: HOST,
+    serverCnxnFactory: "org.apache.zookeeper.server.NettyServerCnxnFactory",
     // As fast as it can be there: netty-tcnative is among its jars.
-    "ssl.sslProvider=OPENSSL",
-    `ssl.keyStore.location=${join(folder, "server.pem")}`,
-    `ssl.trustStore.location=${join(folder, "ca.pem")}`,
-  ];
+    "ssl.sslProvider": "OPENSSL",
+    "ssl.keyStore.location": join(folder, "server.pem"),
+    "ssl.trustStore.location": join(folder, "ca.pem"),
+  };
 }
 
 export function dial({ host, port }: Address): Socket {

@@ -3,13 +3,15 @@
  * system's cache and the file system act as on a network volume. A delay in the calls of a server would hide that two writes to one page
  * wait for each other.
  */
+
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { atExit } from "@rookery/testkit/cleanup";
+import { NotRun } from "@rookery/testkit/process";
 import { median } from "./comparison.ts";
-import { makeFolder, unmountAtExit } from "./processes.ts";
-import { NotRun } from "./servers.ts";
+import { makeFolder } from "./processes.ts";
 
 export interface SlowDisk {
   readonly folder: string;
@@ -41,7 +43,7 @@ function mountDisk(home: string, delayUs: number): SlowDisk {
   const [file, folder] = [join(home, "device"), join(home, "mounted")];
   writeFileSync(file, "");
   mkdirSync(folder, { recursive: true });
-  const remove = unmountAtExit(folder);
+  const remove = atExit(() => spawnSync("umount", ["--lazy", folder]));
   must(join(home, "slow-disk"), file, `${delayUs}`);
   let device: string | undefined;
   try {

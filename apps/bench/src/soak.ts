@@ -3,7 +3,6 @@
  * moments, so that whatever else the machine does falls on both.
  */
 
-import { appendFileSync } from "node:fs";
 import {
   createRequest,
   deleteRequest,
@@ -24,7 +23,7 @@ import { makeFolder } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { payload, type Requests } from "./requests.ts";
 import { type Resident, residentAfterRest } from "./resident.ts";
-import { planStandalone, rookery, type Server, type Subject, untilAnswered, zookeeper } from "./servers.ts";
+import { rookery, type Server, type Subject, startStandalone, untilAnswered, zookeeper } from "./servers.ts";
 import { Tally } from "./tally.ts";
 import { fill, pathOf } from "./tree.ts";
 
@@ -87,9 +86,7 @@ async function prepare(
   subject: Subject,
   { nodes, data }: { readonly nodes: number; readonly data: string | undefined },
 ): Promise<Side> {
-  const plan = await planStandalone(makeFolder(data));
-  appendFileSync(plan.config, "autopurge.purgeInterval=1\n");
-  const server = subject.start(plan);
+  const server = await startStandalone(subject, makeFolder(data), { "autopurge.purgeInterval": 1 });
   await untilAnswered(server, "/");
   await fill(server, subject.name, { nodes, size: SIZE });
   return { server, tally: new Tally([]), minutes: [] };

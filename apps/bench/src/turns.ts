@@ -2,24 +2,15 @@
  * Two sides under the same load in turn. Both run throughout, so that a JVM is as warm as in production; the one that is
  * not asked has nothing to do.
  */
-import { execFile } from "node:child_process";
+
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
+import { removeDirectory } from "@rookery/testkit/cleanup";
+import { outputOf } from "@rookery/testkit/process";
 import { UsageError } from "./arguments.ts";
 import { CASES, type Case, isPlain } from "./cases.ts";
 import { sleep } from "./generator.ts";
 import type { Peer } from "./peer.ts";
-import {
-  type CpuTime,
-  cpuSeconds,
-  cpuTime,
-  fromCaller,
-  IN_MEMORY,
-  isInMemory,
-  makeFolder,
-  removeFolder,
-  run,
-} from "./processes.ts";
+import { type CpuTime, cpuSeconds, cpuTime, fromCaller, IN_MEMORY, isInMemory, makeFolder } from "./processes.ts";
 import { progress, remaining } from "./progress.ts";
 import type { Server } from "./servers.ts";
 import type { Report, ServerCpu } from "./tally.ts";
@@ -62,6 +53,7 @@ export interface RoleCpu extends CpuTime {
 const OVERHEAD_SECONDS = 1;
 /** How much longer than it was told to a generator may take. */
 const GENERATOR_SLACK_MS = 180_000;
+const WRITE_BACK_TIMEOUT_MS = 1_800_000;
 const ownGenerator = fileURLToPath(new URL("main.js", import.meta.url));
 
 /** Starts both sides, runs every case on both in turn, and stops them. */
@@ -86,8 +78,8 @@ export async function takeTurns(
     return await runAll(options, cases, subjects, servers);
   } finally {
     await Promise.all([...servers.reference, ...servers.ours].map((server) => server.process.stop()));
-    removeFolder(folders.reference);
-    removeFolder(folders.ours);
+    removeDirectory(folders.reference);
+    removeDirectory(folders.ours);
   }
 }
 
@@ -129,7 +121,7 @@ async function runAll(
  * What one server wrote without flushing (ZooKeeper its snapshots) would else be written while the other is measured.
  */
 async function writeBack(): Promise<void> {
-  await promisify(execFile)("sync");
+  await outputOf(["sync"], { timeoutMs: WRITE_BACK_TIMEOUT_MS });
 }
 
 async function rolesOf(peer: Peer, servers: Servers, { cpu_us = [] }: Report): Promise<readonly RoleCpu[]> {
@@ -164,12 +156,11 @@ async function runGenerator(
   const timeoutMs = (seconds + warm) * 1000 + GENERATOR_SLACK_MS;
   const said =
     generator === undefined
-      ? run(process.execPath, [ownGenerator, "load", ...own()], timeoutMs)
-      : run(fromCaller(generator), other(), timeoutMs);
+      ? outputOf([process.execPath, ownGenerator, "load", ...own()], { timeoutMs })
+      : outputOf([fromCaller(generator), ...other()], { timeoutMs });
   const died = Promise.race(
     servers.map(async ({ process: server }) => {
-      const code = await server.ended;
-      throw new Error(`a server ended with ${code}: ${server.said()}`);
+      throw server.error(`ended with ${(await server.ended).status}`);
     }),
   );
   died.catch(() => {}); // It ends in any case, later.

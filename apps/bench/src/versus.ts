@@ -7,7 +7,6 @@ import type { Peer } from "./peer.ts";
 import { PEERS_HELP, peerOf } from "./peers.ts";
 import type { CpuTime } from "./processes.ts";
 import { useTls } from "./secure.ts";
-import { rookeryMain } from "./servers.ts";
 import { slowDisk } from "./slow-disk.ts";
 import type { Report } from "./tally.ts";
 import { type RoleCpu, type Run, type Side, takeTurns } from "./turns.ts";
@@ -41,7 +40,7 @@ type Options = ReturnType<typeof readVersusFlags>;
 
 export async function versus(words: readonly string[]): Promise<number> {
   const options = readVersusFlags(words);
-  if (options.tls) useTls(rookeryMain);
+  if (options.tls) await useTls();
   const cases = options.cases.flatMap((name) => WORKLOADS[name] as readonly Case[]);
   const reference = await peerOf(options.against ?? "zookeeper", options.heap ?? "1000m");
   const ours = options.control ? reference : await peerOf(options.with ?? "rookery", options.heap ?? "1000m");

@@ -1,5 +1,5 @@
 /**
- * Loaded into a server: tells its parent, when asked, the longest turn since it was last asked, how much of the processor's time a turn
+ * Loaded into a server: prints, on SIGUSR2, the longest turn since it was last asked, how much of the processor's time a turn
  * took at most, and the longest pause of the collector. With `PROFILE=1` it also tells which functions were running in the turn that took
  * most of the processor's time.
  */
@@ -55,7 +55,7 @@ function spentOn({ nodes, samples, timeDeltas, startTime }, { from, to }) {
   return longest.map(([name, ms]) => `${name} ${ms.toFixed(0)}`).join(", ");
 }
 
-process.on("message", async () => {
+process.on("SIGUSR2", async () => {
   tick();
   const turnMs = Math.max(0, delays.max / 1e6 - RESOLUTION_MS);
   const answer = { turnMs, ranMs: worst.ranMs, collectionMs, spent: "" };
@@ -64,7 +64,7 @@ process.on("message", async () => {
     answer.spent = spentOn(profile, worst);
     await inspector.post("Profiler.start");
   }
-  process.send?.(answer);
+  console.log(`probe ${JSON.stringify(answer)}`);
   delays.reset();
   collectionMs = 0;
   before = { ranMs: ranMs(), micros: nowMicros() };

@@ -1,9 +1,6 @@
 /** The longest turn of a server under work that is large for one request. Run: see README.md. */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+
+import { resolve } from "node:path";
 import {
   CreateFlag,
   createRequest,
@@ -15,7 +12,9 @@ import {
   requestHeader,
   Xid,
 } from "@rookery/protocol/client";
+import { temporaryDirectory } from "@rookery/testkit/cleanup";
 import { Connection, frame } from "@rookery/testkit/client";
+import { Process } from "@rookery/testkit/process";
 import { fourLetterWord } from "@rookery/testkit/server";
 
 const MAIN = resolve(process.argv[2] ?? "../../apps/rookery/dist/main.js");
@@ -131,42 +130,31 @@ interface Longest {
   readonly spent: string;
 }
 
-async function longest(server: ChildProcess): Promise<Longest> {
-  const answer = once(server, "message");
-  server.send("longest");
-  return (await answer)[0] as Longest;
+async function longest(server: Process): Promise<Longest> {
+  server.signal("SIGUSR2");
+  const [, answer = ""] = await server.waitFor(/^probe (.*)\n/m);
+  return JSON.parse(answer) as Longest;
 }
 
-const folder = await mkdtemp(join(tmpdir(), "rookery-turns-"));
+const folder = temporaryDirectory("rookery-turns-");
 const FLAGS =
   "--client-port=0 --max-client-cnxns=0 --admin-server-port=0 --4lw-commands-whitelist=* --clickhouse-extensions=true";
-let server!: ChildProcess;
+let server!: Process;
 let port = 0;
 let other!: Client;
 
 async function start(): Promise<void> {
   const words = ["serve", "--data-dir", folder, ...FLAGS.split(" ")];
-  server = fork(MAIN, words, { execArgv: ["--import", PROBE], stdio: ["ignore", "pipe", "inherit", "ipc"] });
-  port = await new Promise<number>((found) => {
-    let text = "";
-    server.stdout?.on("data", (chunk) => {
-      text += chunk;
-      const [, listening] = /127\.0\.0\.1:(\d+)/.exec(text) ?? [];
-      if (listening !== undefined) found(Number(listening));
-    });
-  });
+  server = new Process([process.execPath, "--import", PROBE, MAIN, ...words]);
+  server.child.stderr.pipe(process.stderr);
+  port = Number((await server.waitFor(/127\.0\.0\.1:(\d+)/, { line: true }))[1]);
   other = await Client.open(port);
-}
-
-async function stop(): Promise<void> {
-  server.kill();
-  await once(server, "exit");
 }
 
 /** Prepares a workload, and starts the server again, so that no znode is in memory. */
 const cold = (prepare: () => Promise<void>) => async () => {
   await prepare();
-  await stop();
+  await server.stop();
   await start();
 };
 
@@ -361,6 +349,5 @@ try {
     await other.done();
   });
 } finally {
-  await stop();
-  await rm(folder, { recursive: true });
+  await server.stop();
 }
