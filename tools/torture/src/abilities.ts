@@ -1,8 +1,9 @@
 /** Which kinds of faults are possible on this machine, and why the others are not. */
+
 import { existsSync, mkdtempSync, readdirSync, rmdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runs } from "./processes.ts";
+import { succeeds } from "@rookery/testkit/process";
 import { FAULT_KINDS, type FaultKind, type KindRules } from "./schedule.ts";
 import type { Target } from "./targets.ts";
 
@@ -39,7 +40,7 @@ export function abilities(
     missing.push(`${kinds.join(", ")}: ${why}`);
   };
   if (!canMount()) lack(["full-disk", "full-disk-leader"], "need root, and the right to mount a small tmpfs");
-  if (!hasFaultVariable && !runs("strace", "-o", "/dev/null", "-e", "inject=fsync:delay_exit=1", "true")) {
+  if (!hasFaultVariable && !succeeds("strace", "-o", "/dev/null", "-e", "inject=fsync:delay_exit=1", "true")) {
     lack([...TRACED_KINDS], "need strace, and the right to trace");
   }
   if (slowNames !== undefined) lack(["slow-names"], slowNames);
@@ -58,7 +59,7 @@ export function abilities(
 function canMount(): boolean {
   if (process.getuid?.() !== 0) return false;
   const folder = mkdtempSync(join(tmpdir(), "rookery-mount-"));
-  const can = runs("mount", "-t", "tmpfs", "tmpfs", folder) && runs("umount", folder);
+  const can = succeeds("mount", "-t", "tmpfs", "tmpfs", folder) && succeeds("umount", folder);
   rmdirSync(folder);
   return can;
 }

@@ -2,11 +2,13 @@
  * The servers of one ensemble, as processes on 127.0.0.1. Each has its own folder and configuration. All traffic between two servers
  * goes through {@link Links}. So each configuration names the other servers by the ports of the proxies.
  */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { connect } from "node:net";
 import { join } from "node:path";
+import { reservePorts } from "@rookery/testkit/ports";
+import { type Process, start } from "@rookery/testkit/process";
+import { fourLetterWord, modeOf } from "@rookery/testkit/server";
 import { Links } from "./links.ts";
-import { freePorts, type Running, start } from "./processes.ts";
 import type { Endpoint } from "./session-client.ts";
 import type { Target } from "./targets.ts";
 
@@ -56,9 +58,9 @@ interface OwnMember extends Member {
   readonly config: string;
   /** The configuration of the same server without the others. */
   readonly loneConfig: string;
-  process: Running | undefined;
+  process: Process | undefined;
   /** The process that was told to end and has not ended yet. */
-  ending: Running | undefined;
+  ending: Process | undefined;
   /** Whether the member is started again as soon as `ending` has ended. */
   startsNext: boolean;
   /** Whether the member is started again after a crash. */
@@ -90,7 +92,7 @@ export class Ensemble {
   static async prepare(options: EnsembleOptions): Promise<Ensemble> {
     const count = options.voters + (options.observer ? 1 : 0);
     const servers = Array.from({ length: count }, (_, i) => i + 1);
-    const base = await freePorts(3 * count + 2 * count * (count - 1));
+    const { first: base } = await reservePorts(3 * count + 2 * count * (count - 1));
     const own = (server: number, which: 0 | 1 | 2) => base + 3 * (server - 1) + which;
     const proxies = new Map<string, number>();
     const members = servers.map((server): OwnMember => {
@@ -171,18 +173,18 @@ export class Ensemble {
       member.startsNext = true;
       return;
     }
-    const { program, words } = this.#options.target.command(member.alone ? member.loneConfig : member.config);
+    const command = this.#options.target.command(member.alone ? member.loneConfig : member.config);
     this.#options.onStart(server);
-    const process = start(program, words, member.outputFile, this.#options.environment(server));
+    const process = start(command, { logFile: member.outputFile, env: this.#options.environment(server) });
     member.process = process;
     member.state = "up";
     member.pid = process.pid;
-    void process.ended.then((how) => {
+    void process.ended.then(({ status }) => {
       if (member.process !== process) return;
       member.process = undefined;
       member.state = "down";
       const last = this.said(server, 1)[0] ?? "";
-      this.#options.onCrash(server, `${how}: ${last.slice(0, LAST_WORDS_CHARS)}`);
+      this.#options.onCrash(server, `${status}: ${last.slice(0, LAST_WORDS_CHARS)}`);
       setTimeout(() => {
         if (member.supervised) this.start(server);
       }, RESTART_MS);
@@ -238,9 +240,8 @@ export class Ensemble {
 
   /** The role that each server says it has. "" for a server that serves nobody. */
   async roles(): Promise<ReadonlyMap<number, string>> {
-    const roles = this.members.map(async ({ server, state }): Promise<[number, string]> => {
-      const said = state === "up" ? await this.ask(server, "srvr") : "";
-      return [server, /^Mode: (\w+)$/m.exec(said)?.[1] ?? ""];
+    const roles = this.members.map(async ({ server, state, clientPort }): Promise<[number, string]> => {
+      return [server, (state === "up" ? await modeOf(clientPort, ASK_TIMEOUT_MS) : undefined) ?? ""];
     });
     return new Map(await Promise.all(roles));
   }
@@ -252,20 +253,7 @@ export class Ensemble {
 
   /** The answer to a four-letter command. "" if none comes. */
   ask(server: number, word: string): Promise<string> {
-    const { clientPort } = this.#member(server);
-    return new Promise((resolve) => {
-      let answer = "";
-      const socket = connect({ port: clientPort, host: "127.0.0.1" }, () => socket.write(word));
-      const timer = setTimeout(() => socket.destroy(), ASK_TIMEOUT_MS);
-      socket.on("data", (chunk) => {
-        answer += chunk.toString();
-      });
-      socket.on("error", () => {}); // "close" follows.
-      socket.on("close", () => {
-        clearTimeout(timer);
-        resolve(answer);
-      });
-    });
+    return fourLetterWord(this.#member(server).clientPort, word, ASK_TIMEOUT_MS);
   }
 
   /** The last lines of a server's output. */
@@ -288,13 +276,10 @@ export class Ensemble {
     process.signal(signal);
     if (member.state === "paused") process.signal("SIGCONT");
     member.state = "down";
-    let inTime = true;
-    const timer = setTimeout(() => {
-      inTime = false;
-      process.signal("SIGKILL");
-    }, STOP_TIMEOUT_MS);
-    await process.ended;
-    clearTimeout(timer);
+    const inTime = await process.exit({ timeoutMs: STOP_TIMEOUT_MS }).then(
+      () => true,
+      () => false,
+    );
     member.ending = undefined;
     if (member.startsNext) this.start(member.server);
     return inTime;

@@ -1,12 +1,15 @@
 /** Does faults to an ensemble. */
+
+import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, lstatSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { cp, open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Chance } from "./chance.ts";
+import { Chance } from "@rookery/testkit/chance";
+import { atExit } from "@rookery/testkit/cleanup";
+import { start } from "@rookery/testkit/process";
 import type { Ensemble, Member } from "./ensemble.ts";
 import { dyingCrowd, flood, lockOfTheDead } from "./floods.ts";
-import { atExit, runToEnd, start } from "./processes.ts";
 import type { Fault } from "./schedule.ts";
 import { acknowledgesMore, newLeader, released, SERVES_TIMEOUT_MS, serves } from "./waits.ts";
 
@@ -39,10 +42,10 @@ const FLUSH_CALLS = "fsync,fdatasync,pwrite64,pwritev,pwritev2";
  * @param keep - Whether the data stays after the run, in a folder beside this one.
  */
 export function mountSmallDisk(folder: string, keep: () => boolean): void {
-  runToEnd("mount", ["-t", "tmpfs", "-o", `size=${SMALL_DISK}`, "tmpfs", folder]);
+  execFileSync("mount", ["-t", "tmpfs", "-o", `size=${SMALL_DISK}`, "tmpfs", folder]);
   atExit(() => {
     if (keep()) cpSync(folder, `${folder}-of-the-small-disk`, { recursive: true, filter: isFileOrFolder });
-    runToEnd("umount", ["--lazy", folder]);
+    execFileSync("umount", ["--lazy", folder]);
   });
 }
 
@@ -382,8 +385,8 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
         await done();
       });
     }
-    const output = join(member?.folder ?? ".", "strace.txt");
-    const tracer = start("strace", ["-f", "-qq", ...words, "-o", "/dev/null", "-p", String(member?.pid)], output, {});
+    const logFile = join(member?.folder ?? ".", "strace.txt");
+    const tracer = start(["strace", "-f", "-qq", ...words, "-o", "/dev/null", "-p", String(member?.pid)], { logFile });
     return on(`${server}`, async () => {
       tracer.signal("SIGINT");
       await tracer.ended;

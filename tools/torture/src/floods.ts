@@ -1,6 +1,6 @@
 /** Load that hurts by itself: more and larger writes than disks and links take at once, and sessions that own many znodes. */
 import { CreateFlag, ErrorCode, OPEN_ACL, OpCode } from "@rookery/protocol/client";
-import type { Chance } from "./chance.ts";
+import type { Chance } from "@rookery/testkit/chance";
 import { type Endpoint, SessionClient } from "./session-client.ts";
 import { must } from "./walk.ts";
 

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { OpCode } from "@rookery/protocol/client";
-import { Chance } from "./chance.ts";
+import { Chance } from "@rookery/testkit/chance";
 import { type Judgement, judge } from "./checks/judge.ts";
 import { Ensemble } from "./ensemble.ts";
 import type { Evidence } from "./evidence.ts";

@@ -1,8 +1,9 @@
 /** Runs kazoo, which is other people's client, in a process of its own. Its clients use locks and a counter. */
+
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { start, succeeds } from "@rookery/testkit/process";
 import type { KazooReport } from "./evidence.ts";
-import { runs, startPiped } from "./processes.ts";
 import type { Endpoint } from "./session-client.ts";
 
 const CLIENTS = 4;
@@ -20,28 +21,22 @@ export interface Kazoo {
 /** @returns undefined if there is no Python with kazoo. */
 export function startKazoo(endpoints: readonly Endpoint[]): Kazoo | undefined {
   const pythons = [...(existsSync(installed) ? [installed] : []), "python3"];
-  const python = pythons.find((program) => runs(program, "-c", "import kazoo"));
+  const python = pythons.find((program) => succeeds(program, "-c", "import kazoo"));
   if (python === undefined) return undefined;
   const hosts = endpoints.map(({ port }) => `127.0.0.1:${port}`).join(",");
-  const child = startPiped(python, [script, hosts, String(CLIENTS)]);
-  let output = "";
-  let said = "";
-  child.stdout.on("data", (chunk: Buffer) => {
-    output += chunk.toString();
-  });
-  child.stderr.on("data", (chunk: Buffer) => {
-    said = (said + chunk.toString()).slice(-2000);
-  });
-  child.stdin.on("error", () => {}); // Kazoo has ended, and `stop` reports that.
+  const clients = start([python, script, hosts, String(CLIENTS)]);
   return {
     async stop() {
-      child.stdin.end();
-      const timer = setTimeout(() => child.signal("SIGKILL"), STOP_TIMEOUT_MS);
-      const how = await child.ended;
-      clearTimeout(timer);
-      const line = output.trim();
+      clients.child.stdin.end();
+      const { status, stdout } = await clients.exit({ timeoutMs: STOP_TIMEOUT_MS }).catch(() => clients.ended);
+      const line = stdout.trim();
       if (line !== "") return JSON.parse(line) as KazooReport;
-      return { acknowledged: 0, unknown: 0, counter: undefined, problems: [`kazoo ended with ${how}: ${said.trim()}`] };
+      return {
+        acknowledged: 0,
+        unknown: 0,
+        counter: undefined,
+        problems: [clients.error(`ended with ${status}`).message],
+      };
     },
   };
 }

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { freePort } from "@rookery/testkit/ports";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Links } from "./links.ts";
 
@@ -85,16 +86,6 @@ describe("the links between servers", () => {
     await closed;
   });
 });
-
-/** A port that the system has just handed out. Ports of a run that goes on at the same time are not among them. */
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, "close");
-  return port;
-}
 
 async function next(socket: Socket): Promise<string> {
   const coming = once(socket, "data");

@@ -1,15 +1,16 @@
 /** The command line: help, exit codes and error messages. */
+
+import { exitOnSignals } from "@rookery/testkit/cleanup";
+import { NotRun } from "@rookery/testkit/process";
 import { HELP, readArguments, UsageError } from "./arguments.ts";
-import { cleanUpAtExit } from "./processes.ts";
 import { run } from "./run.ts";
 import { SPOILS } from "./spoils.ts";
-import { NotRun } from "./targets.ts";
 
 const FAILED = 1;
 const INVALID_INVOCATION = 2;
 const NOT_RUN = 77; // The same code as in tools/interop.
 
-cleanUpAtExit();
+exitOnSignals();
 process.exit(await main(process.argv.slice(2)));
 
 async function main(words: readonly string[]): Promise<number> {

@@ -1,7 +1,7 @@
 /** Waits until nothing changes any more in an ensemble, and reads everything that is left. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { CreateFlag, ErrorCode, OPEN_ACL, OpCode } from "@rookery/protocol/client";
-import { Chance } from "./chance.ts";
+import { Chance } from "@rookery/testkit/chance";
 import { leftBehind } from "./checks/ephemerals.ts";
 import { treeDigest } from "./checks/trees.ts";
 import type { Ensemble } from "./ensemble.ts";

@@ -1,18 +1,20 @@
 /** One run: an ensemble under load and faults, then quiet, a look at everything that is left, and the judgement. */
-import { mkdirSync, writeFileSync } from "node:fs";
+
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Chance } from "@rookery/testkit/chance";
+import { atExit, removeDirectory } from "@rookery/testkit/cleanup";
 import { abilities } from "./abilities.ts";
 import type { RunOptions } from "./arguments.ts";
 import { availability, type FaultSpan, stoppages } from "./availability.ts";
-import { Chance } from "./chance.ts";
 import { judge } from "./checks/judge.ts";
 import { Ensemble } from "./ensemble.ts";
 import type { Violation } from "./evidence.ts";
 import { begin, type FaultContext, mountSmallDisk } from "./faults.ts";
 import { growAndShrink } from "./growth.ts";
 import { startKazoo } from "./kazoo.ts";
-import { makeFolder } from "./processes.ts";
 import { Recorder } from "./recorder.ts";
 import { gather, Incidents, makeFolders, messageOf, recovered, SESSION_TIMEOUT_MS } from "./remains.ts";
 import { progress, reportOutages, reportSummary, reportViolations } from "./report.ts";
@@ -38,13 +40,16 @@ const SLOW_NAMES_MODULE = new URL("../slow-names.mjs", import.meta.url).href;
 /** @returns Whether all promises were kept. @throws NotRun if there is nothing to run. */
 export async function run(options: RunOptions): Promise<boolean> {
   const { seed, minutes } = options;
-  const target = targetNamed(options.target, options.storageEngine);
+  const target = await targetNamed(options.target, options.storageEngine);
   const faulty = selfCheck();
   if (faulty.length > 0) throw new Error(`the checks do not check: ${faulty.join("; ")}`);
   let passed = false;
   let grewWell = true;
   const keep = () => options.keep || !passed || !grewWell;
-  const folder = makeFolder(keep);
+  const folder = mkdtempSync(join(tmpdir(), "rookery-torture-"));
+  atExit(() => {
+    if (!keep()) removeDirectory(folder);
+  });
   const able = abilities(options.faultVariable !== undefined, target, options.servers);
   const kinds = options.faults.filter((kind) => able.kinds.includes(kind));
   const faults = kinds.length === 0 ? [] : schedule(seed, kinds, minutes * 60);

@@ -2,7 +2,7 @@
  * Makes up the history of a server without faults: concurrent sessions, operations without a reply, and the trees that are left at
  * the end. All checks must pass on this history. When it is spoiled, the checks must fail, which is how the checks are checked.
  */
-import { Chance } from "./chance.ts";
+import { Chance } from "@rookery/testkit/chance";
 import { pairPaths } from "./checks/pairs.ts";
 import type { Call, Evidence, Operation, Outcome, Seen, Session, Tree, Znode } from "./evidence.ts";
 import { formatValue } from "./values.ts";

@@ -1,5 +1,5 @@
 /** Decides which faults come when. The schedule is drawn from a seed before the run, as data, so that it can be printed and repeated. */
-import { Chance } from "./chance.ts";
+import { Chance } from "@rookery/testkit/chance";
 
 export interface KindRules {
   readonly about: string;

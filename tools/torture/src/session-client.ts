@@ -6,8 +6,8 @@
  * a request may be sent again.
  */
 import { OpCode, type RequestOf, type RequestOpCode, type ResponseOf } from "@rookery/protocol/client";
+import type { Chance } from "@rookery/testkit/chance";
 import { ConnectionLost, RawClient, type Session, SessionExpired } from "@rookery/testkit/client";
-import type { Chance } from "./chance.ts";
 
 const RETRY_MS_MAX = 200;
 /** How long a connection may take, in milliseconds. A paused server accepts connections and says nothing. */

@@ -1,6 +1,6 @@
 /** Waits until something has happened to an ensemble, for a limited time. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Chance } from "./chance.ts";
+import type { Chance } from "@rookery/testkit/chance";
 import type { Ensemble } from "./ensemble.ts";
 import { isThere } from "./floods.ts";
 import type { Endpoint } from "./session-client.ts";

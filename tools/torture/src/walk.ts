@@ -1,6 +1,6 @@
 /** Reads the whole tree of one server after a sync, with every field that clients can see. */
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
-import type { Chance } from "./chance.ts";
+import type { Chance } from "@rookery/testkit/chance";
 import type { Tree, Znode } from "./evidence.ts";
 import { formatOwner } from "./recorder.ts";
 import { type Answer, type Endpoint, SessionClient } from "./session-client.ts";

@@ -6,7 +6,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Acl, CreateFlag, ErrorCode, errorName, OPEN_ACL, OpCode, type Stat } from "@rookery/protocol/client";
-import type { Chance } from "./chance.ts";
+import type { Chance } from "@rookery/testkit/chance";
 import { pairPaths } from "./checks/pairs.ts";
 import type { Call, Operation, Outcome, Seen, Session } from "./evidence.ts";
 import type { Recorder } from "./recorder.ts";
