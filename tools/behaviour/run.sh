@@ -3,44 +3,22 @@
 set -u
 cd "$(dirname "$0")" || exit 1
 
-cache=${ROOKERY_BEHAVIOUR_CACHE:-$PWD/.cache}
-
 usage() {
   echo "usage: $0 rookery|zookeeper|both|observer [vitest arguments]" >&2
   exit 2
-}
-
-# Prints why the reference server cannot be started, or puts its libraries into the cache.
-fetch_zookeeper() {
-  if ! command -v java >/dev/null 2>&1; then echo "needs java and mvn"; return; fi
-  if ls "$cache"/zookeeper/zookeeper-3.9.5.jar >/dev/null 2>&1; then return; fi
-  if ! command -v mvn >/dev/null 2>&1; then echo "needs java and mvn"; return; fi
-  mkdir -p "$cache"
-  # A mirror may fail once.
-  for pause in 5 20 0; do
-    rm -rf "$cache/fetched"
-    if mvn -q -B -U -f pom.xml dependency:copy-dependencies -DoutputDirectory="$cache/fetched" >"$cache/mvn.log" 2>&1; then
-      rm -rf "$cache/zookeeper"
-      mv "$cache/fetched" "$cache/zookeeper"
-      return
-    fi
-    sleep "$pause"
-  done
-  echo "mvn could not fetch it: $(tail -n 5 "$cache/mvn.log")"
 }
 
 run() {
   target=$1
   shift
   echo "$target:"
-  TARGET=$target ZOOKEEPER_LIB="$cache/zookeeper" pnpm exec vitest run "$@"
+  TARGET=$target pnpm exec vitest run "$@"
 }
 
 # with_zookeeper <target> [vitest arguments]
 with_zookeeper() {
-  missing=$(fetch_zookeeper)
-  if [ -n "$missing" ]; then
-    echo "zookeeper: not run: $missing"
+  if ! command -v java >/dev/null || ! command -v mvn >/dev/null; then
+    echo "zookeeper: not run: needs java and mvn"
     if [ "${CI:-}" = true ]; then return 1; fi
     return 0
   fi

@@ -1,10 +1,11 @@
 /** Clients that are broken, rude or hostile, and what they must not do to the others. */
 
+import { Chance } from "@rookery/testkit/chance";
 import { describe, expect } from "vitest";
-import { Chance, mutate } from "../src/chance.ts";
 import { Client, Connection, connectRequest, framed, readConnectResponse } from "../src/client.ts";
 import { testOn } from "../src/fixtures.ts";
 import { Out } from "../src/jute.ts";
+import { mutate } from "../src/mutate.ts";
 import {
   addWatch,
   auth,

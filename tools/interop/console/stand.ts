@@ -1,10 +1,9 @@
 /** A built server with its console, and a page of Chromium that looks at it. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+
 import { type Client, connect } from "@rookery/client";
+import { removeDirectory, temporaryDirectory } from "@rookery/testkit/cleanup";
+import { type Process, start } from "@rookery/testkit/process";
+import { rookeryCommand } from "@rookery/testkit/server";
 import { type Browser, chromium, type Page } from "playwright-core";
 
 export class Stand implements AsyncDisposable {
@@ -13,20 +12,19 @@ export class Stand implements AsyncDisposable {
   /** What the page complained of: there must be nothing. */
   readonly complaints: string[] = [];
   private readonly folder: string;
-  private readonly child: ChildProcess;
+  private readonly child: Process;
   private readonly browser: Browser;
   readonly url: string;
 
   /** @param fill - Puts data into the server's folder before it starts. */
   static async open(fill: (folder: string) => Promise<void> = async () => {}): Promise<Stand> {
-    const folder = await mkdtemp(join(tmpdir(), "rookery-console-"));
+    const folder = temporaryDirectory("rookery-console-");
     await fill(folder);
     const flags = ["--client-port=0", "--admin-server-port=0", "--log-level=info", `--data-dir=${folder}`];
-    const child = spawn(process.execPath, [process.env.ROOKERY_MAIN as string, "serve", ...flags]);
-    const said = await saidBy(child);
-    const [, port] = /listens on 127\.0\.0\.1:(\d+)/.exec(said) ?? [];
-    const [, adminPort] = /"key":"admin\.serverPort".*?"port":(\d+)/.exec(said) ?? [];
-    if (port === undefined || adminPort === undefined) throw new Error(`the server says: ${said}`);
+    const child = start(rookeryCommand(["serve", ...flags]));
+    const [, port] = await child.waitFor(/listens on 127\.0\.0\.1:(\d+)/, { line: true });
+    const admin = /"key":"admin\.serverPort".*?"port":(\d+)/;
+    const [, adminPort] = await child.waitFor(admin, { stream: "stderr", line: true });
     const url = `http://127.0.0.1:${adminPort}/`;
     const executablePath = process.env.CHROMIUM ?? "/usr/bin/chromium";
     const browser = await chromium.launch({ executablePath, args: ["--no-sandbox"], timeout: 120_000 });
@@ -36,7 +34,7 @@ export class Stand implements AsyncDisposable {
     return new Stand(folder, child, browser, page, url, await connect(`127.0.0.1:${port}`));
   }
 
-  private constructor(folder: string, child: ChildProcess, browser: Browser, page: Page, url: string, client: Client) {
+  private constructor(folder: string, child: Process, browser: Browser, page: Page, url: string, client: Client) {
     this.folder = folder;
     this.child = child;
     this.browser = browser;
@@ -67,28 +65,13 @@ export class Stand implements AsyncDisposable {
 
   /** As when the machine fails. */
   async killServer(): Promise<void> {
-    const ended = once(this.child, "exit");
-    this.child.kill("SIGKILL");
-    await ended;
+    await this.child.kill();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.browser.close();
     await this.client.close({ timeoutMs: 100 });
-    if (this.child.exitCode === null && this.child.signalCode === null) await this.killServer();
-    await rm(this.folder, { recursive: true, force: true });
+    await this.killServer();
+    removeDirectory(this.folder);
   }
-}
-
-/** Its greeting and what it logged before. */
-async function saidBy(child: ChildProcess): Promise<string> {
-  let text = "";
-  child.stderr?.on("data", (chunk: Buffer) => {
-    text += chunk;
-  });
-  for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
-    text += chunk;
-    if (text.includes("stops on Ctrl+C")) break;
-  }
-  return text;
 }

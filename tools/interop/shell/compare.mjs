@@ -2,13 +2,21 @@
  * Runs each script through zkCli and through `rookery shell`, and compares standard output, standard error and the exit code. A
  * file of `scripts/` is one process of each; its name says what it is about. Every script deletes what it has created.
  *
- * node compare.mjs <host:port> <rookery's main.js> <folder of jars> [part of a name]
+ * node compare.mjs <program that serves a zoo.cfg> <folder of jars> [part of a name]
  */
-import { spawn } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
-import { connect } from "node:net";
 
-const [address, main, jars, only = ""] = process.argv.slice(2);
+import { readdirSync, readFileSync } from "node:fs";
+import { exitOnSignals } from "@rookery/testkit/cleanup";
+import { run } from "@rookery/testkit/process";
+import { rookeryCommand, startServer } from "@rookery/testkit/server";
+
+const [serve = "", jars, only = ""] = process.argv.slice(2);
+exitOnSignals();
+const { address, process: target } = await startServer({
+  program: (config) => [serve, config],
+  settings: { tickTime: 1000, "znode.container.checkIntervalMs": 60_000, extendedTypesEnabled: true },
+  env: { ...process.env, JAVA_TOOL_OPTIONS: "-Dzookeeper.extendedTypesEnabled=true" },
+});
 const folder = new URL("scripts/", import.meta.url);
 const java = [
   "-XX:TieredStopAtLevel=1",
@@ -71,40 +79,19 @@ function apart(text) {
   return { answers, events: events.sort() };
 }
 
-/**
- * @param {string} program
- * @param {readonly string[]} words
- * @param {string} input
- * @returns {Promise<{ answers: string, events: string[], problems: string, code: number | null }>}
- */
-function run(program, words, input) {
-  return new Promise((resolve) => {
-    const child = spawn(program, words, { stdio: "pipe", env: { ...process.env, ROOKERY_SERVERS: undefined } });
-    let out = "";
-    let problems = "";
-    child.stdout.setEncoding("utf8").on("data", (text) => {
-      out += text;
-    });
-    child.stderr.setEncoding("utf8").on("data", (text) => {
-      problems += text;
-    });
-    const timer = setTimeout(() => child.kill("SIGKILL"), 180_000);
-    child.on("close", (code) => {
-      clearTimeout(timer);
-      resolve({ ...apart(steady(agreed(out))), problems: steady(agreed(problems)), code });
-    });
-    child.stdin.on("error", () => {});
-    child.stdin.end(input);
-  });
+/** @param {import("@rookery/testkit/process").Command} command @param {string} input */
+async function outcomeOf(command, input) {
+  const { stdout, stderr, code } = await run(command, { input, timeoutMs: 180_000 });
+  return { ...apart(steady(agreed(stdout))), problems: steady(agreed(stderr)), code };
 }
 
 /** @param {string} name @param {readonly string[]} words @param {string} input */
 async function compare(name, words, input) {
   const started = performance.now();
-  const server = ["-server", `${address}`];
+  const server = ["-server", address];
   const as = (/** @type {string} */ side) => words.map((word) => word.replace("@", side));
-  const theirs = await run("java", [...java, ...server, ...as("a")], input);
-  const ours = await run(process.execPath, [`${main}`, "shell", ...server, ...as("b")], input);
+  const theirs = await outcomeOf(["java", ...java, ...server, ...as("a")], input);
+  const ours = await outcomeOf(rookeryCommand(["shell", ...server, ...as("b")]), input);
   /** @type {string[]} */
   const problems = [];
   for (const part of /** @type {const} */ (["answers", "events", "problems", "code"])) {
@@ -132,28 +119,6 @@ function differences(expected, got) {
   return `    zkCli, line ${first + 1}:\n${show(theirs)}\n    rookery shell:\n${show(ours)}`;
 }
 
-/** Another process's readiness has no event to await. */
-async function serving() {
-  const [host, port] = `${address}`.split(":");
-  for (let tries = 0; tries < 1200; tries++) {
-    const mode = await new Promise((resolve) => {
-      let text = "";
-      const socket = connect({ host, port: Number(port) }, () => socket.write("srvr"));
-      socket.on("data", (part) => {
-        text += part;
-      });
-      // ZooKeeper forgets those who come while it starts.
-      socket.setTimeout(1000, () => socket.destroy());
-      socket.on("error", () => resolve(""));
-      socket.on("close", () => resolve(text));
-    });
-    if (`${mode}`.includes("Mode: ")) return;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  throw new Error(`no server at ${address}`);
-}
-
-await serving();
 let failed = 0;
 let count = 0;
 for (const file of readdirSync(folder).sort()) {
@@ -169,4 +134,5 @@ for (const words of SINGLE) {
   if (!(await compare(name, words, ""))) failed++;
 }
 console.log(`${count - failed} of ${count} scripts say the same in both`);
+if (failed > 0) console.log(target.output.split("\n").slice(-5).join("\n"));
 process.exit(failed === 0 && count > 0 ? 0 : 1);

@@ -3,26 +3,21 @@
  * promises; and ensembles that are switched from plain to TLS, or to logins, and back, server by server, while a client writes.
  * Arguments: Rookery's main.js; a part of a case's name.
  */
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { connect } from "@rookery/client";
-import { reservePorts } from "@rookery/server/internal";
+import { temporaryDirectory } from "@rookery/testkit/cleanup";
+import { reservePorts } from "@rookery/testkit/ports";
+import { start as launch, outputOf } from "@rookery/testkit/process";
+import { rookeryCommand } from "@rookery/testkit/server";
 
 const [, , main = "", only = ""] = process.argv;
-const folder = mkdtempSync(join(tmpdir(), "rookery-ensembles-"));
+const folder = temporaryDirectory("rookery-ensembles-");
 const certs = join(folder, "certs");
 const SERVERS = [1, 2, 3];
-spawnSync(process.execPath, [
-  main,
-  "certs",
-  "--dir",
-  certs,
-  ...SERVERS.flatMap((id) => ["--server", `${id}=127.0.0.1`]),
-]);
+const names = SERVERS.flatMap((id) => ["--server", `${id}=127.0.0.1`]);
+await outputOf(rookeryCommand(["certs", "--dir", certs, ...names], main));
 const password = readFileSync(join(certs, "password"), "utf8").trim();
 const pem = readFileSync(join(certs, "client.pem"));
 const tls = { ca: readFileSync(join(certs, "ca.pem")), key: pem, cert: pem };
@@ -34,27 +29,15 @@ async function start(name, id, text, variables = {}) {
   mkdirSync(data, { recursive: true });
   writeFileSync(join(data, "myid"), `${id}\n`);
   writeFileSync(join(folder, name, `${id}.cfg`), `${text}dataDir=${data}\n`);
-  const { ROOKERY_MAIN: _, ...env } = process.env;
-  const child = spawn(process.execPath, [main, "serve", "--config", join(folder, name, `${id}.cfg`)], {
-    ...{ env: { ...env, ...variables }, stdio: ["ignore", "pipe", "pipe"] },
+  const server = launch(rookeryCommand(["serve", "--config", join(folder, name, `${id}.cfg`)], main), {
+    env: variables,
   });
-  running.set(id, child);
-  let said = "";
-  child.stderr.on("data", (chunk) => {
-    said += chunk;
-  });
-  child.said = () => said;
-  const lines = createInterface({ input: child.stdout });
-  const ended = once(child, "exit").then(() => Promise.reject(new Error(`server ${id} ended: ${said}`)));
-  ended.catch(() => {});
-  await Promise.race([once(lines, "line"), ended]);
+  running.set(id, server);
+  await server.waitFor("\n");
 }
 async function stop(id) {
-  const child = running.get(id);
-  running.delete(id);
-  if (child === undefined || child.exitCode !== null) return;
-  child.kill();
-  await once(child, "exit");
+  running.get(id)?.signal("SIGTERM");
+  await running.get(id)?.exit();
 }
 
 const stores = (prefix, id) => `${prefix}.keyStore.location=${certs}/server-${id}.p12
@@ -192,9 +175,9 @@ ${lines(({ plain }) => `;${plain}`)}`,
       const [, , last] = all;
       await stop(last.id);
       await start("guest", last.id, file(last), logins("guessed"));
-      const said = running.get(last.id).said;
-      while (!/password/.test(said())) await once(running.get(last.id).stderr, "data");
-      return [refusal, wrong].join() === "NO_AUTH,AUTH_FAILED" && !/guessed|peersecret/.test(said())
+      const guest = running.get(last.id);
+      await guest.waitFor("password", { stream: "stderr", line: true });
+      return [refusal, wrong].join() === "NO_AUTH,AUTH_FAILED" && !/guessed|peersecret/.test(guest.stderr)
         ? "clients and servers log in, strangers and a server with another password are refused"
         : undefined;
     },
@@ -212,8 +195,7 @@ ${lines(({ plain }) => `:participant;${plain}`)}`,
       const zk = await connect(`127.0.0.1:${plain}`);
       await zk.create("/own", "1");
       await zk.close();
-      const { said, stderr } = running.get(id);
-      while (!/operation=create\s+znode=\/own/.test(said())) await once(stderr, "data");
+      await running.get(id).waitFor(/operation=create\s+znode=\/own/, { stream: "stderr" });
       return "what clients do is in the audit log";
     },
   },
@@ -293,5 +275,4 @@ quorum.auth.serverRequireSasl=${server}
   const back = [[true, true, false], [true, false, false], [false, false, false]]; // biome-ignore format: a table
   await switched("switched to logins", [...there, ...back], file, logins("peersecret"));
 }
-rmSync(folder, { recursive: true, force: true });
 process.exit(broken ? 1 : 0);

@@ -2,15 +2,16 @@
  * What TLS costs a server that many come to at once, whether it leaks by those it refuses, and whether renewed certificates disturb anybody.
  * Prints figures, and fails where a promise is broken. Arguments: Rookery's main.js; `storm` for the first part alone. Needs Linux.
  */
-import { spawn, spawnSync } from "node:child_process";
+
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { connect as connectPlain } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect, createSecureContext } from "node:tls";
+import { temporaryDirectory } from "@rookery/testkit/cleanup";
+import { outputOf, start } from "@rookery/testkit/process";
+import { fourLetterWord, rookeryCommand } from "@rookery/testkit/server";
 
 const CLIENTS = 1000;
 const REFUSED = 2000;
@@ -21,38 +22,20 @@ const PATIENCE_MS = 60_000;
 /** The goal is 50 ms on a machine that does nothing else. CPU time beyond this is no matter of the machine any more. */
 const TURN_MS_MAX = 250;
 const [, , main = "", only = ""] = process.argv;
-const folder = mkdtempSync(join(tmpdir(), "rookery-guard-"));
-const certs = (name, ...more) => spawnSync(process.execPath, [main, "certs", "--dir", join(folder, name), ...more]);
-certs("certs");
-certs("others");
-const server = spawn(
-  process.execPath,
-  [
-    ...["--expose-gc", "--import", new URL("monitor.mjs", import.meta.url).href, main, "serve"],
-    ...["--config", join(folder, "certs", "server.cfg"), "--data-dir", join(folder, "data")],
-    ...[
-      "--secure-client-port",
-      "0",
-      "--secure-client-port-address",
-      "127.0.0.1",
-      "--max-client-cnxns",
-      "0",
-      "--log-level",
-      "error",
-    ],
-  ],
-  { stdio: ["ignore", "pipe", "pipe"] },
-);
-const lines = createInterface({ input: server.stderr });
-lines.on("line", (line) => line.startsWith("monitor ") || process.stderr.write(`${line}\n`));
-const [greeting] = await once(createInterface({ input: server.stdout }), "line");
-const port = Number(/:(\d+) \(TLS\)/.exec(greeting)?.[1]);
+const folder = temporaryDirectory("rookery-guard-");
+const certs = (name) => outputOf(rookeryCommand(["certs", "--dir", join(folder, name)], main));
+await certs("certs");
+await certs("others");
+const server = start([
+  ...[process.execPath, "--expose-gc", "--import", new URL("monitor.mjs", import.meta.url).href, main, "serve"],
+  ...["--config", join(folder, "certs", "server.cfg"), "--data-dir", join(folder, "data"), "--log-level=error"],
+  ...["--secure-client-port=0", "--secure-client-port-address=127.0.0.1", "--max-client-cnxns=0"],
+]);
+const port = Number((await server.waitFor(/:(\d+) \(TLS\)/))[1]);
 
 async function monitored() {
-  const heard = once(lines, "line");
-  server.kill("SIGUSR2");
-  const [line] = await heard;
-  return JSON.parse(line.slice("monitor ".length));
+  server.signal("SIGUSR2");
+  return JSON.parse((await server.waitFor(/^monitor (.*)\n/m, { stream: "stderr" }))[1]);
 }
 
 const ca = readFileSync(join(folder, "certs", "ca.pem"));
@@ -62,17 +45,11 @@ const identity = (name) => {
 };
 /** Resolves with the answer, "" if there was none. */
 function ask(secureContext) {
-  return new Promise((resolve) => {
-    let answer = "";
-    const socket = connect({ host: "127.0.0.1", port, secureContext, servername: "localhost" }, () =>
-      socket.write("ruok"),
-    );
-    socket.on("data", (data) => {
-      answer += data;
-    });
-    socket.on("error", () => {});
-    socket.on("close", () => resolve(answer));
-  });
+  return fourLetterWord(
+    connect({ host: "127.0.0.1", port, secureContext, servername: "localhost" }),
+    "ruok",
+    PATIENCE_MS,
+  );
 }
 function spoil(bytes, reset) {
   return new Promise((resolve) => {
@@ -160,7 +137,7 @@ async function refusalsAndRenewals() {
   };
   const serials = new Set([await serialNumber()]);
   for (let renewal = 1; renewal <= RENEWALS; renewal++) {
-    certs("certs");
+    await certs("certs");
     const until = performance.now() + PATIENCE_MS;
     while (serials.size <= renewal && performance.now() < until) {
       await pause(250);
@@ -179,8 +156,7 @@ try {
   await storm();
   if (only !== "storm") await refusalsAndRenewals();
 } finally {
-  server.kill();
-  await once(server, "exit");
-  rmSync(folder, { recursive: true, force: true });
+  const { stderr } = await server.stop();
+  process.stderr.write(stderr.replace(/^monitor .*\n/gm, ""));
 }
 process.exit(broken ? 1 : 0);

@@ -9,9 +9,9 @@
  * is asked of one handle is done in order; handles do not wait for each other, so answers come in any order. Numbers, and
  * `true` and `false`, are written as such. When it is ready the program says so; it ends with its input.
  */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+
 import { createInterface } from "node:readline";
+import { type Command, type Process, start } from "@rookery/testkit/process";
 
 interface Waiting {
   resolve(value: string): void;
@@ -21,11 +21,11 @@ interface Waiting {
 /** It is started when it is first needed. */
 export class Helper {
   readonly name: string;
-  private readonly command: () => readonly [program: string, ...args: string[]];
+  private readonly command: () => Command;
   private running: Promise<Running> | undefined;
   private count = 0;
 
-  constructor(name: string, command: () => readonly [program: string, ...args: string[]]) {
+  constructor(name: string, command: () => Command) {
     this.name = name;
     this.command = command;
   }
@@ -38,7 +38,7 @@ export class Helper {
   }
 
   async ask(handle: string, verb: string, args: readonly (string | number)[]): Promise<string> {
-    this.running ??= Running.start(this.name, ...this.command());
+    this.running ??= Running.start(this.name, this.command());
     return (await this.running).ask(handle, verb, args);
   }
 
@@ -50,48 +50,36 @@ export class Helper {
 
 class Running {
   private readonly name: string;
-  private readonly child: ChildProcess;
+  private readonly process: Process;
   private readonly waiting = new Map<string, Waiting>();
-  private readonly ready: Promise<void>;
-  private readonly ended: Promise<unknown>;
   private count = 0;
 
-  static async start(name: string, program: string, ...args: readonly string[]): Promise<Running> {
-    const running = new Running(name, spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] }));
-    await running.ready;
+  static async start(name: string, command: Command): Promise<Running> {
+    const running = new Running(name, start(command));
+    await running.process.waitFor(/^ready$/m);
     return running;
   }
 
-  private constructor(name: string, child: ChildProcess) {
+  private constructor(name: string, process: Process) {
     this.name = name;
-    this.child = child;
-    const killWithUs = () => child.kill("SIGKILL");
-    process.once("exit", killWithUs);
-    this.ended = once(child, "exit").then(() => {
-      process.off("exit", killWithUs);
-      for (const { reject } of this.waiting.values()) reject(new Error(`${name} has ended`));
+    this.process = process;
+    void process.ended.then(() => {
+      for (const { reject } of this.waiting.values()) reject(process.error(`(${name}) has ended`));
       this.waiting.clear();
     });
-    // What is asked of one that has been killed is answered by its end.
-    child.stdin?.on("error", () => {});
-    const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream });
-    this.ready = new Promise((resolve, reject) => {
-      void this.ended.then(() => reject(new Error(`${name} has ended before it was ready`)), reject);
-      lines.on("line", (line) => (line === "ready" ? resolve() : this.onAnswer(line)));
-    });
+    createInterface({ input: process.child.stdout }).on("line", (line) => line === "ready" || this.onAnswer(line));
   }
 
   ask(handle: string, verb: string, args: readonly (string | number)[]): Promise<string> {
     const number = String(++this.count);
     return new Promise((resolve, reject) => {
       this.waiting.set(number, { resolve, reject });
-      this.child.stdin?.write(`${[number, handle, verb, ...args].join("\t")}\n`);
+      this.process.write(`${[number, handle, verb, ...args].join("\t")}\n`);
     });
   }
 
   async kill(): Promise<void> {
-    this.child.kill("SIGKILL");
-    await this.ended;
+    await this.process.kill();
   }
 
   private onAnswer(line: string): void {

@@ -1,10 +1,12 @@
 /** What the cases of a file share: a server, our clients, and the programs with other people's recipes, each with a session of its own. */
+
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Client, connect, isCoordinationError } from "@rookery/client";
+import type { Server } from "@rookery/testkit/server";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Helper } from "./helper.ts";
-import { Server } from "./server.ts";
+import { startTarget } from "./server.ts";
 
 /** The longest that a server with this tickTime grants: a machine that is busy with other things must end no session. */
 const SESSION_MS = 10_000;
@@ -36,7 +38,7 @@ let server: Server | undefined;
 const ends: (() => Promise<void>)[] = [];
 
 beforeAll(async () => {
-  server = await Server.start(variable("INTEROP_SERVE"));
+  server = await startTarget(variable("INTEROP_SERVE"));
   world.anotherClient = client;
   world.anotherCurator = () => curator(SHORT_SESSION_MS);
   world.anotherKazoo = () => kazoo(SHORT_SESSION_MS);
@@ -49,7 +51,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all(ends.map((end) => end()));
-  await server?.stop();
+  await server?.discard();
 });
 
 async function client(): Promise<Client> {
@@ -81,7 +83,7 @@ function helper(name: string, sessionMs: number, command: () => readonly [string
 
 function connectString(): string {
   if (server === undefined) throw new Error("there is no server");
-  return server.connectString;
+  return server.address;
 }
 
 /** Says in the report why there are no cases of something. */

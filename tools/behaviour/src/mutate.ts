@@ -1,29 +1,5 @@
-/** Seeded chance, so that a run that found something can be run again. */
-
-export class Chance {
-  #state: number;
-
-  constructor(seed: number) {
-    this.#state = seed >>> 0;
-  }
-
-  /** An integer from 0 to `below` - 1. Mulberry32. */
-  below(below: number): number {
-    this.#state = (this.#state + 0x6d2b79f5) >>> 0;
-    let t = this.#state;
-    t = Math.imul(t ^ (t >>> 15), t | 1);
-    t ^= t + Math.imul(t ^ (t >>> 7), t | 61);
-    return Math.floor((((t ^ (t >>> 14)) >>> 0) / 0x1_0000_0000) * below);
-  }
-
-  one<T>(of: readonly T[]): T {
-    return of[this.below(of.length)] as T;
-  }
-
-  bytes(length: number): Buffer {
-    return Buffer.from(Array.from({ length }, () => this.below(256)));
-  }
-}
+/** Seeded corruption of messages, so that a run that found something can be run again. */
+import type { Chance } from "@rookery/testkit/chance";
 
 const LURES = [0, 1, -1, -2, 2, 4, 21, 99, 0x7fffffff, -0x80000000, 0xfffff, 1_000_000, 0x01000000];
 
