@@ -1,11 +1,12 @@
 /** The pages of `apps/docs`: their commands do what they say. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { reservePorts } from "@rookery/server/internal";
+import { removeDirectory } from "@rookery/testkit/cleanup";
+import { reservePorts } from "@rookery/testkit/ports";
+import { start } from "@rookery/testkit/process";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { blocksOf, isAs, PORTS, withPorts } from "../test/pages.ts";
 
@@ -34,31 +35,24 @@ async function run(
   writeFileSync(join(folder, "bin", "rookery"), `#!/bin/sh\nexec "${process.execPath}" "${ROOKERY}" "$@"\n`);
   chmodSync(join(folder, "bin", "rookery"), 0o755);
   const steps = scripts.map((script, at) => `exec >"${folder}/${at}"\n${script}`).join("\n");
-  const env = { ...process.env, PATH: `${join(folder, "bin")}:${process.env.PATH}`, HOME: folder, NO_COLOR: "1" };
+  const env = { PATH: `${join(folder, "bin")}:${process.env.PATH}`, HOME: folder, NO_COLOR: "1" };
   // A process group of its own, so that servers in the background end with it.
-  const child = spawn("bash", ["-euo", "pipefail", "-c", steps], {
-    ...{ cwd: join(folder, "work"), env, detached: true },
-    stdio: ["ignore", "ignore", "pipe"],
+  const script = start(["bash", "-euo", "pipefail", "-c", steps], {
+    cwd: join(folder, "work"),
+    env,
+    input: "",
+    group: true,
   });
-  let said = "";
-  child.stderr.on("data", (chunk: Buffer) => {
-    said += chunk;
+  onTestFinished(async () => {
+    await script.kill();
+    removeDirectory(folder);
   });
-  onTestFinished(() => {
-    try {
-      process.kill(-(child.pid as number), "SIGKILL");
-    } catch {
-      // All processes have ended.
-    }
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-  });
+  script.child.once("exit", () => script.kill());
   // What a page waits for may never come.
-  const late = setTimeout(() => {
-    said += `not ended after ${LATE_MS} ms:\n${writtenTo(join(folder, "work"))}`;
-    process.kill(-(child.pid as number), "SIGKILL");
-  }, LATE_MS);
-  const [code, signal] = await once(child, "exit");
-  clearTimeout(late);
+  const late = await script.exit({ timeoutMs: LATE_MS }).then(
+    () => "",
+    () => `not ended after ${LATE_MS} ms:\n${writtenTo(join(folder, "work"))}`,
+  );
   const outputs = scripts.map((_, at) => {
     try {
       return readFileSync(join(folder, `${at}`), "utf8");
@@ -66,7 +60,10 @@ async function run(
       return "";
     }
   });
-  return { outputs, problem: code === 0 ? "" : `ended with ${code ?? signal}: ${said.slice(-OUTPUT_MAX)}` };
+  return {
+    outputs,
+    problem: script.status === 0 ? "" : `ended with ${script.status}: ${(script.stderr + late).slice(-OUTPUT_MAX)}`,
+  };
 }
 
 /** What the page's programs have said so far, each in a file of its own. */

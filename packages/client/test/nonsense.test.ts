@@ -1,6 +1,7 @@
 /** Servers that do not keep to the protocol, or that just do not answer. */
+
 import { OpCode, Xid } from "@rookery/protocol/client";
-import { reservePorts } from "@rookery/server/internal";
+import { reservePorts } from "@rookery/testkit/ports";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { type Client, connect, type WatchEvent, type Zxid } from "../src/index.ts";

@@ -1,8 +1,8 @@
 /** Clients in processes of their own: nothing is left of them, neither memory nor what keeps a process from ending. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+
 import { startTestServer } from "@rookery/server/testing";
 import { compile } from "@rookery/stage/compile";
+import { type Ended, start } from "@rookery/testkit/process";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { FakeServer, type Script } from "./fake-server.ts";
 
@@ -13,18 +13,10 @@ beforeAll(async () => {
     programs.set(name, await compile(new URL(`${name}.ts`, import.meta.url)));
 }, 30_000);
 
-function run(name: string, args: readonly string[], flags: readonly string[] = []): ChildProcess {
-  const child = spawn(process.execPath, [...flags, programs.get(name) as string, ...args], {
-    stdio: ["ignore", "pipe", "pipe"],
-  });
-  onTestFinished(() => void child.kill("SIGKILL"));
-  return child;
-}
-
-async function textOf(stream: NodeJS.ReadableStream | null): Promise<string> {
-  let text = "";
-  for await (const chunk of stream ?? []) text += String(chunk);
-  return text;
+function run(name: string, args: readonly string[], flags: readonly string[] = []): Promise<Ended> {
+  const child = start([process.execPath, ...flags, programs.get(name) as string, ...args]);
+  onTestFinished(() => void child.kill());
+  return child.ended;
 }
 
 const answers: Script = async (peer) => {
@@ -64,10 +56,11 @@ describe("a process ends by itself", () => {
   ])("%s", { timeout: 20_000 }, async (_, what, script) => {
     await using server = await FakeServer.start(script);
     await using other = await FakeServer.start(() => {});
-    const child = run("exit-program", [what, server.connectString, other.connectString]);
-    const said = Promise.all([textOf(child.stdout), textOf(child.stderr)]);
-    const [code] = await once(child, "exit");
-    const [out, errors] = await said;
+    const {
+      code,
+      stdout: out,
+      stderr: errors,
+    } = await run("exit-program", [what, server.connectString, other.connectString]);
     expect([code, errors]).toEqual([0, ""]);
     expect(out).toMatch(/^done\n\d+\n$/);
     expect(Number(out.split("\n")[1])).toBeLessThan(700);
@@ -77,8 +70,11 @@ describe("a process ends by itself", () => {
 describe("memory", () => {
   it("is flat over ten thousand watches, calls, clients and failures", { timeout: 300_000 }, async () => {
     await using server = await startTestServer();
-    const child = run("leak-program", [server.connectString, "127.0.0.1:1"], ["--expose-gc"]);
-    const [out, errors] = await Promise.all([textOf(child.stdout), textOf(child.stderr), once(child, "exit")]);
+    const { stdout: out, stderr: errors } = await run(
+      "leak-program",
+      [server.connectString, "127.0.0.1:1"],
+      ["--expose-gc"],
+    );
     expect(errors).toBe("");
     const grown = JSON.parse(out) as Record<string, number>;
     for (const [what, bytes] of Object.entries(grown)) expect(bytes, what).toBeLessThan(600_000);

@@ -1,21 +1,17 @@
 /** What goes wrong between clients and their server, drawn from a seed. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@rookery/client";
 import type { TestGate } from "@rookery/server/testing";
+import { Chance as Stream } from "@rookery/testkit/chance";
 import { OPCODE, type RecipeServer } from "./world.ts";
 
 /** Numbers from 0 up to 1, the same for the same seed. */
 export type Chance = () => number;
 
-/** Mulberry32. */
 export function chanceOf(seed: number): Chance {
-  let state = seed >>> 0;
-  return () => {
-    state = (state + 0x6d2b79f5) >>> 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-  };
+  const stream = new Stream(seed);
+  return () => stream.fraction();
 }
 
 export function pick<T>(chance: Chance, from: readonly T[]): T {

@@ -1,8 +1,8 @@
 /** Recipes in a process of its own: nothing grows, and nothing is left of what has ended. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
+
 import { compile } from "@rookery/stage/compile";
-import { expect, it, onTestFinished } from "vitest";
+import { run } from "@rookery/testkit/process";
+import { expect, it } from "vitest";
 import { worldOfTest } from "./world.ts";
 
 /** Garbage that is not collected yet, and code that is compiled anew. */
@@ -11,20 +11,12 @@ const GROWN_BYTES_MAX = 600_000;
 it("memory is flat over thousands of locks, caches and waits, and nothing is left", { timeout: 600_000 }, async () => {
   const { server } = await worldOfTest();
   const program = await compile(new URL("leak-program.ts", import.meta.url));
-  const child = spawn(process.execPath, ["--expose-gc", program, `${server.port}`, server.chroot], {
-    stdio: ["ignore", "pipe", "pipe"],
+  const { stdout, stderr } = await run([process.execPath, "--expose-gc", program, `${server.port}`, server.chroot], {
+    timeoutMs: 600_000,
   });
-  onTestFinished(() => void child.kill());
-  const [out, errors] = await Promise.all([textOf(child.stdout), textOf(child.stderr), once(child, "exit")]);
-  expect(errors).toBe("");
-  const { grown, left } = JSON.parse(out) as { grown: Record<string, number>; left: unknown };
+  expect(stderr).toBe("");
+  const { grown, left } = JSON.parse(stdout) as { grown: Record<string, number>; left: unknown };
   for (const [what, bytes] of Object.entries(grown)) expect(bytes, what).toBeLessThan(GROWN_BYTES_MAX);
   expect(Object.keys(grown)).toEqual(["locks", "contended", "leases", "latches", "caches", "waits"]);
   expect(left).toEqual({ listeners: [], watches: [], ephemerals: [] });
 });
-
-async function textOf(stream: NodeJS.ReadableStream): Promise<string> {
-  let text = "";
-  for await (const chunk of stream) text += String(chunk);
-  return text;
-}

@@ -2,11 +2,10 @@
  * All recipes at once in a process that sleeps, again and again, for longer than its sessions last: a laptop that is closed, a virtual
  * machine that is moved. The longer run is that of promises.integration.test.ts.
  */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { createInterface } from "node:readline";
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { compile } from "@rookery/stage/compile";
+import { start } from "@rookery/testkit/process";
 import { expect, it, onTestFinished } from "vitest";
 import { chanceOf } from "./faults.ts";
 import { canRestart, worldOfTest } from "./world.ts";
@@ -25,21 +24,21 @@ it.runIf(canRestart)(
     const { server, children } = await worldOfTest();
     const program = await compile(new URL("sleep-program.ts", import.meta.url));
     const words = [server.connectString, SESSION_MS, SEED, END_MS].map(String);
-    const child = spawn(process.execPath, [program, ...words], { stdio: ["pipe", "pipe", "inherit"] });
-    onTestFinished(() => void child.kill("SIGKILL"));
-    const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
-    expect((await lines.next()).value).toBe("busy");
+    const child = start([process.execPath, program, ...words]);
+    onTestFinished(() => void child.kill());
+    const line = async () => (await child.waitFor(/(.*)\n/))[1] as string;
+    expect(await line()).toBe("busy");
     const chance = chanceOf(SEED);
     for (let count = 0; count < SLEEPS; count++) {
       await sleep(chance() * AWAKE_MS);
-      child.kill("SIGSTOP");
+      child.signal("SIGSTOP");
       await sleep(SESSION_MS);
       // Its ephemerals go with its sessions.
       await expect.poll(() => children("/nodes"), { timeout: 60_000 }).toEqual([]);
-      child.kill("SIGCONT");
+      child.signal("SIGCONT");
     }
-    child.stdin.write("over\n");
-    expect(JSON.parse((await lines.next()).value)).toEqual({});
-    if (child.exitCode === null) await once(child, "exit");
+    child.write("over\n");
+    expect(JSON.parse(await line())).toEqual({});
+    await child.exit();
   },
 );

@@ -1,50 +1,29 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { compile } from "@rookery/stage/compile";
+import { start } from "@rookery/testkit/process";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { openLmdbEngine } from "./index.ts";
 
 let folder: string;
-const children = new Set<ChildProcess>();
 
 beforeEach(() => {
   folder = testDirectory();
 });
 
-afterEach(() => {
-  for (const child of children) child.kill("SIGKILL");
-  children.clear();
-});
-
 function run(program: string, ...args: string[]) {
-  const child = spawn(process.execPath, [program, ...args], { stdio: ["pipe", "pipe", "inherit"] });
-  children.add(child);
-  const lines: string[] = [];
-  let rest = "";
-  const woken: (() => void)[] = [];
-  let ended = false;
-  const wake = (): void => {
-    for (const resolve of woken.splice(0)) resolve();
+  const started = start([process.execPath, program, ...args]);
+  onTestFinished(async () => void (await started.kill()));
+  return {
+    child: started.child,
+    get lines() {
+      return started.stdout.split("\n").slice(0, -1);
+    },
+    /** Call it once: it counts from the first line. */
+    line: (at: number) => started.waitFor(RegExp(`^(.*\n){${at + 1}}`)),
+    end: () => started.ended,
   };
-  child.stdout.setEncoding("utf8").on("data", (text: string) => {
-    const parts = (rest + text).split("\n");
-    rest = parts.pop() as string;
-    lines.push(...parts);
-    wake();
-  });
-  child.on("close", () => {
-    ended = true;
-    children.delete(child);
-    wake();
-  });
-  const until = async (done: () => boolean): Promise<void> => {
-    while (!done() && !ended) {
-      await new Promise<void>((resolve) => woken.push(resolve));
-    }
-  };
-  return { child, lines, line: (at: number) => until(() => lines.length > at), end: () => until(() => false) };
 }
 
 describe("kill -9 under load", () => {

@@ -5,8 +5,8 @@ import { BLOCKING_LOG, readLog, readZooKeeper, type ZkTransaction, zxidOf } from
 import { connect, retry } from "@rookery/client";
 import { OpCode } from "@rookery/protocol/client";
 import { type EnsembleMember, type RunningServer, startServer } from "@rookery/server";
-import { reservePorts } from "@rookery/server/internal";
 import { startTestEnsemble, type TestEnsemble } from "@rookery/server/testing";
+import { reservePorts } from "@rookery/testkit/ports";
 import { type Change, KIND } from "@rookery/tree";
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { at, MARKED, membersOf, StoppedHost, transactionOf, written } from "../test/stopped-host.ts";

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Client, connect } from "@rookery/client";
 import { ServiceDiscovery } from "@rookery/recipes";
-import { reservePorts } from "@rookery/server/internal";
 import { startTestEnsemble, type TestEnsemble } from "@rookery/server/testing";
+import { reservePorts } from "@rookery/testkit/ports";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type StartedProgram, usePrograms } from "../support/processes.ts";
 import {

@@ -1,10 +1,11 @@
 /** For tests: runs the programs as people do, each in a process and all in a folder of their own, bundled from their sources. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { compile } from "@rookery/stage/compile";
+import { removeDirectory } from "@rookery/testkit/cleanup";
+import { type Process, start } from "@rookery/testkit/process";
 import { afterEach, beforeAll, beforeEach, onTestFailed } from "vitest";
 
 export interface StartedProgram {
@@ -37,7 +38,7 @@ export interface Programs {
 export function usePrograms(name: string): Programs {
   let program = "";
   let folder = "";
-  let children: { readonly child: ChildProcess; readonly ended: Promise<Ended> }[] = [];
+  let children: Process[] = [];
 
   beforeAll(async () => {
     program = await compile(new URL(`../${name}/main.ts`, import.meta.url));
@@ -49,9 +50,8 @@ export function usePrograms(name: string): Programs {
   });
 
   afterEach(async () => {
-    for (const { child } of children) child.kill("SIGKILL");
-    await Promise.all(children.map(({ ended }) => ended));
-    rmSync(folder, { recursive: true, force: true });
+    await Promise.all(children.map((child) => child.kill()));
+    removeDirectory(folder);
   });
 
   return {
@@ -59,51 +59,25 @@ export function usePrograms(name: string): Programs {
       return folder;
     },
     start(connectString, ...words) {
-      const env = { ...process.env, ROOKERY: connectString };
-      const child = spawn(process.execPath, [program, ...words], { cwd: folder, env });
-      let output = "";
-      let problems = "";
-      let from = 0;
-      child.stdout.on("data", (chunk: Buffer) => {
-        output += chunk;
-      });
-      child.stderr.on("data", (chunk: Buffer) => {
-        problems += chunk;
-      });
-      const ended: Promise<Ended> = once(child, "close").then(([code]) => ({ code, output, problems }));
-      children.push({ child, ended });
-      onTestFailed(() => console.error(`${name} ${words.join(" ")} said:\n${output}${problems}`));
+      const child = start([process.execPath, program, ...words], { cwd: folder, env: { ROOKERY: connectString } });
+      children.push(child);
+      onTestFailed(() => console.error(`${name} ${words.join(" ")} said:\n${child.output}`));
+      const ended = child.ended.then(({ code, stdout, stderr }) => ({ code, output: stdout, problems: stderr }));
       return {
         ended,
         get output() {
-          return output;
+          return child.stdout;
         },
-        type: (text) => void child.stdin.write(text),
-        pause: () => void child.kill("SIGSTOP"),
-        resume: () => void child.kill("SIGCONT"),
+        type: (text) => child.write(text),
+        pause: () => void child.signal("SIGSTOP"),
+        resume: () => void child.signal("SIGCONT"),
         async end(signal) {
-          if (!child.kill(signal)) throw new Error(`It had ended by itself:\n${output}${problems}`);
+          if (!child.signal(signal)) throw child.error("had ended by itself");
           return ended;
         },
-        async said(what) {
-          const pattern = typeof what === "string" ? new RegExp(quoted(what)) : what;
-          for (let isOver = false; ; ) {
-            const match = pattern.exec(output.slice(from));
-            const lineEnd = match === null ? -1 : output.indexOf("\n", from + match.index + match[0].length);
-            // A program that was killed may have left its last line without an end.
-            if (match !== null && (lineEnd >= 0 || isOver)) {
-              from = lineEnd >= 0 ? lineEnd + 1 : output.length;
-              return match;
-            }
-            if (isOver) throw new Error(`It never said ${what}, but:\n${output}${problems}`);
-            isOver = !Array.isArray(await Promise.race([once(child.stdout, "data"), ended]));
-          }
-        },
+        // Some tests have more time than the default.
+        said: (what) => child.waitFor(what, { line: true, timeoutMs: 600_000 }),
       };
     },
   };
-}
-
-function quoted(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 }

@@ -1,10 +1,11 @@
 /** Commands that read the folder of a stopped server leave every byte of it as it is. `tools/promises` has folders of earlier releases for the same. */
+
 import { cp, lstat, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
-import { reservePorts } from "@rookery/server/internal";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { exportData } from "./export.ts";
