@@ -22,12 +22,11 @@ step() {
   stage_of[$2]=$stages lane_of[$2]=$1 minutes_of[$2]=$3 command_of[$2]=$4
 }
 
-# Every later step runs the built binary, so this one is always selected, and its failure ends the run.
-# Nothing may build after it: a build clears the files that concurrent steps are running.
+# Later steps run the built binary, so this step is always selected, and its failure ends the run.
+# It has a stage to itself, because a build clears the files that a concurrent step would be running. Later builds are cache hits.
 build_stage() {
   stage
   step 1 build 15 'pnpm build'
-  export ROOKERY_IS_BUILT=1
 }
 
 usage() {

@@ -3,6 +3,7 @@
 import { startTestServer } from "@rookery/server/testing";
 import { compile } from "@rookery/stage/compile";
 import { type Ended, start } from "@rookery/testkit/process";
+import { checkRealTime } from "@rookery/testkit/real-time";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { FakeServer, type Script } from "./fake-server.ts";
 
@@ -63,7 +64,7 @@ describe("a process ends by itself", () => {
     } = await run("exit-program", [what, server.connectString, other.connectString]);
     expect([code, errors]).toEqual([0, ""]);
     expect(out).toMatch(/^done\n\d+\n$/);
-    expect(Number(out.split("\n")[1])).toBeLessThan(700);
+    checkRealTime("the wait before the exit", Number(out.split("\n")[1]), 700);
   });
 });
 

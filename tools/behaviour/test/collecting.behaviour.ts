@@ -1,5 +1,6 @@
 /** What the server does by its own clock: containers, TTL znodes, idle connections. Specification §2.4 and §7.4. */
 
+import { checkRealTime } from "@rookery/testkit/real-time";
 import { describe, expect } from "vitest";
 import { Client, connectRequest } from "../src/client.ts";
 import { testOn } from "../src/fixtures.ts";
@@ -109,7 +110,7 @@ describe.concurrent("TTL znodes", () => {
     const since = performance.now();
     await c.ok(setAcl(`${root}/t`, OPEN));
     expect((await c.notification()).event).toBe(`deleted ${root}/t`);
-    expect(performance.now() - since, "what began anew would last longer").toBeLessThan(ttlMs);
+    checkRealTime("the expiry after setACL, which must not restart the TTL,", performance.now() - since, ttlMs);
   });
 
   test("stay while they have a child, and go at once when it has gone", async ({ c, root }) => {
@@ -127,7 +128,8 @@ describe.concurrent("connections", () => {
     const since = performance.now();
     expect(await connection.untilClosed()).toEqual([]);
     expect(performance.now() - since).toBeGreaterThan(1900);
-    expect(performance.now() - since, "the limit is 2 s, rounded up, and twice that at most").toBeLessThan(6000);
+    // The limit is 2 s, rounded up, and twice that at most.
+    checkRealTime("the close", performance.now() - since, 6000);
   });
 
   test("H16 so is one that stops in the middle of its ConnectRequest", async ({ open }) => {

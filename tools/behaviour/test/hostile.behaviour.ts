@@ -1,6 +1,7 @@
 /** Clients that are broken, rude or hostile, and what they must not do to the others. */
 
 import { Chance } from "@rookery/testkit/chance";
+import { checkRealTime } from "@rookery/testkit/real-time";
 import { describe, expect } from "vitest";
 import { Client, Connection, connectRequest, framed, readConnectResponse } from "../src/client.ts";
 import { testOn } from "../src/fixtures.ts";
@@ -224,7 +225,7 @@ describe("memory and other clients", () => {
       longest = Math.max(longest, performance.now() - since);
     }
     for (let n = 1; n <= count; n++) expect(((await fast.reply()).value as { version: number }).version).toBe(n);
-    expect(longest, "milliseconds for a read").toBeLessThan(2000);
+    checkRealTime("the slowest read", longest, 2000);
     fast.abandon();
     client.abandon();
   });

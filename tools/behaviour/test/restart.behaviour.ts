@@ -1,5 +1,6 @@
 /** What survives the end of the process. Specification §12 and §15.7, cases P. */
 
+import { checkRealTime } from "@rookery/testkit/real-time";
 import { describe, expect } from "vitest";
 import { Client } from "../src/client.ts";
 import { CONFIGURATIONS } from "../src/configurations.ts";
@@ -68,7 +69,7 @@ describe.concurrent("after a kill and a restart", () => {
     expect(await watcher.err(exists("/e", true))).toBe("OK");
     expect((await watcher.notification()).event).toBe("deleted /e");
     expect(performance.now() - before).toBeGreaterThan(0.95 * timeoutMs);
-    expect(performance.now() - after).toBeLessThan(2 * timeoutMs);
+    checkRealTime("the expiry", performance.now() - after, 2 * timeoutMs);
     watcher.abandon();
   });
 

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { connect } from "@rookery/client";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
+import { checkRealTime } from "@rookery/testkit/real-time";
 import { describe, expect, it } from "vitest";
 import { usePrograms } from "../support/processes.ts";
 
@@ -22,11 +23,12 @@ const STATES: Readonly<Record<string, (server: TestServer) => Promise<unknown> |
 describe("the example service", () => {
   const programs = usePrograms("service");
 
-  /** The time that the process takes to end, ms, and how it ended. */
+  /** Stops the process as a container runtime would, and resolves with how it ended. */
   async function endOf(program: ReturnType<typeof programs.start>) {
     const from = performance.now();
     const ended = await program.end("SIGTERM");
-    return { ...ended, ms: performance.now() - from };
+    checkRealTime("the shutdown", performance.now() - from, LIMIT_MS);
+    return ended;
   }
 
   it.each(Object.keys(STATES))(
@@ -37,11 +39,10 @@ describe("the example service", () => {
       await program.said("anna leads");
       const [, job] = await program.said(/anna works on job (\d+)/);
       await STATES[state]?.(server);
-      const { ms, code, problems, output } = await endOf(program);
+      const { code, problems, output } = await endOf(program);
       expect({ code, problems }).toEqual({ code: 0, problems: "" });
       expect(output).toContain(`anna has done job ${job}.`);
       expect(output).toMatch(/anna leads no more\.[\s\S]*anna has stopped\.\n$/);
-      expect(ms).toBeLessThan(LIMIT_MS);
     },
     PATIENCE_MS,
   );
@@ -57,9 +58,8 @@ describe("the example service", () => {
       const program = programs.start(server.connectString, "ben");
       await expect.poll(async () => (await zk.getChildren("/examples/service/leader")).children.length).toBe(2);
       await STATES[state]?.(server);
-      const { ms, code, problems } = await endOf(program);
+      const { code, problems } = await endOf(program);
       expect({ code, problems }).toEqual({ code: 0, problems: "" });
-      expect(ms).toBeLessThan(LIMIT_MS);
     },
     PATIENCE_MS,
   );
@@ -72,10 +72,9 @@ describe("the example service", () => {
       await once(silent.listen(0, "127.0.0.1"), "listening");
       const program = programs.start(`127.0.0.1:${(silent.address() as AddressInfo).port}`, "anna");
       await asked;
-      const { ms, code } = await endOf(program);
+      const { code } = await endOf(program);
       silent.close();
       expect(code).toBe(0);
-      expect(ms).toBeLessThan(LIMIT_MS);
     },
     PATIENCE_MS,
   );
