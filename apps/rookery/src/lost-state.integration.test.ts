@@ -4,6 +4,7 @@ import { connect } from "@rookery/client";
 import { type EnsembleMember, type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
@@ -31,19 +32,7 @@ async function start(sid: number, members: readonly EnsembleMember[]): Promise<v
     stateElsewhere: true,
   });
   engines.set(sid, engine);
-  const ensemble = {
-    sid,
-    members,
-    initLimit: 10,
-    syncLimit: 5,
-    electionTimeoutMs: undefined,
-    listenOnAllIps: false,
-    readOnly: false,
-    localSessions: false,
-    localSessionsUpgrading: false,
-    leaderServes: true,
-    vouched: false,
-  };
+  const ensemble = { ...ENSEMBLE_DEFAULTS, sid, members };
   servers.set(sid, await startServer(engine, { ensemble, clientPort: 0, tickTimeMs: 500 }));
 }
 

@@ -96,7 +96,7 @@ describe("a client refuses, as a rejection and before anything is sent,", () => 
   };
 
   it.each(Object.entries(bad))("%s", async (_, act) => {
-    const { FakeServer } = await import("../test/fake-server.ts");
+    const { FakeServer } = await import("@rookery/testkit/fake-server");
     let requests = 0;
     await using server = await FakeServer.start(async (peer) => {
       await peer.grant();

@@ -1,7 +1,7 @@
 /** Tests of what depends on names and chance, which are made up here. The other tests of sessions are in test/. */
 import { connect as connectTcp } from "node:net";
+import { FakeServer, type Script, writeStat } from "@rookery/testkit/fake-server";
 import { describe, expect, it } from "vitest";
-import { FakeServer, type Script, writeStat } from "../test/fake-server.ts";
 import { errorOfTrying, untilState } from "../test/support.ts";
 import { connectIn } from "./client.ts";
 import { type Environment, realEnvironment } from "./environment.ts";

@@ -1,12 +1,12 @@
 /** Servers that do not keep to the protocol, or that just do not answer. */
 
 import { OpCode, Xid } from "@rookery/protocol/client";
+import { FakeServer, type Peer, type Script, writeStat } from "@rookery/testkit/fake-server";
 import { reservePorts } from "@rookery/testkit/ports";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { type Client, connect, type WatchEvent, type Zxid } from "../src/index.ts";
 import { answerChallenge, digestProofs } from "../src/sasl.ts";
-import { FakeServer, type Peer, type Script, writeStat } from "./fake-server.ts";
 import { errorOf, errorOfTrying, listening, statesOf, untilState } from "./support.ts";
 
 /** Nothing that is given up may be left to fail on its own. */

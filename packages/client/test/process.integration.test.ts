@@ -2,10 +2,10 @@
 
 import { startTestServer } from "@rookery/server/testing";
 import { compile } from "@rookery/stage/compile";
+import { FakeServer, type Script } from "@rookery/testkit/fake-server";
 import { type Ended, start } from "@rookery/testkit/process";
 import { checkRealTime } from "@rookery/testkit/real-time";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { FakeServer, type Script } from "./fake-server.ts";
 
 const programs = new Map<string, string>();
 

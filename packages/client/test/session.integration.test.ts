@@ -3,11 +3,11 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { inspect } from "node:util";
 import { EventType, OpCode } from "@rookery/protocol/client";
 import { startTestEnsemble, startTestServer, type TestServer } from "@rookery/server/testing";
+import { FakeServer, type Peer } from "@rookery/testkit/fake-server";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { connectIn } from "../src/client.ts";
 import { type Environment, realEnvironment } from "../src/environment.ts";
 import { type Client, type ConnectionMessage, connect, isTransient, retry, type WatchEvent } from "../src/index.ts";
-import { FakeServer, type Peer } from "./fake-server.ts";
 import { errorOf, listening, statesOf, untilState } from "./support.ts";
 
 let server: TestServer;

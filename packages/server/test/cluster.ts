@@ -14,14 +14,15 @@ import {
 import { FORMAT, isBulk, type PeerMessage } from "@rookery/protocol/peer";
 import { INSTANT, NO_DICE, PeerLinks } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Survivors } from "@rookery/storage";
+import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { STATE_TABLES } from "@rookery/tree";
 import { type Logger, SILENT } from "../src/logger.ts";
 import { NO_HANDLERS, type PeerNetwork } from "../src/member/base/peers.ts";
-import type { Runtime, Transport } from "../src/member/base/ports.ts";
+import type { Runtime } from "../src/member/base/ports.ts";
 import type { Client } from "../src/member/clients/client.ts";
 import { Member, type MemberPorts } from "../src/member/member.ts";
 import { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "../src/options.ts";
-import { ask, HandRuntime, request } from "./harness.ts";
+import { ask, eventLine, HandRuntime, request, SessionTransport } from "./harness.ts";
 
 // ── Network ──────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -71,47 +72,14 @@ class HandNetwork extends PeerLinks {
 
 // ── Clients ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** A connection that nobody reads. */
-export class ClusterTransport implements Transport {
-  readonly address = "10.0.1.1";
-  readonly port: number;
-  closed: "" | "ended" | "destroyed" = "";
-
-  constructor(port = 0) {
-    this.port = port;
-  }
-
-  write(_bytes: Buffer): boolean {
-    return true;
-  }
-
-  pendingBytes(): number {
-    return 0;
-  }
-
-  resume(): void {}
-
-  end(): void {
-    this.closed = "ended";
-  }
-
-  destroy(): void {
-    this.closed = "destroyed";
-  }
-}
-
 /**
  * One connection of a client, and the line that each reply makes: `1: /a` for a create, `2: "x"` for data, `3: a b` for
  * children, `4: ok`, `5: error -101`, `event 1 /a`; `opened` or `refused` for a connect response, with ` read-only` behind.
  */
-export class ClusterClient extends ClusterTransport {
+export class ClusterClient extends SessionTransport {
   readonly sid: number;
-  readonly lines: string[] = [];
   /** The header's zxid of each reply, by xid. */
   readonly zxids = new Map<number, bigint>();
-  sessionId = 0n;
-  password: Uint8Array = new Uint8Array(16);
-  timeoutMs = 0;
   /** The highest zxid a reply has shown. */
   lastZxid = 0n;
   /** Takes replies and events, which then make no lines. */
@@ -121,14 +89,12 @@ export class ClusterClient extends ClusterTransport {
   private readonly client: Client;
   private readonly frames: Buffer[] = [];
   private reads = true;
-  /** The connect request has been sent, and its response has come. */
+  /** The connect request has been sent. */
   private asked = false;
-  private opened = false;
-  private bytes: Buffer = Buffer.alloc(0);
   private readonly opcodes = new Map<number, number>();
 
   constructor(member: Member, runtime: HandRuntime, sid: number, port: number) {
-    super(port);
+    super("10.0.1.1", port);
     this.member = member;
     this.runtime = runtime;
     this.sid = sid;
@@ -155,25 +121,10 @@ export class ClusterClient extends ClusterTransport {
     member.base.turn.end();
   }
 
-  /** The lines since the last call. */
-  take(): string[] {
-    return this.lines.splice(0);
-  }
-
   /** The client goes away without a word. */
   disconnect(): void {
     this.closed = "destroyed";
     this.member.connections.closed(this.client);
-  }
-
-  override write(bytes: Buffer): boolean {
-    this.bytes = Buffer.concat([this.bytes, bytes]);
-    while (this.bytes.length >= 4 && this.bytes.length >= 4 + this.bytes.readInt32BE(0)) {
-      const end = 4 + this.bytes.readInt32BE(0);
-      this.onFrame(this.bytes.subarray(4, end));
-      this.bytes = this.bytes.subarray(end);
-    }
-    return true;
   }
 
   override resume(): void {
@@ -181,15 +132,7 @@ export class ClusterClient extends ClusterTransport {
     this.runtime.defer(() => this.pump());
   }
 
-  private onFrame(frame: Buffer): void {
-    if (!this.opened) {
-      this.opened = true;
-      this.timeoutMs = frame.readInt32BE(4);
-      this.sessionId = frame.readBigInt64BE(8);
-      this.password = Uint8Array.from(frame.subarray(20, 36));
-      this.lines.push(`${this.timeoutMs > 0 ? "opened" : "refused"}${frame[36] === 1 ? " read-only" : ""}`);
-      return;
-    }
+  protected override onFrame(frame: Buffer): void {
     if (this.onReply !== undefined) {
       this.onReply(frame);
       return;
@@ -199,9 +142,7 @@ export class ClusterClient extends ClusterTransport {
     const code = frame.readInt32BE(12);
     const body = new JuteReader(frame, 16);
     if (xid === -1) {
-      const type = body.int();
-      body.int();
-      this.lines.push(`event ${type} ${body.string()}`);
+      this.lines.push(eventLine(frame));
       return;
     }
     this.zxids.set(xid, zxid);
@@ -509,7 +450,7 @@ export class Cluster {
         ...DEFAULT_OPTIONS,
         tickTimeMs: 1000,
         ...options,
-        ensemble: { ...ENSEMBLE, sid, members: this.members, ...this.settings.ensemble, ...ensemble },
+        ensemble: { ...ENSEMBLE_DEFAULTS, sid, members: this.members, ...this.settings.ensemble, ...ensemble },
       },
       { engine: seat.engine, runtime: this.runtimeOf(seat), logger, peers: port, bootId, jitterSeed: bootId, ...ports },
     );
@@ -662,15 +603,3 @@ function lineOf(sid: number, role: EnsembleMember["role"]): EnsembleMember {
 
 /** The clock's step while something is waited for, ms. */
 const STEP_MS = 10;
-
-const ENSEMBLE: Omit<EnsembleOptions, "sid" | "members"> = {
-  initLimit: 10,
-  syncLimit: 5,
-  electionTimeoutMs: undefined,
-  listenOnAllIps: false,
-  readOnly: false,
-  localSessions: false,
-  localSessionsUpgrading: false,
-  leaderServes: true,
-  vouched: false,
-};

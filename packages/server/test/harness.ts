@@ -10,6 +10,7 @@ import {
   type RequestOpCode,
   requestCodecs,
   type SessionId,
+  watcherEvent,
 } from "@rookery/protocol/client";
 import { Clock, timersOn } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine } from "@rookery/storage";
@@ -75,48 +76,39 @@ export class HandRuntime implements Runtime {
   }
 }
 
-/** One reply or event, as a line: `3: zxid 5 err 0`, `event 1 /a`. The zxid is told by its counter: there is one epoch. */
-export class HandTransport implements Transport {
+/** The client's end of a connection. It keeps the session that the server grants, and ignores replies and events. */
+export class SessionTransport implements Transport {
   readonly address: string;
-  readonly port = 1;
-  client!: Client;
-  /** Bytes that the peer has not read. */
-  unread = 0;
-  reads = true;
+  readonly port: number;
+  readonly lines: string[] = [];
   closed: "" | "ended" | "destroyed" = "";
-  resumed = 0;
-  private bytes: Buffer = Buffer.alloc(0);
-  private opened = false;
-  sessionId: SessionId = 0n as SessionId;
+  sessionId = 0n as SessionId;
   password: Uint8Array = new Uint8Array(16);
   timeoutMs = 0;
-  readonly lines: string[] = [];
+  private bytes: Buffer = Buffer.alloc(0);
+  private opened = false;
 
-  constructor(address = "10.0.0.1") {
+  constructor(address: string, port: number) {
     this.address = address;
+    this.port = port;
   }
 
   write(bytes: Buffer): boolean {
-    if (!this.reads) {
-      this.unread += bytes.length;
-      return false;
-    }
     this.bytes = Buffer.concat([this.bytes, bytes]);
     while (this.bytes.length >= 4 && this.bytes.length >= 4 + this.bytes.readInt32BE(0)) {
       const end = 4 + this.bytes.readInt32BE(0);
-      this.onFrame(this.bytes.subarray(4, end));
+      if (this.opened) this.onFrame(this.bytes.subarray(4, end));
+      else this.onHandshake(this.bytes.subarray(4, end));
       this.bytes = this.bytes.subarray(end);
     }
     return true;
   }
 
   pendingBytes(): number {
-    return this.unread;
+    return 0;
   }
 
-  resume(): void {
-    this.resumed++;
-  }
+  resume(): void {}
 
   end(): void {
     this.closed = "ended";
@@ -131,27 +123,55 @@ export class HandTransport implements Transport {
     return this.lines.splice(0);
   }
 
-  private onFrame(frame: Buffer): void {
-    if (!this.opened) {
-      this.opened = true;
-      this.timeoutMs = frame.readInt32BE(4);
-      this.sessionId = frame.readBigInt64BE(8) as SessionId;
-      this.password = Uint8Array.from(frame.subarray(20, 36));
-      this.lines.push(this.timeoutMs > 0 ? "opened" : "refused");
-      return;
-    }
+  protected onFrame(_frame: Buffer): void {}
+
+  private onHandshake(frame: Buffer): void {
+    this.opened = true;
+    this.timeoutMs = frame.readInt32BE(4);
+    this.sessionId = frame.readBigInt64BE(8) as SessionId;
+    this.password = Uint8Array.from(frame.subarray(20, 36));
+    this.lines.push(`${this.timeoutMs > 0 ? "opened" : "refused"}${frame[36] === 1 ? " read-only" : ""}`);
+  }
+}
+
+/** One reply or event, as a line: `3: zxid 5 err 0`, `event 1 /a`. The zxid is told by its counter: there is one epoch. */
+export class HandTransport extends SessionTransport {
+  client!: Client;
+  /** Bytes that the peer has not read. */
+  unread = 0;
+  reads = true;
+  resumed = 0;
+
+  constructor(address = "10.0.0.1") {
+    super(address, 1);
+  }
+
+  override write(bytes: Buffer): boolean {
+    if (this.reads) return super.write(bytes);
+    this.unread += bytes.length;
+    return false;
+  }
+
+  override pendingBytes(): number {
+    return this.unread;
+  }
+
+  override resume(): void {
+    this.resumed++;
+  }
+
+  protected override onFrame(frame: Buffer): void {
     const xid = frame.readInt32BE(0);
     const zxid = frame.readInt32BE(8);
     const err = frame.readInt32BE(12);
-    if (xid === -1) {
-      const input = new JuteReader(frame, 16);
-      const type = input.int();
-      input.int();
-      this.lines.push(`event ${type} ${input.string()}`);
-    } else {
-      this.lines.push(`${xid}: zxid ${zxid} err ${err}${frame.length > 16 ? ` +${frame.length - 16}` : ""}`);
-    }
+    if (xid === -1) this.lines.push(eventLine(frame));
+    else this.lines.push(`${xid}: zxid ${zxid} err ${err}${frame.length > 16 ? ` +${frame.length - 16}` : ""}`);
   }
+}
+
+export function eventLine(frame: Buffer): string {
+  const { type, path } = watcherEvent.decode(new JuteReader(frame, 16));
+  return `event ${type} ${path}`;
 }
 
 export interface Rig {

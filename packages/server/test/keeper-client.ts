@@ -1,7 +1,7 @@
 /** Requests as ClickHouse sends them, and replies as it reads them. The numbers are written out, so that they check the server's tables. */
 import { JuteReader, type JuteWriter } from "@rookery/protocol/client";
 import type { Cluster, ClusterClient } from "./cluster.ts";
-import { frame } from "./harness.ts";
+import { eventLine, frame } from "./harness.ts";
 
 export type Op = readonly [opcode: number, write: (out: JuteWriter) => void];
 
@@ -91,11 +91,7 @@ export class KeeperClient {
     const xid = input.int();
     input.long();
     const code = input.int();
-    if (xid === -1) {
-      const type = input.int();
-      input.int();
-      return `event ${type} ${input.text()}`;
-    }
+    if (xid === -1) return eventLine(input.source);
     if (code !== 0) return `${code}`;
     const line = bodyOf(this.opcodes[xid - 1] ?? 0, input);
     return input.remaining === 0 ? line : `${line} and ${input.remaining} bytes`;

@@ -6,6 +6,7 @@ import { connect, retry } from "@rookery/client";
 import { OpCode } from "@rookery/protocol/client";
 import { type EnsembleMember, type RunningServer, startServer } from "@rookery/server";
 import { startTestEnsemble, type TestEnsemble } from "@rookery/server/testing";
+import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { type Change, KIND } from "@rookery/tree";
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
@@ -75,16 +76,7 @@ async function pathsFor({ settings }: StoppedHost): Promise<string[]> {
 }
 
 async function memberOf(host: StoppedHost, members: readonly EnsembleMember[]): Promise<RunningServer> {
-  const limits = { initLimit: 100, syncLimit: 50, electionTimeoutMs: undefined };
-  const rest = {
-    listenOnAllIps: false,
-    readOnly: false,
-    localSessions: false,
-    localSessionsUpgrading: false,
-    leaderServes: true,
-    vouched: false,
-  };
-  const ensemble = { sid: host.settings.sid, members, ...limits, ...rest };
+  const ensemble = { ...ENSEMBLE_DEFAULTS, sid: host.settings.sid, members, initLimit: 100, syncLimit: 50 };
   const server = await startServer(await host.openEngine(), { clientPort: 0, tickTimeMs: 2000, ensemble });
   onTestFinished(() => server.stop());
   return server;

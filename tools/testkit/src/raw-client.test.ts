@@ -1,25 +1,19 @@
-import { once } from "node:events";
-import { type AddressInfo, createServer, type Socket } from "node:net";
 import {
-  connectRequest,
-  connectResponse,
   ErrorCode,
   EventType,
-  FrameSplitter,
   getDataResponse,
   JuteReader,
   type JuteWriter,
   OpCode,
-  replyHeader,
   requestHeader,
   stat,
-  watcherEvent,
   Xid,
 } from "@rookery/protocol/client";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { ConnectionLost, frame, RawClient, SessionExpired } from "./client.mjs";
+import { ConnectionLost, RawClient, SessionExpired } from "./client.mjs";
+import { FakeServer, type Peer, type Script } from "./fake-server.ts";
 
-const SESSION = { id: 7n, password: Buffer.alloc(16, 1) };
+const SESSION = { id: 7n, password: Buffer.alloc(16, 7) };
 const TIMEOUT_MS = 3000;
 const STAT = stat.decode(new JuteReader(Buffer.alloc(68)));
 
@@ -28,7 +22,7 @@ it("resumes a session with its id, its password and the last zxid it saw", async
   const client = await RawClient.open(server.port);
   expect(client).toMatchObject({ id: SESSION.id, timeoutMs: TIMEOUT_MS });
   const created = client.create("/a");
-  server.reply(1, { zxid: 0x2_8000_0001n, err: ErrorCode.NODEEXISTS });
+  server.peer().reply(1, { zxid: 0x2_8000_0001n, err: ErrorCode.NODEEXISTS });
   expect(await created).toMatchObject({ zxid: 0x2_8000_0001n, error: ErrorCode.NODEEXISTS, value: undefined });
   await RawClient.open(server.port, { session: client.session });
   expect(server.handshakes[1]).toMatchObject({
@@ -51,9 +45,9 @@ it("rejects another session than the one it asked for", async () => {
 
 it("gives up on a silent server, and tries the next port when one closes the connection", async () => {
   const silent = await listen(() => {});
-  await expect(RawClient.open(silent, { waitMs: 1 })).rejects.toThrow(ConnectionLost);
-  const closing = await listen((socket) => socket.destroy());
-  expect(await RawClient.openAny([closing, (await startServer()).port])).toMatchObject({ id: SESSION.id });
+  await expect(RawClient.open(silent.port, { waitMs: 1 })).rejects.toThrow(ConnectionLost);
+  const closing = await listen(({ socket }) => void socket.destroy());
+  expect(await RawClient.openAny([closing.port, (await startServer()).port])).toMatchObject({ id: SESSION.id });
 });
 
 it("matches pipelined replies in order, lets authentication overtake them, and keeps their data", async () => {
@@ -63,10 +57,10 @@ it("matches pipelined replies in order, lets authentication overtake them, and k
   const [first, second, auth] = [read(), read(), client.auth("digest", "a:b")];
   const data = (text: string) => (out: JuteWriter) =>
     getDataResponse.encode(out, { data: Buffer.from(text), stat: STAT });
-  server.reply(1, {}, data("one"));
+  server.peer().reply(1, { body: data("one") });
   await first;
-  server.reply(Xid.auth, { err: ErrorCode.AUTHFAILED });
-  server.reply(2, {}, data("two, which overwrites the memory that the socket reads into"));
+  server.peer().reply(Xid.auth, { err: ErrorCode.AUTHFAILED });
+  server.peer().reply(2, { body: data("two, which overwrites the memory that the socket reads into") });
   expect(await auth).toMatchObject({ error: ErrorCode.AUTHFAILED });
   expect(String((await second).data)).toMatch(/^two/);
   expect(String((await first).data)).toBe("one");
@@ -75,7 +69,7 @@ it("matches pipelined replies in order, lets authentication overtake them, and k
 it("names the request and the error when a call fails", async () => {
   const server = await startServer();
   const deleted = (await RawClient.open(server.port)).call(OpCode.delete, { path: "/a", version: -1 });
-  server.reply(1, { err: ErrorCode.NONODE });
+  server.peer().reply(1, { err: ErrorCode.NONODE });
   await expect(deleted).rejects.toMatchObject({ code: ErrorCode.NONODE, message: "delete /a failed: NONODE" });
 });
 
@@ -83,7 +77,7 @@ it("ends the connection at a reply out of order, and settles all that was pendin
   const server = await startServer();
   const client = await RawClient.open(server.port);
   const pending = Promise.all([client.exists("/a"), client.exists("/b"), client.event()]);
-  server.reply(2, { err: ErrorCode.NONODE });
+  server.peer().reply(2, { err: ErrorCode.NONODE });
   expect(await pending).toEqual([undefined, undefined, undefined]);
   await expect(client.call(OpCode.sync, { path: "/" })).rejects.toThrow("a reply to 2 where one to 1 is due");
 });
@@ -92,7 +86,7 @@ it("delivers watch events in order", async () => {
   const server = await startServer();
   const client = await RawClient.open(server.port);
   const events = ["/a", "/b"].map((path) => ({ type: EventType.NodeDeleted, state: 3, path }));
-  for (const event of events) server.reply(Xid.notification, { zxid: -1n }, (out) => watcherEvent.encode(out, event));
+  for (const event of events) server.peer().event(event.type, event.path);
   expect([await client.event(), await client.event()]).toEqual(events);
 });
 
@@ -102,7 +96,10 @@ it("pings on request, and drops a server that stays silent", async () => {
   onTestFinished(() => void vi.useRealTimers());
   const client = (await RawClient.open(server.port)).keepAlive();
   vi.advanceTimersByTime(TIMEOUT_MS / 3);
-  expect(await server.nextRequest()).toEqual({ xid: Xid.ping, type: OpCode.ping });
+  expect(requestHeader.decode(new JuteReader(await server.peer().frame()))).toEqual({
+    xid: Xid.ping,
+    type: OpCode.ping,
+  });
   vi.advanceTimersByTime(TIMEOUT_MS);
   expect(await client.closed).toBeInstanceOf(ConnectionLost);
 });
@@ -110,59 +107,23 @@ it("pings on request, and drops a server that stays silent", async () => {
 it("closes the session before the connection", async () => {
   const server = await startServer();
   const closed = (await RawClient.open(server.port)).close();
-  expect(await server.nextRequest()).toEqual({ xid: 1, type: OpCode.closeSession });
-  server.reply(1);
+  expect(requestHeader.decode(new JuteReader(await server.peer().frame()))).toEqual({
+    xid: 1,
+    type: OpCode.closeSession,
+  });
+  server.peer().reply(1);
   await closed;
 });
 
-/** Grants every handshake, and then sends what the test tells it to on the latest connection. */
+/** Grants every handshake. After that the test acts for the server, through the first connection's `peer`. */
 async function startServer(timeoutMs = TIMEOUT_MS) {
   const handshakes: unknown[] = [];
-  let latest: Socket | undefined;
-  const port = await listen((socket) => {
-    latest = socket;
-    const splitter = new FrameSplitter();
-    let isOpen = false;
-    const granted = {
-      protocolVersion: 0,
-      timeoutMs,
-      sessionId: SESSION.id,
-      password: SESSION.password,
-      readOnly: false,
-    };
-    socket.on("data", (chunk: Buffer) =>
-      splitter.push(chunk, (buffer, start, end) => {
-        const input = new JuteReader(buffer, start, end);
-        if (isOpen) socket.emit("request", requestHeader.decode(input));
-        else {
-          handshakes.push(connectRequest.decode(input));
-          socket.write(frame((out) => connectResponse.encode(out, granted)));
-        }
-        isOpen = true;
-        return true;
-      }),
-    );
-  });
-  const reply = (xid: number, { zxid = 1n, err = 0 } = {}, body = (_out: JuteWriter) => {}) =>
-    latest?.write(
-      frame((out) => {
-        replyHeader.encode(out, { xid, zxid, err });
-        body(out);
-      }),
-    );
-  return { port, handshakes, reply, nextRequest: async () => (await once(latest as Socket, "request"))[0] };
+  const fake = await listen(async (peer) => void handshakes.push(await peer.grant({ id: SESSION.id, timeoutMs })));
+  return { port: fake.port, handshakes, peer: () => fake.peers[0] as Peer };
 }
 
-async function listen(onSocket: (socket: Socket) => void): Promise<number> {
-  const sockets: Socket[] = [];
-  const server = createServer((socket) => {
-    sockets.push(socket.on("error", () => {}));
-    onSocket(socket);
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => {
-    for (const socket of sockets) socket.destroy();
-    server.close();
-  });
-  return (server.address() as AddressInfo).port;
+async function listen(script: Script): Promise<FakeServer> {
+  const server = await FakeServer.start(script);
+  onTestFinished(() => server[Symbol.asyncDispose]());
+  return server;
 }

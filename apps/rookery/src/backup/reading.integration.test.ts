@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
@@ -85,15 +86,7 @@ async function reconfigured(folder: string): Promise<void> {
     ensemble: {
       sid: 1,
       members: [{ ...member(1, peerPort), role: "participant", clientHost: "127.0.0.1", clientPort }],
-      initLimit: 10,
-      syncLimit: 5,
-      electionTimeoutMs: undefined,
-      listenOnAllIps: false,
-      readOnly: false,
-      localSessions: false,
-      localSessionsUpgrading: false,
-      leaderServes: true,
-      vouched: false,
+      ...ENSEMBLE_DEFAULTS,
       standaloneEnabled: false,
     },
   });

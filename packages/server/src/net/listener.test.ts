@@ -2,6 +2,7 @@
 import { OpCode, type RequestOf, type RequestOpCode } from "@rookery/protocol/client";
 import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
 import { RawClient } from "@rookery/testkit/client";
+import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { STATE_TABLES } from "../index.ts";
 import { SILENT } from "../logger.ts";
@@ -23,9 +24,13 @@ function start(peerPort: number, clientPort: number): Promise<RunningServer> {
     ...{ sid: 1, role: "participant", weight: 1, group: 0 },
     ...{ host: "127.0.0.1", peerPort, electionPort: peerPort, clientHost: "127.0.0.1", clientPort },
   };
-  const given = { sid: 1, members: [member], initLimit: 10, syncLimit: 5, listenOnAllIps: false, readOnly: false };
-  const more = { localSessions: false, localSessionsUpgrading: false, leaderServes: true, vouched: false };
-  const ensemble = { ...given, ...more, electionTimeoutMs: 1000, standaloneEnabled: false };
+  const ensemble = {
+    ...ENSEMBLE_DEFAULTS,
+    sid: 1,
+    members: [member],
+    electionTimeoutMs: 1000,
+    standaloneEnabled: false,
+  };
   const logger = { ...SILENT, warn: (_: object, message: string) => warnings.push(message) };
   const engine = openMemoryEngine({ tables: STATE_TABLES, disk, sid: 1, nonce: 7 });
   return startServer(engine, { clientPort, ensemble, reconfigEnabled: true, skipAcl: true }, logger);

@@ -1,6 +1,7 @@
 /** What the four-letter words say in an ensemble: at the leader, at a follower, at an observer, and without a quorum. */
 import { describe, expect, it } from "vitest";
-import { Cluster, type ClusterClient, ClusterTransport, requests } from "../../test/cluster.ts";
+import { Cluster, type ClusterClient, requests } from "../../test/cluster.ts";
+import { SessionTransport } from "../../test/harness.ts";
 import { Report } from "./report.ts";
 import { VERSION } from "./version.ts";
 import { answerWord } from "./words.ts";
@@ -325,7 +326,7 @@ describe("dump (specification §10.6)", () => {
 /** Asks as the listener does, over a connection that has no session and is counted. */
 function ask(cluster: Cluster, sid: number, word: string): string {
   const member = cluster.member(sid);
-  const asker = member.connections.accept(new ClusterTransport());
+  const asker = member.connections.accept(new SessionTransport("10.0.1.1", 0));
   const answer = answerWord(word, Buffer.alloc(0), asker, new Report(member, cluster.runtime));
   member.connections.closed(asker);
   return [...(answer ?? "")].join("");

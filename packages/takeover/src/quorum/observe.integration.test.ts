@@ -4,6 +4,7 @@ import { connect, retry } from "@rookery/client";
 import { digestId, ErrorCode, OpCode } from "@rookery/protocol/client";
 import { SILENT, STATE_TABLES, startServer } from "@rookery/server";
 import { openMemoryEngine } from "@rookery/storage";
+import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { bytesOf, type Call, LINES, ScriptedLeader } from "../../test/scripted-leader.ts";
@@ -21,22 +22,8 @@ async function observing(own: Partial<ObserverHost> = {}, others: readonly numbe
   const clientPort = reserved.ports[0] as number;
   const events = new EventEmitter();
   const stop = new AbortController();
-  const ensemble = {
-    ...{
-      sid: 0,
-      members: membersOf([...others, leader.port]),
-      initLimit: 600,
-      syncLimit: 600,
-      electionTimeoutMs: undefined,
-    },
-    ...{
-      listenOnAllIps: false,
-      readOnly: false,
-      localSessions: false,
-      localSessionsUpgrading: false,
-      leaderServes: true,
-    },
-  };
+  const members = membersOf([...others, leader.port]);
+  const ensemble = { ...ENSEMBLE_DEFAULTS, sid: 0, members, initLimit: 600, syncLimit: 600 };
   const tell = (fields: object, message: string) => void events.emit(message, fields);
   const host: ObserverHost = {
     ...{ id: 200, ensemble, tickTimeMs: 100, reconfigEnabled: false, comparesDigests: true },

@@ -10,7 +10,7 @@ import {
   OpCode,
   Xid,
 } from "@rookery/protocol/client";
-import { frame } from "@rookery/testkit/client";
+import { frame } from "./connection.mjs";
 
 export interface FakeRequest {
   readonly xid: number;
