@@ -679,6 +679,17 @@ describe("servers that are not equally fast", () => {
     expect(answers).toEqual(["1: /n1", "2: /n2", "3: /n3", "4: /n4", "5: /n5", "6: error -8", "7: /n7"]);
   });
 
+  // kills mutation: empty-request-bytes
+  it("close a session whose request has no body while the log is full to the last byte", async () => {
+    const cluster = await Cluster.start({ ports: { limits: { uncommittedBytes: 500 } } });
+    // The entry of one of these writes has exactly 500 bytes.
+    for (let bytes = 440; bytes < 480; bytes++) {
+      const client = await cluster.open(two(cluster.followers)[0]);
+      const answers = await cluster.ask(client, requests.set(1, "/", "x".repeat(bytes)), requests.close(2));
+      expect(answers).toEqual([expect.not.stringContaining("error"), "2: ok"]);
+    }
+  });
+
   it("keep what they serve when a follower has a slow disk", async () => {
     const cluster = await Cluster.start();
     const [slow, other] = two(cluster.followers);

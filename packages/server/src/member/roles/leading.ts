@@ -294,8 +294,11 @@ export class Leading {
     // `globalOutstandingLimit` is for this member's own clients. Requests that other members forward come on top; those members bound them.
     if (replication.uncommittedBytes > bounds.undecidedBytesMax) return false;
     if (inFlight.length >= bounds.undecidedMax + options.globalOutstandingLimit) return false;
+    // A request without a body becomes an entry too, which is proposed as one of at least a byte.
+    // mutation: empty-request-bytes
+    const asked = Math.max(1, bytes);
     // mutation: proposal-bytes
-    const room = replication.mayPropose(bytes);
+    const room = replication.mayPropose(asked);
     // A request that is too long for the log is refused, and the log needs room for the refusal.
     return room === "yes" || (room === "never" && replication.canPropose);
   }
