@@ -1,0 +1,435 @@
+/*
+ * Election, replication, reconfiguration, disk replacement, bootstrap and the format change, for three server ids with two disks each.
+ * README.md has the rules (V1, R2, ...), the properties and the abstractions.
+ *
+ * Each process of the model is a disk with the server that runs on it. A request and its reply are one step, and no step is ever forced, which covers lost
+ * messages, partitions and crashes. A leader keeps the promises and acknowledgements that it got, even if their disk is lost since.
+ */
+#include "settings.pml"
+
+/* ── Voters ─────────────────────────────────────────────────────────────────────────────────────────────────────────── */
+
+/*
+ * A set of voters has one bit for each pair of server id and disk id. Traces print them in the same way:
+ *   bits 0-2   1a 2a 3a   the first disk of each server
+ *   bits 3-5   1b 2b 3b   its second disk
+ *   bits 6-8   1* 2* 3*   its legacy id, to which the edge translates a bare server id (T1)
+ */
+#define DISKS 6
+#define BIT(n) (1 << (n))
+#define FIRST_DISKS 7
+#define REAL_DISKS 63
+#define SECOND_DISKS(servers) ((servers) << 3)
+#define LEGACY_IDS(servers) ((servers) << 6)
+#define SERVERS_OF(set) (((set) | (set) >> 3 | (set) >> 6) & 7)
+#define ALL_IDS_OF(servers) ((servers) | SECOND_DISKS(servers) | LEGACY_IDS(servers))
+#define IS_LEGACY(set) ((set) > REAL_DISKS)
+#define LINES (BIT(serverLines) - 1)
+
+byte bitCount[8];
+#define IS_MAJORITY(set, voters) (2 * bitCount[SERVERS_OF((set) & (voters))] > bitCount[SERVERS_OF(voters)])
+
+/* ── State ──────────────────────────────────────────────────────────────────────────────────────────────────────────── */
+
+mtype = { START, WRITE, JOINT, FINAL, CANDIDATE, LEADER };
+
+/* All entries ever appended, numbered in that order. A log is identified by its last entry, and entry 0 is the empty log. */
+#define ENTRIES 14
+typedef Entry {
+  mtype kind;
+  byte epoch;
+  short prefix;     /* the set of entries in the log that ends here */
+  short voters;     /* the newest configuration in that log ... */
+  short previous;   /* ... and the one before it, */
+  bool isJoint;     /* which still counts if this is set */
+  short acks        /* who has acknowledged the entry to its leader, until that commits it or steps down */
+}
+Entry entry[ENTRIES];
+byte entries;
+
+typedef Disk {
+  short ids;        /* durable: its disk id, and its server's legacy id if the edge has given it that */
+  byte epoch;       /* durable: the highest epoch that it has promised */
+  byte last;        /* durable: its log */
+  mtype role;       /* 0 for a follower */
+  short promises;   /* candidate: who has promised its epoch */
+  byte commit;      /* leader: the newest entry that it has committed; 0 until it is established */
+  byte change;      /* leader: the newest configuration entry that it has appended */
+  byte since        /* waiting for a legacy id: the newest entry that existed when it started */
+}
+Disk disk[DISKS];
+
+byte running;       /* the disks that exist */
+byte connected;     /* those of them that leaders see as connected; the others still take every step */
+byte joined;        /* those that have stored the cluster id, and so are not empty */
+bool isOldRelease;
+byte writes, faults, resizes, moves, formats;
+
+/* History, for the properties. */
+byte commitIn[8];   /* for each epoch, the longest log that a leader of that or a lower epoch has committed */
+#define COMMITTED commitIn[epochsMax]
+byte opened;        /* the set of epochs that have had a leader */
+byte intact;        /* the disks that an operator may rely on: first disks, and second disks whose replacement has completed */
+bool wasStuck;      /* nobody could be elected when the new release took over */
+
+/* Scratch variables. Every step clears them, so that they do not tell equal states apart. */
+byte ix, other, newest, isElectable, hasIntactQuorum;
+short chosen, granted;
+#define CLEAR_SCRATCH ix = 0; other = 0; newest = 0; isElectable = 0; hasIntactQuorum = 0; chosen = 0; granted = 0
+
+#define TIP(d) entry[disk[d].last]
+#define HOLDS(log, e) (entry[log].prefix & BIT(e))
+#define IS_NEWER(a, b) (entry[a].epoch > entry[b].epoch || (entry[a].epoch == entry[b].epoch && a > b))
+#define IS_RUNNING(d) (running & BIT(d))
+#define IS_ESTABLISHED(d) (disk[d].commit > 0)
+#define MAY_CHANGE(d) (IS_ESTABLISHED(d) && disk[d].commit >= disk[d].change && !TIP(d).isJoint)
+#define IS_NAMED(d, tip) (disk[d].ids & (tip.voters | tip.previous))
+/* For each server its first disk, unless only its second disk is connected. */
+#define REPLACED ((connected >> 3) & ~connected)
+#define CURRENT_DISKS ((FIRST_DISKS & ~REPLACED) | SECOND_DISKS(REPLACED))
+
+/* V1 and V2: the only predicate that decides who counts. */
+#define IS_QUORUM(set, tip) (IS_MAJORITY(set, tip.voters) && (!tip.isJoint || noJointQuorum || IS_MAJORITY(set, tip.previous)))
+
+/* V4: whether disk d would promise an epoch to candidate c. A pre-vote asks the same. */
+#define WOULD_PROMISE(d, c) (IS_RUNNING(d) && (noLogComparison || !IS_NEWER(disk[d].last, disk[c].last)) \
+  && (!onlyVotersPromise || IS_NAMED(d, TIP(d))))
+
+#define REQUIRE(property, condition) assert(!property || (condition))
+#define REACH(goal, condition) assert(!goal || !(condition))
+
+/* Arguments of printf, for "%d%c" and for "{1%c 2%c 3%c}". */
+#define NAME(d) d % 3 + 1, 'a' + d / 3
+#define LETTER(set, s) ((set) & BIT(s) -> 'a' : ((set) & BIT(s + 3) -> 'b' : ((set) & BIT(s + 6) -> '*' : '-')))
+#define NAMES(set) LETTER(set, 0), LETTER(set, 1), LETTER(set, 2)
+
+/* ── Election and replication ───────────────────────────────────────────────────────────────────────────────────────── */
+
+inline stepDown(d) {
+  if
+  :: disk[d].role == LEADER ->
+    for (ix : 1 .. entries) { entry[ix].acks = (entry[ix].epoch == disk[d].epoch -> 0 : entry[ix].acks) }
+  :: else
+  fi;
+  disk[d].role = 0; disk[d].promises = 0; disk[d].commit = 0; disk[d].change = 0
+}
+
+/* Appends an entry that leaves the configuration as it is. */
+inline append(l, entryKind) {
+  entries++;
+  entry[entries].kind = entryKind;
+  entry[entries].epoch = disk[l].epoch;
+  entry[entries].prefix = TIP(l).prefix | BIT(entries);
+  entry[entries].voters = TIP(l).voters;
+  entry[entries].previous = TIP(l).previous;
+  entry[entries].isJoint = TIP(l).isJoint;
+  entry[entries].acks = disk[l].ids;
+  disk[l].last = entries
+}
+
+inline propose(l) {
+  writes++;
+  append(l, WRITE);
+  printf("%d%c appends a write as entry %d\n", NAME(l), entries)
+}
+
+/* V3. Any disk that the last two configurations name may claim an epoch at any time, so safety holds for every way to elect. */
+#define MAY_CLAIM(c) (IS_NAMED(c, TIP(c)) && disk[c].epoch < epochsMax && !(upgrade && isOldRelease))
+inline claim(c) {
+  stepDown(c);
+  disk[c].epoch++; disk[c].role = CANDIDATE; disk[c].promises = disk[c].ids;
+  printf("%d%c claims epoch %d\n", NAME(c), disk[c].epoch)
+}
+
+#define MAY_PROMISE(d, c) (disk[c].role == CANDIDATE && disk[d].epoch < disk[c].epoch && IS_NAMED(d, TIP(c)) && WOULD_PROMISE(d, c))
+inline promise(d, c) {
+  stepDown(d);
+  disk[d].epoch = disk[c].epoch;
+  disk[c].promises = disk[c].promises | disk[d].ids;
+  printf("%d%c promises epoch %d to %d%c\n", NAME(d), disk[c].epoch, NAME(c))
+}
+
+inline open(c) {
+  disk[c].role = LEADER; disk[c].promises = 0;
+  append(c, START);
+  printf("%d%c is elected and starts epoch %d with entry %d\n", NAME(c), disk[c].epoch, entries);
+  REQUIRE(oneLeader, !(opened & BIT(disk[c].epoch)));
+  opened = opened | BIT(disk[c].epoch)
+}
+
+/* V5. A disk follows an elected leader without comparing logs, even if it promised that epoch to another candidate. */
+#define MAY_REPLICATE(l, d) (disk[l].role == LEADER && IS_RUNNING(d) && disk[d].epoch <= disk[l].epoch && IS_NAMED(d, TIP(l)) \
+  && !HOLDS(disk[d].last, disk[l].last))
+inline replicate(l, d) {
+  stepDown(d);
+  disk[d].epoch = disk[l].epoch;
+  newest = (singleEntries -> 1 : disk[l].last);
+  do
+  :: !HOLDS(disk[l].last, newest) || HOLDS(disk[d].last, newest) -> newest++
+  :: else -> break
+  od;
+  printf("%d%c takes the log of %d%c up to entry %d\n", NAME(d), NAME(l), newest);
+  REQUIRE(durability, !(TIP(d).prefix & entry[commitIn[disk[l].epoch]].prefix & ~entry[newest].prefix));
+  disk[d].last = newest;
+  for (ix : disk[l].commit + 1 .. newest) {
+    entry[ix].acks = entry[ix].acks | (entry[ix].epoch == disk[l].epoch -> disk[d].ids : 0)
+  }
+}
+
+/* V6. Only entries of the leader's own epoch collect acknowledgements. It commits at once, which is the worst case for safety. */
+inline commitWhenAcknowledged(l) {
+  newest = 0;
+  for (ix : disk[l].commit + 1 .. disk[l].last) {
+    if
+    :: disk[l].role == LEADER && entry[ix].epoch == disk[l].epoch && HOLDS(disk[l].last, ix) && IS_QUORUM(entry[ix].acks, TIP(l)) ->
+      entry[ix].acks = 0; newest = ix
+    :: else
+    fi
+  }
+  if
+  :: newest > 0 ->
+    disk[l].commit = newest;
+    printf("  %d%c commits up to entry %d\n", NAME(l), newest);
+    recordCommit()
+  :: else
+  fi
+}
+
+inline recordCommit() {
+  REQUIRE(durability, HOLDS(newest, COMMITTED) || HOLDS(COMMITTED, newest));
+  REACH(reachWrite, entry[newest].kind == WRITE && entry[newest].epoch > 1);
+  for (ix : COMMITTED + 1 .. newest) {
+    if
+    :: HOLDS(newest, ix) && entry[ix].kind == FINAL ->
+      chosen = entry[ix].voters; granted = entry[ix].previous;
+      REACH(reachResize, SERVERS_OF(chosen) != SERVERS_OF(granted));
+      REACH(reachMove, SERVERS_OF(chosen) == SERVERS_OF(granted) && !IS_LEGACY(granted));
+      REACH(reachFormat, IS_LEGACY(granted) && !IS_LEGACY(chosen) && (chosen & intact & ~FIRST_DISKS));
+      REACH(reachRecovery, wasStuck && !IS_LEGACY(chosen));
+      intact = intact | (chosen & REAL_DISKS)
+    :: else
+    fi
+  }
+  for (ix : entry[newest].epoch .. epochsMax) { commitIn[ix] = (newest > commitIn[ix] -> newest : commitIn[ix]) }
+}
+
+/* ── Changing the configuration ─────────────────────────────────────────────────────────────────────────────────────── */
+
+/* R1. Adding and removing servers, moving a vote and changing the format all begin with this entry. Its voters are in `chosen`. */
+inline beginChange(l) {
+  append(l, JOINT);
+  TIP(l).previous = TIP(l).voters; TIP(l).voters = chosen; TIP(l).isJoint = true;
+  disk[l].change = entries;
+  joined = joined | (chosen & running);
+  intact = intact & ~((chosen >> 3) & FIRST_DISKS);
+  printf(" with entry %d: {1%c 2%c 3%c}\n", entries, NAMES(chosen))
+}
+
+/* R2 */
+#define MAY_END_CHANGE(l) (TIP(l).isJoint && IS_ESTABLISHED(l) && (disk[l].commit >= disk[l].change || earlyFinal))
+inline endChange(l) {
+  append(l, FINAL);
+  TIP(l).isJoint = false;
+  disk[l].change = entries;
+  printf("%d%c ends the change with entry %d\n", NAME(l), entries)
+}
+
+/* N2. Without a permit, no server outside the server.N lines gets a vote. */
+#define MAY_RESIZE(l, servers) (resizes < resizesMax && MAY_CHANGE(l) && servers != SERVERS_OF(TIP(l).voters) \
+  && (permit || isOldRelease || outgrowLines || !(servers & ~LINES)))
+inline resize(l, servers) {
+  resizes++;
+  chosen = TIP(l).voters | (CURRENT_DISKS & ~ALL_IDS_OF(SERVERS_OF(TIP(l).voters)));
+  chosen = (IS_LEGACY(chosen) -> LEGACY_IDS(servers) : chosen & ALL_IDS_OF(servers));
+  printf("%d%c changes the servers", NAME(l));
+  beginChange(l)
+}
+
+/* R3. The vote of server s moves from its first disk to its second. */
+#define MAY_MOVE(l, s) (moves < movesMax && MAY_CHANGE(l) && l != s && (TIP(l).voters & BIT(s)) && IS_RUNNING(s + 3) \
+  && (!(connected & BIT(s)) || isOldRelease || moveFromConnected))
+inline moveVote(l, s) {
+  moves++;
+  chosen = TIP(l).voters ^ BIT(s) ^ BIT(s + 3);
+  printf("%d%c moves the vote of server %d", NAME(l), s + 1);
+  beginChange(l);
+  REQUIRE(stableVote, !(connected & BIT(s)))
+}
+
+/* ── Earlier formats ────────────────────────────────────────────────────────────────────────────────────────────────── */
+
+/*
+ * T2. A second disk inherits its server's legacy id. The operator vouches that the first disk is gone, and the leader has committed an entry
+ * that it appended after the second disk started. 441c09a does not wait for such an entry.
+ */
+#define MAY_ADOPT(l, d) (disk[d].since > 0 && IS_ESTABLISHED(l) && disk[l].commit == disk[l].last && IS_LEGACY(TIP(l).voters) \
+  && disk[d].epoch <= disk[l].epoch && (!IS_RUNNING(d - 3) || adoptBesideTwin) \
+  && (disk[l].commit > disk[d].since || isOldRelease || staleAdoption))
+inline adopt(l, d) {
+  stepDown(d);
+  disk[d].ids = disk[d].ids | LEGACY_IDS(BIT(d - 3));
+  disk[d].epoch = disk[l].epoch; disk[d].last = disk[l].last; disk[d].since = 0;
+  joined = joined | BIT(d); intact = intact | BIT(d);
+  printf("%d%c is vouched for, catches up with %d%c and votes as %d*\n", NAME(d), NAME(l), d - 2)
+}
+
+/* T3. The format change is a configuration change from the legacy ids to the disks that are connected now. */
+#define MAY_CHANGE_FORMAT(l) (formats < formatsMax && MAY_CHANGE(l) && IS_LEGACY(TIP(l).voters))
+inline changeFormat(l) {
+  formats++;
+  chosen = (formatKeepsDisks -> FIRST_DISKS : CURRENT_DISKS) & ALL_IDS_OF(SERVERS_OF(TIP(l).voters));
+  printf("%d%c changes the format", NAME(l));
+  beginChange(l)
+}
+
+/*
+ * In 441c09a every epoch start repeats the disks that the one before named (`givenMembers`), and the format change makes the core enforce them
+ * (`newRoster`). It is modelled for a healthy ensemble only, as one step on all servers.
+ */
+#define MAY_ENFORCE_DISKS(l) (MAY_CHANGE(l) && IS_LEGACY(TIP(l).voters) && SERVERS_OF(intact & running) == LINES)
+inline enforceDisks(l) {
+  for (ix : 1 .. entries) { entry[ix].voters = SERVERS_OF(entry[ix].voters) }
+  printf("%d%c changes the format: the epoch starts name {1%c 2%c 3%c}\n", NAME(l), NAMES(TIP(l).voters))
+}
+#define ARE_DISKS_ENFORCED (isOldRelease && legacy && entries > 0 && !IS_LEGACY(entry[1].voters))
+
+/* T1. All servers restart with the new release, which reads only the server ids of those epoch starts. */
+inline upgradeRelease() {
+  findElectable();
+  wasStuck = !isElectable; isOldRelease = false;
+  for (other : 0 .. DISKS - 1) { stepDown(other) }
+  for (ix : 1 .. entries) { entry[ix].voters = (noTranslation -> entry[ix].voters : LEGACY_IDS(entry[ix].voters)) }
+  printf("all servers restart with the new release\n")
+}
+
+/* ── Faults and bootstrap ───────────────────────────────────────────────────────────────────────────────────────────── */
+
+#define MAY_FAIL(d) (faults < faultsMax && entries > 0 && IS_RUNNING(d) && !ARE_DISKS_ENFORCED)
+#define HAS_SPARE(d) (d < 3 && disk[(d + 3) % DISKS].ids == 0)
+
+inline startSecondDisk(d) {
+  running = running | BIT(d + 3); connected = connected | BIT(d + 3);
+  disk[d + 3].ids = (voteByServerId -> ALL_IDS_OF(BIT(d)) : BIT(d + 3));
+  disk[d + 3].since = (legacy -> entries : 0);
+  printf("%d%c starts empty\n", NAME((d + 3)))
+}
+
+inline lose(d) {
+  faults++;
+  stepDown(d);
+  disk[d].epoch = 0; disk[d].last = 0; disk[d].since = 0;
+  running = running & ~BIT(d); connected = connected & ~BIT(d); joined = joined & ~BIT(d);
+  printf("%d%c is lost\n", NAME(d));
+  if
+  :: HAS_SPARE(d) -> startSecondDisk(d)
+  :: else
+  fi
+}
+
+inline disconnect(d) {
+  connected = connected & ~BIT(d);
+  printf("%d%c keeps running, but leaders take it for gone\n", NAME(d))
+}
+
+/* N1 and N2. The first bootstrap includes the first election. A later one is only checked: the model does not run a second ensemble. */
+#define EMPTY_DISKS (running & ~joined & ALL_IDS_OF(LINES))
+#define MAY_BOOTSTRAP ((SERVERS_OF(EMPTY_DISKS) == LINES || (majorityBootstraps && IS_MAJORITY(SERVERS_OF(EMPTY_DISKS), LINES))) \
+  && (!permit || entries == 0 || reusablePermit))
+inline bootstrap() {
+  printf("{1%c 2%c 3%c} are empty and bootstrap an ensemble\n", NAMES(EMPTY_DISKS));
+  if
+  :: entries == 0 ->
+    entries = 1; opened = BIT(1); joined = LINES;
+    entry[1].kind = START; entry[1].epoch = 1; entry[1].prefix = BIT(1);
+    entry[1].voters = (legacy -> LEGACY_IDS(LINES) : LINES);
+    for (ix : 0 .. serverLines - 1) { disk[ix].epoch = 1; disk[ix].last = 1 }
+    for (ix : 1 .. epochsMax) { commitIn[ix] = 1 }
+    disk[0].role = LEADER; disk[0].commit = 1;
+    printf("  1a leads epoch 1 and commits entry 1: {1%c 2%c 3%c}\n", NAMES(entry[1].voters))
+  :: else ->
+    for (ix : 0 .. DISKS - 1) { REQUIRE(oneEnsemble, disk[ix].last == 0) }
+    findElectable();
+    REACH(reachSplitBrain, isElectable)
+  fi
+}
+
+/* ── Properties of a state ──────────────────────────────────────────────────────────────────────────────────────────── */
+
+/* V3. A voter must stand. So must a removed voter, until its removal is committed. */
+#define IS_SETTLED(tip) (!tip.isJoint && (removedNeverStands || (!entry[COMMITTED].isJoint && entry[COMMITTED].voters == tip.voters)))
+#define MUST_STAND(c) ((disk[c].ids & TIP(c).voters) || (IS_NAMED(c, TIP(c)) && !IS_SETTLED(TIP(c))))
+
+/* Whether some disk would win a pre-vote if all running disks could talk. The same quorum then elects it and commits its epoch start. */
+inline findElectable() {
+  isElectable = false;
+  for (other : 0 .. DISKS - 1) {
+    if
+    :: !isElectable && MUST_STAND(other) ->
+      granted = 0;
+      for (ix : 0 .. DISKS - 1) { granted = granted | (WOULD_PROMISE(ix, other) -> disk[ix].ids : 0) }
+      isElectable = IS_QUORUM(granted, TIP(other))
+    :: else
+    fi
+  }
+}
+
+/* Whether a majority of the servers has an intact disk, in the committed configuration and in each one that may still be committed. */
+inline findIntactQuorum() {
+  granted = ALL_IDS_OF(SERVERS_OF(intact & running));
+  hasIntactQuorum = IS_QUORUM(granted, entry[COMMITTED]);
+  for (ix : 0 .. DISKS - 1) {
+    hasIntactQuorum = hasIntactQuorum && (!IS_NEWER(disk[ix].last, COMMITTED) || IS_QUORUM(granted, TIP(ix)))
+  }
+}
+
+inline checkState() {
+  for (ix : 0 .. DISKS - 1) {
+    REQUIRE(durability, disk[ix].role != LEADER || HOLDS(disk[ix].last, commitIn[disk[ix].epoch]))
+  }
+  findElectable();
+  findIntactQuorum();
+  REQUIRE(availability, isElectable || !hasIntactQuorum || (upgrade && isOldRelease))
+}
+
+/* ── Steps ──────────────────────────────────────────────────────────────────────────────────────────────────────────── */
+
+#define STEP(guard, action) :: d_step { guard -> action; CLEAR_SCRATCH }
+#define LEADER_STEP(guard, action) STEP(guard, action; commitWhenAcknowledged(me))
+#define WITH_PEER(d) STEP(MAY_PROMISE(d, me), promise(d, me)) LEADER_STEP(MAY_REPLICATE(me, d), replicate(me, d))
+#define FOR_SERVER(s) LEADER_STEP(MAY_MOVE(me, s), moveVote(me, s)) STEP(MAY_ADOPT(me, (s + 3)), adopt(me, (s + 3)))
+#define RESIZE_TO(servers) LEADER_STEP(MAY_RESIZE(me, servers), resize(me, servers))
+
+proctype server(byte me) {
+  do
+  STEP(MAY_CLAIM(me), claim(me))
+  LEADER_STEP(disk[me].role == CANDIDATE && IS_QUORUM(disk[me].promises, TIP(me)), open(me))
+  LEADER_STEP(IS_ESTABLISHED(me) && writes < writesMax, propose(me))
+  WITH_PEER(0) WITH_PEER(1) WITH_PEER(2) WITH_PEER(3) WITH_PEER(4) WITH_PEER(5)
+
+  RESIZE_TO(1) RESIZE_TO(2) RESIZE_TO(3) RESIZE_TO(4) RESIZE_TO(5) RESIZE_TO(6) RESIZE_TO(7)
+  FOR_SERVER(0) FOR_SERVER(1) FOR_SERVER(2)
+  LEADER_STEP(!isOldRelease && MAY_CHANGE_FORMAT(me), changeFormat(me))
+  STEP(isOldRelease && MAY_ENFORCE_DISKS(me), enforceDisks(me))
+  LEADER_STEP(MAY_END_CHANGE(me), endChange(me))
+
+  STEP(MAY_FAIL(me), lose(me))
+  STEP(twins && MAY_FAIL(me) && HAS_SPARE(me), faults++; startSecondDisk(me))
+  STEP(me < 3 && (connected & BIT(me)) && IS_RUNNING(me + 3), disconnect(me))
+  od
+}
+
+init {
+  d_step {
+    readSettings();
+    for (ix : 1 .. 7) { bitCount[ix] = bitCount[ix / 2] + ix % 2 }
+    for (ix : 0 .. 2) { disk[ix].ids = BIT(ix) | LEGACY_IDS(BIT(ix)) }
+    running = FIRST_DISKS; connected = FIRST_DISKS; intact = FIRST_DISKS;
+    isOldRelease = release441c09a
+  }
+  atomic { run server(0); run server(1); run server(2); run server(3); run server(4); run server(5) }
+  do
+  STEP(entries > 0, checkState())
+  STEP(MAY_BOOTSTRAP, bootstrap())
+  STEP(upgrade && ARE_DISKS_ENFORCED, upgradeRelease())
+  od
+}
