@@ -108,8 +108,9 @@ summarize() {
 run_steps() {
   case ${1:-} in -h | --help) usage && return ;; esac
   select_steps "$@"
-  # shellcheck disable=SC2016 # expanded by the inner shell
-  PATH=$(npx -y -p "$pnpm" -- sh -c 'dirname "$(command -v pnpm)"'):$PATH
+  if [ "pnpm@$(pnpm --version 2>/dev/null)" != "$pnpm" ]; then
+    PATH=$(dirname "$(npx -y -p "$pnpm" -- sh -c 'command -v pnpm')"):$PATH
+  fi
   work=$(mktemp -d)
   lanes=()
   trap 'rm -rf "$work"' EXIT
@@ -122,7 +123,7 @@ run_steps() {
       lanes+=($!)
     done
     wait
-    [ "$stage" != "${stage_of[build]}" ] || has_passed build || break
+    [ "$stage" != "${stage_of[build]:-}" ] || has_passed build || break
   done
   summarize
 }

@@ -1,0 +1,46 @@
+/** The step runner of `.ci/run` and `.ci/full`. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { temporaryDirectory } from "@rookery/testkit/cleanup";
+import { run } from "@rookery/testkit/process";
+import { expect, it } from "vitest";
+import { root } from "./published.mjs";
+
+/** Runs a script with these declarations. `ran` has the words that its steps have printed as `ran WORD`. */
+async function ci(declarations: string, ...args: string[]) {
+  const script = join(temporaryDirectory("rookery-ci-"), "demo");
+  writeFileSync(script, `source "${root}/.ci/steps.sh"\nreplay_with="SEED=7 "\n${declarations}\nrun_steps "$@"\n`);
+  const ended = await run(["bash", script, ...args]);
+  return { ...ended, ran: [...ended.stdout.matchAll(/^ran (\w+)$/gm)].map(([, word]) => word) };
+}
+
+const STEPS = `stage; step 1 a/one 9 'echo ran one'; step 1 a/two 9 'echo ran two'; stage; step 1 b 9 'echo ran b'`;
+
+it("goes on after a failure, a missing program and a hang, and says how to replay each", async () => {
+  const { code, stdout, ran } = await ci(
+    `stage; step 1 bad 9 'exit 3'; step 2 hung 0.01 'sleep 600'; step 2 lacking 9 'echo not run: needs x; exit 77'; ${STEPS}`,
+  );
+  expect({ code, ran }).toEqual({ code: 1, ran: ["one", "two", "b"] });
+  expect(stdout).toMatch(/bad .*FAILED with status 3\nhung .*timed out.*\nlacking .*FAILED: not run: needs x\n/);
+  const replays = ["bad", "hung", "lacking"].map((name) => `Replay: SEED=7 .ci/demo ${name}\n`);
+  expect(stdout).toContain(`${replays.join("")}steps: 3 passed, 3 failed\n`);
+});
+
+it.each([
+  [["a"], ["one", "two"]],
+  [
+    ["b", "a/two"],
+    ["two", "b"],
+  ],
+])("runs only the steps %j", async (args, ran) => {
+  expect(await ci(STEPS, ...args)).toMatchObject({ code: 0, ran });
+});
+
+it("refuses an unknown step before it runs any", async () => {
+  const stderr = '.ci/demo: unknown step "c". The steps are: a/one a/two b\n';
+  expect(await ci(STEPS, "b", "c")).toMatchObject({ code: 2, ran: [], stderr });
+});
+
+it("stops after a failed build, which every selection includes", async () => {
+  expect(await ci(`stage; step 1 build 9 false; ${STEPS}`, "b")).toMatchObject({ code: 1, ran: [] });
+});
