@@ -148,8 +148,8 @@ need_target() {
 }
 
 # free_ports <n>: the first of n free neighbouring ports on 127.0.0.1.
-# Whoever got some may not listen yet, so nobody gets the same ones while its suite runs. Suites in other languages know nothing of
-# that register. They take their ports from 10000 on, so these lie below.
+# Whoever got some may not listen yet, so nobody gets the same ones while its suite runs. Others know nothing of that register. The test
+# kit and the test servers take their ports from 10000 on, so these lie below.
 free_ports() {
   python3 - "$cache/ports-of-suites" "$1" $$ <<'PY'
 import fcntl, os, random, socket, sys

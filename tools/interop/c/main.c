@@ -57,20 +57,23 @@ static char log_path[4096];
 #define PATIENCE_MS 60000
 #define SESSION_MS 30000
 
-/* Below the ports that the system hands out itself. Otherwise somebody gets it while the server is stopped. */
+/* Reserves a port as tools/testkit does: a UDP socket with the same number marks it until this process ends. */
 static int free_port(void) {
   srandom(getpid() ^ time(NULL));
   for (;;) {
-    int candidate = 21000 + random() % 11000;
+    int candidate = 27300 + random() % 5468;
     struct sockaddr_in name = {
         .sin_family = AF_INET, .sin_port = htons(candidate), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     int listener = socket(AF_INET, SOCK_STREAM, 0);
-    CHECK(listener >= 0);
-    int is_free = bind(listener, (struct sockaddr *)&name, sizeof name) == 0;
+    int mark = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    CHECK(listener >= 0 && mark >= 0);
+    int is_free = bind(mark, (struct sockaddr *)&name, sizeof name) == 0 &&
+                  bind(listener, (struct sockaddr *)&name, sizeof name) == 0;
     close(listener);
     if (is_free) {
       return candidate;
     }
+    close(mark);
   }
 }
 

@@ -60,20 +60,21 @@ func TestMain(m *testing.M) {
 	os.Exit(status)
 }
 
-// given holds the ports that servers have, whether or not they listen.
-var given = map[int]bool{}
+// marks keeps the sockets of freePort from the garbage collector, which would close them.
+var marks []net.PacketConn
 
-// freePort is below the ports that the system hands out itself. Otherwise somebody gets it while the server is stopped.
+// freePort reserves a port as tools/testkit does: a UDP socket with the same number marks it until this process ends.
 func freePort() (int, error) {
 	for {
-		port := 21000 + rand.Intn(11000)
-		if given[port] {
-			continue
-		}
-		given[port] = true
-		listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+		port := 27300 + rand.Intn(5468)
+		address := fmt.Sprintf("127.0.0.1:%d", port)
+		mark, err := net.ListenPacket("udp", address)
 		if err == nil {
-			return port, listener.Close()
+			marks = append(marks, mark)
+			var listener net.Listener
+			if listener, err = net.Listen("tcp", address); err == nil {
+				return port, listener.Close()
+			}
 		}
 		if !errors.Is(err, syscall.EADDRINUSE) {
 			return 0, err

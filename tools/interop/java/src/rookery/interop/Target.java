@@ -2,6 +2,7 @@ package rookery.interop;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -22,8 +23,8 @@ import java.util.stream.Stream;
 final class Target implements AutoCloseable {
   /** The digest of super:super. */
   private static final String SUPER = "super:gG7s8t3oDEtIqF6DM9LlI/R+9Ss=";
-  /** Ports that servers have, whether or not they listen. */
-  private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+  /** Keeps the sockets of freePort from the garbage collector, which would close them. */
+  private static final Set<DatagramSocket> MARKS = ConcurrentHashMap.newKeySet();
   /** What SERVERS says. */
   static final int SERVERS = Integer.getInteger("interop.servers");
 
@@ -126,15 +127,14 @@ final class Target implements AutoCloseable {
     }
   }
 
-  /** Below the ports that the system hands out itself. Otherwise somebody gets it while the server is stopped. */
+  /** Reserves a port as tools/testkit does: a UDP socket with the same number marks it until this process ends. */
   private static int freePort() throws IOException {
     while (true) {
-      int port = ThreadLocalRandom.current().nextInt(21_000, 32_000);
-      if (!GIVEN.add(port)) {
-        continue;
-      }
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
+      int port = ThreadLocalRandom.current().nextInt(27_300, 32_768);
+      try {
+        MARKS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+        return port;
       } catch (BindException taken) {
         // Try another one.
       }
