@@ -162,10 +162,10 @@ importers:
       '@rookery/storage-sqlite':
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
+    devDependencies:
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
-    devDependencies:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

@@ -1,6 +1,4 @@
-import { describe, expect, it } from "vitest";
 import {
-  addresses,
   describeFlags,
   oneOf,
   readFlags,
@@ -10,8 +8,9 @@ import {
   UsageError,
   whether,
   wholeNumber,
-  znodePath,
-} from "./arguments.ts";
+} from "@rookery/testkit/flags";
+import { describe, expect, it } from "vitest";
+import { addresses, znodePath } from "./arguments.ts";
 
 const FLAGS = {
   hosts: addresses("where", "127.0.0.1:2181"),

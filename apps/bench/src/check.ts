@@ -2,9 +2,10 @@
  * `check`: whether the work tree takes more CPU time for an operation than an earlier commit does. Both builds run at
  * the same time and are asked the same at the same moments, so that what else the machine does falls on both.
  */
+
 import { removeDirectory } from "@rookery/testkit/cleanup";
+import { readFlags, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
-import { readFlags, someOf, text, whether, wholeNumber } from "./arguments.ts";
 import { buildOf, git } from "./builds.ts";
 import { CASES, type Case } from "./cases.ts";
 import { layOut, spread } from "./comparison.ts";

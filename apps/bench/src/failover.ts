@@ -5,8 +5,8 @@
 
 import { createRequest, ErrorCode, OPEN_ACL, OpCode, requestHeader } from "@rookery/protocol/client";
 import { removeDirectory } from "@rookery/testkit/cleanup";
+import { readFlags, seconds, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import type { Server as Plan } from "@rookery/testkit/server";
-import { readFlags, seconds, text, whether, wholeNumber } from "./arguments.ts";
 import { type Figure, figureRows, layOut, timesBetter } from "./comparison.ts";
 import { Connection, nameOfError, pipeline } from "./connection.ts";
 import { sleep } from "./generator.ts";

@@ -1,5 +1,5 @@
 /** `flushes`: unpipelined writes beside Apache ZooKeeper's, on disks whose flushes take 1 ms and 0.2 ms. */
-import { readFlags, seconds, someOf, text, whether, wholeNumber } from "./arguments.ts";
+import { readFlags, seconds, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { CASES } from "./cases.ts";
 import { amount, layOut, median, times } from "./comparison.ts";
 import { describeMachine, machine } from "./machine.ts";

@@ -1,5 +1,5 @@
 /** `goals`: how far Rookery is ahead of Apache ZooKeeper in the cases that have a goal, on one server and on three. */
-import { readFlags, seconds, text, whether, wholeNumber } from "./arguments.ts";
+import { readFlags, seconds, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { CASES, type Case } from "./cases.ts";
 import { amount, layOut, median, times } from "./comparison.ts";
 import { describeMachine, machine } from "./machine.ts";

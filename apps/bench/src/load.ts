@@ -1,5 +1,6 @@
 /** `load`: puts a server that runs already under load. */
-import { addresses, oneOf, processIds, readFlags, seconds, wholeNumber, znodePath } from "./arguments.ts";
+import { oneOf, readFlags, seconds, wholeNumber } from "@rookery/testkit/flags";
+import { addresses, processIds, znodePath } from "./arguments.ts";
 import { generate, MODES } from "./generator.ts";
 
 /** As ZooKeeper's default jute.maxbuffer, less room for the rest of a request. */

@@ -1,7 +1,8 @@
 /** `memory`: how much of it a tree of a given size takes, and how long a restart with that tree does. */
+
 import { removeDirectory } from "@rookery/testkit/cleanup";
+import { readFlags, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
-import { readFlags, text, whether, wholeNumber } from "./arguments.ts";
 import { amount, count, layOut, times, timesBetter } from "./comparison.ts";
 import { describeMachine, machine } from "./machine.ts";
 import { makeFolder } from "./processes.ts";

@@ -1,5 +1,6 @@
 /** What can stand on either side of a comparison, by one word: a name, an address, or a commit of ours. */
-import { type Address, readAddresses, UsageError } from "./arguments.ts";
+import { UsageError } from "@rookery/testkit/flags";
+import { type Address, readAddresses } from "./arguments.ts";
 import { buildOf, git } from "./builds.ts";
 import { etcd } from "./etcd.ts";
 import type { Peer } from "./peer.ts";

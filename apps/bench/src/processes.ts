@@ -1,9 +1,10 @@
 /** The data directories of a run, and the CPU time of its processes. */
+
 import { mkdirSync, readFileSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
-import { UsageError } from "./arguments.ts";
+import { UsageError } from "@rookery/testkit/flags";
 
 /** What /proc counts CPU time in; the same on every Linux that Node runs on. */
 const TICKS_PER_SECOND = 100;

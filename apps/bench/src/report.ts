@@ -1,6 +1,7 @@
 /** `report`: the curves that decide, measured and written down as a page that opens from disk. */
+
 import { writeFileSync } from "node:fs";
-import { readFlags, seconds, text, whether, wholeNumber } from "./arguments.ts";
+import { readFlags, seconds, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { CASES, type Case, LOADS, READ_SHARES, WORKLOADS } from "./cases.ts";
 import type { Chart } from "./charts.ts";
 import { figureRows } from "./comparison.ts";

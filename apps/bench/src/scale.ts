@@ -1,7 +1,8 @@
 /** `scale`: whether time and memory grow faster than the work, from the usual size to ten times that. */
+
 import { removeDirectory } from "@rookery/testkit/cleanup";
+import { readFlags, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
-import { readFlags, someOf, text, whether, wholeNumber } from "./arguments.ts";
 import { amount, count, layOut, times } from "./comparison.ts";
 import { settle } from "./connection.ts";
 import { describeMachine, machine } from "./machine.ts";

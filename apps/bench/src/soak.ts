@@ -13,7 +13,7 @@ import {
   requestHeader,
   setDataRequest,
 } from "@rookery/protocol/client";
-import { readFlags, text, whether, wholeNumber } from "./arguments.ts";
+import { readFlags, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { amount, count, layOut } from "./comparison.ts";
 import { Connection, settle } from "./connection.ts";
 import { sleep, xorshift } from "./generator.ts";

@@ -5,8 +5,8 @@
 
 import { fileURLToPath } from "node:url";
 import { removeDirectory } from "@rookery/testkit/cleanup";
+import { UsageError } from "@rookery/testkit/flags";
 import { outputOf } from "@rookery/testkit/process";
-import { UsageError } from "./arguments.ts";
 import { CASES, type Case, isPlain } from "./cases.ts";
 import { sleep } from "./generator.ts";
 import type { Peer } from "./peer.ts";

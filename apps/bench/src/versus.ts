@@ -1,5 +1,5 @@
 /** `versus`: Apache ZooKeeper and Rookery side by side, or any two others, and what the figures of both say. */
-import { readFlags, seconds, someOf, text, whether, wholeNumber } from "./arguments.ts";
+import { readFlags, seconds, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { CASES, type Case, WORKLOADS } from "./cases.ts";
 import { type Figure, figureRows, layOut, timesBetter } from "./comparison.ts";
 import { describeMachine, machine } from "./machine.ts";

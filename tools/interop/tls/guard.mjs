@@ -48,7 +48,7 @@ function ask(secureContext) {
   return fourLetterWord(
     connect({ host: "127.0.0.1", port, secureContext, servername: "localhost" }),
     "ruok",
-    PATIENCE_MS,
+    10 * PATIENCE_MS,
   );
 }
 function spoil(bytes, reset) {

@@ -1,8 +1,9 @@
 /** The command line: help, exit codes and error messages. */
 
 import { exitOnSignals } from "@rookery/testkit/cleanup";
+import { UsageError } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
-import { HELP, readArguments, UsageError } from "./arguments.ts";
+import { HELP, readArguments } from "./arguments.ts";
 import { run } from "./run.ts";
 import { SPOILS } from "./spoils.ts";
 
