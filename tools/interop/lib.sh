@@ -126,15 +126,70 @@ fetch_kazoo() {
   exec {lock}>&-
 }
 
+# fetch_by_conda <name> <package=version>...: puts these packages of conda-forge first on PATH.
+fetch_by_conda() {
+  local prefix=$cache/$1 stamp
+  stamp=$prefix/.$(cksum <<<"$*" | tr -d ' ')
+  if [ ! -e "$stamp" ]; then
+    command -v micromamba >/dev/null || not_run "$1 (conda-forge: ${*:2}), or micromamba to fetch it"
+    echo "fetching $1 from conda-forge"
+    rm -rf "$prefix"
+    download micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "${@:2}" >/dev/null || exit 1
+    : >"$stamp"
+  fi
+  PATH=$prefix/bin:$PATH
+}
+
 # A server that speaks S3, for $weed.
 fetch_seaweedfs() {
-  weed=$(command -v weed || true)
-  [ -z "$weed" ] || return 0
-  weed=$cache/seaweedfs/bin/weed
-  [ ! -x "$weed" ] || return 0
-  command -v micromamba >/dev/null || not_run "weed (conda-forge: seaweedfs), or micromamba to fetch it"
-  echo "fetching seaweedfs from conda-forge"
-  download micromamba create --quiet --yes --prefix "$cache/seaweedfs" --channel conda-forge seaweedfs=4.18 >/dev/null || exit 1
+  command -v weed >/dev/null || fetch_by_conda seaweedfs seaweedfs=4.18
+  # shellcheck disable=SC2034 # read by the suites
+  weed=$(command -v weed)
+}
+
+base_image=docker.io/library/debian:bookworm-slim
+
+# podman with $base_image. Where that is missing, CI=true bootstraps it from Debian's packages, so no image registry is needed.
+# It goes into a store of its own, where nobody can mistake it for the official image.
+need_podman() {
+  [[ $(uname) = Linux && $(id -u) = 0 ]] || not_run "root on Linux"
+  unshare --net --mount --pid --fork true || not_run "permission to create namespaces"
+  command -v podman >/dev/null && podman image exists $base_image && return
+  [ "${CI:-}" = true ] || not_run "podman (Debian: podman), and: podman pull $base_image"
+  need runc runc
+  need podman podman
+  need iptables iptables
+  # This brings netavark, with which containers find each other by name.
+  [ -e /usr/lib/podman/aardvark-dns ] || install_package aardvark-dns
+  local store=$cache/podman
+  mkdir -p "$store"
+  export CONTAINERS_STORAGE_CONF=$store/storage.conf CONTAINERS_CONF=$store/containers.conf BUILDAH_ISOLATION=chroot
+  printf '%s\n' '[storage]' 'driver = "overlay"' "graphroot = '$store/images'" "runroot = '/run/rookery-$(stat -c %i "$store")'" \
+    >"$CONTAINERS_STORAGE_CONF"
+  # A CI machine may have neither systemd nor the capability to raise its limits.
+  printf '%s\n' '[containers]' "default_ulimits = ['nofile=$(ulimit -Hn):$(ulimit -Hn)', 'nproc=4096:4096']" 'log_driver = "k8s-file"' \
+    '[engine]' 'runtime = "runc"' 'cgroup_manager = "cgroupfs"' 'events_logger = "file"' >"$CONTAINERS_CONF"
+  podman image exists $base_image && return
+  need mmdebstrap mmdebstrap
+  echo "bootstrapping $base_image"
+  download mmdebstrap --quiet --variant=minbase --dpkgopt=force-unsafe-io bookworm "$store/base.tar"
+  podman import --quiet --change ENV=PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$store/base.tar" $base_image >/dev/null
+  rm "$store/base.tar"
+}
+
+# release <part>...: builds these into dist/release.
+release() {
+  local said
+  command -v pnpm >/dev/null || not_run "pnpm on PATH"
+  echo "building the release: $*"
+  said=$(pnpm --dir "$repo" release "$@" 2>&1) || { echo "$said" && exit 1; }
+}
+
+# Builds the image of this checkout, for $IMAGE.
+build_image() {
+  release image
+  IMAGE=localhost/rookery:$(node -p 'require(process.argv[1]).version' "$repo/apps/rookery/package.json")
+  export IMAGE
 }
 
 # What bin/serve needs for this TARGET.

@@ -2,14 +2,13 @@
 # Compose files for three of ZooKeeper's images, run with Rookery's: run.sh [alone|official|bitnami|pem|confluent]...
 # shellcheck source=tools/interop/lib.sh
 . "$(dirname "$0")/../lib.sh"
-[ "$(id -u)" = 0 ] || not_run root
-[ -n "${IMAGE:-}" ] || not_run "IMAGE, which podman has built"
 if [ -z "${IN_OWN_NETWORK:-}" ]; then
-  need podman podman
-  need docker-compose docker-compose
+  need_podman
+  [[ $(docker-compose version --short 2>/dev/null) = [2-9]* ]] || fetch_by_conda docker-compose docker-compose=5.5.1
   need ip iproute2
   need_java
   fetch_jars
+  [ -n "${IMAGE:-}" ] || build_image
   IN_OWN_NETWORK=yes exec unshare --net --mount "$0" "$@"
 fi
 ip link set lo up

@@ -2,10 +2,9 @@
 # The Debian package under a real systemd, and the archive as Ambari calls it. Both run in a container without a network and without Node.
 # shellcheck source=tools/interop/lib.sh
 . "$(dirname "$0")/../lib.sh"
-[ "$(id -u)" = 0 ] || not_run root
-need podman podman
+need_podman
+release deb archive
 release=$repo/dist/release
-ls "$release"/*.deb "$release"/*.tar.gz >/dev/null 2>&1 || not_run "a release: pnpm release deb archive"
 (cd "$release" && sha256sum --quiet --check SHA256SUMS)
 
 podman build --quiet --tag rookery-trial-systemd "$interop/package" >/dev/null
