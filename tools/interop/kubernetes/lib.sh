@@ -5,7 +5,8 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/../lib.sh"
 
 # There is no default: a cluster that happens to be the current one may be somebody's production.
-[[ -n ${KUBECTL:-} && -n ${IMAGE:-} ]] || not_run "a Kubernetes: KUBECTL and IMAGE (see $here/README.md)"
+[ -n "${KUBECTL:-}" ] || exec "$here/cluster.sh" "$0" "$@"
+[ -n "${IMAGE:-}" ] || not_run "IMAGE, which the cluster of KUBECTL can pull (see $here/README.md)"
 namespace=rookery-trial-$RANDOM
 # KUBECTL and HELM may have flags.
 k() { $KUBECTL --namespace "$namespace" "$@"; }
