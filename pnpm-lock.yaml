@@ -763,6 +763,58 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
 
+  tools/compat:
+    dependencies:
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../../packages/protocol
+      '@rookery/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+    devDependencies:
+      '@rookery/backup':
+        specifier: workspace:^
+        version: link:../../packages/backup
+      '@rookery/client':
+        specifier: workspace:^
+        version: link:../../packages/client
+      '@rookery/consensus':
+        specifier: workspace:^
+        version: link:../../packages/consensus
+      '@rookery/credentials':
+        specifier: workspace:^
+        version: link:../../packages/credentials
+      '@rookery/recipes':
+        specifier: workspace:^
+        version: link:../../packages/recipes
+      '@rookery/server':
+        specifier: workspace:^
+        version: link:../../packages/server
+      '@rookery/storage':
+        specifier: workspace:^
+        version: link:../../packages/storage
+      '@rookery/storage-lmdb':
+        specifier: workspace:^
+        version: link:../../packages/storage-lmdb
+      '@rookery/tree':
+        specifier: workspace:^
+        version: link:../../packages/tree
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.60.1(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 6.0.3
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+
   tools/interop:
     devDependencies:
       '@rookery/backup':
@@ -792,39 +844,6 @@ importers:
       playwright-core:
         specifier: 'catalog:'
         version: 1.65.1
-      typescript:
-        specifier: 'catalog:'
-        version: 6.0.3
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
-
-  tools/promises:
-    devDependencies:
-      '@rookery/client':
-        specifier: workspace:^
-        version: link:../../packages/client
-      '@rookery/consensus':
-        specifier: workspace:^
-        version: link:../../packages/consensus
-      '@rookery/protocol':
-        specifier: workspace:^
-        version: link:../../packages/protocol
-      '@rookery/recipes':
-        specifier: workspace:^
-        version: link:../../packages/recipes
-      '@rookery/server':
-        specifier: workspace:^
-        version: link:../../packages/server
-      '@rookery/storage':
-        specifier: workspace:^
-        version: link:../../packages/storage
-      '@rookery/storage-lmdb':
-        specifier: workspace:^
-        version: link:../../packages/storage-lmdb
-      '@rookery/tree':
-        specifier: workspace:^
-        version: link:../../packages/tree
       typescript:
         specifier: 'catalog:'
         version: 6.0.3

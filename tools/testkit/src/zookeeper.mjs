@@ -34,7 +34,7 @@ export async function zookeeper({ flags = [], logs = false } = {}) {
 }
 
 /** Fetches the jars with Maven, once, and returns their directory. Several processes may do so at once. @throws {NotRun} */
-async function fetchZooKeeper() {
+export async function fetchZooKeeper() {
   if (!succeeds("java", "-version")) throw new NotRun("needs java and mvn");
   const jars = join(CACHE, `zookeeper-${createHash("sha256").update(readFileSync(POM)).digest("hex").slice(0, 16)}`);
   if (existsSync(jars)) return jars;

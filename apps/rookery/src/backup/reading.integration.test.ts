@@ -1,4 +1,4 @@
-/** Commands that read the folder of a stopped server leave every byte of it as it is. `tools/promises` has folders of earlier releases for the same. */
+/** Commands that read the folder of a stopped server leave every byte of it as it is. `tools/compat` has folders of earlier releases for the same. */
 
 import { cp, lstat, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,0 +1,33 @@
+/** A release is a directory named after its commit. README.md describes what it contains. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export const REPOSITORY = fileURLToPath(new URL("../../..", import.meta.url));
+export const RELEASES = join(REPOSITORY, "tools/compat/releases");
+
+export interface Release {
+  readonly commit: string;
+  readonly directory: string;
+  /** The newest storage format that it reads. */
+  readonly format: number;
+  /** Type changes that are accepted: how the reported line begins → why. */
+  readonly accepted?: Readonly<Record<string, string>>;
+}
+
+export function readReleases(parent: string): Release[] {
+  return readdirSync(parent, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && /^[0-9a-f]{7,40}$/.test(entry.name))
+    .map(({ name }) => ({
+      ...JSON.parse(readFileSync(join(parent, name, "release.json"), "utf8")),
+      commit: name,
+      directory: join(parent, name),
+    }));
+}
+
+/** The names of the release's files in one of its subdirectories, without the extension. */
+export function filesOf({ directory }: Release, subdirectory: string, extension: string): string[] {
+  const path = join(directory, subdirectory);
+  const names = existsSync(path) ? readdirSync(path).sort() : [];
+  return names.filter((name) => name.endsWith(extension)).map((name) => name.slice(0, -extension.length));
+}
