@@ -13,6 +13,7 @@ import { REPOSITORY } from "../releases.ts";
 import { type Entries, entriesOfCheckout, entriesOfPackage, entriesOfRelease } from "./entries.ts";
 import type { Analysis, Job } from "./worker.ts";
 
+const EXPORTS_MANIFEST = "exports its package.json";
 /** Prints the exports of the modules in its arguments. Of an object it keeps the numbers. */
 const PRINT_EXPORTS = `
   const numbers = (value) => Object.entries(Array.isArray(value) ? {} : (value ?? {})).filter(([, each]) => typeof each === "number");
@@ -48,8 +49,9 @@ export async function gitInstall(context: Context, names: Names, releases: reado
   const current = Object.fromEntries(entries.map(([entry, file]) => [`@${entry}`, file]));
   const declared = new Names();
   await compare(context, declared, releases, current, (entry) => (entry in current ? entry.slice(1) : undefined));
+  const isOffered = (entry: string, line: string) => entry in current && line !== EXPORTS_MANIFEST;
   for (const release of releases) {
-    const listed = listOf(release, { name: "api/packages" }).filter((entry) => entry in current);
+    const listed = listOf(release, { name: "api/packages" }).filter(isOffered);
     for (const line of listed.missingIn(declared)) context.report(`${release.commit}: ${line}`);
   }
 }
@@ -80,7 +82,7 @@ async function compare(
   }
   const analysis = await analyse(current, released);
   for (const [entry, lines] of analysis.names)
-    if (entry.endsWith("/package.json")) names.add(entry.slice(0, -"/package.json".length), "exports its package.json");
+    if (entry.endsWith("/package.json")) names.add(entry.slice(0, -"/package.json".length), EXPORTS_MANIFEST);
     else names.add(entry, ...lines);
 
   // Only vitest can import a conformance suite.
