@@ -114,7 +114,9 @@ async function upgradeStandalone(context: Context, earlier: Program, current: Pr
   context.step = "after finish_upgrade";
   const newest = await newestFormat(context);
   server.program = current;
-  await server.start("--admin-enable-server=true", `--admin-server-port=${port + 1}`).serving();
+  // The log shows what the server decided about the format, if it does not rise.
+  const flags = ["--admin-enable-server=true", `--admin-server-port=${port + 1}`, "--log-level=info"];
+  await server.start(...flags).serving();
   const headers = { authorization: `digest ${SUPER}` };
   const response = await fetch(`http://127.0.0.1:${port + 1}/commands/finish_upgrade`, { method: "POST", headers });
   if (!response.ok) throw new Error(`the answer is ${response.status}: ${await response.text()}`);

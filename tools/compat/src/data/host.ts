@@ -86,10 +86,11 @@ export class Host {
 
   /** Fails at once if `rookery serve` fails. It may end with 0, when it returns the host to ZooKeeper. */
   until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-    return until(`host ${this.id} to ${what}`, [], () => {
+    const check = () => {
       if (this.server?.status) throw this.server.error(`ended with ${this.server.status}`);
       return holds();
-    });
+    };
+    return until(`host ${this.id} to ${what}`, [], check, { timeoutMs: 300_000 });
   }
 
   servedBy(side: "Rookery" | "ZooKeeper"): Promise<void> {

@@ -72,8 +72,8 @@ export async function image(context: Context, names: Names): Promise<void> {
     names.add(section, `ends with ${status}`);
     if (status !== 0) continue;
     if (!stderr.includes("no effect")) names.add(section, "all its variables count");
+    // The names of files other than zoo.cfg may change. Whether the log has a volume depends on the machine.
     for (const directory of [conf, memory, data].map((name) => context.path(name)).filter(existsSync))
-      // The names of files other than zoo.cfg may change. Whether the log has a volume depends on the machine.
       for (const file of readdirSync(directory))
         for (const [line] of readFileSync(join(directory, file), "utf8").matchAll(/^[^#\n].*/gm))
           if (!line.includes(memory) && !/^dataLogDir=\/(?!its)/.test(line))
