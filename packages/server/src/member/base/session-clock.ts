@@ -56,8 +56,8 @@ export class SessionClock<T extends Timed> {
     const lateMs = nowMs - this.checkedMs - this.checkMs;
     this.checkedMs = nowMs;
     if (lateMs <= this.tickMs / 2) return;
+    // mutation: pause-credit
     for (const bucket of this.buckets.values())
-      // mutation: pause-credit
       for (const session of bucket)
         session.heardMs = Math.min(session.heardMs + lateMs, Math.max(session.heardMs, nowMs));
   }
