@@ -62,6 +62,8 @@ run_step() {
   timeout --kill-after=20 "${minutes_of[$name]}m" bash -c "${command_of[$name]}" </dev/null >"$file.log" 2>&1 &
   child=$!
   wait "$child" || status=$?
+  # What the step left running would disturb later ones.
+  kill -- "-$child" 2>/dev/null || true
   child=
   case $status in
     0) result=passed ;;
@@ -83,7 +85,7 @@ run_step() {
 run_lane() {
   local name child=
   trap - EXIT
-  trap '[ -z "$child" ] || kill "$child" 2>/dev/null; wait; exit 130' INT TERM
+  trap '[ -z "$child" ] || kill "$child" 2>/dev/null; wait; exit 130' HUP INT TERM
   for name in "${selected[@]}"; do
     [ "${stage_of[$name]}/${lane_of[$name]}" != "$1/$2" ] || run_step "$name"
   done
@@ -114,7 +116,7 @@ run_steps() {
   work=$(mktemp -d)
   lanes=()
   trap 'rm -rf "$work"' EXIT
-  trap 'trap - INT TERM; kill "${lanes[@]}" 2>/dev/null || true; wait; exit 130' INT TERM
+  trap 'trap - HUP INT TERM; kill "${lanes[@]}" 2>/dev/null || true; wait; exit 130' HUP INT TERM
   local stage lane
   for stage in $(seq "$stages"); do
     lanes=()

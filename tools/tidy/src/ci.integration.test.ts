@@ -44,3 +44,13 @@ it("refuses an unknown step before it runs any", async () => {
 it("stops after a failed build, which every selection includes", async () => {
   expect(await ci(`stage; step 1 build 9 false; ${STEPS}`, "b")).toMatchObject({ code: 1, ran: [] });
 });
+
+// In these two, `sleep` inherits the script's output as descriptor 3, and `ci` waits until that is closed.
+it("ends the processes that a step leaves behind", async () => {
+  expect(await ci("exec 3>&1; stage; step 1 a 9 'sleep 600 &'")).toMatchObject({ code: 0 });
+});
+
+it.each(["HUP", "TERM"])("ends its steps and fails on SIG%s", async (signal) => {
+  const steps = `exec 3>&1; stage; step 1 a 9 "kill -${signal} $$; sleep 600"; ${STEPS}`;
+  expect(await ci(steps)).toMatchObject({ code: 130, ran: [] });
+});
