@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Our client and recipes against Apache ZooKeeper: conformance.test.ts, once with SASL DIGEST-MD5 and once without, and the tests
+# Our client and recipes against Apache ZooKeeper: the client's conformance tests, once with SASL DIGEST-MD5 and once without, and the tests
 # of the recipes. See ../README.md. The first argument may be the one that is meant, client or recipes; the others are handed to
 # vitest: client/run.sh recipes -t mutex. ZOOKEEPER_LIB names a folder with jars to use instead of those that are fetched.
 export TARGET=zookeeper

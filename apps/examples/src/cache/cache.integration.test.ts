@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { connect } from "@rookery/client";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -12,10 +11,9 @@ const SESSION_MS = 5000;
 /** For a call to a node. A busy machine is no reason to take a node for dead. */
 const CALL_MS = 20_000;
 const WAIT = { timeout: 15_000, interval: 20 };
-const INSTALL_MS = 300_000;
 const KEYS = Array.from({ length: 300 }, (_, at) => `product-${at}`);
 
-const redis = redisIsThere();
+const redis = hasRedis();
 const programs = usePrograms("cache");
 let server: TestServer;
 let open: AsyncDisposable[] = [];
@@ -29,24 +27,6 @@ afterEach(async () => {
   for (const each of open.reverse()) await each[Symbol.asyncDispose]();
   await server.stop();
 });
-
-/** In CI it is installed if it is missing, unless the packages do not come. */
-function redisIsThere(): boolean {
-  if (!hasRedis() && process.env.CI === "true") {
-    const asRoot = process.getuid?.() === 0 ? [] : ["sudo", "-n"];
-    const [command, ...words] = [
-      ...asRoot,
-      "apt-get",
-      "-qq",
-      "install",
-      "-y",
-      "--no-install-recommends",
-      "redis-server",
-    ];
-    spawnSync(command as string, words, { stdio: "ignore", timeout: INSTALL_MS });
-  }
-  return hasRedis();
-}
 
 async function startNode(id: string, store: "redis" | "in-process" = "in-process") {
   const client = await connect(server.connectString, { sessionTimeoutMs: SESSION_MS });
