@@ -1,6 +1,6 @@
 /** Runs every command that reads the directory of a stopped server on the archives, and checks that it changes nothing there. */
-import { createHash } from "node:crypto";
-import { lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { lstatSync, readdirSync, readlinkSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Context } from "../context.ts";
 import type { Release } from "../releases.ts";
@@ -22,9 +22,8 @@ async function read(context: Context, archive: Archive): Promise<void> {
   const ids = await unpack(context, archive);
   // Of an ensemble, one server is enough.
   const data = `${ids[0]}`;
-  const snapshot = () =>
-    [...ids.map(String), archive.disk ?? []].flat().flatMap((name) => describe(context.path(name)));
-  const before = snapshot();
+  const snapshot = () => describe(context.directory, [...ids.map(String), archive.disk ?? []].flat());
+  const before = await snapshot();
   for (const args of [
     ["state", data, "--json"],
     ["log", data],
@@ -37,18 +36,22 @@ async function read(context: Context, archive: Archive): Promise<void> {
     // A torn log is printed up to the tear, and the exit code reports it.
     if (status !== 0 && !(args[0] === "log" && archive.name.endsWith("/torn")))
       context.report(`ended with ${status}: ${stderr}`);
-    const after = snapshot();
+    const after = await snapshot();
     const changed = [...before, ...after].filter((line) => !before.includes(line) || !after.includes(line));
     if (changed.length > 0)
       throw new Error(`changed ${[...new Set(changed.map((line) => line.split("\t")[0]))].join(", ")}`);
   }
 }
 
-/** A line for the path and for each one below it, with all that a write could change. */
-function describe(path: string): string[] {
-  const stat = lstatSync(path);
-  const content = stat.isFile() ? readFileSync(path) : stat.isSymbolicLink() ? readlinkSync(path) : "";
-  const hash = createHash("sha256").update(content).digest("hex");
-  const below = stat.isDirectory() ? readdirSync(path).flatMap((name) => describe(join(path, name))) : [];
-  return [[path, stat.mode, stat.ino, stat.size, stat.mtimeMs, stat.ctimeMs, hash].join("\t"), ...below];
+/** A line for each path and each one below it, with all that a write could change. Hashing log segments must not block other checks. */
+async function describe(parent: string, names: readonly string[]): Promise<string[]> {
+  const lines: string[] = [];
+  for (const path of names.map((name) => join(parent, name))) {
+    const stat = lstatSync(path);
+    const content = stat.isFile() ? await readFile(path) : Buffer.from(stat.isSymbolicLink() ? readlinkSync(path) : "");
+    const hash = Buffer.from(await crypto.subtle.digest("SHA-256", content)).toString("hex");
+    lines.push([path, stat.mode, stat.ino, stat.size, stat.mtimeMs, stat.ctimeMs, hash].join("\t"));
+    if (stat.isDirectory()) lines.push(...(await describe(path, readdirSync(path))));
+  }
+  return lines;
 }
