@@ -17,7 +17,7 @@ afterEach(() => {
 const fake = { name: "fake-linter", version: "1.2.3", extension: /$/, shebang: /$/, args: [], install: "false" };
 const installs = (directory: string, version: string) =>
   `mkdir -p ${directory} && cd ${directory} && printf '#!/bin/sh\\necho %s' ${version} >fake-linter && chmod +x fake-linter`;
-const versionIn = (env: NodeJS.ProcessEnv) => execFileSync("fake-linter", { env, encoding: "utf8" }).trim();
+const versionIn = (env: NodeJS.ProcessEnv) => execFileSync(fake.name, { env, encoding: "utf8" }).trim();
 
 it("finds scripts by extension or shebang, also new ones, but not ignored or deleted ones", () => {
   const files = {
