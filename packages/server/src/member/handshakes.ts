@@ -106,7 +106,7 @@ export class Handshakes {
       return false;
     }
     if (this.role.isBehind) {
-      this.connections.drop(client, "this server's data is behind the leader's");
+      this.connections.drop(client, "this server's data is behind the committed log");
       return false;
     }
     if (this.role.leading === undefined || this.base.options.ensemble?.leaderServes !== false) return true;

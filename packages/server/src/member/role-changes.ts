@@ -86,8 +86,9 @@ export class RoleChanges {
   }
 
   private lead(): void {
-    const { base, role, replication, membership, formats, connections, inFlight, sessions } = this;
-    role.leading = new Leading(base, replication, membership, formats, connections, inFlight.proposed, sessions.all);
+    const { base, role, replication, membership, formats, connections, sessions } = this;
+    const { proposed } = this.inFlight;
+    role.leading = new Leading(base, replication, membership, formats, connections, proposed, sessions.all, role);
     role.sinceMs = base.runtime.wallMs();
   }
 

@@ -47,7 +47,7 @@ function check(name: string, why: string | undefined): Check {
 function unserved(member: Member): string | undefined {
   if (member.role.serving) return undefined;
   if (member.base.isStopping) return "the server is stopping";
-  if (member.role.isBehind) return "this server's data is behind the leader's";
+  if (member.role.isBehind) return "this server's data is behind the committed log";
   return member.leaderless.why;
 }
 

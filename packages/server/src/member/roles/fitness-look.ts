@@ -7,13 +7,13 @@ import type { Role } from "./role.ts";
 /** @param committingMs - How long the state commit under way has taken, in milliseconds; 0 if there is none. */
 export function lookAtFitness(
   { engine, tree, logger, turn }: Base,
-  { fitness, forwarding }: Role,
+  role: Role,
   replication: Replication,
   connections: Connections,
   committingMs: number,
 ): void {
   const { core } = replication;
-  const served = fitness.follows;
+  const { fitness, isBehind: wasBehind } = role;
   const changed = fitness.look(turn.nowMs, {
     space: engine.space,
     last: core.last.index,
@@ -27,10 +27,10 @@ export function lookAtFitness(
   else if (changed) logger.warn({ why: fitness.why }, `this server is not fit to lead: ${fitness.why}`);
   replication.setFit(fitness.fit);
   replication.setRoom(engine.space === "ok");
-  if (!served || fitness.follows || forwarding === undefined) return;
+  if (wasBehind || !role.isBehind) return;
   logger.warn(
     { behindMs: fitness.behindMs },
-    "this server's data is behind the leader's: its clients are sent to other servers",
+    "this server's data is behind the committed log: its clients are sent to other servers",
   );
-  connections.dropAll("this server's data is behind the leader's");
+  connections.dropAll("this server's data is behind the committed log");
 }

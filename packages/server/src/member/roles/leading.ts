@@ -91,6 +91,7 @@ export class Leading {
     private readonly connections: Connections,
     private readonly inFlight: Fifo<Proposal>,
     private readonly sessions: Map<bigint, ServerSession>,
+    private readonly role: { readonly isBehind: boolean },
   ) {
     const { tree, options, runtime, stats, logger, turn, checkMs } = base;
     const config = { ...options, closesInBulk: true, inFlight: () => this.transactionsInFlight() };
@@ -492,6 +493,9 @@ export class Leading {
   }
 
   private expire(): void {
+    // A leader that is behind refuses clients, and may be their only server. The session clock treats that time as a pause.
+    // mutation: pause-expiry
+    if (this.role.isBehind) return;
     // A session stays while the log has no room for its close. The next check looks at it again.
     this.connections.hearStalled();
     if (this.base.engine.space === "none" || !this.canPropose()) {

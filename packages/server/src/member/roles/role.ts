@@ -37,9 +37,13 @@ export class Role {
     return this.leading !== undefined || this.forwarding !== undefined;
   }
 
-  /** Whether this member is a follower whose data is too old to be shown. */
+  /**
+   * Whether this member leads or follows, and its data is too stale to serve. A leader can lag too: its followers apply what it has
+   * committed, also while its own disk hangs. A standalone server is never behind, since no other server has newer data.
+   */
   get isBehind(): boolean {
-    return this.forwarding !== undefined && !this.fitness.follows;
+    // mutation: stale-leader
+    return !this.fitness.follows && this.hasLeader && this.base.options.ensemble !== undefined;
   }
 
   /** Whether clients are answered, which includes read-only mode. */

@@ -124,3 +124,41 @@ describe("an ensemble of which one disk is not fit", () => {
     expect(await cluster.ask(again, requests.exists(1, "/n20"))).toEqual(["1: ok"]);
   });
 });
+
+describe("a leader with a hung disk that no healthy quorum can replace", () => {
+  /** The followers commit and apply ten writes. The leader cannot apply them, since its state commit hangs. */
+  async function behind() {
+    const cluster = await Cluster.start({ ports: { bounds: { dirtyCommit: 2, dirtyMax: 4 } } });
+    const { leader } = cluster;
+    const [unhealthy, healthy] = cluster.followers as [number, number];
+    cluster.engine(unhealthy).setSpace("low");
+    await cluster.until(() => !cluster.member(unhealthy).role.fitness.fit);
+    const reader = await cluster.open(leader);
+    const writer = await cluster.open(healthy, { timeoutMs: 20_000 });
+    cluster.engine(leader).hold();
+    for (let xid = 1; xid <= 10; xid++) await cluster.ask(writer, requests.create(xid, `/n${xid}`));
+    expect(await cluster.ask(writer, requests.exists(11, "/n10"))).toEqual(["11: ok"]);
+    expect(await cluster.ask(reader, requests.exists(1, "/n10"))).toEqual(["1: error -101"]);
+    return { cluster, leader, healthy, reader };
+  }
+
+  it("disconnects its clients once its data is older than syncLimit, and they keep their sessions on a follower", async () => {
+    const { cluster, leader, healthy, reader } = await behind();
+    await cluster.until(() => reader.closed !== "", 6000);
+    expect([cluster.member(leader).role.mode, cluster.serves(leader)]).toEqual(["leader", false]);
+    expect((await cluster.connect(leader)).closed).toBe("destroyed");
+    const moved = await cluster.open(healthy, { session: reader });
+    expect(await cluster.ask(moved, requests.exists(1, "/n10"))).toEqual(["1: ok"]);
+  });
+
+  // kills mutation: pause-expiry
+  it("expires no session while it refuses clients, and serves them again when it has caught up", async () => {
+    const { cluster, leader, reader } = await behind();
+    await cluster.advance(3 * reader.timeoutMs);
+    cluster.engine(leader).release();
+    await cluster.until(() => cluster.serves(leader));
+    await cluster.advance(1000);
+    const again = await cluster.open(leader, { session: reader });
+    expect(await cluster.ask(again, requests.exists(1, "/n10"))).toEqual(["1: ok"]);
+  });
+});

@@ -105,7 +105,7 @@ export class Fitness {
     if (space !== "ok") return "there is too little room on its disk";
     const flushesLate = this.flush.ms > flushMs + flushingBytes / SLOWEST_BYTES_PER_MS;
     if (flushesLate || committingMs > syncMs) return "its disk does not take writes in time";
-    if (this.state.ms > syncMs) return "its data is behind the leader's";
+    if (this.state.ms > syncMs) return "its data is behind the committed log";
     return undefined;
   }
 }
