@@ -132,7 +132,7 @@ function applyChange(tree: Tree, transaction: Transaction, results: OperationRes
       closeSession(tree, sessionIdOf(transaction), change.paths);
       return;
     case "format":
-      tree.setFormat(change.format, change.fromMs);
+      tree.setFormat(change.format, change.fromMs, timeMs);
       return;
     case "failure":
       return;

@@ -13,6 +13,7 @@ export {
   shownUser,
 } from "./acl.ts";
 export { applyInTurns, applyTransaction, type OperationResult } from "./apply.ts";
+export type { Formats } from "./formats.ts";
 export { answerKeeperInTurns, answerKeeperRead, type KeeperReader } from "./keeper/reads.ts";
 export { keeperResults } from "./keeper/results.ts";
 export type { PageStart } from "./page.ts";
@@ -39,7 +40,7 @@ export {
   sessionIdOf,
   type Transaction,
 } from "./transaction.ts";
-export { type Formats, Tree, type TreeCommit, type TreeOptions, type TreeSession } from "./tree.ts";
+export { Tree, type TreeCommit, type TreeOptions, type TreeSession } from "./tree.ts";
 export { type Registration, type WatchCounts, type Watcher, type WatchLimits, WatchManager } from "./watches.ts";
 export type { Size, Weight } from "./weights.ts";
 export { KIND, type Kind, STAT, type Znode } from "./znode.ts";

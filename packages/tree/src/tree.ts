@@ -10,6 +10,7 @@ import { ZnodeCache } from "./cache.ts";
 import { Children } from "./children.ts";
 import { Collector } from "./collector.ts";
 import { Commits } from "./commits.ts";
+import { decodeFormats, encodeFormats, type Formats } from "./formats.ts";
 import { type Listed, namesToRead } from "./listing.ts";
 import { Listings } from "./listings.ts";
 import { type PageStart, pageOf } from "./page.ts";
@@ -55,14 +56,6 @@ export interface TreeOptions {
   readonly step?: number;
   /** Limits for what clients watch. None by default. */
   readonly watches?: WatchLimits;
-}
-
-/** Which formats of data and messages the ensemble may use. */
-export interface Formats {
-  /** Undefined while only a later one was announced. */
-  readonly allowed?: number | undefined;
-  /** The one that comes next, and the time from which it may be used, in milliseconds since 1970. */
-  readonly next?: { readonly format: number; readonly fromMs: number } | undefined;
 }
 
 /** What a commit must write, and up to which transaction the state then reaches. */
@@ -546,10 +539,14 @@ export class Tree {
     return this.formatsHeld;
   }
 
-  /** @param fromMs - Undefined: now. Else the format is only announced. */
-  setFormat(format: number, fromMs: number | undefined): void {
+  /**
+   * @param fromMs - Undefined: now. Else the format is only announced.
+   * @param timeMs - When it was announced, by the same clock.
+   */
+  setFormat(format: number, fromMs: number | undefined, timeMs = 0): void {
     const allowed = this.formatsHeld?.allowed;
-    this.formatsHeld = fromMs === undefined ? { allowed: format } : { allowed, next: { format, fromMs } };
+    this.formatsHeld =
+      fromMs === undefined ? { allowed: format } : { allowed, next: { format, fromMs, leftMs: fromMs - timeMs } };
     this.formatsDirty = true;
   }
 
@@ -647,8 +644,8 @@ export class Tree {
     const meta: StateChange[] = [{ table: TABLE.meta, key: META_KEY, value: this.encodeMeta() }];
     if (this.consensusDirty) meta.push({ table: TABLE.meta, key: CONSENSUS_KEY, value: this.consensusBytes });
     if (this.membersDirty) meta.push({ table: TABLE.meta, key: MEMBERS_KEY, value: this.membersBytes });
-    if (this.formatsDirty)
-      meta.push({ table: TABLE.meta, key: FORMATS_KEY, value: Buffer.from(JSON.stringify(this.formatsHeld)) });
+    if (this.formatsHeld !== undefined && (this.formatsDirty || this.formatsHeld.next !== undefined))
+      meta.push({ table: TABLE.meta, key: FORMATS_KEY, value: encodeFormats(this.formatsHeld, applied.index) });
     this.formatsDirty = false;
     if (this.epochMembersDirty) meta.push({ table: TABLE.meta, key: EPOCH_MEMBERS_KEY, value: this.epochMembersBytes });
     this.consensusDirty = false;
@@ -727,7 +724,7 @@ export class Tree {
     const members = this.store.get(TABLE.meta, MEMBERS_KEY);
     if (members !== undefined) this.membersBytes = Uint8Array.from(members);
     const formats = this.store.get(TABLE.meta, FORMATS_KEY);
-    if (formats !== undefined) this.formatsHeld = JSON.parse(Buffer.from(formats).toString()) as Formats;
+    if (formats !== undefined) this.formatsHeld = decodeFormats(formats, this.applied.index);
     const epochMembers = this.store.get(TABLE.meta, EPOCH_MEMBERS_KEY);
     if (epochMembers !== undefined) this.epochMembersBytes = Uint8Array.from(epochMembers);
     const root = this.store.get(TABLE.node, nodeKey(0, "").key);

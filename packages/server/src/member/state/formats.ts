@@ -10,6 +10,7 @@ import { DEFAULT_OPTIONS } from "../../options.ts";
 import type { Base } from "../base/base.ts";
 import type { Membership } from "./membership.ts";
 import type { Replication } from "./replication.ts";
+import { RollbackWindow } from "./rollback-window.ts";
 
 /** What the reports say. */
 export interface FormatReport {
@@ -24,6 +25,7 @@ export class Formats {
   private isAsked = false;
   /** The newest format that the engine was allowed. It may know only earlier ones. */
   private allowed = 0;
+  private readonly window = new RollbackWindow();
 
   constructor(
     private readonly base: Base,
@@ -38,7 +40,8 @@ export class Formats {
   }
 
   get report(): FormatReport {
-    return { format: this.inUse, next: this.base.tree.formats?.next };
+    const next = this.base.tree.formats?.next;
+    return { format: this.inUse, next: next && { format: next.format, fromMs: next.fromMs } };
   }
 
   /** The newest format that every member knows. Undefined while one of them is not connected. */
@@ -58,12 +61,23 @@ export class Formats {
   tell(): void {
     const { engine } = this.base;
     const { inUse } = this;
+    this.watch();
     // A member that is away knew the format when it was allowed. If it comes back with an earlier release, that counts from then on.
     this.replication.setFormat(Math.min(inUse, ...this.formatsOfMembers().map((format) => format ?? inUse)));
     if (Math.max(engine.format ?? FORMAT, this.allowed) >= inUse) return;
     this.allowed = inUse;
     // A failure ends the engine, which reports it.
     void engine.useFormat?.(inUse).catch(() => {});
+  }
+
+  /** A server with an earlier release shows a rollback. Nothing that was counted or requested before it holds any more. */
+  private watch(): void {
+    const { tree, runtime } = this.base;
+    this.window.follow(tree.formats?.next, runtime.monotonicMs());
+    if (!this.formatsOfMembers().some((format) => format !== undefined && format < FORMAT)) return;
+    // mutation: interrupt-window
+    this.window.interrupt();
+    this.isAsked = false;
   }
 
   /** The operator gives the way back up. Returns what is in the way, if anything is. */
@@ -77,15 +91,24 @@ export class Formats {
 
   /** What the leader should write to the log now. Undefined: nothing. */
   due(nowMs: number): FormatChange | undefined {
-    const { inUse, known } = this;
-    const next = this.base.tree.formats?.next;
-    if (known === undefined) return undefined;
-    // Somebody has gone back to an earlier release. The time begins anew when all members are new again.
-    if (known <= inUse) return next === undefined ? undefined : { type: "format", format: inUse, fromMs: undefined };
-    const { wayBackMs = DEFAULT_OPTIONS.wayBackMs } = this.base.options;
-    const isOver = this.isAsked || wayBackMs === 0 || (next?.format === known && nowMs >= next.fromMs);
-    if (isOver) return { type: "format", format: known, fromMs: undefined };
-    return next?.format === known ? undefined : { type: "format", format: known, fromMs: nowMs + wayBackMs };
+    this.watch();
+    const { inUse, known, window } = this;
+    const { runtime, options, tree } = this.base;
+    const { wayBackMs = DEFAULT_OPTIONS.wayBackMs } = options;
+    const left = window.left(runtime.monotonicMs());
+    if (known !== undefined && known > inUse) {
+      const isOpen = left?.format === known;
+      // mutation: running-time
+      if (this.isAsked || wayBackMs === 0 || (isOpen && left.ms === 0))
+        return { type: "format", format: known, fromMs: undefined };
+      if (!isOpen) return { type: "format", format: known, fromMs: nowMs + wayBackMs };
+    }
+    if (left !== undefined)
+      return window.isRecordDue(left.ms, nowMs)
+        ? { type: "format", format: left.format, fromMs: nowMs + left.ms }
+        : undefined;
+    // A server was rolled back. Another window opens when all members are upgraded again.
+    return tree.formats?.next === undefined ? undefined : { type: "format", format: inUse, fromMs: undefined };
   }
 
   /**
@@ -100,7 +123,6 @@ export class Formats {
   changed({ format, fromMs }: FormatChange): void {
     const { logger } = this.base;
     if (fromMs === undefined) {
-      this.isAsked = false;
       logger.info(
         { format },
         "data and messages may have this format from now on; servers that do not know it are too old",
