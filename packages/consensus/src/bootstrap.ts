@@ -84,12 +84,16 @@ export class Bootstrap {
     const all = [...this.hails.values()];
     if (!promises.belongs && !all.some(({ belongs }) => belongs)) return [];
     // A vouched disk that has no log yet knows the disks of the founders alone.
-    const known = context.log.last.index === 0 ? promises.founders : (context.logged.at(-1)?.disks ?? []);
+    const logged = context.log.last.index === 0 ? undefined : context.logged.at(-1);
+    const known = logged === undefined ? promises.founders : (logged.disks ?? []);
+    // The lines of a guest name itself, and may name other servers that never had a vote to lose.
+    // mutation: guest-not-lost
+    const wasMember = (sid: number) => !context.guest || logged?.members.some((one) => one.sid === sid) === true;
     return membership.voters.filter((sid) => {
       const disk = sid === self ? promises : this.hails.get(sid);
       if (disk === undefined) return false;
       const named = roster.diskOf(sid) || known.find((one) => one.sid === sid)?.nonce;
-      return named ? named !== disk.nonce : !disk.belongs;
+      return named ? named !== disk.nonce : !disk.belongs && wasMember(sid);
     });
   }
 

@@ -263,6 +263,12 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
     {
       type: is("ping"),
       places: fc.array(fc.record({ sid, address: fc.ipV4() }), { minLength: 1, maxLength: 9 }),
+      leader: fc.record({
+        sid,
+        addresses: fc.array(fc.record({ host: fc.domain(), port: fc.integer({ min: 1, max: 0xffff }) }), {
+          maxLength: 3,
+        }),
+      }),
     },
     { requiredKeys: ["type"] },
   ),

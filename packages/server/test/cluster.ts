@@ -35,6 +35,8 @@ class HandNetwork extends PeerLinks {
   pass: (message: PeerMessage, from: number, to: number) => PeerMessage | undefined = (message) => message;
   /** The formats that members of earlier releases know. */
   readonly formats = new Map<number, number>();
+  /** The leader that each member has last named to its connections. */
+  readonly followed = new Map<number, number>();
   /** What the connections show against these members. */
   objection: (members: readonly EnsembleMember[]) => string | undefined = () => undefined;
   private bulkBreaks = 0;
@@ -64,6 +66,7 @@ class HandNetwork extends PeerLinks {
         if (passed !== undefined && (!isBulk(passed) || this.bulkBreaks === bulkBreaks)) send(to, passed);
       },
       congested: () => false,
+      follow: (leader: number) => void this.followed.set(sid, leader),
       formatOf: (other: number) => this.formats.get(other) ?? FORMAT,
       objectionToMembers: (members: readonly EnsembleMember[]) => this.objection(members),
     });

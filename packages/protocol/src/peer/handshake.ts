@@ -53,6 +53,14 @@ export interface Ping {
    * may lead to the old address for half a minute.
    */
   readonly places?: readonly Place[];
+  /** The sender's leader, for a server that is no member: nobody calls such a server. Releases up to 1.0 neither send nor read it. */
+  readonly leader?: LeaderAddresses;
+}
+
+export interface LeaderAddresses {
+  readonly sid: number;
+  /** Hosts and peer ports, as the leader's server line has them. */
+  readonly addresses: readonly { readonly host: string; readonly port: number }[];
 }
 
 export interface Place {

@@ -35,6 +35,7 @@ export {
   type Hello,
   type HelloAck,
   type HelloReject,
+  type LeaderAddresses,
   type LinkMessage,
   PEER_PROTO,
   type Ping,

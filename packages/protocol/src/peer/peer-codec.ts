@@ -6,7 +6,7 @@ import { crc32 } from "node:zlib";
 import { ProtocolError } from "../client/protocol-error.ts";
 import type { EpochRow, Position } from "./consensus-messages.ts";
 import { peer } from "./gen/message.js";
-import type { LinkMessage } from "./handshake.ts";
+import type { LinkMessage, Ping } from "./handshake.ts";
 import { longOfNumber, longOfParts, numberOf } from "./long.ts";
 import {
   NOT_VOUCHED,
@@ -37,6 +37,9 @@ export const PEER_HEAD_BYTES = 8;
 const TEXT_CHARS_MAX = 2000;
 /** The longest text of an IPv6 address with its zone. */
 const ADDRESS_CHARS_MAX = 64;
+/** The longest name that DNS allows. */
+const HOST_CHARS_MAX = 255;
+const LEADER_ADDRESSES_MAX = 16;
 
 const STATES = ["looking", "following", "leading", "observing"] as const;
 const REASONS = ["emptied", "rolledBack"] as const;
@@ -263,8 +266,10 @@ function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envel
         hello: { protoMin, protoMax, clusterId, configHash, fromSid, toSid, bootId, plane, ...(proof && { proof }) },
       };
     }
-    case "ping":
-      return { ping: message.places === undefined ? {} : { places: [...message.places] } };
+    case "ping": {
+      const { places = [], leader } = message;
+      return { ping: { places: [...places], leader: leader ? { ...leader, addresses: [...leader.addresses] } : null } };
+    }
     case "helloAck":
       return { helloAck: { proto: message.proto } };
     case "helloReject":
@@ -329,17 +334,8 @@ function messageOf(
       const { position, credits } = peer.SnapshotCredit.decode(bytes);
       return { type: "snapshotCredit", position: positionOf(position), credits };
     }
-    case 14: {
-      const { places } = peer.Ping.decode(bytes);
-      if (places.length === 0) return { type: "ping" };
-      return {
-        type: "ping",
-        places: places.slice(0, SID_MAX).map(({ sid, address }) => ({
-          sid: sidOf(sid ?? 0, 1),
-          address: (address ?? "").slice(0, ADDRESS_CHARS_MAX),
-        })),
-      };
-    }
+    case 14:
+      return pingOf(peer.Ping.decode(bytes));
     case 17: {
       const { acceptedEpoch, acceptedLeader, last, guest, disk } = peer.Join.decode(bytes);
       return {
@@ -434,6 +430,22 @@ function positionOf(position: peer.Position.$Shape | null | undefined): Position
 function safeOf(long: Long): number {
   const value = numberOf(long);
   return value <= Number.MAX_SAFE_INTEGER ? value : fail("an integer of more than 53 bits");
+}
+
+function pingOf({ places, leader }: peer.Ping): Ping {
+  const found = places.slice(0, SID_MAX).map(({ sid, address }) => ({
+    sid: sidOf(sid ?? 0, 1),
+    address: (address ?? "").slice(0, ADDRESS_CHARS_MAX),
+  }));
+  const addresses = (leader?.addresses ?? []).slice(0, LEADER_ADDRESSES_MAX).map(({ host, port }) => ({
+    host: host && host.length <= HOST_CHARS_MAX ? host : fail(`a host of ${host?.length ?? 0} characters`),
+    port: port && port <= 0xffff ? port : fail(`port ${port}`),
+  }));
+  return {
+    type: "ping",
+    ...(found.length > 0 && { places: found }),
+    ...(leader && { leader: { sid: sidOf(leader.sid ?? 0, 1), addresses } }),
+  };
 }
 
 function sidOf(value: number, min: 0 | 1): number {

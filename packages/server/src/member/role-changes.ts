@@ -69,6 +69,8 @@ export class RoleChanges {
       this.leave();
       if (leads) this.lead();
       else if (follows) this.follow(leader);
+      // mutation: name-leader
+      base.peers?.follow?.(follows ? leader : 0);
       if (leads || follows) this.sessions.allKnown();
       if (follows) this.handOver.end();
       if (leads) for (const { from, message } of early) this.onPeerMessage(from, message);

@@ -6,6 +6,7 @@ import { isIP, type Socket } from "node:net";
 import {
   encodePeerMessage,
   type Hello,
+  type LeaderAddresses,
   PEER_PROTO,
   PeerFrameSplitter,
   type PeerMessage,
@@ -59,6 +60,8 @@ export interface ConnectionOwner {
   onDrained(connection: PeerConnection): void;
   /** The other side says where it has found members. */
   onPlaces(places: readonly Place[]): void;
+  /** The other side names its leader. */
+  onLeader(connection: PeerConnection, leader: LeaderAddresses): void;
   /** One of the two members has refused the other. `onClosed` follows. */
   onRefused(connection: PeerConnection, reason: string): void;
   /** Called once, and never from within a call by the owner. `reason` is for people. */
@@ -282,6 +285,7 @@ export class PeerConnection {
         break;
       case "ping":
         if (this.established && message.places !== undefined) this.owner.onPlaces(message.places);
+        if (this.established && message.leader !== undefined) this.owner.onLeader(this, message.leader);
         break;
       default:
         if (!this.established) {

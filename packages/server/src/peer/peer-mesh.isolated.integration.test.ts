@@ -740,6 +740,39 @@ describe("a change of the members", () => {
     expect(one.count("down 2") + two.count("down 1")).toBe(0);
   });
 
+  it.each([
+    ["do not name it", () => []],
+    ["have its earlier address", (port: number) => [member(4, port)]],
+  ])("leads a new server to the leader through a follower, if its own lines %s", async (_, linesAt) => {
+    const [a = 0, b = 0, c = 0, earlier = 0] = await freePorts(4);
+    const members = [member(1, a), member(4, b)];
+    const follower = station(1, members, OPEN);
+    const leader = station(4, members, OPEN);
+    const five = station(5, [member(1, a), ...linesAt(earlier), member(5, c)], OPEN);
+    await started(follower, leader, five);
+    await five.hears("up 1");
+    follower.mesh.follow(4);
+    await Promise.all([five.hears("up 4"), leader.hears("up 5")]);
+    five.mesh.send(4, CREDIT);
+    await leader.hears("5: snapshotCredit");
+  });
+
+  // kills mutation: leader-from-members
+  it("takes the leader's address from a server of its configuration, and not from a guest", async () => {
+    const [a = 0, b = 0, c = 0, d = 0] = await freePorts(4);
+    const two = station(2, [member(1, a), member(2, b)], OPEN);
+    const three = station(3, [member(3, c)], OPEN);
+    const four = station(4, [member(4, d)], OPEN);
+    await started(two, three, four);
+    const leaderAt = (sid: number, port: number) =>
+      ({ type: "ping", leader: { sid, addresses: [{ host: "127.0.0.1", port }] } }) as const;
+    (await shakenHands(b, { fromSid: 9 })).write(leaderAt(3, c), TOUCH);
+    await two.hears("9: touch");
+    (await shakenHands(b)).write(leaderAt(4, d));
+    await two.hears("up 4");
+    expect(two.count("up 3")).toBe(0);
+  });
+
   it("keeps the connection of a server that left until that goes, and then forgets it", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const members = [member(1, a), member(2, b)];

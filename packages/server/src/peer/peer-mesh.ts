@@ -7,6 +7,8 @@
  * hear that the other one is alive, however much data is on its way.
  *
  * A member with several addresses listens on all of them. The others call one, and the next one when that fails.
+ *
+ * Nobody calls a server that is no member, and its own lines may lack the leader. So followers send it the leader's addresses.
  */
 import { BlockList, connect as connectSocket, createServer, isIP, isIPv6, type Server, type Socket } from "node:net";
 import {
@@ -15,6 +17,7 @@ import {
   type Hello,
   isBulk,
   isPulse,
+  type LeaderAddresses,
   PEER_PROTO,
   type PeerMessage,
   type Place,
@@ -127,6 +130,8 @@ export class PeerMesh implements PeerNetwork {
   /** All connections that have a socket, whatever their state. */
   private readonly connections = new Set<PeerConnection>();
   private readonly tellings = new Map<number, { readonly reason: string; readonly atMs: number }>();
+  /** The server that this one follows; 0 if there is none. */
+  private leader = 0;
   private checks: Timer | undefined;
   private closing: Promise<void> | undefined;
 
@@ -155,6 +160,7 @@ export class PeerMesh implements PeerNetwork {
         if (plane === "control") this.handlers.onDrained(sid);
       },
       onPlaces: (places) => this.onPlaces(places),
+      onLeader: ({ sid }, leader) => this.onLeader(sid, leader),
       onRefused: (connection, reason) => this.onRefused(connection, reason),
       onClosed: (connection, reason) => this.onClosed(connection, reason),
     };
@@ -195,6 +201,7 @@ export class PeerMesh implements PeerNetwork {
       for (const connection of this.connections) connection.check();
       // The other member has had the time of a check to call first. A server of an earlier release refuses who calls with a higher id.
       for (const peer of this.peers.all()) this.dialControl(peer);
+      this.sendLeader();
     });
     for (const peer of this.peers.all()) if (this.dials(peer.sid)) this.dialControl(peer);
   }
@@ -576,6 +583,30 @@ export class PeerMesh implements PeerNetwork {
     this.handlers.onLinkUp(sid);
     this.dialPulse(sid);
     this.tellPlaces();
+    this.sendLeader();
+  }
+
+  follow(leader: number): void {
+    this.leader = leader;
+  }
+
+  /** Repeated with every check, since the leader changes, and a guest forgets the addresses with each configuration that it replays. */
+  private sendLeader(): void {
+    const line = this.peers.get(this.leader)?.member;
+    if (line === undefined) return;
+    const addresses = addressesOf(line).map(({ host, peerPort }) => ({ host, port: peerPort }));
+    for (const { member, connections } of this.peers.all())
+      if (member === undefined)
+        connections.control?.send(encodePeerMessage({ type: "ping", leader: { sid: line.sid, addresses } }));
+  }
+
+  private onLeader(from: number, leader: LeaderAddresses): void {
+    // A guest must not be able to choose who speaks for a member.
+    // mutation: leader-from-members
+    if (!this.isOpen || !this.peers.members.some(({ sid }) => sid === from)) return;
+    if (leader.sid === this.options.sid || this.peers.get(leader.sid)?.connections.control !== undefined) return;
+    const peer = this.peers.introduce(leader);
+    if (peer !== undefined) this.dialControl(peer);
   }
 
   /**

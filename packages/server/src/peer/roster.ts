@@ -2,6 +2,7 @@
  * The other members that this one speaks to, and their connections. Most are in the configuration. Others are guests: they call by themselves,
  * since nobody here knows their addresses. A server that is to be added comes as a guest, and one that was removed stays as one for a while.
  */
+import type { LeaderAddresses } from "@rookery/protocol/peer";
 import { addressesOf } from "../ensemble/addresses.ts";
 import type { EnsembleMember } from "../options.ts";
 import type { Dialler } from "./dialler.ts";
@@ -9,7 +10,7 @@ import type { PeerConnection, Plane } from "./peer-connection.ts";
 
 export interface Peer {
   readonly sid: number;
-  /** What the configuration says of it. Undefined for a guest. */
+  /** What the configuration says of it, or a follower of its leader. Undefined for a guest. */
   member: EnsembleMember | undefined;
   /** Which of its addresses is called next, from 0. */
   route: number;
@@ -86,6 +87,23 @@ export class Roster {
     return changed;
   }
 
+  /**
+   * Adds the addresses of a leader, until the next {@link change}. Those in the configuration come first: they may be the only ones that
+   * this server can reach. Returns the leader, unless no address is known.
+   */
+  introduce({ sid, addresses }: LeaderAddresses): Peer | undefined {
+    const line = this.members.find((member) => member.sid === sid);
+    const known = line === undefined ? [] : addressesOf(line);
+    const added = addresses
+      .filter(({ host, port }) => !known.some((one) => one.host === host && one.peerPort === port))
+      .map(({ host, port }) => ({ host, peerPort: port, electionPort: 0 }));
+    const [first, ...otherAddresses] = [...known, ...added];
+    if (first === undefined) return undefined;
+    const peer = this.guest(sid);
+    peer.member = { ...UNLISTED, ...first, sid, otherAddresses };
+    return peer;
+  }
+
   private add(sid: number, member: EnsembleMember | undefined): Peer {
     const diallers: Partial<Record<Plane, Dialler>> = {};
     const peer: Peer = {
@@ -113,4 +131,6 @@ function placesOf(member: EnsembleMember): string {
     .join();
 }
 
+/** The rest of the line of a leader that the configuration lacks. Only its addresses are used. */
+const UNLISTED = { role: "participant", clientHost: undefined, clientPort: undefined, weight: 1, group: 0 } as const;
 const PLANES: readonly Plane[] = ["control", "bulk", "pulse"];

@@ -540,6 +540,9 @@ export namespace peer {
         /** Ping places. */
         places: peer.Place.$Properties[];
 
+        /** Ping leader. */
+        leader?: (peer.Leader.$Properties|null);
+
         /**
          * Creates a new Ping instance using the specified properties.
          * @param [properties] Properties to set
@@ -575,12 +578,157 @@ export namespace peer {
             /** Ping places */
             places?: (peer.Place.$Properties[]|null);
 
+            /** Ping leader */
+            leader?: (peer.Leader.$Properties|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Ping. */
         type $Shape = peer.Ping.$Properties;
+    }
+
+    /**
+     * Properties of a Leader.
+     * @deprecated Use peer.Leader.$Properties instead.
+     */
+    interface ILeader extends peer.Leader.$Properties {
+    }
+
+    /** Represents a Leader. */
+    class Leader {
+
+        /**
+         * Constructs a new Leader.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: peer.Leader.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Leader sid. */
+        sid: number;
+
+        /** Leader addresses. */
+        addresses: peer.PeerAddress.$Properties[];
+
+        /**
+         * Creates a new Leader instance using the specified properties.
+         * @param [properties] Properties to set
+         * @returns Leader instance
+         */
+        static create(properties: peer.Leader.$Shape): peer.Leader & peer.Leader.$Shape;
+        static create(properties?: peer.Leader.$Properties): peer.Leader;
+
+        /**
+         * Encodes the specified Leader message. Does not implicitly {@link peer.Leader.verify|verify} messages.
+         * @param message Leader message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: peer.Leader.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Leader message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {peer.Leader & peer.Leader.$Shape} Leader
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): peer.Leader & peer.Leader.$Shape;
+    }
+
+    namespace Leader {
+
+        /** Properties of a Leader. */
+        interface $Properties {
+
+            /** Leader sid */
+            sid?: (number|null);
+
+            /** Leader addresses */
+            addresses?: (peer.PeerAddress.$Properties[]|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Leader. */
+        type $Shape = peer.Leader.$Properties;
+    }
+
+    /**
+     * Properties of a PeerAddress.
+     * @deprecated Use peer.PeerAddress.$Properties instead.
+     */
+    interface IPeerAddress extends peer.PeerAddress.$Properties {
+    }
+
+    /** Represents a PeerAddress. */
+    class PeerAddress {
+
+        /**
+         * Constructs a new PeerAddress.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: peer.PeerAddress.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** PeerAddress host. */
+        host: string;
+
+        /** PeerAddress port. */
+        port: number;
+
+        /**
+         * Creates a new PeerAddress instance using the specified properties.
+         * @param [properties] Properties to set
+         * @returns PeerAddress instance
+         */
+        static create(properties: peer.PeerAddress.$Shape): peer.PeerAddress & peer.PeerAddress.$Shape;
+        static create(properties?: peer.PeerAddress.$Properties): peer.PeerAddress;
+
+        /**
+         * Encodes the specified PeerAddress message. Does not implicitly {@link peer.PeerAddress.verify|verify} messages.
+         * @param message PeerAddress message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: peer.PeerAddress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a PeerAddress message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {peer.PeerAddress & peer.PeerAddress.$Shape} PeerAddress
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): peer.PeerAddress & peer.PeerAddress.$Shape;
+    }
+
+    namespace PeerAddress {
+
+        /** Properties of a PeerAddress. */
+        interface $Properties {
+
+            /** PeerAddress host */
+            host?: (string|null);
+
+            /** PeerAddress port */
+            port?: (number|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a PeerAddress. */
+        type $Shape = peer.PeerAddress.$Properties;
     }
 
     /**

@@ -20,6 +20,8 @@ export interface PeerNetwork {
   formatOf?(sid: number): number | undefined;
   /** From now on there are connections to these members, where they say that they are. This member may be among them. */
   connectTo?(members: readonly EnsembleMember[]): void;
+  /** Names the leader that this member follows, or 0. Its addresses are passed on to servers that are no members. */
+  follow?(leader: number): void;
   /** Why one of these members, as its connection has shown it, would be refused under its new line; for people. */
   objectionToMembers?(members: readonly EnsembleMember[]): string | undefined;
   /** Must be set before {@link start}. */

@@ -7,6 +7,27 @@ const SETTINGS = { options: { autoJoin: true, autoLeaveMs: AWAY_MS } };
 const sidsOf = (cluster: Cluster) => cluster.member(cluster.leader).membership.ensemble?.members.map(({ sid }) => sid);
 
 describe("a server that the ensemble does not name", () => {
+  // kills mutation: name-leader
+  it("can learn the leader from every follower, also after a failover", async () => {
+    const cluster = await Cluster.start(SETTINGS);
+    const named = () => cluster.followers.map((sid) => cluster.network.followed.get(sid));
+    expect(named()).toEqual([cluster.leader, cluster.leader]);
+    cluster.crash(cluster.leader);
+    await cluster.untilAllServe();
+    expect([...named(), cluster.network.followed.get(cluster.leader)]).toEqual([cluster.leader, 0]);
+  });
+
+  // kills mutation: guest-not-lost
+  it("does not report its data as lost while it cannot reach the leader", async () => {
+    const cluster = await Cluster.start(SETTINGS);
+    cluster.cut([cluster.leader, 4]);
+    await cluster.add(4);
+    await cluster.advance(6000);
+    expect(cluster.member(4).leaderless.why).toMatch(
+      new RegExp(`^There is no leader, so clients are not served. There is no connection to server ${cluster.leader}`),
+    );
+  });
+
   it("joins by itself as a voter, leaves when it is away for long, and comes back", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const client = await cluster.open(cluster.leader);
