@@ -86,12 +86,16 @@ export class Bootstrap {
     // A vouched disk that has no log yet knows the disks of the founders alone.
     const logged = context.log.last.index === 0 ? undefined : context.logged.at(-1);
     const known = logged === undefined ? promises.founders : (logged.disks ?? []);
+    const isById = context.named?.voting === "byId";
     // The lines of a guest name itself, and may name other servers that never had a vote to lose.
     // mutation: guest-not-lost
     const wasMember = (sid: number) => !context.guest || logged?.members.some((one) => one.sid === sid) === true;
     return membership.voters.filter((sid) => {
       const disk = sid === self ? promises : this.hails.get(sid);
       if (disk === undefined) return false;
+      // While votes go by id, a disk that the log does not name has the vote, unless it has only just come.
+      const isEmpty = sid === self ? context.vouchedEmpty : this.hails.get(sid)?.vouched;
+      if (isById && disk.belongs && !isEmpty) return false;
       const named = roster.diskOf(sid) || known.find((one) => one.sid === sid)?.nonce;
       return named ? named !== disk.nonce : !disk.belongs && wasMember(sid);
     });

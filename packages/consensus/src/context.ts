@@ -1,7 +1,7 @@
 /** What the parts of the core share: configuration, log, persistent record, connections, effects and the time. */
 
 import { CoreLog } from "./log.ts";
-import { loggedMembers } from "./logged.ts";
+import { type LoggedMembers, loggedMembers } from "./logged.ts";
 import type { Membership } from "./membership.ts";
 import { type Disk, isGiven, Roster } from "./roster.ts";
 import type {
@@ -154,19 +154,20 @@ export class Context {
     return this.isChanged || this.roster.diskOf(this.sid) === this.promises.nonce;
   }
 
-  private get named(): Configuration | undefined {
+  /** The newest members that the log names. */
+  get named(): LoggedMembers | undefined {
     const { sid, promises, log } = this;
     const { rows: epochs, configurations } = log;
     return loggedMembers({ sid, promises, epochs, configurations });
   }
 
   private newRoster(): Roster {
-    const { configuration } = this.config;
+    const { config, named } = this;
     // Members of earlier versions go by server ids. As long as such a version may have to lead, so does everybody.
     // mutation: named-disks
-    const disks = this.format >= DISKS_FORMAT ? this.named?.disks : undefined;
+    const disks = this.format >= DISKS_FORMAT && named?.voting !== "byId" ? named?.disks : undefined;
     this.hasBegun = disks !== undefined || this.log.configurations.length > 0;
-    return new Roster({ ...configuration, disks }, this.log.configurations, this.commit);
+    return new Roster({ ...config.configuration, disks }, this.log.configurations, this.commit);
   }
 
   setFormat(format: number): void {

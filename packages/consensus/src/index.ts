@@ -5,7 +5,14 @@ export { Core } from "./core.ts";
 export { encodeEpochStart, GENESIS_ROW, matchPoint, rowOf, zxidAt } from "./epoch-table.ts";
 export { InvariantError } from "./invariants.ts";
 export { DEFAULT_LIMITS, timeoutsOf } from "./limits.ts";
-export { type LoggedRows, loggedMembers } from "./logged.ts";
+export {
+  type LoggedMembers,
+  type LoggedRows,
+  loggedMembers,
+  membersOfEpoch,
+  type Voting,
+  withVoting,
+} from "./logged.ts";
 export { type ConfigurationInForce, Membership } from "./membership.ts";
 export type { LearnerFlow, LearnerLink, Progress } from "./progress.ts";
 export { type QuorumSystem, quorumSystemOf } from "./quorum.ts";

@@ -6,6 +6,7 @@
 import { type Context, DISKS_FORMAT, positionOf } from "./context.ts";
 import { encodeEpochStart, matchPoint } from "./epoch-table.ts";
 import { invariant } from "./invariants.ts";
+import { withVoting } from "./logged.ts";
 import { Membership } from "./membership.ts";
 import { Progress } from "./progress.ts";
 import { Reconfiguring } from "./reconfiguring.ts";
@@ -357,16 +358,24 @@ export class Leader {
     const configuration = inForce[0]?.configuration;
     if (configuration === undefined || inForce.length > 1 || !isGiven(configuration)) return undefined;
     const { version, members } = configuration;
+    const byDisk = context.format >= DISKS_FORMAT;
     // Nobody but the founders can have had a vote before the first epoch. A name stays until another entry gives the vote to another disk.
+    // When votes begin to go by disk, only the names that count by then stay.
     const isFirst = context.log.last.index === 0;
-    const before = isFirst ? context.promises.founders : (context.logged.at(-1)?.disks ?? []);
+    // mutation: rename-disks
+    const before = isFirst
+      ? context.promises.founders
+      : ((byDisk ? configuration : context.logged.at(-1))?.disks ?? []);
     const disks = context.membership.voters.map((sid) => {
       const known = before.find((disk) => disk.sid === sid)?.nonce;
       if (known || sid === context.sid) return { sid, nonce: known || context.promises.nonce };
       const { guest, disk } = acks.get(sid) ?? this.learners.get(sid) ?? {};
       return { sid, nonce: (guest === undefined && disk) || 0 };
     });
-    return { version, members: [...members].sort((a, b) => a.sid - b.sid), disks };
+    // A leader that has just started may not have applied the change of format yet, so `byDisk` is never taken back.
+    // mutation: record-voting
+    const voting = byDisk || context.named?.voting === "byDisk" ? "byDisk" : "byId";
+    return withVoting({ version, members: [...members].sort((a, b) => a.sid - b.sid), disks }, voting);
   }
 
   /** Admits a learner to this epoch, and finds the point from which its log must be continued (§7.2). */

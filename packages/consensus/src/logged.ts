@@ -6,6 +6,21 @@ import { configurationsOf } from "./configuration.ts";
 import { isGiven } from "./roster.ts";
 import { type Configuration, type ConfigurationRow, ENTRY, type EpochRow, type Promises } from "./types.ts";
 
+/**
+ * How votes were counted when an epoch was opened. Under `byId`, another disk can take a server's place without any entry. The disks that
+ * such an epoch start names may therefore be gone, and have no claim to the votes.
+ */
+export type Voting = "byId" | "byDisk";
+
+/** Members that the log names. */
+export interface LoggedMembers extends Configuration {
+  /** Undefined unless an epoch start names them and says it. Those of release 1.0 do not. */
+  readonly voting?: Voting | undefined;
+}
+
+/** An epoch start records its voting as the one byte of its configuration's `data`, which earlier versions do not read. */
+const VOTINGS: readonly Voting[] = ["byId", "byDisk"];
+
 /** What a member's disk holds of it. */
 export interface LoggedRows {
   readonly sid: number;
@@ -15,13 +30,13 @@ export interface LoggedRows {
 }
 
 /** The newest members that the log names. Undefined if it has been written by earlier versions alone, and has never changed them. */
-export function loggedMembers({ sid, promises, epochs, configurations }: LoggedRows): Configuration | undefined {
+export function loggedMembers({ sid, promises, epochs, configurations }: LoggedRows): LoggedMembers | undefined {
   const row = configurations.at(-1);
   const changed = row && configurationsOf(row).at(-1);
   if (changed !== undefined && !isGiven(changed)) return changed;
   const start = epochs.findLast(({ members }) => members !== undefined);
   if (row !== undefined && row.index > (start?.startIndex ?? 0)) return changed;
-  const named = start && namedBy(start);
+  const named = start && membersOfEpoch(start);
   const { nonce, founders, belongs } = promises;
   // A disk that has joined no others may hold a log from before, which was restored. That log names other disks.
   const isAlone = founders.every((founder) => founder.sid === sid && founder.nonce === nonce);
@@ -29,9 +44,17 @@ export function loggedMembers({ sid, promises, epochs, configurations }: LoggedR
   return belongs ? aloneWith(sid, nonce) : undefined;
 }
 
-function namedBy({ startIndex: index, epoch, members: payload }: EpochRow): Configuration | undefined {
+/** The members that the start of an epoch names, if it names any. */
+export function membersOfEpoch({ startIndex: index, epoch, members: payload }: EpochRow): LoggedMembers | undefined {
   if (payload === undefined) return undefined;
-  return configurationsOf({ index, epoch, counter: 0, kind: ENTRY.epochStart, payload })[0];
+  const [named] = configurationsOf({ index, epoch, counter: 0, kind: ENTRY.epochStart, payload });
+  const byte = named?.data?.[0];
+  return named && { ...named, voting: byte === undefined ? undefined : VOTINGS[byte] };
+}
+
+/** The members in the form in which an epoch start records them. */
+export function withVoting(members: Configuration, voting: Voting): Configuration {
+  return { ...members, data: Uint8Array.of(VOTINGS.indexOf(voting)) };
 }
 
 function names(configuration: Configuration | undefined, sid: number, nonce: number): boolean {

@@ -37,6 +37,7 @@ import { isChange, Membership } from "./state/membership.ts";
 import { ConsensusError, Replication, type ReplicationEvents } from "./state/replication.ts";
 import { Snapshots } from "./state/snapshots.ts";
 import { SpaceReports } from "./state/space-reports.ts";
+import { withVotingFound } from "./state/voting.ts";
 import { StateCommits } from "./state-commits.ts";
 import { Writes } from "./writes.ts";
 
@@ -98,7 +99,8 @@ export class Member {
     const { engine, bootId, jitterSeed } = ports;
     const { vouched = false, autocreate } = options.ensemble ?? {};
     const found = await bootOf(engine, base.tree, { bootId, jitterSeed, vouched, autocreate });
-    const boot = { ...found, epochs: withMembersTold(found.epochs, base.tree, engine.meta) };
+    const told = withMembersTold(found.epochs, base.tree, engine.meta);
+    const boot = { ...found, epochs: await withVotingFound(told, engine) };
     const { epochs, configurations = [] } = boot;
     if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations });
     base.turn.begin();
@@ -176,6 +178,8 @@ export class Member {
     this.endRecount = recountDigest(base);
     this.pauses = new Pauses({ ...DEFAULT_OPTIONS, ...options }, runtime, logger, base.stats);
     this.membership.begin(replication.core.configurations);
+    // An epoch may be opened before the first tick, and its start records the format.
+    this.formats.tell();
     const begunMs = runtime.monotonicMs();
     await replication.start(this.applying, this.events());
     if (options.ensemble !== undefined) return;

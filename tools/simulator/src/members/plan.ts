@@ -28,6 +28,8 @@ export type MemberFault = { readonly atMs: number } & (
   | { readonly kind: "wipe"; readonly member: number; readonly downMs: number }
   /** The disk is lost while the others can spare it. The server comes back with an empty one, and nobody helps. */
   | { readonly kind: "empty"; readonly member: number; readonly downMs: number }
+  /** While votes go by id, a voter gets an empty disk, and an operator vouches for it. */
+  | { readonly kind: "vouch"; readonly member: number; readonly downMs: number }
   /** The member is started with lines that name nobody else, and after `ms` with its own again. */
   | { readonly kind: "alone"; readonly member: number; readonly ms: number }
   | { readonly kind: "rollBack"; readonly member: number; readonly backMs: number; readonly downMs: number }
@@ -46,6 +48,8 @@ export interface MembersPlan {
   readonly joiners?: number;
   /** New disks take the place of lost ones without help. */
   readonly replaces?: boolean;
+  /** Until this time, the members hear that their peers know only format 3, so votes go by id. Undefined: they never do. */
+  readonly upgradeAtMs?: number;
   readonly tickMs: number;
   readonly electionMs: number;
   /** Messages between members pass through the codec. */
@@ -105,7 +109,19 @@ export function membersPlanOf(seed: number, edges = true): MembersPlan {
   const chance = stream(seed, "changes");
   const changing = chance.happens(0.25) ? changingPlan(plan, chance, chance.below(3)) : plan;
   const disks = stream(seed, "lost disks");
-  return disks.happens(0.35) ? losingPlan(changing, disks) : changing;
+  if (disks.happens(0.35)) return losingPlan(changing, disks);
+  const upgrades = stream(seed, "upgrades");
+  return changing === plan && upgrades.happens(0.2) ? upgradingPlan(plan, upgrades) : changing;
+}
+
+/** Disks are replaced one after the other while votes go by id. Then the format changes, amid the other faults. */
+function upgradingPlan(plan: MembersPlan, chance: Stream): MembersPlan {
+  const upgradeAtMs = chance.between(plan.faultsMs / 2, plan.faultsMs);
+  const replacements: MemberFault[] = [];
+  for (let atMs = 500; atMs < upgradeAtMs; atMs += 1 + chance.around(400))
+    replacements.push({ atMs, kind: "vouch", member: chance.between(1, plan.voters), downMs: chance.one([1, 400]) });
+  const faults = plan.faults.filter(({ kind }) => kind !== "wipe" && kind !== "rollBack");
+  return { ...plan, replaces: true, upgradeAtMs, faults: [...faults, ...replacements] };
 }
 
 /** Disks are lost again and again. In some runs server 1 begins alone, and the others are added later. */

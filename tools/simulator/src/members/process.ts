@@ -11,6 +11,8 @@ export interface Host {
   readonly plan: MembersPlan;
   readonly links: PeerLinks;
   readonly now: number;
+  /** The newest format that members hear their peers know. */
+  readonly format: number;
   after(delayUs: number, call: () => void): void;
   /** Runs `call` in this life of the member, and when the member is not paused. */
   inProcess(sid: number, at: number, call: () => void): void;
@@ -43,6 +45,8 @@ export class Process {
   damaged: "" | "emptied" | "rolledBack" = "";
   /** The disk took the place of one that had a vote. */
   renewed = false;
+  /** An operator has vouched for the disk, and the member has not served with it yet. */
+  vouched = false;
   /** The ensemble must find out the damage: the disk lacks what it had acknowledged to a leader that is still there. */
   lacking = false;
   /** Why the member stopped by itself. It is not started again. */
@@ -101,18 +105,21 @@ export class Process {
         `starts; log ${this.engine?.log.firstIndex}…${this.engine?.log.last.index}, state ${this.engine?.state.applied.index}`,
     );
     const { plan } = host;
+    const network = host.links.networkOf(sid, NO_HANDLERS, () => this.life === life);
+    const options = host.optionsOf(sid);
+    const ensemble = options.ensemble && { ...options.ensemble, vouched: this.vouched };
     const ports = {
       engine: this.engine,
       runtime: this.runtime(life),
       logger: this.logger(),
-      peers: host.links.networkOf(sid, NO_HANDLERS, () => this.life === life),
+      peers: Object.assign(network, { formatOf: () => host.format }),
       bootId: 1 + this.chance.below(0xffff_ffff),
       jitterSeed: this.chance.next(),
       logEntriesKept: plan.logEntriesKept,
       limits: plan.limits,
       bounds: plan.bounds,
     };
-    Member.open(host.optionsOf(sid), ports).then(
+    Member.open({ ...options, ensemble }, ports).then(
       (member) => {
         if (this.life !== life) return;
         this.member = member;

@@ -3,7 +3,7 @@
  * settle between two events. So a run depends on its plan and on nothing else.
  */
 
-import type { PeerMessage } from "@rookery/protocol/peer";
+import { FORMAT, type PeerMessage } from "@rookery/protocol/peer";
 import { ConsensusError, DEFAULT_OPTIONS, type Member, type ServerOptions } from "@rookery/server/internal";
 import { Clock, diceOf, PeerLinks, type Rates, type Stream, stream } from "@rookery/stage";
 import { type MemoryDisk, StorageError } from "@rookery/storage";
@@ -212,6 +212,10 @@ class World implements Host {
     return this.processes[sid - 1] as Process;
   }
 
+  get format(): number {
+    return this.now < 1000 * (this.plan.upgradeAtMs ?? 0) ? FORMAT_BY_ID : FORMAT;
+  }
+
   optionsOf(sid: number): ServerOptions {
     let options = this.options.get(sid);
     if (options !== undefined) return options;
@@ -290,6 +294,7 @@ class World implements Host {
     member.roleChanges.onRole = (role) => {
       if (process.lacking && role.canServe && sid <= this.plan.voters)
         throw new Violation("I15", `${sid} takes part, and its disk is ${process.damaged}`);
+      if (role.canServe) process.vouched = false;
       onRole(role);
     };
   }
@@ -484,6 +489,14 @@ class World implements Host {
         victim.startLater(fault.downMs);
         return;
       }
+      case "vouch":
+        // The manual's procedure: one disk at a time, while all other voters serve.
+        if (!this.isWitnessed()) return;
+        this.tally.damaged++;
+        victim.renew();
+        victim.vouched = true;
+        victim.startLater(fault.downMs);
+        return;
       case "alone":
         this.startAlone(victim, fault.ms);
         return;
@@ -860,6 +873,8 @@ class World implements Host {
 
 /** How many ticks a state may be behind. */
 const SYNC_LIMIT = 5;
+/** The last format in which votes go by server id. */
+const FORMAT_BY_ID = 3;
 const END = Buffer.alloc(2048, 0xff);
 
 function ballotOf({ sid, diskNonce, renewed }: Process): Ballot {

@@ -62,8 +62,10 @@ export class Formats {
     const { engine } = this.base;
     const { inUse } = this;
     this.watch();
+    // The first entry of an empty log will allow the format of founders, and is written in that format.
+    const own = this.replication.core.last.index === 0 ? FORMAT_OF_FOUNDERS : inUse;
     // A member that is away knew the format when it was allowed. If it comes back with an earlier release, that counts from then on.
-    this.replication.setFormat(Math.min(inUse, ...this.formatsOfMembers().map((format) => format ?? inUse)));
+    this.replication.setFormat(Math.min(own, ...this.formatsOfMembers().map((format) => format ?? own)));
     if (Math.max(engine.format ?? FORMAT, this.allowed) >= inUse) return;
     this.allowed = inUse;
     // A failure ends the engine, which reports it.
