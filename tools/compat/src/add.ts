@@ -6,8 +6,8 @@ import { namesInReports } from "./api/check.ts";
 import { settingsOf } from "./cli/settings.ts";
 import { archiveMakers, newestFormat } from "./data/make.ts";
 import { checkoutOf, resolveCommit } from "./history.ts";
-import { Names } from "./names/names.ts";
-import { listOf, PROBES, type Probe } from "./names/probes.ts";
+import { listOf, Names } from "./names/names.ts";
+import { PROBES, type Probe } from "./names/probes.ts";
 import { type Release, readReleases } from "./releases.ts";
 import { type Check, runChecks } from "./runner.ts";
 

@@ -1,3 +1,7 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Release } from "../releases.ts";
+
 /** A list of names: sections of short lines, each something that programs may rely on. A new line is no break, and a missing one is. */
 export class Names {
   readonly #sections = new Map<string, Set<string>>();
@@ -60,4 +64,10 @@ export class Names {
     });
     return sections.join("\n");
   }
+}
+
+/** The names that a release has recorded for a check. */
+export function listOf({ directory }: Release, { name }: { readonly name: string }): Names {
+  const file = join(directory, "names", `${name.split("/")[1]}.txt`);
+  return Names.parse(existsSync(file) ? readFileSync(file, "utf8") : "");
 }

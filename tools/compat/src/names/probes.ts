@@ -1,6 +1,4 @@
 /** A probe collects names from a checkout. A release's list for it is in `names/`, and has only what that release added. */
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { gitInstall, packages } from "../api/check.ts";
 import type { Context } from "../context.ts";
 import type { Release } from "../releases.ts";
@@ -10,7 +8,7 @@ import { commands } from "./commands.ts";
 import { autoJoin, ensemble } from "./ensemble.ts";
 import { extensions } from "./extensions.ts";
 import { image } from "./image.ts";
-import { Names } from "./names.ts";
+import { listOf, Names } from "./names.ts";
 import { scripts } from "./scripts.ts";
 import { standalone } from "./standalone.ts";
 import { takeover } from "./takeover.ts";
@@ -49,9 +47,4 @@ export function nameChecks(releases: readonly Release[]): Check[] {
         for (const line of listOf(release, probe).missingIn(found)) context.report(`${release.commit}: ${line}`);
     },
   }));
-}
-
-export function listOf({ directory }: Release, { name }: Pick<Probe, "name">): Names {
-  const file = join(directory, "names", `${name.split("/")[1]}.txt`);
-  return Names.parse(existsSync(file) ? readFileSync(file, "utf8") : "");
 }
