@@ -7,7 +7,7 @@ import ts from "typescript";
 /** `out`: the library produces the value, so its type may only get narrower. `in`: the user produces it, so it may only get wider. */
 export type Flow = "in" | "out";
 
-const { Any, Unknown, Void, Never, Null, Undefined, Instantiable, Intersection } = ts.TypeFlags;
+const { Any, Unknown, Void, Never, Null, Undefined, Instantiable, Intersection, TypeParameter, Literal } = ts.TypeFlags;
 /** A generic type can expand for ever, as in `Transaction<[...Results, Next]>`. */
 const NESTING_MAX = 2;
 
@@ -30,7 +30,7 @@ export class Comparison {
   /** @returns A line for each break. It begins with the nearest named type, or else with `path`. */
   breaks(old: ts.Type, now: ts.Type, flow: Flow, path: string): string[] {
     // A report has no declaration of a type that the package does not export. The compiler reads it as `any`.
-    if (old === now || (old.flags | now.flags) & Any) return [];
+    if (old === now || old.flags & Any) return [];
     const results = this.#results[flow].get(old) ?? new Map<ts.Type, string[]>();
     this.#results[flow].set(old, results);
     const name = nameOf(old);
@@ -53,9 +53,11 @@ export class Comparison {
     const checker = this.#checker;
     const [source, target] = flow === "in" ? [old, now] : [now, old];
     const changed = () => [`${path} was ${checker.typeToString(old)}, is ${checker.typeToString(now)}`];
+    if (now.flags & Any) return flow === "in" && now === checker.getAnyType() ? [] : changed();
     if (target.flags & (Unknown | Void) || source.flags & Never) return [];
     if (old.isUnion() || now.isUnion()) return this.#unions(old, now, flow, path) ?? changed();
     if (isGeneric(old) || isGeneric(now)) {
+      if (flow === "out" && old.flags & TypeParameter) return positionOf(old) === positionOf(now) ? [] : changed();
       if (flow === "out" && isGeneric(old) && isGeneric(now)) return [];
       const bound = (type: ts.Type) => checker.getBaseConstraintOfType(type) ?? checker.getUnknownType();
       return isGeneric(bound(old)) || isGeneric(bound(now)) ? [] : this.breaks(bound(old), bound(now), flow, path);
@@ -79,7 +81,7 @@ export class Comparison {
     return this.#objects(old, now, (old.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class ? "out" : flow, path);
   }
 
-  /** Every case must remain. A result may get further cases, such as a new error code, but must not become nullable. */
+  /** Every case must remain. A result may get another case of a kind that it had, such as a new error code. */
   #unions(old: ts.Type, now: ts.Type, flow: Flow, path: string): string[] | undefined {
     const [before, after] = [casesOf(old), casesOf(now)];
     const fits = (was: ts.Type, is: ts.Type) => this.breaks(was, is, flow, path).length === 0;
@@ -93,8 +95,9 @@ export class Comparison {
     }
     if (flow === "in") return found;
     const isOpen = before.filter((was) => !(was.flags & (Null | Undefined))).length > 1;
+    const kindOf = (type: ts.Type) => (primitiveOf(type) === undefined ? ts.TypeFlags.Object : type.flags & Literal);
     const isExpected = (is: ts.Type) =>
-      (isOpen && (is.isLiteral() || primitiveOf(is) === undefined)) ||
+      (isOpen && before.some((was) => kindOf(was) & kindOf(is))) ||
       before.some((was) => this.#tagOf(is) === this.#tagOf(was) || fits(was, is));
     return after.every(isExpected) ? found : undefined;
   }
@@ -111,6 +114,7 @@ export class Comparison {
       if (is === undefined) found.push(`${path}.${name} was removed`);
       else if (isOptional(was) !== isOptional(is) && isOptional(was) === (flow === "in"))
         found.push(`${path}.${name} became ${isOptional(is) ? "optional" : "required"}`);
+      else if (isReadonly(is) && !isReadonly(was) && flow === "out") found.push(`${path}.${name} became read-only`);
       else if (!isInherited(was) || !isInherited(is))
         found.push(...this.breaks(checker.getTypeOfSymbol(was), checker.getTypeOfSymbol(is), flow, `${path}.${name}`));
     }
@@ -120,8 +124,8 @@ export class Comparison {
         found.push(`${path}.${name} is new and required`);
     }
     const [values, valuesNow] = [old.getStringIndexType(), now.getStringIndexType()];
-    if (values !== undefined && valuesNow !== undefined)
-      found.push(...this.breaks(values, valuesNow, flow, `${path}[]`));
+    if (values !== undefined)
+      found.push(...(valuesNow ? this.breaks(values, valuesNow, flow, `${path}[]`) : [`${path}[] was removed`]));
     for (const kind of [ts.SignatureKind.Call, ts.SignatureKind.Construct])
       for (const was of checker.getSignaturesOfType(old, kind).filter(({ declaration }) => isPublic(declaration))) {
         const overloads = checker.getSignaturesOfType(now, kind).map((is) => this.#signatures(was, is, flow, path));
@@ -132,12 +136,12 @@ export class Comparison {
 
   #signatures(old: ts.Signature, now: ts.Signature, flow: Flow, path: string): string[] {
     // Where an internal constructor was stripped from the declarations, the compiler assumes one without parameters.
-    if (old.declaration === undefined && !isPublic(now.declaration)) return [];
+    if (!isPublic(now.declaration)) return old.declaration === undefined ? [] : [`${path} can no longer be called`];
     const required = ({ parameters }: ts.Signature) =>
       parameters.filter(({ valueDeclaration: node }) => {
         return node === undefined || !ts.isParameter(node) || (!node.questionToken && !node.dotDotDotToken);
       });
-    const found: string[] = [];
+    const found = old.typeParameters === undefined ? [] : typeParameterBreaks(old.declaration, now.declaration, path);
     // A callback may ignore a new argument. Users call everything else, also the methods that they implement.
     if (flow === "out" || old.declaration?.kind === ts.SyntaxKind.MethodSignature)
       for (const { name } of required(now).slice(required(old).length))
@@ -178,6 +182,14 @@ export class Comparison {
   }
 }
 
+/** Users who write type arguments must be able to write as many as before. */
+export function typeParameterBreaks(old: ts.Node | undefined, now: ts.Node | undefined, path: string): string[] {
+  const [before, after] = [typeParametersOf(old), typeParametersOf(now)];
+  const required = (list: typeof before) => list.filter((each) => each.default === undefined).length;
+  const isCompatible = after.length >= before.length && required(after) <= required(before);
+  return isCompatible ? [] : [`${path} takes another number of type arguments`];
+}
+
 /** Public members by name. The compiler appends a number of its own to a name such as `[Symbol.iterator]`. */
 export function membersOf(type: ts.Type): Map<string, ts.Symbol> {
   const members = type
@@ -195,6 +207,10 @@ export function isPublic(node: ts.Declaration | undefined): boolean {
 
 export function isOptional(member: ts.Symbol): boolean {
   return (member.flags & ts.SymbolFlags.Optional) !== 0;
+}
+
+function isReadonly({ valueDeclaration: node }: ts.Symbol): boolean {
+  return node !== undefined && (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Readonly) !== 0;
 }
 
 /** Whether JavaScript or Node declares it. */
@@ -227,6 +243,16 @@ function primitiveOf(type: ts.Type): ts.Type | undefined {
 
 function isGeneric(type: ts.Type): boolean {
   return (type.isIntersection() ? type.types : [type]).some(({ flags }) => flags & Instantiable);
+}
+
+function typeParametersOf(node: ts.Node | undefined): readonly ts.TypeParameterDeclaration[] {
+  return (node as ts.SignatureDeclaration | undefined)?.typeParameters ?? [];
+}
+
+/** Identifies a type parameter, whatever its name. `this` is at -1. */
+function positionOf(type: ts.Type): number | undefined {
+  const node = type.flags & TypeParameter ? type.getSymbol()?.declarations?.[0] : undefined;
+  return node && typeParametersOf(node.parent).indexOf(node as ts.TypeParameterDeclaration);
 }
 
 function casesOf(type: ts.Type): readonly ts.Type[] {

@@ -23,6 +23,8 @@ const CHANGES: readonly (readonly [string, string, string, string?])[] = [
   ],
   ["a removed internal member", "class X {\n// @internal\na: 1; b: 2 }", "class X { b: 2 }"],
   ["a generic type that expands", "class X<T> { a(): X<[T]> }", "class X<T> { a(): X<[T]>; b: T }"],
+  ["a renamed type parameter", "function f<A>(a: A): A", "function f<B>(a: B): B"],
+  ["a type parameter with a default", "interface X<A> { a: A }", "interface X<A, B = 1> { a: A; b?: B }"],
   ["a removed export", "const a: 1, b: 2", "const a: 1", "the export b was removed"],
   ["a class that became a type", "class X {}", "interface X {}", "the export X was removed"],
   ["a changed parameter", "function f(a: string): void", "function f(a: number): void", "f(a) was string, is number"],
@@ -79,6 +81,41 @@ const CHANGES: readonly (readonly [string, string, string, string?])[] = [
     "function f<T extends string>(a: T): void",
     "f(a) was unknown, is string",
   ],
+  [
+    "a nullable generic result",
+    "function f<T>(): Promise<T>",
+    "function f<T>(): Promise<T | undefined>",
+    "the result of f was T, is T | undefined",
+  ],
+  ["another generic result", "function f<A, B>(): A", "function f<A, B>(): B", "the result of f was A, is B"],
+  ["a new type parameter", "interface X<A> {}", "interface X<A, B> {}", "X takes another number of type arguments"],
+  [
+    "a removed type parameter",
+    "function f<T>(): void",
+    "function f(): void",
+    "f takes another number of type arguments",
+  ],
+  [
+    "a result of a new kind",
+    "function f(): boolean",
+    'function f(): boolean | "maybe"',
+    'the result of f was boolean, is boolean | "maybe"',
+  ],
+  ["a result that lost its type", "function f(): string", "function f(): any", "the result of f was string, is any"],
+  [
+    "a type that no longer resolves",
+    "function f(a: 1): void",
+    'function f(a: import("./gone.js").A): void',
+    "f(a) was 1, is any",
+  ],
+  ["a field that became read-only", "class X { a: 1 }", "class X { readonly a: 1 }", "X.a became read-only"],
+  [
+    "a private constructor",
+    "class X { constructor() }",
+    "class X { private constructor() }",
+    "X can no longer be called",
+  ],
+  ["a removed index signature", "interface X { [key: string]: 1 }", "interface X {}", "X[] was removed"],
 ];
 
 const directory = temporaryDirectory("rookery-declarations-");

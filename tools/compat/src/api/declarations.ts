@@ -1,6 +1,6 @@
 /** Reads declaration files as a user's compiler does, and compares the exports of two of them. */
 import ts from "typescript";
-import { Comparison, isInherited, isOptional, isPublic, membersOf } from "./compare.ts";
+import { Comparison, isInherited, isOptional, isPublic, membersOf, typeParameterBreaks } from "./compare.ts";
 import type { Entries } from "./entries.ts";
 
 export class Declarations {
@@ -41,8 +41,13 @@ export class Declarations {
         }
         if (old.flags & ts.SymbolFlags.Value)
           report(entry, comparison.breaks(checker.getTypeOfSymbol(old), checker.getTypeOfSymbol(now), "out", name));
-        if (old.flags & ts.SymbolFlags.Type)
+        if (old.flags & ts.SymbolFlags.Type) {
+          const [was, is] = [old, now].map(({ declarations }) =>
+            declarations?.find((node) => !ts.isVariableDeclaration(node)),
+          );
+          report(entry, typeParameterBreaks(was, is, name));
           types.push([entry, name, checker.getDeclaredTypeOfSymbol(old), checker.getDeclaredTypeOfSymbol(now)]);
+        }
       }
     }
     // The values have shown in which direction most types are used. Of the others, those without a required member are options.
