@@ -10,7 +10,7 @@ import { hasRedis, startInProcess, startRedis } from "./store.ts";
 const SESSION_MS = 5000;
 /** For a call to a node. A busy machine is no reason to take a node for dead. */
 const CALL_MS = 20_000;
-const WAIT = { timeout: 15_000, interval: 20 };
+const WAIT = { interval: 20 };
 const KEYS = Array.from({ length: 300 }, (_, at) => `product-${at}`);
 
 const redis = hasRedis();

@@ -224,14 +224,12 @@ describe("TLS for clients", () => {
         socket.destroy();
         expect(CN).toBe("second");
       },
-      { timeout: 10_000, interval: 100 },
+      { interval: 100 },
     );
     expect(await answerTo(before.socket, "ruok")).toBe("imok");
     writeFileSync(`${certificates.folder}/bad.pem`, "not a certificate");
     pointTo("bad.pem");
-    await vi.waitFor(() => expect(server.warnings.join("\n")).toMatch(/stay in use.*link.pem cannot be used/), {
-      timeout: 10_000,
-    });
+    await vi.waitFor(() => expect(server.warnings.join("\n")).toMatch(/stay in use.*link.pem cannot be used/));
     expect(await ask(server.port, client)).toBe("imok");
   });
 

@@ -41,6 +41,8 @@ export function nameChecks(releases: readonly Release[]): Check[] {
       .filter((release) => probe.name.startsWith("api/") || `${listOf(release, probe)}` !== "")
       .map(({ commit }) => commit),
     async run(context) {
+      if (releases.every((release) => `${listOf(release, probe)}` === ""))
+        context.report("no release has a list of these names, so there is nothing to compare");
       const found = new Names();
       await probe.collect(context, found, releases);
       for (const release of releases)
