@@ -165,8 +165,10 @@ export class Context {
     const { config, named } = this;
     // Members of earlier versions go by server ids. As long as such a version may have to lead, so does everybody.
     // mutation: named-disks
-    const disks = this.format >= DISKS_FORMAT && named?.voting !== "byId" ? named?.disks : undefined;
-    this.hasBegun = disks !== undefined || this.log.configurations.length > 0;
+    const namedDisks = this.format >= DISKS_FORMAT ? named?.disks : undefined;
+    // Names without a claim to the votes still prove that the ensemble exists. An observer would otherwise bootstrap one of its own.
+    this.hasBegun = namedDisks !== undefined || this.log.configurations.length > 0;
+    const disks = named?.voting === "byId" ? undefined : namedDisks;
     return new Roster({ ...config.configuration, disks }, this.log.configurations, this.commit);
   }
 

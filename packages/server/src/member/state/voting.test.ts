@@ -74,6 +74,40 @@ describe("disks that were replaced during the rollback window", () => {
   });
 });
 
+describe("an observer that its server line makes a voter during the rollback window", () => {
+  /** Three voters that vote by id, observer 4, and server lines in which all four vote. */
+  async function observed() {
+    const cluster = new Cluster({ observers: 1 });
+    for (const sid of cluster.sids) cluster.network.formats.set(sid, 3);
+    for (const sid of cluster.sids) await cluster.restart(sid);
+    await cluster.untilAllServe();
+    const lines = cluster.member(1).base.options.ensemble?.members ?? [];
+    return { cluster, members: lines.map((line) => ({ ...line, role: "participant" as const })) };
+  }
+
+  it("does not become a second leader if its file has no other line", async () => {
+    const { cluster, members } = await observed();
+    await cluster.stop(4);
+    cluster.isolate(4);
+    await cluster.restart(4, { members: members.filter(({ sid }) => sid === 4) });
+    await cluster.advance(8000);
+    expect(cluster.sids.filter((sid) => cluster.serves(sid))).toEqual(SIDS);
+  });
+
+  it("joins its ensemble, and bootstraps none of its own", async () => {
+    const { cluster, members } = await observed();
+    for (const sid of cluster.sids) {
+      await cluster.stop(sid);
+      await cluster.restart(sid, { members });
+      await cluster.untilAllServe();
+    }
+    cluster.network.formats.clear();
+    await cluster.until(() => cluster.engine(4).meta.belongs);
+    const { clusterId, founders } = cluster.engine(1).meta;
+    expect(cluster.engine(4).meta).toMatchObject({ clusterId, founders });
+  });
+});
+
 // kills mutation: translate-voting
 describe("an epoch start of release 1.0", () => {
   const members = {
