@@ -39,11 +39,15 @@ export class Role {
 
   /**
    * Whether this member leads or follows, and its data is too stale to serve. A leader can lag too: its followers apply what it has
-   * committed, also while its own disk hangs. A standalone server is never behind, since no other server has newer data.
+   * committed, also while its own disk hangs. A leader that nobody follows is never behind, since no other server has newer data.
    */
   get isBehind(): boolean {
     // mutation: stale-leader
-    return !this.fitness.follows && this.hasLeader && this.base.options.ensemble !== undefined;
+    return !this.fitness.follows && this.hasLeader && !this.leadsAlone;
+  }
+
+  private get leadsAlone(): boolean {
+    return this.leading !== undefined && this.replication.core.learners.size === 0;
   }
 
   /** Whether clients are answered, which includes read-only mode. */

@@ -162,3 +162,18 @@ describe("a leader with a hung disk that no healthy quorum can replace", () => {
     expect(await cluster.ask(again, requests.exists(1, "/n10"))).toEqual(["1: ok"]);
   });
 });
+
+describe("the leader of an ensemble with one voter, whose state commit hangs", () => {
+  it.each([
+    ["keeps its clients if it is the only server", 0, ""],
+    ["disconnects its clients if an observer may have newer data", 1, "destroyed"],
+  ])("%s", async (_, observers, closed) => {
+    const cluster = await Cluster.start({ voters: 1, observers, ports: { bounds: { dirtyCommit: 2, dirtyMax: 4 } } });
+    const reader = await cluster.open(1, { timeoutMs: 20_000 });
+    const writer = await cluster.open(1, { timeoutMs: 20_000 });
+    cluster.engine(1).state.commit = () => new Promise(() => {});
+    for (let xid = 1; xid <= 10; xid++) await cluster.ask(writer, requests.create(xid, `/n${xid}`));
+    await cluster.until(() => !cluster.member(1).role.fitness.follows);
+    expect(reader.closed).toBe(closed);
+  });
+});
