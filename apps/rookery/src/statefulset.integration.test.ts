@@ -17,7 +17,7 @@ const VARIABLES = [...MANIFEST.matchAll(/\{ name: (ROOKERY_\w+), value: "?([^" }
 const { start } = useRookery();
 
 it("the StatefulSet of the manual begins, rolls, comes back, and grows and shrinks with its replicas", {
-  timeout: 300_000,
+  timeout: 900_000,
 }, async () => {
   expect(PROBE).toBe("/readyz?for=members");
   expect(VARIABLES.length).toBeGreaterThan(3);

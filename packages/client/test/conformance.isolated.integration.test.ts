@@ -119,8 +119,8 @@ describe("znodes", () => {
     const startService = async () => void (await Promise.all([zk.sync(), readSettings()]));
     const { stack } = await startService().catch((reason) => reason);
     expect(stack).toContain("getData /settings");
-    expect(stack).toMatch(/at (async )?readSettings .*conformance\.test\.ts/);
-    expect(stack).toMatch(/at (async )?startService .*conformance\.test\.ts/);
+    expect(stack).toMatch(/at (async )?readSettings .*conformance[\w.]*\.test\.ts/);
+    expect(stack).toMatch(/at (async )?startService .*conformance[\w.]*\.test\.ts/);
   });
 
   it("say which parent is missing above them", async () => {

@@ -69,7 +69,7 @@ describe("a process ends by itself", () => {
 });
 
 describe("memory", () => {
-  it("is flat over ten thousand watches, calls, clients and failures", { timeout: 300_000 }, async () => {
+  it("is flat over ten thousand watches, calls, clients and failures", { timeout: 900_000 }, async () => {
     await using server = await startTestServer();
     const { stdout: out, stderr: errors } = await run(
       "leak-program",

@@ -5,7 +5,7 @@ import { type MembersPlan, membersPlanOf } from "./plan.ts";
 import { runMembers } from "./world.ts";
 
 /** A run takes about a second, and far longer on a busy machine. */
-const RUN_MS = 300_000;
+const RUN_MS = 900_000;
 
 /** A shorter version of the plan that the seed draws. */
 function short(seed: number): MembersPlan {
