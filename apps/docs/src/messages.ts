@@ -50,7 +50,7 @@ function messageOf(node: ts.CallExpression | ts.NewExpression): ts.Expression | 
   if (/logger\.(?:warn|error)$/i.test(name) || name === "StorageError" || name.endsWith("context.fail"))
     return node.arguments?.[1];
   if (name === "doubt") return node.arguments?.[1];
-  if (name.endsWith("refusals.tell")) return node.arguments?.[2];
+  if (/refusals\.(?:tell|warn)$/.test(name)) return node.arguments?.[2];
   return /^(?:complain|failed|warning)$|warnings\.push$/.test(name) ? node.arguments?.[0] : undefined;
 }
 

@@ -176,7 +176,7 @@ export interface ServerOptions {
   readonly cacheBytesMax: number;
   /**
    * How much memory all watches of all connections may take, in bytes (an estimate). Above that, requests that would set a watch are
-   * refused.
+   * refused, and a connection that restores watches is closed.
    */
   readonly watchBytesMax?: number;
   /**

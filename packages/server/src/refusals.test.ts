@@ -2,6 +2,17 @@ import { expect, it } from "vitest";
 import { SILENT } from "./logger.ts";
 import { Refusals } from "./refusals.ts";
 
+it("names eight addresses a minute, and counts every refusal", () => {
+  const named: unknown[] = [];
+  const logger = { ...SILENT, warn: (fields: object) => named.push(Reflect.get(fields, "address")) };
+  const counts = new Map<string, number>();
+  const refusals = new Refusals(logger, { monotonicMs: () => 0 }, counts);
+  for (const address of "aababcdefghij") refusals.tell("jute.maxbuffer", { address }, "too long");
+  refusals.tell("TLS: expired", {}, "refused");
+  expect(named.join("")).toBe("abcdefgh");
+  expect(Object.fromEntries(counts)).toEqual({ jute_maxbuffer: 13, TLS: 1 });
+});
+
 it("warns at once, then once a minute with the number of those in between, and of each limit by itself", () => {
   let nowMs = 5;
   const lines: string[] = [];

@@ -1,20 +1,25 @@
 /**
- * Warns of what was refused at a limit. The first refusal is logged at once. After that there is at most one warning per limit and minute,
- * with the number of refusals since the last.
+ * Counts and logs what was refused at a limit. The first refusal of a client is logged at once. After that there is at most one warning per
+ * limit, address and minute, with the number of refusals that were not logged.
  */
 import type { Logger } from "./logger.ts";
 import type { Runtime } from "./member/base/ports.ts";
 
 const REPEAT_MS = 60_000;
+/** How many addresses are named per limit and minute. */
+const ADDRESSES_MAX = 8;
 
 export class Refusals {
   private readonly logger: Logger;
   private readonly runtime: Pick<Runtime, "monotonicMs">;
-  private readonly told = new Map<string, { atMs: number; unsaid: number }>();
+  private readonly counts: Map<string, number>;
+  private readonly told = new Map<string, { atMs: number; unsaid: number; readonly addresses: Set<unknown> }>();
 
-  constructor(logger: Logger, runtime: Pick<Runtime, "monotonicMs">) {
+  /** @param counts - Gets the number of refusals by limit. The key is the setting's first word, in a form that suits a metric. */
+  constructor(logger: Logger, runtime: Pick<Runtime, "monotonicMs">, counts = new Map<string, number>()) {
     this.logger = logger;
     this.runtime = runtime;
+    this.counts = counts;
   }
 
   /**
@@ -23,14 +28,27 @@ export class Refusals {
    * @param message - Says what was refused, in words.
    */
   tell(setting: string, fields: object, message: string): void {
+    const key = setting.replace(/[: ].*/s, "").replaceAll(".", "_");
+    this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
+    this.warn(setting, fields, message);
+  }
+
+  /** Like {@link tell}, for what is no refusal or is counted elsewhere. */
+  warn(setting: string, fields: object, message: string): void {
     const nowMs = this.runtime.monotonicMs();
-    const last = this.told.get(setting);
-    if (last !== undefined && nowMs - last.atMs < REPEAT_MS) {
+    let last = this.told.get(setting);
+    if (last === undefined || nowMs - last.atMs >= REPEAT_MS) {
+      last = { atMs: nowMs, unsaid: last?.unsaid ?? 0, addresses: new Set() };
+      this.told.set(setting, last);
+    }
+    const address = "address" in fields ? fields.address : undefined;
+    if (last.addresses.has(address) || last.addresses.size >= ADDRESSES_MAX) {
       last.unsaid++;
       return;
     }
-    this.told.set(setting, { atMs: nowMs, unsaid: 0 });
-    const more = last === undefined || last.unsaid === 0 ? {} : { moreSinceLastWarning: last.unsaid };
+    last.addresses.add(address);
+    const more = last.unsaid === 0 ? {} : { moreSinceLastWarning: last.unsaid };
+    last.unsaid = 0;
     this.logger.warn({ setting, ...fields, ...more }, message);
   }
 }

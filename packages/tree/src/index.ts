@@ -41,6 +41,13 @@ export {
   type Transaction,
 } from "./transaction.ts";
 export { Tree, type TreeCommit, type TreeOptions, type TreeSession } from "./tree.ts";
-export { type Registration, type WatchCounts, type Watcher, type WatchLimits, WatchManager } from "./watches.ts";
+export {
+  type ReadBound,
+  type Registration,
+  type WatchCounts,
+  type Watcher,
+  type WatchLimits,
+  WatchManager,
+} from "./watches.ts";
 export type { Size, Weight } from "./weights.ts";
 export { KIND, type Kind, STAT, type Znode } from "./znode.ts";

@@ -313,6 +313,7 @@ function* multiReading(
   let start = out.position;
   let listed = 0;
   let steps = 0;
+  let isCut = false;
   const pace = new Pace(tree.step, tree);
   for (;;) {
     const before = out.position - start;
@@ -338,6 +339,7 @@ function* multiReading(
               ? ErrorCode.THROTTLEDOP
               : ErrorCode.OK;
     if (node === undefined || failed !== ErrorCode.OK) {
+      isCut ||= failed === ErrorCode.THROTTLEDOP;
       writeMultiHeader(out, -1, false, failed);
       out.int(failed);
     } else {
@@ -368,6 +370,7 @@ function* multiReading(
     yield;
   }
   writeMultiHeader(out, -1, true, -1);
+  if (isCut) reader.refused?.("multiReadBytes");
   return code;
 }
 

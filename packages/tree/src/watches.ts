@@ -16,7 +16,12 @@ const RECURSIVE = 4;
 export interface Watcher {
   /** Sends an event. `acl` is the list of the znode whose READ permission decides whether the client may get the event. */
   notify(type: number, path: string, epoch: number, counter: number, acl: AclList): void;
+  /** Called when a request of the watcher is refused, or a part of it. */
+  refused?(bound: ReadBound): void;
 }
+
+/** The bounds at which a read is refused. */
+export type ReadBound = "watchBytesMax" | "watchesPerConnection" | "multiReadBytes" | "longReplyBytesMax";
 
 /** All registrations at one path: the modes of each watcher. Most paths have one watcher, and a Map would take half of their memory. */
 class Registered {
@@ -129,11 +134,16 @@ export class WatchManager {
     this.limits = limits;
   }
 
-  /** Whether the watcher may be registered at `paths` more paths, which have `characters` characters together. */
+  /** Whether the watcher may be registered at `paths` more paths, which have `characters` characters together. If not, it is notified. */
   hasRoom(watcher: Watcher, paths: number, characters: number): boolean {
     const { bytesMax, perWatcherMax } = this.limits;
-    if (this.registeredBytes + paths * REGISTRATION_COST + 2 * characters > bytesMax) return false;
-    return this.registrations < perWatcherMax || this.countOf(watcher) + paths <= perWatcherMax;
+    if (this.registeredBytes + paths * REGISTRATION_COST + 2 * characters > bytesMax) {
+      watcher.refused?.("watchBytesMax");
+      return false;
+    }
+    if (this.registrations + paths <= perWatcherMax || this.countOf(watcher) + paths <= perWatcherMax) return true;
+    watcher.refused?.("watchesPerConnection");
+    return false;
   }
 
   /** Estimated memory of all registrations, in bytes. */

@@ -17,14 +17,14 @@ export const OPERATION = {
     group: "Operation",
     to: "watchBytesMax",
     fallback: inBytes(DEFAULT_OPTIONS.watchBytesMax),
-    help: "Memory for the watches of all clients, about. A request that would set one beyond it is refused (THROTTLEDOP).",
+    help: "Memory for the watches of all clients, about. A request that would set one beyond it fails with OPERATIONTIMEOUT, and a connection that restores watches is closed.",
     ours: true,
   }),
   longReplyBytesMax: setting(byteCount(), {
     group: "Operation",
     to: "longReplyBytesMax",
     fallback: inBytes(DEFAULT_OPTIONS.longReplyBytesMax),
-    help: "Long lists of children on their way to all clients together. A read beyond it is refused (THROTTLEDOP).",
+    help: "Long replies, such as lists of children, on their way to all clients together. A read beyond it fails with OPERATIONTIMEOUT.",
     ours: true,
   }),
   logBytesMax: setting(byteCount(128 << 20), {

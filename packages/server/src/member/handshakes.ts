@@ -10,6 +10,7 @@ import type { Base } from "./base/base.ts";
 import { type Client, type ClientState, proposalOf, ServerSession } from "./clients/client.ts";
 import { ConnectionThrottle } from "./clients/connection-throttle.ts";
 import type { Connections } from "./clients/connections.ts";
+import { tellRefused } from "./clients/refusing.ts";
 import type { Forwarding } from "./roles/forwarding.ts";
 import type { Leading } from "./roles/leading.ts";
 import type { Role } from "./roles/role.ts";
@@ -69,6 +70,7 @@ export class Handshakes {
     }
     if (!this.isAdmitted(asked.id)) {
       this.base.stats.metrics.connection_rejected++;
+      tellRefused(this.base, client, "connection_throttle_tokens");
       this.connections.drop(client, "too many sessions are opened at once (connection_throttle_tokens)");
       return false;
     }

@@ -27,7 +27,7 @@ export class Requests {
     private readonly throttle: RequestThrottle | undefined,
   ) {
     this.authentication = new Authentication(base, connections, replies);
-    this.keeper = new Keeper(base.peers);
+    this.keeper = new Keeper(base, replies.refusing);
   }
 
   /**

@@ -8,6 +8,7 @@ import type { Base } from "./base/base.ts";
 import { type Client, type Proposal, proposalOf, type ServerSession } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import { createsEphemeral } from "./clients/local-sessions.ts";
+import { tellRefused } from "./clients/refusing.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { RequestThrottle } from "./clients/request-throttle.ts";
 import type { Forwarding } from "./roles/forwarding.ts";
@@ -104,6 +105,7 @@ export class Writes {
   /** The disk has no room. The write is answered in its turn, with an error that says that it was not done. */
   private refuse(client: Client, xid: number, opcode: number): void {
     this.base.stats.metrics.throttled_ops++;
+    tellRefused(this.base, client, "diskSpace");
     this.replies.answerLater(client, xid, opcode, ErrorCode.SYSTEMERROR, "applied", false);
   }
 

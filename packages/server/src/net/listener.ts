@@ -2,9 +2,10 @@
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import type { Logger } from "../logger.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
+import { tellRefused } from "../member/clients/refusing.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
-import { Refusals } from "../refusals.ts";
+import type { Refusals } from "../refusals.ts";
 import { THIS_HOST } from "../report/host.ts";
 import { TlsAcceptor } from "../secure/acceptor.ts";
 import type { TlsIdentity } from "../secure/tls-identity.ts";
@@ -47,7 +48,7 @@ export class Listener {
   ) {
     this.member = member;
     this.logger = logger;
-    this.refusals = new Refusals(logger, runtime);
+    this.refusals = member.base.refusals;
     this.answerWord = answerWord;
     this.tls = identity && this.acceptorFor(identity, runtime);
     const movedPort = (onAccepted: (socket: Socket) => void) =>
@@ -60,6 +61,7 @@ export class Listener {
       for (const { client } of this.connections) {
         if (client.state !== "new" || client.acceptedMs > before) continue;
         member.base.stats.metrics.sessionless_connections_expired++;
+        tellRefused(member.base, client, "nio.sessionlessCnxnTimeout");
         member.connections.closed(client);
         member.connections.closeSoon(() => client.transport.destroy());
       }

@@ -49,6 +49,8 @@ export function* metrics(report: Report): Generator<Metric> {
   for (const [name, value] of operationCounters(stats)) yield { name, kind: "counter", value };
   for (const [key, value] of stats.quotaExceeded)
     yield { name: "quota_exceeded_error_per_namespace", key, kind: "counter", value };
+  for (const [key, value] of stats.refusals)
+    yield { name: "refusals", key, kind: "counter", value, help: "Refused requests and connections, by limit." };
   for (const [name, value] of Object.entries(summaries(report))) yield { name, kind: "summary", value };
   yield* summarySets(report);
   for (const name of ZERO_COUNTERS) yield { name, kind: "counter", value: 0 };

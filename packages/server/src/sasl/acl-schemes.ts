@@ -24,8 +24,8 @@ export function aclSchemes(options: ServerOptions, refusals: Refusals): Readonly
   return schemes;
 }
 
-export function tellOfProvider(refusals: Refusals, scheme: string, reason: string): void {
-  refusals.tell(`authProvider ${scheme}`, { scheme, reason }, "an authentication provider has failed");
+export function tellOfProvider(refusals: Refusals, scheme: string, reason: string, address?: string): void {
+  refusals.tell(`authProvider ${scheme}`, { scheme, reason, address }, "an authentication provider has failed");
 }
 
 /** Source: ZooKeeper 3.9, SASLAuthenticationProvider. */

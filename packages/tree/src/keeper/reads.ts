@@ -56,19 +56,23 @@ export function answerKeeperRead(
     out.raw(newWire(isFlags ? Uint8Array.of(reader.keeperFeatures) : Buffer.from(API_VERSION)));
     return ErrorCode.OK;
   }
-  const request = new Request(opcode, input, tree, reader, config);
+  const request = new Request(opcode, input, tree, reader, config, MULTI_READ_BYTES_MAX);
   return request.isLong ? LATER : endOf(request.writing(out));
 }
 
-/** Like `answerInTurns`. */
+/**
+ * Like `answerInTurns`. ClickHouse cannot go on with a part of an answer, so a limit refuses the request as a whole.
+ * @param bytesMax - No further read is begun once the answer is longer than this.
+ */
 export function* answerKeeperInTurns(
   opcode: number,
   frame: Buffer,
   tree: Tree,
   reader: Reader,
   config: AuthConfig,
+  bytesMax: number = MULTI_READ_BYTES_MAX,
 ): Generator<undefined, LongAnswer> {
-  return yield* new Request(opcode, new JuteReader(frame), tree, reader, config).answering();
+  return yield* new Request(opcode, new JuteReader(frame), tree, reader, config, bytesMax).answering();
 }
 
 class Request {
@@ -77,6 +81,7 @@ class Request {
   private readonly tree: Tree;
   private readonly reader: Reader;
   private readonly config: AuthConfig;
+  private readonly bytesMax: number;
   /** The lists that were read over turns: whole ones by path, filtered ones by {@link filterOf}. */
   private whole: ReadonlyMap<string, Listed> | undefined;
   private filtered: TextMap<FilteredList> | undefined;
@@ -84,12 +89,13 @@ class Request {
   private readonly pieces: Buffer[] = [];
   private pieceBytes = 0;
 
-  constructor(opcode: number, input: JuteReader, tree: Tree, reader: Reader, config: AuthConfig) {
+  constructor(opcode: number, input: JuteReader, tree: Tree, reader: Reader, config: AuthConfig, bytesMax: number) {
     this.isMulti = opcode === KeeperOpCode.multiRead;
     this.reads = keeperReadsOf(opcode, input);
     this.tree = tree;
     this.reader = reader;
     this.config = config;
+    this.bytesMax = bytesMax;
   }
 
   get isLong(): boolean {
@@ -119,7 +125,7 @@ class Request {
       for (const read of this.reads) {
         if (read.children === "all") whole.add(read.path);
         const filter = filterOf(read);
-        if (filter === undefined || filtered.get(filter) !== undefined || bytes > MULTI_READ_BYTES_MAX) continue;
+        if (filter === undefined || filtered.get(filter) !== undefined || bytes > this.bytesMax) continue;
         const list = new FilteredList(this.tree, read.path || "/", read.children === "ephemeral", this.mayRead);
         filtered.set(filter, list);
         yield* list.reading();
@@ -127,7 +133,7 @@ class Request {
         yield;
       }
       this.filtered = filtered;
-      this.whole = yield* this.tree.listingAll(whole, MULTI_READ_BYTES_MAX);
+      this.whole = yield* this.tree.listingAll(whole, this.bytesMax);
       const out = new JuteWriter();
       const code = yield* this.tree.holding(this.writing(out));
       return { code, pieces: code === ErrorCode.OK ? [...this.pieces, out.take()] : [] };
@@ -144,7 +150,8 @@ class Request {
       const { position } = out;
       const before = this.pieceBytes + position;
       writeMultiHeader(out, read.opcode, false, ErrorCode.OK);
-      const code = before - start > MULTI_READ_BYTES_MAX ? ErrorCode.THROTTLEDOP : this.answerOne(read, out);
+      const code = before - start > this.bytesMax ? this.tooLong() : this.answerOne(read, out);
+      if (code === ErrorCode.THROTTLEDOP) return code;
       if (code !== ErrorCode.OK) {
         out.position = position;
         writeMultiHeader(out, read.opcode, false, code);
@@ -180,7 +187,12 @@ class Request {
     const filter = filterOf(read);
     if (filter === undefined) return undefined;
     const list = this.filtered?.get(filter);
-    return list === undefined ? ErrorCode.THROTTLEDOP : (list.listed ?? ErrorCode.NOAUTH);
+    return list === undefined ? this.tooLong() : (list.listed ?? ErrorCode.NOAUTH);
+  }
+
+  private tooLong(): number {
+    this.reader.refused?.("longReplyBytesMax");
+    return ErrorCode.THROTTLEDOP;
   }
 
   private writeListed(out: JuteWriter, { count, names }: Listed): void {

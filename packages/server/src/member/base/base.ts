@@ -53,7 +53,7 @@ export class Base {
 
   constructor(options: ServerOptions, { engine, runtime, logger, peers, bounds }: BasePorts) {
     this.sid = options.ensemble?.sid ?? engine.meta.sid;
-    this.refusals = new Refusals(logger, runtime);
+    this.refusals = new Refusals(logger, runtime, this.stats.refusals);
     this.options = { ...options, schemes: aclSchemes(options, this.refusals) };
     this.bounds = { ...DEFAULT_BOUNDS, ...bounds };
     this.engine = engine;

@@ -154,7 +154,7 @@ describe("long work", () => {
     expect(client.closed).toBe("");
     client.reads = true;
     client.unread = 0;
-    expect(connections.hasRoomForPieces(500 << 20)).toBe(false);
+    expect(connections.pieceBytesLeft).toBeLessThan(500 << 20);
   });
 
   it("forgets the watches of a client that leaves, and tells the others what they wait for", async () => {

@@ -32,7 +32,7 @@ export const MEASURES = {
     watch_bytes: "Bytes of events, without their length prefixes.",
     sessionless_connections_expired: "Connections closed because they opened no session in time.",
     stale_sessions_expired: "Sessions that ended because nothing was heard of their clients.",
-    throttled_ops: "Requests refused with THROTTLEDOP or for want of room.",
+    throttled_ops: "Requests refused because of a limit or a full disk.",
     request_throttle_wait_count: "Requests that the request throttle let wait.",
     stale_requests: "Requests that were handled although their client may have given up.",
     stale_requests_dropped: "Requests dropped because their client was gone or had given up.",

@@ -116,6 +116,8 @@ export class Stats {
   readonly followers = new Map<number, FollowerTimes>();
   /** Writes refused by a hard quota, by the first name in their path. */
   readonly quotaExceeded = new Map<string, number>();
+  /** Requests and connections that were refused, by the limit. */
+  readonly refusals = new Map<string, number>();
   /** Sessions that were granted to a client, and sessions that were closed at their client's request. */
   sessionsOpened = 0;
   sessionsClosed = 0;
@@ -176,6 +178,7 @@ export class Stats {
     resetTo(this.metrics, first.metrics);
     for (const times of this.followers.values()) times.reset();
     for (const name of this.quotaExceeded.keys()) this.quotaExceeded.set(name, 0);
+    for (const name of this.refusals.keys()) this.refusals.set(name, 0);
     this.requests.fill(0);
   }
 }

@@ -12,6 +12,7 @@ import { isShortEnough } from "../base/identities.ts";
 import type { Timer } from "../base/ports.ts";
 import type { Client } from "./client.ts";
 import type { Connections } from "./connections.ts";
+import { tellRefused } from "./refusing.ts";
 import type { Replies } from "./replies.ts";
 
 /** How many characters of a name that a client made up are logged. */
@@ -106,7 +107,10 @@ export class Authentication {
 
   private add(client: Client, added: readonly Identity[]): boolean {
     const fits = added.every(({ scheme, id }) => isShortEnough(scheme) && isShortEnough(id));
-    if (!fits || client.identities.length >= IDENTITIES_MAX) return false;
+    if (!fits || client.identities.length >= IDENTITIES_MAX) {
+      tellRefused(this.base, client, "identities");
+      return false;
+    }
     client.identities = addIdentities(client.identities, added);
     return true;
   }
@@ -121,7 +125,7 @@ export class Authentication {
     try {
       said = provider.identify(credentials, { address: client.transport.address });
     } catch (error) {
-      this.providerFailed(scheme, error, credentials);
+      this.providerFailed(client, scheme, error, credentials);
       said = undefined;
     }
     if (said instanceof Promise) {
@@ -152,21 +156,21 @@ export class Authentication {
       this.base.turn.end();
     };
     timer = this.base.runtime.after(patienceMs, () => {
-      this.providerFailed(scheme, new Error(`no answer within ${patienceMs} ms`), credentials);
+      this.providerFailed(client, scheme, new Error(`no answer within ${patienceMs} ms`), credentials);
       settle(undefined);
     });
     said.then(settle, (error: unknown) => {
-      if (timer !== undefined) this.providerFailed(scheme, error, credentials);
+      if (timer !== undefined) this.providerFailed(client, scheme, error, credentials);
       settle(undefined);
     });
   }
 
   /** A provider's message may contain the credentials that the client sent. They are hidden here. */
-  private providerFailed(scheme: string, error: unknown, credentials: Buffer): void {
+  private providerFailed(client: Client, scheme: string, error: unknown, credentials: Buffer): void {
     const text = error instanceof Error ? error.message : String(error);
     const secret = credentials.toString("utf8");
     const reason = secret === "" ? text : text.replaceAll(secret, "(hidden)");
-    tellOfProvider(this.base.refusals, scheme, reason);
+    tellOfProvider(this.base.refusals, scheme, reason, client.transport.address);
   }
 
   // ── SASL ───────────────────────────────────────────────────────────────────────────────────────────────────

@@ -7,7 +7,7 @@
  */
 import { ErrorCode, JuteWriter, KeeperState, Permission, Xid } from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
-import type { AclList, AuthConfig, Identity, KeeperReader, Transaction, TreeSession } from "@rookery/tree";
+import type { AclList, AuthConfig, Identity, KeeperReader, ReadBound, Transaction, TreeSession } from "@rookery/tree";
 import { permits } from "@rookery/tree";
 import type { Transport } from "../base/ports.ts";
 import type { Timed } from "../base/session-clock.ts";
@@ -90,6 +90,17 @@ export class ServerSession implements Timed {
   }
 }
 
+/** ClickHouse crashes on a code for which it has no text. Source: ClickHouse, `errorMessage` in IKeeper.cpp. */
+const FOR_CLICKHOUSE: ReadonlyMap<number, number> = new Map([
+  [ErrorCode.THROTTLEDOP, ErrorCode.OPERATIONTIMEOUT],
+  [ErrorCode.QUOTAEXCEEDED, ErrorCode.SYSTEMERROR],
+  [ErrorCode.EPHEMERALONLOCALSESSION, ErrorCode.BADARGUMENTS],
+  [ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH, ErrorCode.AUTHFAILED],
+  [ErrorCode.RECONFIGDISABLED, ErrorCode.UNIMPLEMENTED],
+  [ErrorCode.RECONFIGINPROGRESS, ErrorCode.SYSTEMERROR],
+  [ErrorCode.NEWCONFIGNOQUORUM, ErrorCode.SYSTEMERROR],
+]);
+
 export type ClientState = "new" | "opening" | "open" | "closed";
 
 export class Client implements KeeperReader {
@@ -104,8 +115,10 @@ export class Client implements KeeperReader {
   speaksReadOnly = false;
   /** The client accepts a server without a quorum. */
   acceptsReadOnly = false;
-  /** Whose protocol the client speaks. Where Keeper's is offered, the first request tells (`keeper.ts`). */
-  dialect: "unknown" | "zookeeper" | "keeper";
+  /** Whose protocol the client speaks. The first request tells (`keeper.ts`). */
+  dialect: "unknown" | "zookeeper" | "keeper" = "unknown";
+  /** The client began as ClickHouse does, whether or not it was offered Keeper's protocol. */
+  isClickHouse = false;
   /** The bits of `KeeperFeature` that it was offered. */
   keeperFeatures = 0;
   readonly out = new JuteWriter();
@@ -147,24 +160,26 @@ export class Client implements KeeperReader {
   /** How many bytes of output may collect within a turn before they are handed on. */
   private readonly outputBytesHeld: number;
   private readonly onOutput: (client: Client) => void;
+  private readonly onRefused: (client: Client, bound: ReadBound) => void;
 
   constructor(
     transport: Transport,
     openedMs: number,
     acceptedMs: number,
-    config: AuthConfig & { readonly outputBytesPause: number; readonly clickhouseExtensions?: boolean },
+    config: AuthConfig & { readonly outputBytesPause: number },
     stats: Stats,
     onOutput: (client: Client) => void,
+    onRefused: (client: Client, bound: ReadBound) => void,
   ) {
     this.transport = transport;
     this.openedMs = openedMs;
     this.acceptedMs = acceptedMs;
     this.identities = [{ scheme: "ip", id: transport.address }, ...(transport.identities ?? [])];
     this.config = config;
-    this.dialect = config.clickhouseExtensions === true ? "unknown" : "zookeeper";
     this.outputBytesHeld = config.outputBytesPause;
     this.stats = stats;
     this.onOutput = onOutput;
+    this.onRefused = onRefused;
   }
 
   get sessionHigh(): number {
@@ -185,9 +200,18 @@ export class Client implements KeeperReader {
     out.int(16);
     out.int(xid);
     out.longParts(zxidHigh, zxidLow);
-    out.int(code);
+    out.int(this.known(code));
     this.stats.responded(20);
     this.wrote();
+  }
+
+  /** The code itself, or the nearest one that this client knows. */
+  known(code: number): number {
+    return this.isClickHouse ? (FOR_CLICKHOUSE.get(code) ?? code) : code;
+  }
+
+  refused(bound: ReadBound): void {
+    this.onRefused(this, bound);
   }
 
   notify(type: number, path: string, epoch: number, counter: number, acl: AclList): void {

@@ -10,6 +10,7 @@ import { BUDGET } from "../base/turn.ts";
 import type { Replication } from "../state/replication.ts";
 import { Client, type ServerSession } from "./client.ts";
 import type { InFlight } from "./in-flight.ts";
+import { tellRefused } from "./refusing.ts";
 import { Unread, unreadOf } from "./unread.ts";
 
 /** How many bytes of a reply in pieces a transport is given in one turn, however much it takes. */
@@ -53,7 +54,15 @@ export class Connections {
 
   accept(transport: Transport): Client {
     const { runtime, options, stats } = this.base;
-    const client = new Client(transport, runtime.wallMs(), runtime.monotonicMs(), options, stats, this.onOutput);
+    const client = new Client(
+      transport,
+      runtime.wallMs(),
+      runtime.monotonicMs(),
+      options,
+      stats,
+      this.onOutput,
+      this.onRefused,
+    );
     this.clients.add(client);
     return client;
   }
@@ -170,11 +179,11 @@ export class Connections {
 
   // ── Replies in pieces ──────────────────────────────────────────────────────────────────────────────────────
 
-  /** Whether so many more bytes may wait to be sent in pieces, over all clients. */
-  hasRoomForPieces(bytes: number): boolean {
-    let waiting = bytes;
-    for (const { pieceBytes } of this.sending) waiting += pieceBytes;
-    return waiting <= (this.base.options.longReplyBytesMax ?? DEFAULT_OPTIONS.longReplyBytesMax);
+  /** How many more bytes may wait to be sent in pieces, over all clients. */
+  get pieceBytesLeft(): number {
+    let left = this.base.options.longReplyBytesMax ?? DEFAULT_OPTIONS.longReplyBytesMax;
+    for (const { pieceBytes } of this.sending) left -= pieceBytes;
+    return left;
   }
 
   /** Sends a reply that may be larger than what a client may leave unread. It goes out as fast as the client reads. */
@@ -211,6 +220,8 @@ export class Connections {
     if (client.out.position > this.base.options.outputBytesPause) this.flush(client);
     else this.unflushed.push(client);
   };
+
+  private readonly onRefused = (client: Client, bound: string) => tellRefused(this.base, client, bound);
 
   /** Notes that the waiting frames of a client have so many more bytes. */
   held(client: Client, bytes: number): void {

@@ -114,11 +114,20 @@ describe("Keeper's reads", () => {
     },
   );
 
-  it("stop at the bound of an answer", async () => {
+  it("are answered in full beyond the bound of ZooKeeper's multiRead", async () => {
     const { ch } = await start({ voters: 1 });
     await ch.ask(create("/big", { data: "x".repeat(1_000_000) }));
     const [line = ""] = await ch.ask(multiRead(...range(36).map(() => get("/big"))));
-    expect(line.slice(-15)).toBe("x 4:-127 4:-127");
+    expect(line.split(" ").map(({ length }) => length)).toEqual(range(36).map(() => 1_000_002));
+  });
+
+  it("end their connection at longReplyBytesMax, and the next one is offered no multi-read", async () => {
+    const { cluster, ch, open } = await start({ voters: 1, options: { longReplyBytesMax: 8 << 20 } });
+    await ch.ask(create("/big", { data: "x".repeat(1_000_000) }));
+    expect(await ch.ask(multiRead(...range(36).map(() => get("/big"))))).toEqual([]);
+    expect(ch.connection.closed).toBe("destroyed");
+    expect(await (await open()).ask(FLAGS)).toEqual(["\xb8"]);
+    expect([...cluster.member(cluster.leader).base.stats.refusals]).toEqual([["longReplyBytesMax", 1]]);
   });
 });
 
@@ -233,7 +242,7 @@ describe("Keeper's writes", () => {
       create(`${quota}/zookeeper_limits`, { data }),
       create(`${quota}/zookeeper_stats`),
     );
-    expect(await ch.ask(ensure("/q/a"), ensure("/q/c"), removeAll("/q/a"))).toEqual(["/q/a", "-125", "ok"]);
+    expect(await ch.ask(ensure("/q/a"), ensure("/q/c"), removeAll("/q/a"))).toEqual(["/q/a", "-1", "ok"]);
     expect(await ch.ask(ensure("/q/c"))).toEqual(["/q/c"]);
   });
 

@@ -1,6 +1,7 @@
 /**
- * Tells ClickHouse from other clients, where `clickhouseExtensions` is set. ClickHouse begins each connection by reading what its Keeper
- * offers. A connection that begins in any other way speaks ZooKeeper's protocol to its end: the two differ in the answer to a multiRead.
+ * Tells ClickHouse from other clients. ClickHouse begins each connection by reading what its Keeper offers, and gets an offer where
+ * `clickhouseExtensions` is set. A connection that begins in any other way speaks ZooKeeper's protocol to its end: the two differ in the
+ * answer to a multiRead.
  *
  * **Invariant**: what was offered to a connection holds as long as it lives, since connections end when another member leads.
  */
@@ -17,10 +18,10 @@ import {
   OpCode,
   ProtocolError,
 } from "@rookery/protocol/client";
-import type { PeerNetwork } from "../base/peers.ts";
+import type { Base } from "../base/base.ts";
 import type { Client } from "./client.ts";
+import type { Refusing } from "./refusing.ts";
 
-const READS = KeeperFeature.filteredList | KeeperFeature.multiRead;
 const WRITES = KeeperFeature.checkNotExists | KeeperFeature.createIfNotExists | KeeperFeature.removeRecursive;
 /** A release that knows this format can decide Keeper's writes. The ensemble need not use it: their entries are of the first format. */
 const WRITES_SINCE_FORMAT = 4;
@@ -28,7 +29,10 @@ const WRITES_SINCE_FORMAT = 4;
 export class Keeper {
   private readonly input = new JuteReader();
 
-  constructor(private readonly peers: PeerNetwork | undefined) {}
+  constructor(
+    private readonly base: Base,
+    private readonly refusing: Refusing,
+  ) {}
 
   /**
    * The opcode under which a request goes on. It is `OpCode.error` for an operation of Keeper's that this client may not use.
@@ -45,16 +49,23 @@ export class Keeper {
     if (sent === OpCode.ping || kindOf(sent) === "identity") return sent;
     const meant = meantBy(sent, this.input.reset(buffer, start + 8, end));
     if (client.dialect === "unknown") {
-      client.dialect = meant === KeeperOpCode.features ? "keeper" : "zookeeper";
-      if (client.dialect === "keeper") client.keeperFeatures = this.decidesWrites(leader) ? READS | WRITES : READS;
+      client.isClickHouse = meant === KeeperOpCode.features;
+      client.dialect = client.isClickHouse && this.base.options.clickhouseExtensions === true ? "keeper" : "zookeeper";
+      if (client.dialect === "keeper") client.keeperFeatures = this.featuresFor(client, leader);
     }
     if (client.dialect === "zookeeper" || sent < 0) return kinOf(sent) === sent ? sent : OpCode.error;
     return isKeeperWrite(meant) && (client.keeperFeatures & WRITES) === 0 ? OpCode.error : meant;
   }
 
+  private featuresFor({ transport }: Client, leader: number | undefined): number {
+    const multiRead = this.refusing.offersMultiRead(transport.address) ? KeeperFeature.multiRead : 0;
+    return KeeperFeature.filteredList | multiRead | (this.decidesWrites(leader) ? WRITES : 0);
+  }
+
   private decidesWrites(leader: number | undefined): boolean {
-    if (leader === undefined || this.peers?.formatOf === undefined) return true;
-    return (this.peers.formatOf(leader) ?? 0) >= WRITES_SINCE_FORMAT;
+    const { peers } = this.base;
+    if (leader === undefined || peers?.formatOf === undefined) return true;
+    return (peers.formatOf(leader) ?? 0) >= WRITES_SINCE_FORMAT;
   }
 }
 

@@ -34,8 +34,10 @@ import { pathIn } from "../base/insight.ts";
 import { BUDGET } from "../base/turn.ts";
 import type { Client, Held, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
+import { isSetWatches, Refusing, tellRefused } from "./refusing.ts";
 
 export class Replies {
+  readonly refusing: Refusing;
   private readonly input = new JuteReader();
   private readonly scratch = new JuteWriter();
   /** The records of Keeper's writes that are on their way. Their transactions do not say which operations were asked for. */
@@ -50,7 +52,9 @@ export class Replies {
   constructor(
     private readonly base: Base,
     private readonly connections: Connections,
-  ) {}
+  ) {
+    this.refusing = new Refusing(base, connections);
+  }
 
   // ── Reads ──────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -108,7 +112,7 @@ export class Replies {
     const { epoch, counter } = this.base.tree.applied;
     if (opcode === OpCode.ping) {
       client.replyHeader(Xid.ping, epoch, counter, ErrorCode.OK);
-    } else if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
+    } else if (isSetWatches(opcode)) {
       this.tookLong();
       // The events come before the reply, which has no body.
       const code = this.read(client, opcode, buffer, start, end, out);
@@ -116,7 +120,7 @@ export class Replies {
         this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
         return;
       }
-      client.replyHeader(xid, epoch, counter, code);
+      this.replyBare(client, xid, opcode, code, end - start);
     } else if (opcode === OpCode.multiRead) {
       this.scratch.reset();
       const code = this.read(client, opcode, buffer, start, end, this.scratch);
@@ -153,10 +157,23 @@ export class Replies {
         if (bytes > LONG_BYTES) this.tookLong();
       } else {
         out.position = frame;
-        client.replyHeader(xid, epoch, counter, code);
+        this.replyBare(client, xid, opcode, code, end - start);
       }
     }
     this.answered(client, xid, opcode, receivedMs, buffer, start);
+  }
+
+  /**
+   * Answers a read with a header alone.
+   *
+   * A long setWatches may be one part of several. A client restores its watches as of the zxid of its last reply. If a part's reply had a
+   * zxid and the connection then ended, the watches of the later parts would miss the changes up to that zxid. Clients ignore a zxid of 0.
+   */
+  private replyBare(client: Client, xid: number, opcode: number, code: number, requestBytes: number): void {
+    const { epoch, counter } = this.base.tree.applied;
+    if (code === ErrorCode.THROTTLEDOP) this.refusing.read(client, xid, opcode);
+    else if (isSetWatches(opcode) && requestBytes > WATCHES_PART_BYTES_MIN) client.replyHeader(xid, 0, 0, code);
+    else client.replyHeader(xid, epoch, counter, code);
   }
 
   /** When a request that has just come could first have been read. */
@@ -193,8 +210,10 @@ export class Replies {
     const held = heldOf(xid, opcode, receivedMs, frame, ErrorCode.OK, "applied", false, false);
     this.connections.held(client, frame.length);
     client.waiting.unshift(held);
-    const answering = isKeeperRead(opcode) ? answerKeeperInTurns : answerInTurns;
-    const steps = answering(opcode, frame.subarray(8), tree, client, options);
+    const record = frame.subarray(8);
+    const steps = isKeeperRead(opcode)
+      ? answerKeeperInTurns(opcode, record, tree, client, options, this.connections.pieceBytesLeft)
+      : answerInTurns(opcode, record, tree, client, options);
     client.longRead = steps;
     longWork.start(
       "read",
@@ -203,7 +222,8 @@ export class Replies {
         client.longRead = undefined;
         client.waiting.shift();
         this.connections.held(client, -frame.length);
-        this.replyInPieces(client, xid, answer);
+        if (answer.pieces.length === 0) this.replyBare(client, xid, opcode, answer.code, frame.length);
+        else this.replyInPieces(client, xid, opcode, answer);
         this.base.turn.look();
         this.answered(client, xid, opcode, receivedMs, frame, 0);
         this.answerWaiting(client);
@@ -212,14 +232,14 @@ export class Replies {
     );
   }
 
-  private replyInPieces(client: Client, xid: number, { code, pieces }: LongAnswer): void {
+  private replyInPieces(client: Client, xid: number, opcode: number, { code, pieces }: LongAnswer): void {
     const { tree, stats } = this.base;
     const { epoch, counter } = tree.applied;
     let bytes = HEADER_BYTES;
     for (const { length } of pieces) bytes += length;
-    const isBare = code !== ErrorCode.OK && pieces.length === 0;
-    if (isBare || bytes > FRAME_BYTES_MAX || !this.connections.hasRoomForPieces(bytes)) {
-      client.replyHeader(xid, epoch, counter, code === ErrorCode.OK ? ErrorCode.THROTTLEDOP : code);
+    if (bytes > FRAME_BYTES_MAX || bytes > this.connections.pieceBytesLeft) {
+      tellRefused(this.base, client, "longReplyBytesMax", { bytes });
+      this.refusing.read(client, xid, opcode);
       return;
     }
     const { out } = client;
@@ -344,6 +364,7 @@ export class Replies {
   ): void {
     const { xid, opcode } = proposal;
     if (change.type === "failure") {
+      this.noteFailure(client, opcode, change.code);
       client.replyHeader(xid, epoch, counter, change.code);
       return;
     }
@@ -351,6 +372,7 @@ export class Replies {
       client.replyHeader(xid, epoch, counter, ErrorCode.OK);
       return;
     }
+    if (results?.[0]?.type === OpCode.error) for (const { code } of results) this.noteFailure(client, opcode, code);
     const { out } = client;
     const frame = this.beginReply(out, xid, epoch, counter, ErrorCode.OK);
     if (change.type === "create") {
@@ -362,14 +384,21 @@ export class Replies {
       writeStat(out, this.existing(change.path));
     } else if (results !== undefined && isKeeperWrite(opcode)) {
       const asked = keeperResults(opcode, this.records.get(proposal) as Buffer, results);
-      if (opcode === KeeperOpCode.multi) writeResults(out, asked);
+      if (opcode === KeeperOpCode.multi) writeResults(client, asked);
       else if (asked[0]?.path !== undefined) out.string(asked[0].path);
     } else if (results !== undefined) {
-      writeResults(out, results);
+      writeResults(client, results);
     }
     out.endFrame(frame);
     this.base.stats.responded(out.position - frame);
     client.wrote();
+  }
+
+  /** The leader decides these limits, but only this member knows the client. */
+  private noteFailure(client: Client, opcode: number, code: number): void {
+    if (code === ErrorCode.QUOTAEXCEEDED) tellRefused(this.base, client, "quota");
+    else if (code === ErrorCode.NOTEMPTY && opcode === KeeperOpCode.removeRecursive)
+      tellRefused(this.base, client, "removeRecursive");
   }
 
   private existing(path: string) {
@@ -381,6 +410,8 @@ export class Replies {
 
 /** A reply with more bytes than this takes long to make. */
 const LONG_BYTES = 16 << 10;
+/** Clients split setWatches into parts of about 128 KiB. A request below this length is the last part. */
+const WATCHES_PART_BYTES_MIN = 32 << 10;
 /** After how many held requests the clock is read. */
 const HELD_PER_LOOK = 16;
 /** The length of a reply's header: xid, zxid and code. */
@@ -403,10 +434,11 @@ function heldOf(
 }
 
 /** Source: specification §5.3. */
-function writeResults(out: JuteWriter, results: readonly OperationResult[]): void {
+function writeResults(client: Client, results: readonly OperationResult[]): void {
+  const { out } = client;
   for (const { type, code, path, stat } of results) {
-    writeMultiHeader(out, type, false, code);
-    if (type === -1) out.int(code);
+    writeMultiHeader(out, type, false, client.known(code));
+    if (type === -1) out.int(client.known(code));
     if (path !== undefined) out.string(path);
     if (stat !== undefined) out.raw(stat);
   }

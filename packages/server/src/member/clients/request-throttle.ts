@@ -12,6 +12,7 @@ import type { Base } from "../base/base.ts";
 import type { Client, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
 import type { InFlight } from "./in-flight.ts";
+import { isSetWatches, tellRefused } from "./refusing.ts";
 import type { Replies } from "./replies.ts";
 
 /** Handles a request that the throttle has let pass. */
@@ -53,6 +54,7 @@ export class RequestThrottle {
     const { largeRequestBytes, largeRequestBytesMax } = this.options;
     if (largeRequestBytes > 0 && bytes > largeRequestBytes && this.largeBytes + bytes > largeRequestBytesMax) {
       stats.metrics.large_requests_rejected++;
+      tellRefused(this.base, client, "largeRequestMaxBytes", { bytes });
       this.connections.drop(client, "large requests hold more than largeRequestMaxBytes");
       return false;
     }
@@ -88,6 +90,7 @@ export class RequestThrottle {
       this.base.stats.metrics.request_throttle_queue_time_ms.add(this.base.turn.nowMs - sinceMs);
       if (isStale && this.options.dropStaleRequests) {
         this.base.stats.metrics.stale_requests_dropped++;
+        tellRefused(this.base, client, "request_throttle_drop_stale");
         this.connections.drop(client, "its request has waited longer than its session lives");
         continue;
       }
@@ -112,9 +115,12 @@ export class RequestThrottle {
         opcode !== OpCode.ping &&
         opcode !== OpCode.closeSession &&
         opcode !== OpCode.auth &&
-        opcode !== OpCode.sasl
+        opcode !== OpCode.sasl &&
+        // Its client would ignore the refusal, and wait for events that never come.
+        !isSetWatches(opcode)
       ) {
         stats.metrics.throttled_ops++;
+        tellRefused(this.base, client, "throttled_op_wait_time");
         this.replies.answerLater(client, frame.readInt32BE(start), opcode, ErrorCode.THROTTLEDOP, "applied", false);
         return this.connections.hasRoom(client);
       }

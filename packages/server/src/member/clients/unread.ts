@@ -1,6 +1,7 @@
 import { DEFAULT_OPTIONS } from "../../options.ts";
 import type { Base } from "../base/base.ts";
 import type { Client } from "./client.ts";
+import { whoIs } from "./refusing.ts";
 
 export class Unread {
   private total = 0;
@@ -43,8 +44,7 @@ export class Unread {
   }
 
   private tell(setting: string, client: Client, limit: number, what: string): void {
-    const { transport, session, unreadBytes } = client;
-    const fields = { address: transport.address, session: session?.id.toString(16), unreadBytes, limit };
+    const fields = { ...whoIs(client), unreadBytes: client.unreadBytes, limit };
     this.base.refusals.tell(setting, fields, `connection ${what} (${setting})`);
   }
 }

@@ -93,11 +93,15 @@ export class Leading {
     private readonly sessions: Map<bigint, ServerSession>,
     private readonly role: { readonly isBehind: boolean },
   ) {
-    const { tree, options, runtime, stats, logger, turn, checkMs } = base;
+    const { tree, options, runtime, stats, turn, checkMs } = base;
     const config = { ...options, closesInBulk: true, inFlight: () => this.transactionsInFlight() };
     this.preparer = new Preparer(tree, config, (path, what, limit, hard) => {
       if (hard) stats.quotaRefused(path);
-      logger.warn({ path, what, limit, hard }, hard ? "a write was refused by a quota" : "a soft quota is exceeded");
+      base.refusals.warn(
+        hard ? "hard quota" : "soft quota",
+        { path, what, limit, hard },
+        hard ? "a write was refused by a quota" : "a soft quota is exceeded",
+      );
     });
     this.reconfiguring = new Reconfiguring(base, replication, membership);
     this.appliedMin = replication.core.last.index;

@@ -1,0 +1,115 @@
+import { OpCode, type Zxid } from "@rookery/protocol/client";
+import { describe, expect, it } from "vitest";
+import { ask, frame, type HandTransport, request, rig } from "../../../test/harness.ts";
+import { SILENT } from "../../logger.ts";
+import type { ServerOptions } from "../../options.ts";
+
+const paths = (count: number, name = "w") => Array.from({ length: count }, (_, n) => `/${name}-${1e9 + n}`);
+const NONE = { relativeZxid: 0n as Zxid, dataWatches: [], existWatches: [], childWatches: [] };
+const setWatches = (existWatches: string[]) => request(-8, OpCode.setWatches, { ...NONE, existWatches });
+const setWatches2 = (persistentWatches: string[]) =>
+  request(-8, OpCode.setWatches2, { ...NONE, persistentWatches, persistentRecursiveWatches: [] });
+const codes = (client: HandTransport) => client.take().map((line) => Number(/err (\S+)/.exec(line)?.[1]));
+
+async function start(options: Partial<ServerOptions>) {
+  const warnings: object[] = [];
+  const made = await rig(options, undefined, { logger: { ...SILENT, warn: (fields) => warnings.push(fields) } });
+  const client = await made.connect();
+  client.take();
+  const send = async (...frames: Buffer[]) => {
+    for (const one of frames) {
+      made.send(client, one);
+      await made.runtime.settle();
+    }
+  };
+  return { ...made, client, send, warnings, counts: () => Object.fromEntries(made.member.base.stats.refusals) };
+}
+
+describe("watches that are restored after a reconnect", () => {
+  it.each([
+    ["few", setWatches(paths(10))],
+    ["many", setWatches(paths(5000))],
+    ["persistent", setWatches2(paths(10))],
+  ])("end the connection if they do not fit, and the log names the client: %s", async (_, restore) => {
+    const { client, send, warnings, counts } = await start({ watchBytesMax: 1000 });
+    await send(ask.auth(-4, "digest", "ann:secret"), restore);
+    expect([codes(client), client.closed]).toEqual([[0], "destroyed"]);
+    const session = client.sessionId.toString(16);
+    expect(warnings).toEqual([
+      { setting: "watchBytesMax", address: "10.0.0.1", port: 1, session, users: ["digest:ann"] },
+    ]);
+    expect(counts()).toEqual({ watchBytesMax: 1 });
+  });
+
+  it("do not advance the client's zxid before the last part, so that it can restore them all elsewhere", async () => {
+    const { client, send } = await start({});
+    await send(setWatches(paths(7000)), setWatches(paths(10, "last")));
+    expect(client.take()).toEqual(["-8: zxid 0 err 0", "-8: zxid 1 err 0"]);
+  });
+
+  it("are not refused while long replies take all their memory", async () => {
+    const { client, send } = await start({ longReplyBytesMax: 1 });
+    await send(setWatches(paths(5000)));
+    expect([codes(client), client.closed]).toEqual([[0], ""]);
+  });
+
+  it("are not refused after a long wait in the request throttle", async () => {
+    const { client, send, engine, runtime } = await start({ throttledRequestsMax: 1, throttledOpWaitMs: 100 });
+    engine.hold();
+    await send(ask.create(1, "/a"), setWatches(["/b"]), ask.get(2, "/"));
+    await runtime.advance(500);
+    engine.release();
+    await runtime.advance(200);
+    await send(ask.create(3, "/b"));
+    expect(client.take().map((line) => line.replace(/ zxid \d+ err| \+\d+/g, ""))).toEqual([
+      "1: 0",
+      "-8: 0",
+      "2: -127",
+      "event 1 /b",
+      "3: 0",
+    ]);
+  });
+});
+
+describe("a read at a limit", () => {
+  it("fails with OPERATIONTIMEOUT if it would set a watch, and the connection goes on", async () => {
+    const { client, send, counts, warnings } = await start({ watchBytesMax: 1 });
+    const addWatch = request(4, OpCode.addWatch, { path: "/", mode: 0 });
+    await send(ask.get(1, "/", true), ask.exists(2, "/a", true), ask.children(3, "/", true), addWatch, ask.get(5, "/"));
+    expect(codes(client)).toEqual([-7, -7, -7, -7, 0]);
+    expect([counts(), warnings.length]).toEqual([{ watchBytesMax: 4 }, 1]);
+  });
+
+  it("fails with OPERATIONTIMEOUT if its reply is too long", async () => {
+    const { client, send, counts } = await start({ longReplyBytesMax: 1000 });
+    const reads = frame(1, OpCode.multiRead, (out) => {
+      for (const path of [...paths(3000), undefined]) {
+        out.int(path === undefined ? -1 : OpCode.getData);
+        out.bool(path === undefined);
+        out.int(-1);
+        if (path === undefined) return;
+        out.string(path);
+        out.bool(false);
+      }
+    });
+    await send(reads);
+    expect([codes(client), counts()]).toEqual([[-7], { longReplyBytesMax: 1 }]);
+  });
+});
+
+it.each([
+  ["ClickHouse", "/keeper/feature_flags", -1],
+  ["another client", "/none", -125],
+])("a hard quota refuses %s with a code that it knows", async (_, first, code) => {
+  const { client, send, counts } = await start({ enforceQuota: true });
+  const quota = "/zookeeper/quota/a";
+  await send(
+    ask.get(1, first),
+    ask.create(2, "/a"),
+    ask.create(3, quota),
+    ask.create(4, `${quota}/zookeeper_limits`, "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=1"),
+    ask.create(5, `${quota}/zookeeper_stats`, "count=0,bytes=0"),
+    ask.create(6, "/a/b"),
+  );
+  expect([codes(client), counts()]).toEqual([[-101, 0, 0, 0, 0, code], { quota: 1 }]);
+});

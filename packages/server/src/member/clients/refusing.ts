@@ -1,0 +1,74 @@
+/**
+ * Tells a client that a limit was reached, in a way that it notices and survives. limits.md lists what each client library does.
+ *
+ * - THROTTLEDOP came with ZooKeeper 3.7. ClickHouse crashes on it, and earlier Java and kazoo releases throw in their own threads. Every
+ *   client knows OPERATIONTIMEOUT as a reason to try again.
+ * - Libraries send setWatches by themselves and ignore its answer. Only a closed connection makes them send it again.
+ */
+import { ErrorCode, KeeperOpCode, OpCode } from "@rookery/protocol/client";
+import { shownUser } from "@rookery/tree";
+import type { Base } from "../base/base.ts";
+import type { Client } from "./client.ts";
+import type { Connections } from "./connections.ts";
+
+/** How long an address is not offered Keeper's multiRead after one was refused, and how many such addresses are remembered. */
+const WITHDRAWN_MS = 3_600_000;
+const WITHDRAWN_MAX = 4096;
+/** How many of a client's identities a log line shows, and how many characters of each. */
+const USERS_SHOWN = 4;
+const USER_LENGTH_SHOWN = 100;
+
+export class Refusing {
+  /** Until when each address is not offered Keeper's multiRead, the oldest first. */
+  private readonly withdrawn = new Map<string, number>();
+
+  constructor(
+    private readonly base: Base,
+    private readonly connections: Connections,
+  ) {}
+
+  /** Answers a read that was not done because of a limit, or closes its connection. The limit has been logged. */
+  read(client: Client, xid: number, opcode: number): void {
+    const { stats, tree } = this.base;
+    stats.metrics.throttled_ops++;
+    if (isSetWatches(opcode)) {
+      this.connections.drop(client, "its watches cannot be restored");
+    } else if (opcode === KeeperOpCode.multiRead) {
+      // ClickHouse would repeat the same request. On a connection without the feature, it sends the reads one by one.
+      this.withdraw(client.transport.address);
+      this.connections.drop(client, "its multi-read cannot be answered");
+    } else {
+      client.replyHeader(xid, tree.applied.epoch, tree.applied.counter, ErrorCode.OPERATIONTIMEOUT);
+    }
+  }
+
+  offersMultiRead(address: string): boolean {
+    return (this.withdrawn.get(address) ?? 0) <= this.base.turn.nowMs;
+  }
+
+  private withdraw(address: string): void {
+    const { withdrawn } = this;
+    withdrawn.delete(address);
+    withdrawn.set(address, this.base.turn.nowMs + WITHDRAWN_MS);
+    if (withdrawn.size > WITHDRAWN_MAX) withdrawn.delete(withdrawn.keys().next().value as string);
+  }
+}
+
+export function isSetWatches(opcode: number): boolean {
+  return opcode === OpCode.setWatches || opcode === OpCode.setWatches2;
+}
+
+/** Counts and logs that a client has reached a limit. @param setting - One of a fixed number of names. */
+export function tellRefused(base: Base, client: Client, setting: string, fields: object = {}): void {
+  base.refusals.tell(setting, { ...whoIs(client), ...fields }, `a client has reached a limit: ${setting}`);
+}
+
+/** The fields of a log line by which an operator finds a client. */
+export function whoIs({ transport, session, identities }: Client): object {
+  const users = identities
+    .filter(({ scheme }) => scheme !== "ip")
+    .slice(0, USERS_SHOWN)
+    .map((identity) => `${identity.scheme}:${shownUser(identity)}`.slice(0, USER_LENGTH_SHOWN));
+  const { address, port } = transport;
+  return { address, port, session: session?.id.toString(16), ...(users.length > 0 ? { users } : {}) };
+}
