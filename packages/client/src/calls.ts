@@ -12,7 +12,6 @@ import type { Connection } from "./connection.ts";
 import { callEnd, callStart } from "./diagnostics.ts";
 import type { Environment, Timer } from "./environment.ts";
 import { type CoordinationError, closedError, protocolError, serverError, throwAtCaller } from "./errors.ts";
-import { checkLimits } from "./options.ts";
 import type { SessionOptions } from "./session-options.ts";
 import type { CallOptions } from "./types.ts";
 
@@ -54,11 +53,9 @@ export class Calls {
 
   // ── From the caller ────────────────────────────────────────────────────────────────────────────────────────
 
-  /** @throws CoordinationError `BAD_ARGUMENTS` for a malformed limit. */
   call<T>(request: Request<T>, options: CallOptions | undefined): Promise<T> {
     const signal = options?.signal;
     const timeoutMs = options?.timeoutMs ?? this.options.callTimeoutMs;
-    if (options !== undefined) checkLimits(options, request.path);
     const answer = new Promise<T>((resolve, reject) => {
       if (signal !== undefined || timeoutMs !== undefined) {
         this.limitedCall(request, signal, timeoutMs, resolve as (value: unknown) => void, reject);
@@ -71,7 +68,6 @@ export class Calls {
 
   /** Spreads one `timeoutMs` over several calls: each call gets the time that is left. */
   sharedLimits(options: CallOptions | undefined): CallOptions {
-    if (options !== undefined) checkLimits(options, undefined);
     const signal = options?.signal;
     const timeoutMs = options?.timeoutMs ?? this.options.callTimeoutMs;
     if (timeoutMs === undefined) return { signal };

@@ -21,22 +21,21 @@ import {
 } from "@rookery/protocol/client";
 import { offAbort, onAbort } from "./aborts.ts";
 import { isBytes } from "./bytes.ts";
+import {
+  CALL_RULES,
+  CLOSE_RULES,
+  CREATE_RULES,
+  DELETE_RECURSIVE_RULES,
+  ENSURE_RULES,
+  READ_RULES,
+  RECONFIGURE_RULES,
+  VERSION_RULES,
+  WATCH_RULES,
+} from "./call-rules.ts";
 import { type ConnectTarget, type Host, isService } from "./connect-string.ts";
 import { type Environment, realEnvironment } from "./environment.ts";
-import { badArgument, CoordinationError, isCoordinationError, throwAtCaller } from "./errors.ts";
-import {
-  aclOption,
-  authInfo,
-  type ConnectOptions,
-  CREATE_NAMES,
-  checkNames,
-  checkTimeout,
-  type Servers,
-  serversOption,
-  sessionOptions,
-  versionOf,
-  WATCH_NAMES,
-} from "./options.ts";
+import { afterEarlierWrite, badArgument, CoordinationError, isCoordinationError, throwAtCaller } from "./errors.ts";
+import { aclOption, authInfo, type ConnectOptions, type Servers, serversOption, sessionOptions } from "./options.ts";
 import { type Creator, createOnce } from "./protected-create.ts";
 import { readAcl, readChildren, readCreated, readData, readInt, readNames, readNothing, readStat } from "./replies.ts";
 import { type Hooks, requestOf } from "./requests.ts";
@@ -54,7 +53,6 @@ import type {
   GetResult,
   Identity,
   NodeEvent,
-  ProtectOptions,
   SessionCredentials,
   SessionState,
   Stat,
@@ -63,6 +61,7 @@ import type {
   WatchListener,
   WatchOptions,
 } from "./types.ts";
+import { checkArgument, checkCall, rules } from "./validation.ts";
 import { callListener, relativeTo, Watch } from "./watch.ts";
 import type { OneShotKind, PersistentKind, Watcher, WatchKind } from "./watches.ts";
 
@@ -98,7 +97,6 @@ const CONFIG_PATH = "/zookeeper/config";
 /** How many calls one walk over a subtree has under way at a time. */
 const AT_A_TIME = 64;
 const BUFFER_MAX = 4096;
-/** The hooks of requests without a watch. */
 /** The kinds of watches that rely on the server's mark of each type. When the server drops a mark, these watches need a new one. */
 const MARKED_BY: Readonly<Record<number, readonly WatchKind[]>> = {
   [WatcherType.Data]: ["data", "exist"],
@@ -353,9 +351,9 @@ export class Client implements AsyncDisposable {
    * the server has answered, or after `timeoutMs`. Without a connection it resolves at once, and the session lives on until its timeout has
    * passed. Rejects only for a malformed `timeoutMs`.
    */
-  async close({ timeoutMs }: CloseOptions = {}): Promise<void> {
-    if (timeoutMs !== undefined) checkTimeout(timeoutMs, undefined);
-    await this.session.close(timeoutMs);
+  async close(options: CloseOptions = {}): Promise<void> {
+    checkCall("close", options, CLOSE_RULES);
+    await this.session.close(options.timeoutMs);
   }
 
   /**
@@ -384,6 +382,7 @@ export class Client implements AsyncDisposable {
    * @throws CoordinationError `NODE_EXISTS`, `NO_NODE` if the parent is missing, `NO_CHILDREN_FOR_EPHEMERALS` …
    */
   async create(path: string, data?: Uint8Array | string | null, options?: CreateOptions): Promise<CreateResult> {
+    checkCall("create", options, CREATE_RULES, path);
     if (options?.protect !== undefined && options.protect !== false) return this.createProtected(path, data, options);
     const { type, request } = this.createOperation(path, data, options);
     const call = requestOf(
@@ -394,8 +393,6 @@ export class Client implements AsyncDisposable {
     );
     const parents = options?.parents ?? false;
     if (parents === false) return this.session.call(call, options);
-    if (parents !== true && parents !== "container")
-      throw badArgument(`parents is ${String(parents)}: it must be true, false or "container".`, path);
     const limits = this.session.sharedLimits(options);
     try {
       return await this.session.call(call, limits);
@@ -412,13 +409,12 @@ export class Client implements AsyncDisposable {
     data: Uint8Array | string | null | undefined,
     { protect, signal, timeoutMs, ...how }: CreateOptions,
   ): Promise<CreateResult> {
-    if (protect !== true && typeof (protect as ProtectOptions | null)?.onGivenUp !== "function")
-      throw badArgument(`protect is ${String(protect)}: it must be true, false or { onGivenUp }.`, path);
     const onGivenUp = typeof protect === "object" ? protect.onGivenUp : removeSoon;
     // A mistake fails before anything is sent.
     this.createOperation(path, data, how);
     const limits = this.session.sharedLimits({ signal, timeoutMs });
     const creator: Creator = {
+      sessionId: () => this.sessionId,
       create: (named) => this.create(named, data, { ...how, ...limits }),
       delete: (named) => this.delete(named),
       exists: (named, options) => this.exists(named, options),
@@ -435,19 +431,22 @@ export class Client implements AsyncDisposable {
 
   /** Replaces a znode's data. @throws CoordinationError `NO_NODE`, `BAD_VERSION` */
   async set(path: string, data: Uint8Array | string | null, options?: VersionOptions): Promise<Stat> {
-    const record = { path: this.absolute(path), data: bytesOf(data), version: versionOf(options) };
+    checkCall("set", options, VERSION_RULES, path);
+    const record = { path: this.absolute(path), data: bytesOf(data), version: options?.version ?? -1 };
     return this.session.call(requestOf(OpCode.setData, path, record, readStat), options);
   }
 
   /** Deletes a znode without children. @throws CoordinationError `NO_NODE`, `BAD_VERSION`, `NOT_EMPTY` */
   async delete(path: string, options?: VersionOptions): Promise<void> {
-    const record = { path: this.absolute(path), version: versionOf(options) };
+    checkCall("delete", options, VERSION_RULES, path);
+    const record = { path: this.absolute(path), version: options?.version ?? -1 };
     return this.session.call(requestOf(OpCode.delete, path, record, readNothing), options);
   }
 
   /** Replaces a znode's ACL; `version` is compared with its `aversion`. */
   async setAcl(path: string, acl: readonly Acl[], options?: VersionOptions): Promise<Stat> {
-    const record = { path: this.absolute(path), acl: aclOption(acl ?? []), version: versionOf(options) };
+    checkCall("setAcl", options, VERSION_RULES, path);
+    const record = { path: this.absolute(path), acl: aclOption(acl ?? []), version: options?.version ?? -1 };
     return this.session.call(requestOf(OpCode.setACL, path, record, readStat), options);
   }
 
@@ -457,10 +456,9 @@ export class Client implements AsyncDisposable {
   }
 
   /** Changes the ensemble's members. Resolves with the configuration in force. */
-  async reconfigure({ joining, leaving, members, fromConfig, ...options }: ReconfigureOptions): Promise<GetResult> {
-    for (const [name, value] of Object.entries({ joining, leaving, members }))
-      if (value !== undefined && typeof value !== "string") throw badArgument(`${name} must be a string.`);
-    if (fromConfig !== undefined && typeof fromConfig !== "bigint") throw badArgument("fromConfig must be a zxid.");
+  async reconfigure(options: ReconfigureOptions): Promise<GetResult> {
+    checkCall("reconfigure", options ?? null, RECONFIGURE_RULES);
+    const { joining, leaving, members, fromConfig } = options;
     const record = {
       joiningServers: joining ?? null,
       leavingServers: leaving ?? null,
@@ -474,6 +472,7 @@ export class Client implements AsyncDisposable {
 
   /** Reads a znode's data. The watch fires when the data changes or the znode is deleted. @throws CoordinationError `NO_NODE` */
   async get(path: string, options?: WatchableOptions): Promise<GetResult> {
+    checkCall("get", options, READ_RULES, path);
     const absolute = this.absolute(path);
     const hooks = this.hooks(absolute, "data", undefined, options);
     const record = { path: absolute, watch: hooks !== undefined };
@@ -485,6 +484,7 @@ export class Client implements AsyncDisposable {
    * its data changes.
    */
   async exists(path: string, options?: WatchableOptions): Promise<Stat | undefined> {
+    checkCall("exists", options, READ_RULES, path);
     const absolute = this.absolute(path);
     const hooks = this.hooks(absolute, "data", "exist", options);
     const record = { path: absolute, watch: hooks !== undefined };
@@ -493,6 +493,7 @@ export class Client implements AsyncDisposable {
 
   /** Reads the names of a znode's children. The watch fires when a child is created or deleted, or when the znode itself is deleted. */
   async getChildren(path: string, options?: WatchableOptions): Promise<ChildrenResult> {
+    checkCall("getChildren", options, READ_RULES, path);
     const absolute = this.absolute(path);
     const hooks = this.hooks(absolute, "child", undefined, options);
     const record = { path: absolute, watch: hooks !== undefined };
@@ -500,18 +501,21 @@ export class Client implements AsyncDisposable {
   }
 
   async getAcl(path: string, options?: CallOptions): Promise<AclResult> {
+    checkCall("getAcl", options, CALL_RULES, path);
     const record = { path: this.absolute(path) };
     return this.session.call(requestOf(OpCode.getACL, path, record, readAcl), options);
   }
 
   /** Counts the znodes below a path, at any depth. */
   async getAllChildrenNumber(path: string, options?: CallOptions): Promise<number> {
+    checkCall("getAllChildrenNumber", options, CALL_RULES, path);
     const record = { path: this.absolute(path) };
     return this.session.call(requestOf(OpCode.getAllChildrenNumber, path, record, readInt), options);
   }
 
   /** The paths of this session's ephemerals that begin with the path `prefix`, in no particular order. */
   async getEphemerals(prefix = "/", options?: CallOptions): Promise<readonly string[]> {
+    checkCall("getEphemerals", options, CALL_RULES, prefix);
     const record = { prefixPath: prefix === "/" && this.chroot === "" ? "/" : this.absolute(prefix) };
     const paths = await this.session.call(requestOf(OpCode.getEphemerals, prefix, record, readNames), options);
     if (this.chroot === "") return paths;
@@ -521,12 +525,14 @@ export class Client implements AsyncDisposable {
 
   /** Makes later reads show everything that was committed before this call. */
   async sync(path = "/", options?: CallOptions): Promise<void> {
+    checkCall("sync", options, CALL_RULES, path);
     const record = { path: this.absolute(path) };
     return this.session.call(requestOf(OpCode.sync, path, record, readNothing), options);
   }
 
   /** The identities under which the server knows this client. ZooKeeper 3.7 and later. */
   async whoAmI(options?: CallOptions): Promise<readonly Identity[]> {
+    checkCall("whoAmI", options, CALL_RULES);
     const request = requestOf(OpCode.whoAmI, undefined, undefined, (input) => whoAmIResponse.decode(input).clientInfo);
     const identities = await this.session.call(request, options);
     return identities.map(({ authScheme, user }) => ({ scheme: authScheme ?? "", id: user ?? "" }));
@@ -534,6 +540,7 @@ export class Client implements AsyncDisposable {
 
   /** The ensemble's configuration, as text in `data`. It is not below the chroot. */
   async getConfig(options?: WatchableOptions): Promise<GetResult> {
+    checkCall("getConfig", options, READ_RULES);
     const hooks = this.hooks(CONFIG_PATH, "data", undefined, options);
     const record = { path: CONFIG_PATH, watch: hooks !== undefined };
     return this.session.call(requestOf(OpCode.getData, CONFIG_PATH, record, readData, hooks), options);
@@ -552,15 +559,9 @@ export class Client implements AsyncDisposable {
    * Resolves when the watch is set. Read the data after that, and no change is missed.
    */
   async watch(path: string, options: WatchOptions = {}): Promise<Watch> {
+    checkCall("watch", options, WATCH_RULES, path);
     const absolute = this.absolute(path);
-    checkNames(options, WATCH_NAMES);
     const { recursive = false, bufferMax = BUFFER_MAX, onEvent } = options;
-    if (!Number.isInteger(bufferMax) || bufferMax < 1)
-      throw badArgument(`bufferMax is ${String(bufferMax)}: it must be a positive integer.`, path);
-    if (typeof recursive !== "boolean")
-      throw badArgument(`recursive is ${String(recursive)}: it must be true or false.`, path);
-    if (onEvent !== undefined && typeof onEvent !== "function")
-      throw badArgument("onEvent must be a function that takes an event.", path);
     const { session } = this;
     const kind: PersistentKind = recursive ? "recursive" : "persistent";
     const type = recursive ? WatcherType.PersistentRecursive : WatcherType.Persistent;
@@ -585,6 +586,7 @@ export class Client implements AsyncDisposable {
 
   /** Stops calling `listener`, which was given to `get`, `exists` or `getChildren` as a watch for this path. */
   async unwatch(path: string, listener: WatchListener): Promise<void> {
+    checkArgument("listener", listener, rules.function, path);
     const absolute = this.absolute(path);
     const watcher = this.watchers.get(listener);
     if (watcher === undefined) return;
@@ -623,39 +625,51 @@ export class Client implements AsyncDisposable {
 
   /** Creates the missing znodes of a path, without data. Succeeds if the whole path exists already. */
   async ensurePath(path: string, options: EnsureOptions = {}): Promise<void> {
+    checkCall("ensurePath", options, ENSURE_RULES, path);
     const { container = false, acl } = options;
-    await this.ensure(path, { mode: container ? "container" : "persistent", acl }, this.session.sharedLimits(options));
+    const progress = { hasWritten: false };
+    try {
+      const mode = container ? "container" : "persistent";
+      await this.ensure(path, { mode, acl }, this.session.sharedLimits(options), progress);
+    } catch (error) {
+      throw progress.hasWritten ? afterEarlierWrite(error, "create", path) : error;
+    }
   }
 
   /** Begins above the chroot, which may be missing, too. */
-  private async ensure(path: string, options: Pick<CreateOptions, "mode" | "acl">, limits: CallOptions): Promise<void> {
+  private async ensure(
+    path: string,
+    options: Pick<CreateOptions, "mode" | "acl">,
+    limits: CallOptions,
+    progress = { hasWritten: false },
+  ): Promise<void> {
     const absolute = this.absolute(path);
     const root = this.chroot === "" ? this : new Client(this.session, "", this.acl, this.serverList);
+    const createUnlessThere = async (at: string) => {
+      try {
+        await root.create(at, undefined, { ...options, ...limits });
+        progress.hasWritten = true;
+      } catch (error) {
+        if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
+      }
+    };
     // Try from the bottom up, since usually only the last znode is missing.
     const missing: string[] = [];
     for (let at = absolute; at !== "/"; at = parentPath(at)) {
       try {
-        await root.createOne(at, options, limits);
+        await createUnlessThere(at);
         break;
       } catch (error) {
         if (!isCoordinationError(error, "NO_NODE")) throw error;
         missing.push(at);
       }
     }
-    for (const at of missing.reverse()) await root.createOne(at, options, limits);
-  }
-
-  /** Creates a znode unless it exists. */
-  private async createOne(path: string, options: CreateOptions, limits: CallOptions): Promise<void> {
-    try {
-      await this.create(path, undefined, { ...options, ...limits });
-    } catch (error) {
-      if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
-    }
+    for (const at of missing.reverse()) await createUnlessThere(at);
   }
 
   /** The paths of a znode and of all znodes below it, parents first. Znodes that are deleted during the walk are left out. */
   async *subtree(path: string, options?: CallOptions): AsyncGenerator<string, void, undefined> {
+    checkCall("subtree", options, CALL_RULES, path);
     const limits = this.session.sharedLimits(options);
     for (let level = [path]; level.length > 0; ) {
       const below: string[] = [];
@@ -684,27 +698,43 @@ export class Client implements AsyncDisposable {
 
   /** Deletes a znode and all znodes below it, in several steps. Resolves with the number of deleted znodes; 0 if there is no such znode. */
   async deleteRecursive(path: string, options?: CallOptions): Promise<number> {
+    checkCall("deleteRecursive", options, DELETE_RECURSIVE_RULES, path);
     if (path === "/") throw badArgument("The root cannot be deleted.", path);
     const limits = this.session.sharedLimits(options);
-    let count = 0;
-    for (;;) {
-      const paths: string[] = [];
-      for await (const at of this.subtree(path, limits)) paths.push(at);
-      if (paths.length === 0) return count;
-      let left = false;
-      // Delete the deepest level first. Within a level the order does not matter.
-      for (const level of levelsOf(paths))
-        for (let at = 0; at < level.length; at += AT_A_TIME) {
-          const part = level.slice(at, at + AT_A_TIME);
-          const deleted = await Promise.all(part.map((each) => this.deleteIfPossible(each, limits)));
-          for (const outcome of deleted) {
-            if (outcome === "deleted") count++;
-            else if (outcome === "not empty") left = true;
-          }
-        }
+    const progress = { count: 0, isUncertain: false };
+    try {
       // If another client added children meanwhile, some znodes are left. Begin again then.
-      if (!left) return count;
+      while (await this.deleteListed(path, limits, progress));
+      return progress.count;
+    } catch (error) {
+      throw progress.count > 0 || progress.isUncertain ? afterEarlierWrite(error, "delete", path) : error;
     }
+  }
+
+  /** Lists a subtree and deletes what it has listed. Resolves with true if znodes are left. */
+  private async deleteListed(
+    path: string,
+    limits: CallOptions,
+    progress: { count: number; isUncertain: boolean },
+  ): Promise<boolean> {
+    const paths: string[] = [];
+    for await (const at of this.subtree(path, limits)) paths.push(at);
+    let isLeft = false;
+    // Delete the deepest level first. Within a level the order does not matter.
+    for (const level of levelsOf(paths))
+      for (let at = 0; at < level.length; at += AT_A_TIME) {
+        const part = level.slice(at, at + AT_A_TIME);
+        // The outcome is known only when all deletes in flight have ended.
+        const results = await Promise.allSettled(part.map((each) => this.deleteIfPossible(each, limits)));
+        for (const result of results) {
+          if (result.status === "rejected") progress.isUncertain ||= result.reason?.outcome === "unknown";
+          else if (result.value === "deleted") progress.count++;
+          else if (result.value === "not empty") isLeft = true;
+        }
+        const failed = results.find((result) => result.status === "rejected");
+        if (failed !== undefined) throw failed.reason;
+      }
+    return isLeft;
   }
 
   private async deleteIfPossible(path: string, limits: CallOptions): Promise<"deleted" | "gone" | "not empty"> {
@@ -736,7 +766,6 @@ export class Client implements AsyncDisposable {
     data: Uint8Array | string | null | undefined,
     options: CreateOptions | undefined,
   ): CreateOperation {
-    if (options !== undefined) checkNames(options, CREATE_NAMES);
     const { mode = "persistent", sequential = false, ttlMs } = options ?? {};
     const acl = options?.acl === undefined ? this.acl : aclOption(options.acl);
     // The server appends digits to a sequential name, so the path may end in "/" here. Check it with a digit at its end.
@@ -758,20 +787,17 @@ export class Client implements AsyncDisposable {
         if (sequential) throw badArgument("A container cannot be sequential.", path);
         return { type: OpCode.createContainer, request: { ...record, flags: CreateFlag.CONTAINER } };
       case "ttl": {
-        if (ttlMs === undefined || !Number.isInteger(ttlMs) || ttlMs < 1 || ttlMs > TTL_MS_MAX)
+        if (ttlMs === undefined)
           throw badArgument(`ttlMs is ${String(ttlMs)}: mode "ttl" needs an integer from 1 to ${TTL_MS_MAX}.`, path);
         const flags = sequential ? CreateFlag.PERSISTENT_SEQUENTIAL_WITH_TTL : CreateFlag.PERSISTENT_WITH_TTL;
         return { type: OpCode.createTTL, request: { ...record, flags, ttl: BigInt(ttlMs) } };
       }
-      default:
-        throw badArgument(`mode is ${String(mode)}: it must be persistent, ephemeral, container or ttl.`, path);
     }
   }
 
   private watcherOf(options: WatchableOptions | undefined): OneShotWatcher | undefined {
     const listener = options?.watch;
     if (listener === undefined) return undefined;
-    if (typeof listener !== "function") throw badArgument("watch must be a function that takes an event.");
     let watcher = this.watchers.get(listener);
     if (watcher === undefined) {
       watcher = new OneShotWatcher(listener, this.chroot);

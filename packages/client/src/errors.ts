@@ -59,7 +59,8 @@ export type CoordinationErrorCode =
   | "UNKNOWN";
 
 /**
- * `not-applied`: the server has not carried out the request and will not. `unknown`: the request was sent and may have been carried out.
+ * `not-applied`: the server has not carried out the request and will not. `unknown`: the request was sent and may have been carried out,
+ * or a call with several steps has carried out some of them.
  */
 export type Outcome = "not-applied" | "unknown";
 
@@ -195,6 +196,16 @@ const TEXTS: Partial<Record<CoordinationErrorCode, string>> = {
 export function throwAtCaller(error: unknown): never {
   if (error instanceof CoordinationError) Error.captureStackTrace(error, throwAtCaller);
   throw error;
+}
+
+/**
+ * The error of a call with several steps, after an earlier step was or may have been applied. The outcome of the step that failed says nothing
+ * about the call then.
+ */
+export function afterEarlierWrite(error: unknown, operation: string, path: string | undefined): unknown {
+  if (!isCoordinationError(error) || (error.outcome === "unknown" && error.operation === operation)) return error;
+  const message = `${operation}${path === undefined ? "" : ` ${path}`} may have been applied: ${error.message}`;
+  return new CoordinationError(error.code, message, { operation, path, outcome: "unknown", cause: error });
 }
 
 /** The error for a mistake of the caller. */

@@ -39,6 +39,7 @@ export type { ConnectOptions, Servers } from "./options.ts";
 export { isTransient, type RetryOptions, retry } from "./retry.ts";
 export type { DigestMd5Credentials } from "./sasl.ts";
 export type { SessionEvents } from "./states.ts";
+export { type TraceContext, type Tracer, tracer } from "./tracing.ts";
 export {
   ReadBatch,
   Transaction,
@@ -68,4 +69,5 @@ export type {
   WatchListener,
   WatchOptions,
 } from "./types.ts";
+export { checkArgument, checkOptions, type OptionRules, type Rule, type Rules, rules } from "./validation.ts";
 export { Watch } from "./watch.ts";

@@ -62,6 +62,21 @@ describe("a client refuses, as a rejection and before anything is sent,", () => 
     "a version in the place of options": (zk) => zk.delete("/a", 99 as never),
     "a misspelt option of set": (zk) => zk.set("/a", "", { versions: 99 } as never),
     "a misspelt option of watch": (zk) => zk.watch("/a", { recurse: true } as never),
+    "a misspelt option of a read": (zk) => zk.get("/a", { timeout: 5 } as never),
+    "a listener in the place of options": (zk) => zk.exists("/a", (() => {}) as never),
+    "a signal in the place of options": (zk) => zk.getChildren("/a", new AbortController().signal as never),
+    "a watch that a call cannot set": (zk) => zk.getAcl("/a", { watch: () => {} } as never),
+    "a misspelt ACL of ensurePath": (zk) => zk.ensurePath("/a", { acls: [] } as never),
+    "a version that deleteRecursive would not check": (zk) => zk.deleteRecursive("/a", { version: 1 } as never),
+    "a misspelt option of subtree": (zk) => zk.subtree("/a", { depth: 1 } as never).next(),
+    "a misspelt option of commit": (zk) =>
+      zk
+        .transaction()
+        .check("/a")
+        .commit({ timeout: 5 } as never),
+    "a misspelt option of reconfigure": (zk) => zk.reconfigure({ leave: "3" } as never),
+    "a misspelt option of close": (zk) => zk.close({ timeout: 5 } as never),
+    "a flag as text": (zk) => zk.create("/a", "", { sequential: "false" as never }),
     "a relative path": (zk) => zk.get("a"),
     "an empty path": (zk) => zk.exists(""),
     "a path that ends in a slash": (zk) => zk.create("/a/"),

@@ -1,13 +1,13 @@
 /** The options of `connect`. They are checked here, so that a mistake fails at once, with an error that says what is allowed. */
 import type { ConnectionOptions } from "node:tls";
 import { type Acl, OPEN_ACL } from "@rookery/protocol/client";
-import { isSignal } from "./aborts.ts";
 import { isBytes, ownBytes } from "./bytes.ts";
 import { type ConnectTarget, parseConnectString } from "./connect-string.ts";
 import { badArgument } from "./errors.ts";
 import type { SaslCredentials } from "./login.ts";
 import type { AuthInfo, SessionOptions } from "./session-options.ts";
-import type { CallOptions, SessionCredentials, VersionOptions } from "./types.ts";
+import type { SessionCredentials } from "./types.ts";
+import { checkArgument, checkOptions, INT32_MAX, type OptionRules, type Rule, rules } from "./validation.ts";
 
 export interface ConnectOptions {
   /**
@@ -51,62 +51,52 @@ export interface ConnectOptions {
 /** The servers of one ensemble: a connect string, a list of connect strings, or a function that is called before each round of attempts. */
 export type Servers = string | readonly string[] | (() => string | Promise<string>);
 
-const INT32_MAX = 0x7fff_ffff;
 /** The longest credentials, in bytes. They are sent on every connection, and no server accepts longer ones in its frames. */
 const AUTH_BYTES_MAX = 65_536;
 
-const NAMES: ReadonlySet<string> = new Set<keyof ConnectOptions>([
-  "sessionTimeoutMs",
-  "connectTimeoutMs",
-  "callTimeoutMs",
-  "signal",
-  "readOnly",
-  "renewSession",
-  "session",
-  "auth",
-  "sasl",
-  "tls",
-  "acl",
-  "inFlightMax",
-  "waitingMax",
-  "requestBytesMax",
-  "replyBytesMax",
-]);
+const CONNECT_RULES: OptionRules<ConnectOptions> = {
+  sessionTimeoutMs: orNull(rules.integer(1, INT32_MAX)),
+  connectTimeoutMs: orNull(rules.integer(1, INT32_MAX)),
+  callTimeoutMs: rules.integer(1, INT32_MAX),
+  signal: rules.signal,
+  readOnly: orNull(rules.boolean),
+  renewSession: orNull(rules.boolean),
+  session: { must: "{ id: bigint, password: 16 bytes }, as another client's credentials are", allows: isSession },
+  auth: { ...rules.array, must: "a list of { scheme, credentials }" },
+  sasl: { must: '{ user: string, password: string }, or { mechanism: "GSSAPI" } for Kerberos', allows: isLogin },
+  tls: { ...rules.either(rules.object, rules.function), must: "options of node:tls, or a function that returns them" },
+  acl: rules.acl,
+  inFlightMax: orNull(rules.integer(1, 1_000_000)),
+  waitingMax: orNull(rules.integer(0, 10_000_000)),
+  requestBytesMax: orNull(rules.integer(1024, INT32_MAX)),
+  replyBytesMax: orNull(rules.integer(1024, INT32_MAX)),
+};
 
 /** @throws CoordinationError `BAD_ARGUMENTS` */
 export function sessionOptions(options: ConnectOptions, servers: SessionOptions["servers"]): SessionOptions {
-  if (typeof options !== "object" || options === null)
-    throw badArgument(`The options of connect are ${String(options)}: they must be an object.`);
-  for (const name of Object.keys(options))
-    if (!NAMES.has(name))
-      throw badArgument(`${name} is not an option of connect. There are: ${[...NAMES].sort().join(", ")}.`);
-  const { session, tls, sasl, auth = [], signal } = options;
-  if (signal !== undefined && !isSignal(signal)) throw badArgument("signal must be an AbortSignal.");
-  if (session !== undefined && !isSession(session))
-    throw badArgument("session must be { id: bigint, password: 16 bytes }, as another client's credentials are.");
-  if (sasl !== undefined && !isLogin(sasl))
-    throw badArgument('sasl must be { user: string, password: string }, or { mechanism: "GSSAPI" } for Kerberos.');
-  if (!Array.isArray(auth)) throw badArgument("auth must be a list of { scheme, credentials }.");
-  if (tls !== undefined && typeof tls !== "function" && (typeof tls !== "object" || tls === null))
-    throw badArgument("tls must be options of node:tls, or a function that gives them.");
-  const callTimeoutMs =
-    options.callTimeoutMs === undefined ? undefined : integer(options, "callTimeoutMs", 0, 1, INT32_MAX);
+  checkOptions("connect", options, CONNECT_RULES);
+  const { session, tls, sasl, auth = [] } = options;
   return {
-    sessionTimeoutMs: integer(options, "sessionTimeoutMs", 30_000, 1, INT32_MAX),
-    connectTimeoutMs: integer(options, "connectTimeoutMs", 30_000, 1, INT32_MAX),
-    callTimeoutMs,
-    readOnly: flag(options, "readOnly", false),
-    renewSession: flag(options, "renewSession", true),
-    inFlightMax: integer(options, "inFlightMax", 1000, 1, 1_000_000),
-    waitingMax: integer(options, "waitingMax", 65_536, 0, 10_000_000),
-    requestBytesMax: integer(options, "requestBytesMax", 1_048_575, 1024, INT32_MAX),
-    replyBytesMax: integer(options, "replyBytesMax", 16 << 20, 1024, INT32_MAX),
+    sessionTimeoutMs: options.sessionTimeoutMs ?? 30_000,
+    connectTimeoutMs: options.connectTimeoutMs ?? 30_000,
+    callTimeoutMs: options.callTimeoutMs,
+    readOnly: options.readOnly ?? false,
+    renewSession: options.renewSession ?? true,
+    inFlightMax: options.inFlightMax ?? 1000,
+    waitingMax: options.waitingMax ?? 65_536,
+    requestBytesMax: options.requestBytesMax ?? 1_048_575,
+    replyBytesMax: options.replyBytesMax ?? 16 << 20,
     session: session === undefined ? undefined : { id: session.id, password: Uint8Array.from(session.password) },
     auth: auth.map((each) => authInfo(each?.scheme, each?.credentials)),
     sasl,
     tls: tls === undefined || typeof tls === "function" ? tls : () => tls,
     servers,
   };
+}
+
+/** A configuration file in JSON or YAML has null for a setting that is left at its default. */
+function orNull({ must, allows }: Rule): Rule {
+  return { must, allows: (value) => value === null || allows(value) };
 }
 
 function isLogin(sasl: unknown): boolean {
@@ -119,29 +109,9 @@ function isLogin(sasl: unknown): boolean {
   return mechanism === "GSSAPI" && user === undefined && password === undefined && Object.entries(rest).every(isKnown);
 }
 
-function isSession({ id, password }: SessionCredentials): boolean {
+function isSession(session: unknown): boolean {
+  const { id, password } = (session ?? {}) as Partial<SessionCredentials>;
   return typeof id === "bigint" && id !== 0n && isBytes(password) && password.length === 16;
-}
-
-/** Checks the limits of a call. @throws CoordinationError `BAD_ARGUMENTS` */
-export function checkLimits({ signal, timeoutMs }: CallOptions, path: string | undefined): void {
-  if (signal !== undefined && !isSignal(signal)) throw badArgument("signal must be an AbortSignal.", path);
-  if (timeoutMs !== undefined) checkTimeout(timeoutMs, path);
-}
-
-/** @throws CoordinationError `BAD_ARGUMENTS` */
-export function checkTimeout(timeoutMs: number, path: string | undefined): void {
-  if (typeof timeoutMs !== "number" || !(timeoutMs > 0 && timeoutMs <= INT32_MAX))
-    throw badArgument(`timeoutMs is ${String(timeoutMs)}: it must be above 0 and at most ${INT32_MAX}.`, path);
-}
-
-/** @throws CoordinationError `BAD_ARGUMENTS` */
-export function versionOf(options: Pick<VersionOptions, "version"> | undefined): number {
-  if (options !== undefined) checkNames(options, VERSION_NAMES);
-  const version = options?.version ?? -1;
-  if (!Number.isInteger(version) || version < -(2 ** 31) || version > INT32_MAX)
-    throw badArgument(`version is ${String(version)}: it must be a Stat's version, or −1 for any.`);
-  return version;
 }
 
 /** @throws CoordinationError `BAD_ARGUMENTS` */
@@ -159,11 +129,7 @@ export function authInfo(scheme: string, credentials: string | Uint8Array): Auth
 /** @throws CoordinationError `BAD_ARGUMENTS` */
 export function aclOption(acl: readonly Acl[] | undefined): readonly Acl[] {
   if (acl === undefined) return OPEN_ACL;
-  if (!Array.isArray(acl) || acl.length === 0)
-    throw badArgument("acl must be a list of { perms, scheme, id }, and not empty.");
-  for (const each of acl as readonly (Acl | undefined)[])
-    if (!Number.isInteger(each?.perms) || typeof each?.scheme !== "string" || typeof each.id !== "string")
-      throw badArgument("Each entry of acl must be { perms: number, scheme: string, id: string }.");
+  checkArgument("acl", acl, rules.acl);
   return acl;
 }
 
@@ -178,53 +144,4 @@ export function serversOption(servers: Servers): ConnectTarget | (() => Promise<
   if (chroots.size > 1)
     throw badArgument(`All connect strings of a list must have the same chroot, not ${[...chroots].join(" and ")}.`);
   return { hosts: targets.flatMap(({ hosts }) => hosts), chroot: targets[0]?.chroot ?? "" };
-}
-
-type NumberOption =
-  | "sessionTimeoutMs"
-  | "connectTimeoutMs"
-  | "callTimeoutMs"
-  | "inFlightMax"
-  | "waitingMax"
-  | "requestBytesMax"
-  | "replyBytesMax";
-
-function integer(options: ConnectOptions, name: NumberOption, unset: number, least: number, most: number): number {
-  const value = options[name] ?? unset;
-  if (!Number.isInteger(value) || value < least || value > most)
-    throw badArgument(`${name} is ${String(value)}: it must be an integer from ${least} to ${most}.`);
-  return value;
-}
-
-function flag(options: ConnectOptions, name: "readOnly" | "renewSession", unset: boolean): boolean {
-  const value = options[name] ?? unset;
-  if (typeof value !== "boolean") throw badArgument(`${name} is ${String(value)}: it must be true or false.`);
-  return value;
-}
-
-const CALL_NAMES = ["signal", "timeoutMs"];
-const VERSION_NAMES: ReadonlySet<string> = new Set(["version", ...CALL_NAMES]);
-export const CREATE_NAMES: ReadonlySet<string> = new Set([
-  "mode",
-  "sequential",
-  "ttlMs",
-  "acl",
-  "parents",
-  "protect",
-  ...CALL_NAMES,
-]);
-export const WATCH_NAMES: ReadonlySet<string> = new Set(["recursive", "bufferMax", "onEvent", ...CALL_NAMES]);
-
-/**
- * Refuses options that do not exist. A misspelt option would have no effect: a delete would not check its version, or a znode would stay
- * that should be ephemeral.
- *
- * @throws CoordinationError `BAD_ARGUMENTS`
- */
-export function checkNames(options: object, names: ReadonlySet<string>): void {
-  if (typeof options !== "object" || options === null)
-    throw badArgument(`The options are ${String(options)}: they must be an object, of ${[...names].join(", ")}.`);
-  for (const name in options)
-    if (!names.has(name))
-      throw badArgument(`${name} is not an option of this call. There are: ${[...names].join(", ")}.`);
 }

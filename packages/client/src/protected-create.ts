@@ -4,12 +4,13 @@
  */
 import { randomUUID } from "node:crypto";
 import { joinPath } from "@rookery/protocol/client";
-import { CoordinationError, type CoordinationErrorCode, isCoordinationError } from "./errors.ts";
+import { afterEarlierWrite, CoordinationError, type CoordinationErrorCode, isCoordinationError } from "./errors.ts";
 import { retry } from "./retry.ts";
 import type { CallOptions, ChildrenResult, CreateResult, Stat } from "./types.ts";
 
 /** What this needs of a client. */
 export interface Creator {
+  sessionId(): bigint;
   create(path: string): Promise<CreateResult>;
   delete(path: string): Promise<void>;
   exists(path: string, options?: CallOptions): Promise<Stat | undefined>;
@@ -47,16 +48,21 @@ export async function createOnce(
   const id = `_c_${randomUUID()}-`;
   const named = joinPath(parent, `${id}${path.slice(slash + 1)}`);
   let isUncertain = false;
+  let session = 0n;
   const act = async () => {
     if (isUncertain) {
       const found = await find(client, parent, id, limits);
+      // The servers may still have the session that this client has given up. Its ephemeral is about to go, and its request may yet arrive.
+      if (client.sessionId() !== session)
+        throw new CoordinationError("SESSION_EXPIRED", "the session that sent it has expired");
       if (found !== undefined) return found;
       isUncertain = false;
     }
     try {
       return await client.create(named);
     } catch (error) {
-      if (isCoordinationError(error) && error.outcome === "unknown") isUncertain = true;
+      isUncertain = isCoordinationError(error) && error.outcome === "unknown";
+      session = client.sessionId();
       throw error;
     }
   };
@@ -65,7 +71,8 @@ export async function createOnce(
   } catch (error) {
     if (isUncertain) onGivenUp(() => remove(client, parent, id));
     const { signal } = limits;
-    if (isCoordinationError(error) || signal?.aborted !== true) throw error;
+    if (signal?.aborted !== true || error !== signal.reason)
+      throw isUncertain ? afterEarlierWrite(error, "create", path) : error;
     // The signal was aborted during a pause.
     const outcome = isUncertain ? "unknown" : "not-applied";
     throw new CoordinationError("ABORTED", `create ${path} was aborted`, {

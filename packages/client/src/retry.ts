@@ -1,6 +1,7 @@
 /** Repeats a call after a failure that may pass. */
 import { offAbort, onAbort } from "./aborts.ts";
-import { badArgument, type CoordinationErrorCode, isCoordinationError } from "./errors.ts";
+import { type CoordinationErrorCode, isCoordinationError } from "./errors.ts";
+import { checkArgument, checkOptions, INT32_MAX, type OptionRules, rules } from "./validation.ts";
 
 export interface RetryOptions {
   /** How many tries may follow the first, an integer from 0. Default 5; `Infinity` for as long as the signal allows. */
@@ -18,8 +19,13 @@ export interface RetryOptions {
   readonly when?: ((error: unknown) => boolean) | undefined;
 }
 
-/** The longest time that Node's timers can wait, in milliseconds. */
-const PAUSE_MS_MAX = 0x7fff_ffff;
+const RETRY_RULES: OptionRules<RetryOptions> = {
+  retries: rules.number(0),
+  pauseMs: rules.number(0, INT32_MAX),
+  pauseMsMax: rules.number(0, INT32_MAX),
+  signal: rules.signal,
+  when: rules.function,
+};
 
 const TRANSIENT: readonly CoordinationErrorCode[] = ["CONNECTION_LOSS", "THROTTLED", "TIMEOUT", "SESSION_EXPIRED"];
 
@@ -44,11 +50,9 @@ function isSafeToRepeat(error: unknown): boolean {
  * @throws What `act` threw last; `signal`'s reason if it is aborted before a try; CoordinationError `BAD_ARGUMENTS`.
  */
 export async function retry<T>(act: (attempt: number) => Promise<T>, options: RetryOptions = {}): Promise<T> {
+  checkArgument("act", act, rules.function);
+  checkOptions("retry", options, RETRY_RULES);
   const { retries = 5, pauseMs = 50, pauseMsMax = 5000, signal, when = isSafeToRepeat } = options;
-  if (!(retries >= 0)) throw badArgument(`retries is ${String(retries)}: it must be 0 or more.`);
-  for (const [name, ms] of Object.entries({ pauseMs, pauseMsMax }))
-    if (!(ms >= 0 && ms <= PAUSE_MS_MAX))
-      throw badArgument(`${name} is ${String(ms)}: it must be from 0 to ${PAUSE_MS_MAX}.`);
   for (let attempt = 0; ; attempt++) {
     signal?.throwIfAborted();
     try {

@@ -1,11 +1,12 @@
 /** Several writes in one request, which are applied together or not at all; or several reads as of one moment. */
 import { type MultiOperation, type MultiResult, multiResponse, OpCode, ProtocolError } from "@rookery/protocol/client";
 import type { Request } from "./call.ts";
+import { CALL_RULES, TRANSACTION_CREATE_RULES, TRANSACTION_VERSION_RULES } from "./call-rules.ts";
 import { CoordinationError, recogniseCopies, serverError } from "./errors.ts";
-import { versionOf } from "./options.ts";
 import { resultOf } from "./replies.ts";
 import { requestOf } from "./requests.ts";
 import type { CallOptions, CreateOptions, CreateResult, GetResult, Stat, VersionOptions } from "./types.ts";
+import { checkCall } from "./validation.ts";
 
 /** The error of a transaction. Nothing was applied. `index` is the position of the operation that failed, from 0. */
 export class TransactionError extends CoordinationError {
@@ -60,6 +61,7 @@ export class Transaction<Results extends readonly unknown[] = []> {
     data?: Uint8Array | string | null,
     options?: TransactionCreateOptions,
   ): Transaction<[...Results, CreateResult]> {
+    checkCall("a transaction's create", options, TRANSACTION_CREATE_RULES, path);
     return this.with(this.host.createOperation(path, data, options));
   }
 
@@ -90,6 +92,7 @@ export class Transaction<Results extends readonly unknown[] = []> {
 
   /** @throws TransactionError with the code of the operation that failed. Nothing was applied then. */
   async commit(options?: CallOptions): Promise<Results> {
+    checkCall("commit", options, CALL_RULES);
     const { host } = this;
     // Operations that are added later do not belong to this commit.
     const operations = [...this.operations];
@@ -130,6 +133,7 @@ export class ReadBatch<Results extends readonly unknown[] = []> {
   }
 
   async commit(options?: CallOptions): Promise<Results> {
+    checkCall("commit", options, CALL_RULES);
     const { host } = this;
     const operations = [...this.operations];
     if (operations.length === 0) return [] as unknown as Results;
@@ -145,6 +149,11 @@ export class ReadBatch<Results extends readonly unknown[] = []> {
     this.operations.push(operation);
     return this as unknown as ReadBatch<[...Results, Result]>;
   }
+}
+
+function versionOf(options: TransactionVersionOptions | undefined): number {
+  checkCall("a transaction's operation", options, TRANSACTION_VERSION_RULES);
+  return options?.version ?? -1;
 }
 
 function multi(

@@ -1,0 +1,93 @@
+/** The options that each call takes. */
+import type { CloseOptions, EnsureOptions, ReconfigureOptions } from "./client.ts";
+import type { TransactionCreateOptions } from "./transaction.ts";
+import type {
+  CallOptions,
+  CreateOptions,
+  ProtectOptions,
+  VersionOptions,
+  WatchableOptions,
+  WatchOptions,
+} from "./types.ts";
+import { INT32_MAX, type OptionRules, rules } from "./validation.ts";
+
+const { ignored } = rules;
+
+const LIMITS: OptionRules<CallOptions> = { signal: rules.signal, timeoutMs: rules.timeoutMs };
+
+/**
+ * The types let a program give one object to several calls, such as the options of a `create` to the `exists` before it. A read cannot do
+ * harm by ignoring those.
+ */
+const OF_WRITES = {
+  mode: ignored,
+  sequential: ignored,
+  ttlMs: ignored,
+  acl: ignored,
+  parents: ignored,
+  protect: ignored,
+  container: ignored,
+  version: ignored,
+};
+
+export const CALL_RULES: OptionRules<CallOptions> = { ...OF_WRITES, ...LIMITS };
+
+export const READ_RULES: OptionRules<WatchableOptions> = {
+  ...CALL_RULES,
+  watch: { ...rules.function, must: "a function that takes an event" },
+};
+
+export const VERSION_RULES: OptionRules<VersionOptions> = {
+  ...LIMITS,
+  version: { ...rules.integer(-INT32_MAX - 1, INT32_MAX), must: "a Stat's version, or −1 for any" },
+};
+
+const ZNODE_RULES: OptionRules<TransactionCreateOptions> = {
+  mode: rules.oneOf("persistent", "ephemeral", "container", "ttl"),
+  sequential: rules.boolean,
+  ttlMs: rules.integer(1, 0xff_ffff_ffff),
+  acl: rules.acl,
+};
+
+export const CREATE_RULES: OptionRules<CreateOptions> = {
+  ...LIMITS,
+  ...ZNODE_RULES,
+  parents: rules.oneOf(true, false, "container"),
+  protect: {
+    must: "true, false or { onGivenUp }",
+    allows: (value) => typeof value === "boolean" || typeof (value as ProtectOptions | null)?.onGivenUp === "function",
+  },
+};
+
+/** The limits of a transaction are those of its `commit`. */
+const OF_COMMIT = { signal: ignored, timeoutMs: ignored };
+
+export const TRANSACTION_CREATE_RULES = { ...ZNODE_RULES, ...OF_COMMIT, parents: ignored, protect: ignored };
+export const TRANSACTION_VERSION_RULES = { ...OF_COMMIT, version: VERSION_RULES.version };
+
+export const ENSURE_RULES: OptionRules<EnsureOptions> = {
+  ...OF_WRITES,
+  ...LIMITS,
+  container: rules.boolean,
+  acl: rules.acl,
+};
+
+/** A `version` is refused, since the caller would rely on it. */
+export const DELETE_RECURSIVE_RULES = LIMITS;
+
+export const WATCH_RULES: OptionRules<WatchOptions> = {
+  ...LIMITS,
+  recursive: rules.boolean,
+  bufferMax: rules.integer(1),
+  onEvent: READ_RULES.watch,
+};
+
+export const RECONFIGURE_RULES: OptionRules<ReconfigureOptions> = {
+  ...LIMITS,
+  joining: rules.string,
+  leaving: rules.string,
+  members: rules.string,
+  fromConfig: { ...rules.bigint, must: "a zxid" },
+};
+
+export const CLOSE_RULES: OptionRules<CloseOptions & CallOptions> = { timeoutMs: rules.timeoutMs, signal: ignored };

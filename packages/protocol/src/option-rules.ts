@@ -1,0 +1,118 @@
+/**
+ * How every public entry point validates its input: a table of rules for its options, and one wording for what is wrong. These functions
+ * return the problem, and each package throws it as its own type of error. Valid input allocates nothing.
+ */
+import { closest } from "./spelling.ts";
+
+export interface Rule {
+  /** Completes the sentence "it must be …". */
+  readonly must: string;
+  readonly allows: (value: unknown) => boolean;
+  /** The option may not be left out. */
+  readonly required?: boolean;
+  /** The option belongs to a related call. It is accepted, has no effect, and is not offered in messages. */
+  readonly ignored?: boolean;
+}
+
+type Rules = Readonly<Record<string, Rule | undefined>>;
+
+/** Rules for the common types. */
+export const commonRules = {
+  boolean: rule("true or false", (value) => typeof value === "boolean"),
+  string: rule("a string", (value) => typeof value === "string"),
+  function: rule("a function", (value) => typeof value === "function"),
+  bigint: rule("a bigint", (value) => typeof value === "bigint"),
+  array: rule("an array", Array.isArray),
+  object: rule("an object", isRecord),
+  /** For a value that its user validates. */
+  any: rule("any value", () => true),
+  ignored: { ...rule("any value", () => true), ignored: true } as Rule,
+  integer: (least: number, most: number = Number.MAX_SAFE_INTEGER): Rule =>
+    rule(
+      most === Number.MAX_SAFE_INTEGER ? `an integer of at least ${least}` : `an integer from ${least} to ${most}`,
+      (value) => Number.isInteger(value) && (value as number) >= least && (value as number) <= most,
+    ),
+  /** Without `most`, `Infinity` is allowed. */
+  number: (least: number, most: number = Number.POSITIVE_INFINITY): Rule =>
+    rule(
+      most === Number.POSITIVE_INFINITY ? `${least} or more` : `from ${least} to ${most}`,
+      (value) => typeof value === "number" && value >= least && value <= most,
+    ),
+  oneOf: (...values: readonly unknown[]): Rule =>
+    rule(alternatives(values.map((value) => JSON.stringify(value))), (value) => values.includes(value)),
+  either: (...choices: readonly Rule[]): Rule =>
+    rule(choices.map(({ must }) => must).join(", or "), (value) => choices.some(({ allows }) => allows(value))),
+  required: (given: Rule): Rule => ({ ...given, required: true }),
+};
+
+function rule(must: string, allows: (value: unknown) => boolean): Rule {
+  return { must, allows };
+}
+
+/**
+ * What is wrong with the options that were given to `what`, if anything. An option whose value is undefined counts as left out.
+ * Rules that are `required` are checked by {@link missingOption}.
+ */
+export function optionsProblem(what: string, options: unknown, rules: Rules): string | undefined {
+  if (options === undefined) return undefined;
+  if (!isRecord(options))
+    return `The options of ${what} are ${shown(options)}: they must be an object, with any of ${offered(rules).join(", ")}.`;
+  // A signal has no keys of its own to complain about.
+  if (typeof options.aborted === "boolean" && typeof options.addEventListener === "function")
+    return `The options of ${what} are an AbortSignal: they must be an object, such as { signal }.`;
+  for (const name in options) {
+    const value = options[name];
+    if (value === undefined) continue;
+    if (!Object.hasOwn(rules, name)) return unknownName(name, `an option of ${what}`, offered(rules));
+    const problem = valueProblem(name, value, rules[name] as Rule);
+    if (problem !== undefined) return problem;
+  }
+  return undefined;
+}
+
+/** Names the first `required` option that was left out. */
+export function missingOption(what: string, options: unknown, rules: Rules): string | undefined {
+  for (const name in rules) {
+    const { required, must } = rules[name] as Rule;
+    if (required === true && (options as Readonly<Record<string, unknown>> | undefined)?.[name] === undefined)
+      return `${what} needs the option ${name}: it must be ${must}.`;
+  }
+  return undefined;
+}
+
+export function valueProblem(name: string, value: unknown, { must, allows }: Rule): string | undefined {
+  return allows(value) ? undefined : `${name} is ${shown(value)}: it must be ${must}.`;
+}
+
+/** @param kind - Completes the sentence "NAME is not …". */
+export function unknownName(name: string, kind: string, known: readonly string[]): string {
+  const lower = name.toLowerCase();
+  // Units come last in a name, and are often left out or added: `timeout` for `timeoutMs`.
+  const sharesStart = (other: string) =>
+    Math.min(other.length, name.length) >= 3 &&
+    (other.toLowerCase().startsWith(lower) || lower.startsWith(other.toLowerCase()));
+  const meant = closest(name, known, 1) ?? known.find(sharesStart);
+  return `${name} is not ${kind}.${meant === undefined ? "" : ` Did you mean ${meant}?`} There are: ${known.join(", ")}.`;
+}
+
+function offered(rules: Rules): readonly string[] {
+  return Object.keys(rules)
+    .filter((name) => rules[name]?.ignored !== true)
+    .sort();
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Strings and objects may hold credentials, so only a short word or number in a string is quoted. */
+function shown(value: unknown): string {
+  if (typeof value === "string") return /^[\w .-]{0,20}$/.test(value) ? JSON.stringify(value) : "a string";
+  if (typeof value === "function") return "a function";
+  if (Array.isArray(value)) return "an array";
+  return isRecord(value) ? "an object" : String(value);
+}
+
+function alternatives(words: readonly string[]): string {
+  return words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} or ${words.at(-1)}`;
+}

@@ -1,0 +1,314 @@
+/**
+ * Runs a client call or a recipe again and again, with a fault at each of its steps, and compares what the caller was told with the server's
+ * tree. Every single fault is tried at every step. A second fault, during the recovery from the first, is drawn by a seed.
+ * The server and `connect` are passed in, because their packages depend on this one.
+ */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { inspect, isDeepStrictEqual } from "node:util";
+import { Chance } from "./chance.ts";
+import { type Step, StepProxy } from "./step-proxy.ts";
+
+/** What the harness needs of `@rookery/client`. */
+export interface FaultClient {
+  readonly sessionId: bigint;
+  readonly state: string;
+  ensurePath(path: string): Promise<void>;
+  sync(): Promise<void>;
+  subtree(path: string): AsyncIterable<string>;
+  get(path: string): Promise<{ data: Buffer; stat: { version: number; aversion: number; ephemeralOwner: bigint } }>;
+  close(options: { timeoutMs: number }): Promise<void>;
+}
+
+export interface Znode {
+  readonly data: string;
+  readonly version: number;
+  readonly aversion: number;
+  /** The session of an ephemeral znode, or 0. */
+  readonly owner: bigint;
+}
+
+/** The znodes by path, without the root. */
+export type Tree = ReadonlyMap<string, Znode>;
+
+/** One run. It has a chroot of its own. */
+export interface Run<Client> {
+  /** The client whose steps fail. */
+  readonly client: Client;
+  /** A client without faults. */
+  readonly observer: Client;
+  /** Give these to the call: the faults `abort` and `timeout` work through them. The timeout never passes by itself. */
+  readonly limits: { readonly signal: AbortSignal; readonly timeoutMs: number };
+  /** The names of the faults that were injected so far. */
+  readonly injected: readonly string[];
+  tree(): Promise<Tree>;
+}
+
+export interface Ending<Result, Prepared> {
+  readonly told: PromiseSettledResult<Result>;
+  readonly prepared: Prepared;
+  /** The tree after `prepare`. */
+  readonly before: Tree;
+  /** The tree when the caller was told. No clean-up in the background has run since. */
+  readonly atEnd: Tree;
+  /** The client's session when the caller was told. */
+  readonly sessionAtEnd: bigint;
+}
+
+export interface Scenario<Client, Result, Prepared = undefined> {
+  readonly server: { readonly port: number; expireSession(id: bigint): Promise<unknown> };
+  connect(servers: string): Promise<Client>;
+  /** Runs without faults. */
+  prepare?(run: Run<Client>): Promise<Prepared>;
+  act(run: Run<Client>, prepared: Prepared): Promise<Result>;
+  /** Throws if the caller was told something wrong. By now the client is connected again, and expired sessions are gone. */
+  check(run: Run<Client>, ending: Ending<Result, Prepared>): void | Promise<void>;
+  /** The harness checks that an error with the outcome `not-applied` has left the tree as it was. These znodes are exempt. */
+  mayChange?(path: string): boolean;
+  /** Default: all of {@link FAULTS}. */
+  readonly faults?: readonly Fault[];
+  /** Further faults by name, such as the deletion of a znode. Each runs between the server's work on a step and its reply. */
+  readonly ownFaults?: Readonly<Record<string, (run: Run<Client>, prepared: Prepared) => Promise<unknown>>>;
+  /** How many runs get two faults. Default: `FAULT_PAIRS` in the environment, or 20. */
+  readonly pairs?: number;
+  /** Chooses the pairs. Default: `PROPERTY_SEED` in the environment, or 1. */
+  readonly seed?: number;
+  /** Runs only this plan, as a failure names it: `lost-reply@1 timeout@3`. */
+  readonly replay?: string;
+  /** How many runs share the server at a time, at most 100. Default 16. */
+  readonly concurrency?: number;
+}
+
+/**
+ * - `disconnect`: the connection breaks before the request arrives.
+ * - `lost-reply`: it breaks after the server has answered.
+ * - `expiry`: the reply is lost, and the server ends the session.
+ * - `client-expiry`: the reply is lost and the client gives the session up. The server keeps its ephemerals until the caller has been told.
+ * - `abort`, `timeout`: the caller gives up while the reply is on its way.
+ */
+export const FAULTS = ["disconnect", "lost-reply", "expiry", "client-expiry", "abort", "timeout"] as const;
+export type Fault = (typeof FAULTS)[number];
+
+type Plan = readonly { readonly fault: string; readonly step: number }[];
+
+/** Only catches hangs. */
+const RUN_MS_MAX = 60_000;
+/** Each concurrent run has its own multiple of this as `timeoutMs`, by which its timers are recognised. */
+const SLOT_MS = 10_000_000;
+let chroots = 0;
+
+/**
+ * Resolves with the number of runs. It replaces `setTimeout` meanwhile, so do not use it in concurrent tests.
+ * @throws Error that names the plan of the first run that failed.
+ */
+export async function injectFaults<Client extends FaultClient, Result, Prepared = undefined>(
+  scenario: Scenario<Client, Result, Prepared>,
+): Promise<number> {
+  const { seed = Number(process.env.PROPERTY_SEED ?? 1), pairs = Number(process.env.FAULT_PAIRS ?? 20) } = scenario;
+  const faults = [...(scenario.faults ?? FAULTS), ...Object.keys(scenario.ownFaults ?? {})];
+  const extend = (plan: Plan, steps: number): Plan[] =>
+    Array.from({ length: steps }, (_, at) => at + 1)
+      .filter((step) => step > (plan.at(-1)?.step ?? 0))
+      .flatMap((step) => faults.map((fault) => [...plan, { fault, step }]));
+  const timeouts = new Timeouts();
+  try {
+    const runAll = (plans: readonly Plan[]) =>
+      inSlots(plans, scenario.concurrency ?? 16, (plan, slot) => runOnce(scenario, plan, timeouts, slot));
+    if (scenario.replay !== undefined) return (await runAll([parsePlan(scenario.replay)])).length;
+    const [steps = 0] = await runAll([[]]);
+    if (steps === 0) throw new Error("the scenario sends no request through run.client");
+    const singles = extend([], steps);
+    const counts = await runAll(singles);
+    const all = singles.flatMap((plan, at) => extend(plan, counts[at] as number));
+    const drawn = Chance.stream(seed, "pairs").shuffled(all).slice(0, pairs);
+    await runAll(drawn);
+    return 1 + singles.length + drawn.length;
+  } finally {
+    timeouts.restore();
+  }
+}
+
+/** Resolves with the number of steps that `act` took. */
+async function runOnce<Client extends FaultClient, Result, Prepared>(
+  scenario: Scenario<Client, Result, Prepared>,
+  plan: Plan,
+  timeouts: Timeouts,
+  slot: number,
+): Promise<number> {
+  const { server } = scenario;
+  const chroot = `/faults-${process.pid}-${++chroots}`;
+  const proxy = new StepProxy(server.port);
+  const client = await scenario.connect(`127.0.0.1:${await proxy.listen()}${chroot}`);
+  const observer = await scenario.connect(`127.0.0.1:${server.port}${chroot}`);
+  const stop = new AbortController();
+  const injected: string[] = [];
+  const limits = { signal: stop.signal, timeoutMs: (slot + 1) * SLOT_MS };
+  const run: Run<Client> = { client, observer, limits, injected, tree: () => treeOf(observer) };
+  const expired = new Set<bigint>();
+  const expire = async (id: bigint) => {
+    if (id === 0n || expired.has(id)) return;
+    expired.add(id);
+    await server.expireSession(id);
+  };
+  let told: PromiseSettledResult<Result> | undefined;
+
+  async function inject(fault: string, step: Step, prepared: Prepared): Promise<void> {
+    injected.push(fault);
+    const { sessionId } = client;
+    if (fault !== "disconnect") await step.forward();
+    if (fault === "abort") stop.abort();
+    else if (fault === "timeout") timeouts.fire(slot);
+    else if (fault === "expiry") await expire(sessionId);
+    else if (fault === "client-expiry" && sessionId !== 0n) proxy.disowned.add(sessionId);
+    else await scenario.ownFaults?.[fault]?.(run, prepared);
+    if (["disconnect", "lost-reply", "expiry", "client-expiry"].includes(fault)) step.cut();
+    // The client reads its input once more before it reports a timeout.
+    else await nextTurn().then(() => nextTurn());
+  }
+
+  async function play(): Promise<number> {
+    await observer.ensurePath("/");
+    const prepared = (await scenario.prepare?.(run)) as Prepared;
+    const before = await run.tree();
+    let steps = 0;
+    let injecting: Promise<void> = Promise.resolve();
+    proxy.onStep = () => {
+      steps++;
+      const due = plan.find(({ step }) => step === steps);
+      if (due === undefined) return undefined;
+      return (step) => {
+        injecting = inject(due.fault, step, prepared);
+        return injecting;
+      };
+    };
+    [told] = await Promise.allSettled([scenario.act(run, prepared)]);
+    proxy.onStep = () => undefined;
+    const sessionAtEnd = client.sessionId;
+    const atEnd = await proxy.holding(() => injecting.then(run.tree));
+    await reconnected(client);
+    for (const id of proxy.disowned) await expire(id);
+    if (told.status === "rejected" && (told.reason as { outcome?: string } | undefined)?.outcome === "not-applied")
+      for (const tree of [atEnd, await run.tree()]) {
+        const changed = changes(before, tree, expired).filter((path) => scenario.mayChange?.(path) !== true);
+        if (changed.length > 0) throw new Error(`the outcome is not-applied, but ${changed.join(", ")} changed`);
+      }
+    await scenario.check(run, { told, prepared, before, atEnd, sessionAtEnd });
+    return steps;
+  }
+
+  let guard: NodeJS.Timeout | undefined;
+  try {
+    return await new Promise<number>((resolve, reject) => {
+      proxy.onError = reject;
+      guard = setTimeout(() => reject(new Error(`no end within ${RUN_MS_MAX} ms`)), RUN_MS_MAX);
+      play().then(resolve, reject);
+    });
+  } catch (cause) {
+    const name = plan.map(({ fault, step }) => `${fault}@${step}`).join(" ");
+    const said = told?.status === "rejected" ? String(told.reason) : inspect(told?.value, { depth: 1 });
+    throw new Error(`replay: "${name}": ${(cause as Error).message}\nThe caller was told: ${said}`, { cause });
+  } finally {
+    clearTimeout(guard);
+    stop.abort();
+    await Promise.all([client, observer].map((each) => each.close({ timeoutMs: 1000 })));
+    proxy.close();
+  }
+}
+
+/** The paths whose znodes differ. The ephemerals of expired sessions may be gone. */
+function changes(before: Tree, after: Tree, expired: ReadonlySet<bigint>): string[] {
+  return [...new Set([...before.keys(), ...after.keys()])].filter(
+    (path) =>
+      !isDeepStrictEqual(before.get(path), after.get(path)) &&
+      (after.has(path) || !expired.has(before.get(path)?.owner ?? 0n)),
+  );
+}
+
+async function treeOf(observer: FaultClient): Promise<Tree> {
+  const tree = new Map<string, Znode>();
+  await observer.sync();
+  for await (const path of observer.subtree("/")) {
+    if (path === "/") continue;
+    try {
+      const { data, stat } = await observer.get(path);
+      const { version, aversion, ephemeralOwner: owner } = stat;
+      tree.set(path, { data: data.toString("latin1"), version, aversion, owner });
+    } catch (error) {
+      if ((error as { code?: string }).code !== "NO_NODE") throw error;
+    }
+  }
+  return tree;
+}
+
+/** Resolves when everything that the client has sent so far is answered, or the client is closed. */
+async function reconnected(client: FaultClient): Promise<void> {
+  for (;;) {
+    try {
+      return await client.sync();
+    } catch (error) {
+      const { code } = error as { code?: string };
+      if (client.state === "closed" || code === "CLOSED") return;
+      if (code !== "CONNECTION_LOSS" && code !== "SESSION_EXPIRED") throw error;
+    }
+  }
+}
+
+function parsePlan(text: string): Plan {
+  return [...text.matchAll(/(\S+)@(\d+)/g)].map(([, fault = "", step]) => ({ fault, step: Number(step) }));
+}
+
+/** Rejects with the error of the first item that failed, once nothing runs any more. */
+async function inSlots<Item, Result>(
+  items: readonly Item[],
+  slots: number,
+  act: (item: Item, slot: number) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  const failures: { at: number; error: unknown }[] = [];
+  let next = 0;
+  const work = async (slot: number) => {
+    while (next < items.length && failures.length === 0) {
+      const at = next++;
+      try {
+        results[at] = await act(items[at] as Item, slot);
+      } catch (error) {
+        failures.push({ at, error });
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: slots }, (_, slot) => work(slot)));
+  const [first] = failures.sort((a, b) => a.at - b.at);
+  if (first !== undefined) throw first.error;
+  return results;
+}
+
+/** Lets the timeout of a run pass on demand, so that no test waits for one or depends on the machine's speed. */
+class Timeouts {
+  private readonly real = { setTimeout, clearTimeout };
+  private readonly pending = new Map<unknown, { readonly slot: number; readonly act: () => void }>();
+
+  constructor() {
+    const { real, pending } = this;
+    globalThis.setTimeout = Object.assign((act: (...args: unknown[]) => void, ms = 0, ...args: unknown[]) => {
+      const timer = real.setTimeout(act, ms, ...args);
+      if (ms > SLOT_MS - RUN_MS_MAX && Math.ceil(ms / SLOT_MS) * SLOT_MS - ms < RUN_MS_MAX)
+        pending.set(timer, { slot: Math.ceil(ms / SLOT_MS) - 1, act: () => act(...args) });
+      return timer;
+    }, real.setTimeout) as typeof setTimeout;
+    globalThis.clearTimeout = (timer) => {
+      pending.delete(timer);
+      real.clearTimeout(timer);
+    };
+  }
+
+  fire(slot: number): void {
+    for (const [timer, due] of [...this.pending]) {
+      if (due.slot !== slot || !this.pending.has(timer)) continue;
+      clearTimeout(timer as NodeJS.Timeout);
+      due.act();
+    }
+  }
+
+  restore(): void {
+    Object.assign(globalThis, this.real);
+  }
+}
