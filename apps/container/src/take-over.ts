@@ -59,7 +59,12 @@ export function takeOver(volume: Volume, rookery: (words: readonly string[]) => 
   // While a server moves its log to another disk, the log has another name for a moment.
   if (names.includes("log") || (names.includes("meta") && !names.includes(DRAFT))) {
     rmSync(at(DRAFT), { recursive: true, force: true });
-    if (!names.includes(TAKEN)) writeFileSync(at(TAKEN), logs.join("\n"), { flush: true });
+    if (!names.includes(TAKEN)) {
+      // An empty file, as a power cut could leave one, would report that ZooKeeper has written here since.
+      writeFileSync(at(`${TAKEN}.tmp`), logs.join("\n"), { flush: true });
+      renameSync(at(`${TAKEN}.tmp`), at(TAKEN));
+      sync(dataDir);
+    }
     const known = readFileSync(at(TAKEN), "utf8").split("\n");
     if (logs.every((name) => known.includes(name))) return;
     throw new Refusal(
@@ -81,7 +86,7 @@ export function takeOver(volume: Volume, rookery: (words: readonly string[]) => 
     rookery(["import", dataDir, "--log-dir", logDir, "--data-dir", at(DRAFT), "--myid", myid]);
   } else {
     mkdirSync(at(DRAFT, "log"), { recursive: true });
-    writeFileSync(at(DRAFT, "initialize"), "");
+    writeFileSync(at(DRAFT, "initialize"), "", { flush: true });
   }
   writeFileSync(at(DRAFT, TAKEN), logs.join("\n"), { flush: true });
   for (const name of readdirSync(at(DRAFT)).filter((each) => each !== "log" && each !== "myid")) {

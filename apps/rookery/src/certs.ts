@@ -3,10 +3,12 @@
  * for Java's clients. A second run renews the certificates and keeps the authority. For production, an organisation has an authority of its
  * own.
  */
+
 import { createPrivateKey, randomBytes, X509Certificate } from "node:crypto";
-import { chmod, mkdir, readFile, rename, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import type { Credential, Wanted } from "@rookery/credentials";
+import { makeDirectory, replaceFile } from "@rookery/storage/internal";
 import picocolors from "picocolors";
 
 export interface CertsRequest {
@@ -68,7 +70,7 @@ async function make(
   members: readonly Member[],
 ): Promise<readonly Made[]> {
   const maker = await import("@rookery/credentials");
-  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await makeDirectory(folder, 0o700);
   const authority = await authorityIn(folder, maker);
   const password = await passwordIn(folder);
   const made: Made[] = [{ what: "Authority, for whoever checks a certificate", files: ["ca.pem", "truststore.p12"] }];
@@ -140,11 +142,7 @@ async function readIfThere(path: string): Promise<string | undefined> {
  * Writes a file whole or not at all, since a server may be reading it. Only the owner may read it, except for the authority's certificate.
  */
 async function put(folder: string, name: string, content: string | Buffer): Promise<void> {
-  const path = join(folder, name);
-  const mode = name === "ca.pem" ? 0o644 : 0o600;
-  await writeFile(`${path}.new`, content, { mode });
-  await chmod(`${path}.new`, mode);
-  await rename(`${path}.new`, path);
+  await replaceFile(join(folder, name), content, name === "ca.pem" ? 0o644 : 0o600);
 }
 
 function serverLines(folder: string, name: string, ensemble: boolean): string {

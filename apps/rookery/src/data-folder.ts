@@ -2,9 +2,11 @@
  * Checks whether `dataDir` can be used, and is the folder that its writer means. A value that a shell or an editor would have changed is
  * refused, with what to write instead. If a server already has its data in that folder, it goes on there, with a warning.
  */
+
 import { existsSync } from "node:fs";
-import { access, constants, mkdir, readdir, stat } from "node:fs/promises";
+import { access, constants, readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { makeDirectory } from "@rookery/storage/internal";
 import { asShell, isCommented, isForeignPath, slipIn } from "./as-typed.ts";
 import { DRAFT } from "./backup/draft.ts";
 import type { Chosen } from "./chosen.ts";
@@ -82,7 +84,7 @@ export async function prepareFolder(
   hasFile = false,
 ): Promise<string | typeof TAKEOVER | undefined> {
   try {
-    if (make) await mkdir(folder, { recursive: true });
+    if (make) await makeDirectory(folder);
     if (!(await stat(folder)).isDirectory())
       return `The data folder ${folder} is not a folder. Choose another with --data-dir.`;
     await access(folder, constants.R_OK | constants.W_OK | constants.X_OK);

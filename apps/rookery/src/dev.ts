@@ -2,11 +2,13 @@
  * `rookery dev`: a whole ensemble on this machine, for people who try it. Each server is a process of its own, started as `rookery serve`
  * with flags. What this program says about a server is the server's own answer to `srvr`.
  */
+
 import { once } from "node:events";
-import { mkdir, readdir, rm } from "node:fs/promises";
+import { readdir, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
+import { makeDirectory } from "@rookery/storage/internal";
 import picocolors from "picocolors";
 import { BECAME, COMMANDS_HELP, type Deed, describeEnd, parseCommand, readable, serves, table } from "./dev-words.ts";
 import { LocalServer, type Role } from "./local-server.ts";
@@ -130,7 +132,7 @@ async function isFree(port: number): Promise<boolean> {
 async function prepareFolders(request: DevRequest): Promise<string | undefined> {
   const { dataDir, servers, fresh } = request;
   try {
-    await mkdir(dataDir, { recursive: true });
+    await makeDirectory(dataDir);
     const there = (await readdir(dataDir)).filter((name) => /^server-\d+$/.test(name));
     if (fresh) {
       for (const name of there) await rm(join(dataDir, name), { recursive: true });

@@ -1,9 +1,11 @@
 /** Opens a data folder with the storage engine that it belongs to, and with no other. */
-import { constants, existsSync, readFileSync, writeFileSync } from "node:fs";
+
+import { constants, existsSync, readFileSync } from "node:fs";
 import { cp, mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, isAbsolute, join, normalize, resolve, sep } from "node:path";
 import { type EngineOptions, type EnginePackage, type StorageEngine, StorageError } from "@rookery/storage";
+import { replaceFile } from "@rookery/storage/internal";
 import { isFile, loadPackage } from "./packages.ts";
 import { DEFAULT_ENGINE } from "./settings/where.ts";
 
@@ -31,7 +33,7 @@ export async function openEngine(
     );
   }
   const module = await load(name);
-  if (name !== DEFAULT_ENGINE) writeFileSync(join(folder, NAME_FILE), `${name}\n`);
+  if (name !== DEFAULT_ENGINE && name !== owner) await replaceFile(join(folder, NAME_FILE), `${name}\n`);
   return module.openEngine(options);
 }
 

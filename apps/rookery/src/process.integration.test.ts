@@ -218,6 +218,26 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     },
   );
 
+  it.skipIf(!existsSync("/proc/self/limits"))(
+    "answers probes and leaves storage its file descriptors when idle connections crowd the admin port",
+    async () => {
+      const admin = ["--admin-server-port=0", "--admin-server-address=127.0.0.1"];
+      const child = startIn("ulimit -n 128", "--log-level=info", ...admin);
+      const lines = logLines(child.stderr);
+      const port = Number((await logged(lines, "a port for operators")).port);
+      await logged(lines, "serving");
+      const idle = [];
+      for (let count = 0; count < 150; count++) {
+        const socket = connect(port, "127.0.0.1").on("error", () => {});
+        idle.push(socket);
+        await once(socket, "connect");
+      }
+      expect((await fetch(`http://127.0.0.1:${port}/livez`)).status).toBe(200);
+      expect(readdirSync(`/proc/${child.pid}/fd`).length).toBeLessThan(128 - 16);
+      for (const socket of idle) socket.destroy();
+    },
+  );
+
   it.skipIf(!existsSync("/proc/self/limits"))("says so when it may open too few files to serve anybody", async () => {
     for (const limit of [24, 50]) {
       const child = startIn(`ulimit -n ${limit}`);

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo, Socket } from "node:net";
 import { getRequestListener } from "@hono/node-server";
 import type { SecurePort } from "@rookery/server";
-import { listenOnce } from "@rookery/server/internal";
+import { DescriptorBudget, listenOnce } from "@rookery/server/internal";
 import type { Hono } from "hono";
 import type { AdminEnv } from "./env.ts";
 import { Share } from "./share.ts";
@@ -45,6 +45,7 @@ export async function serveHttp(app: Hono<AdminEnv>, options: HttpOptions): Prom
     },
   );
   if (options.secure !== undefined) putBefore(server, options.secure);
+  keepWithin(server, new DescriptorBudget());
   server.maxConnections = CONNECTIONS_MAX;
   server.setTimeout(options.idleTimeoutMs);
   try {
@@ -66,6 +67,29 @@ export async function serveHttp(app: Hono<AdminEnv>, options: HttpOptions): Prom
       });
     },
   };
+}
+
+/** Near the limit of open files, a new connection takes the place of the oldest idle one. Idle connections then cannot lock a probe out. */
+function keepWithin(server: Server, descriptors: DescriptorBudget): void {
+  /** Oldest first, by the caller's address: a request over TLS has another socket than its connection. */
+  const open = new Map<string, { readonly socket: Socket; requests: number }>();
+  const nameOf = ({ remoteAddress, remotePort }: Socket) => `${remoteAddress} ${remotePort}`;
+  server.on("connection", (socket: Socket) => {
+    const others = [...open.values()].filter(({ socket }) => !socket.destroyed);
+    // The new connection may have got the low number of one that was closed for its predecessor, so all numbers count.
+    const isCrowded = [{ socket }, ...others].some(({ socket }) => !descriptors.admits("idleOperator", socket));
+    if (isCrowded) others.find(({ requests }) => requests === 0)?.socket.destroy();
+    if (!descriptors.admits("operator", socket)) return void socket.destroy();
+    const name = nameOf(socket);
+    open.set(name, { socket, requests: 0 });
+    socket.once("close", () => open.delete(name));
+  });
+  server.on("request", (request, response) => {
+    const connection = open.get(nameOf(request.socket));
+    if (connection === undefined) return;
+    connection.requests++;
+    response.once("close", () => connection.requests--);
+  });
 }
 
 /** Connections go through `secure` before the server sees them. */

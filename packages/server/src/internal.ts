@@ -17,6 +17,7 @@ export { othersIn } from "./member/state/belonging.ts";
 export { foundersId, readEpochs, rowsOf, writeEpochMembers, writeEpochs, writeMembers } from "./member/state/boot.ts";
 export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
+export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
 export { beginSlice, RUNTIME } from "./runtime.ts";

@@ -1,7 +1,7 @@
 /** The part of a file system that the log and the meta record need, as a port. Tests inject failures and delays here. */
 import * as fs from "node:fs";
 import { statfs } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
+import { makeDirectory, syncDirectory } from "@rookery/storage/internal";
 
 export interface File {
   /** Reads from `position` until `into` is full or the file ends. Resolves to the number of bytes read. */
@@ -89,14 +89,7 @@ export const realFiles: Files = {
   openSync: (path) => new RealFile(fs.openSync(path, "r"), false),
   size: async (path) => (await fs.promises.stat(path)).size,
   list: (folder) => fs.promises.readdir(folder),
-  async makeFolder(path) {
-    const first = await fs.promises.mkdir(path, { recursive: true, mode: 0o750 });
-    if (first === undefined) return;
-    // A folder survives a loss of power only if its name is durable, and the names of the folders above it are, too.
-    for (let made = resolve(path); made.length >= resolve(first).length; made = dirname(made)) {
-      await syncFolder(dirname(made));
-    }
-  },
+  makeFolder: (path) => makeDirectory(path, 0o750),
   rename: (from, to) => fs.promises.rename(from, to),
   remove: (path) => fs.promises.rm(path, { force: true }),
   removeFolder: (path) => fs.promises.rm(path, { recursive: true, force: true }),
@@ -108,7 +101,7 @@ export const realFiles: Files = {
       await file.close();
     }
   },
-  syncFolder,
+  syncFolder: syncDirectory,
   async freeBytes(path) {
     return freeBytesOf(await statfs(path));
   },
@@ -116,16 +109,6 @@ export const realFiles: Files = {
     return copiesOnWrite(await statfs(path));
   },
 };
-
-async function syncFolder(path: string): Promise<void> {
-  if (process.platform === "win32") return; // Windows cannot open folders, and NTFS journals names.
-  const folder = await fs.promises.open(path, "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
-}
 
 class RealFile implements File {
   readonly #fd: number;

@@ -1,4 +1,17 @@
-import { cp, lstat, mkdir, mkdtemp, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
+import {
+  cp,
+  lstat,
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  readlink,
+  realpath,
+  rename,
+  rm,
+  symlink,
+  writeFile,
+} from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { entriesAfter } from "@rookery/storage/conformance";
@@ -102,6 +115,23 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
       expect(await write({ folder: copy })).toBe(3);
     } finally {
       await rm(copy, { recursive: true, force: true });
+    }
+  });
+
+  it("opens whatever a power cut has left of the file that names its data directory", async () => {
+    await write({ logFolder: disk });
+    const owner = join(disk, "log", "owner");
+    // An empty path is the working directory, which is the data directory under the systemd unit.
+    const cwd = process.cwd();
+    process.chdir(folder);
+    try {
+      for (const left of ["", "\0\0\0\0"]) {
+        await writeFile(owner, left);
+        await write({ logFolder: disk });
+        expect(await readFile(owner, "utf8")).toBe(await realpath(folder));
+      }
+    } finally {
+      process.chdir(cwd);
     }
   });
 

@@ -11,8 +11,9 @@
  * to it.
  */
 import { constants, promises as fs } from "node:fs";
-import { basename, dirname, join, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { StorageError } from "@rookery/storage";
+import { replaceFile } from "@rookery/storage/internal";
 import { type Files, realFiles } from "./files.ts";
 
 /** The part of a logger (pino's shape) that this file uses. */
@@ -130,6 +131,8 @@ async function begin(folder: string, link: string, target: string): Promise<void
 async function refuseCopy(folder: string, log: string): Promise<void> {
   const own = await fs.realpath(folder);
   const owner = await fs.readFile(join(log, OWNER), "utf8").catch(() => own);
+  // Earlier releases did not flush the file, so a power cut may have left it empty or full of zeros.
+  if (!isAbsolute(owner)) return;
   const isShared = log === (await fs.realpath(join(owner, "log")).catch(() => undefined));
   if (isShared && !(await isSameFolder(owner, own))) {
     throw new StorageError(
@@ -142,7 +145,9 @@ async function refuseCopy(folder: string, log: string): Promise<void> {
 
 /** Without the file, a copy is not recognised. But a full disk is no reason to refuse the log. */
 async function sign(folder: string, log: string): Promise<void> {
-  await fs.writeFile(join(log, OWNER), await fs.realpath(folder)).catch(() => {});
+  const own = await fs.realpath(folder);
+  if (own === (await fs.readFile(join(log, OWNER), "utf8").catch(() => undefined))) return;
+  await replaceFile(join(log, OWNER), own).catch(() => {});
 }
 
 /** A container may see the same folder under another path. */
@@ -160,7 +165,7 @@ async function move(folder: string, from: string, link: string, place: string, i
   if ((await namesIn(target)).length > 0) throw new Error(`${target} holds the log of another data folder`);
   await realFiles.makeFolder(target);
   const mark = join(target, MARK);
-  await fs.writeFile(mark, await fs.realpath(folder));
+  await replaceFile(mark, await fs.realpath(folder));
   const names = (await fs.readdir(from)).filter((name) => name.endsWith(".log"));
   let bytes = 0;
   for (const name of names) bytes += (await fs.stat(join(from, name))).size;
@@ -189,13 +194,17 @@ async function finish(target: string, aside: string): Promise<void> {
   const old = await fs.realpath(aside).catch(() => undefined);
   if (old !== undefined && old !== target) await fs.rm(old, { recursive: true, force: true });
   await fs.rm(aside, { recursive: true, force: true });
-  await fs.rm(join(target, MARK), { force: true });
+  if (!(await exists(join(target, MARK)))) return;
+  await fs.rm(join(target, MARK));
+  // A mark that came back after a power cut would let a later start take the log for an unfinished copy.
+  await realFiles.syncFolder(target);
 }
 
 /** Removes an unfinished copy that was made for this data folder. */
 async function clear(folder: string, target: string): Promise<void> {
   const marked = await fs.readFile(join(target, MARK), "utf8").catch(() => undefined);
   if (marked === (await fs.realpath(folder))) await fs.rm(target, { recursive: true });
+  else await fs.rm(join(target, `${MARK}.tmp`), { force: true }).catch(() => {});
 }
 
 /** The path without links, also if its end does not exist yet. */

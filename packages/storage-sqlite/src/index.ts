@@ -1,15 +1,17 @@
 /** A storage engine for Rookery on SQLite: one file, and nothing to install. Slower than the default engine, and a small example of a medium. */
+
 import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
-import { copyFile, mkdir, mkdtemp, rm } from "node:fs/promises";
+import { copyFile, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type EngineOptions, engineOn, type StorageEngine } from "@rookery/storage";
+import { makeDirectory } from "@rookery/storage/internal";
 import { assertStopped, DATA_FILES, openSqliteMedium } from "./medium.ts";
 
 /** As every engine package exports it: `storageEngine=@rookery/storage-sqlite` in zoo.cfg. */
 export async function openEngine({ folder, ...options }: EngineOptions): Promise<StorageEngine> {
-  await mkdir(folder, { recursive: true });
+  await makeDirectory(folder);
   const medium = openSqliteMedium(folder, options.tables);
   try {
     return engineOn(medium, { ...options, drawNonce, every });

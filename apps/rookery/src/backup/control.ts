@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { BackupError, type BackupErrorCode, takeFull, takeIncrement, writeSnapshot, zxidOf } from "@rookery/backup";
+import { DescriptorBudget } from "@rookery/server/internal";
 import { type LogPosition, type StorageEngine, StorageError } from "@rookery/storage";
 import { Refusal } from "./refusal.ts";
 
@@ -108,6 +109,8 @@ export async function openControl(folder: string, backed: Backed): Promise<Contr
       return pouring;
     });
   });
+  const descriptors = new DescriptorBudget();
+  server.on("connection", (socket) => descriptors.admits("operator", socket) || socket.destroy());
   await atSocket(folder, async (path) => {
     if (process.platform !== "win32") await fs.rm(join(folder, SOCKET), { force: true });
     await new Promise<void>((resolve, reject) => {

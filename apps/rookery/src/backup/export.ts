@@ -1,9 +1,11 @@
 /** `rookery export`: makes a data folder that ZooKeeper's servers can start from. */
+
 import { createReadStream, existsSync } from "node:fs";
-import { mkdir, readdir, writeFile } from "node:fs/promises";
+import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { firstEpoch, readSnapshot, readZooKeeper, writeSnapshot, writeTree, zxidOf } from "@rookery/backup";
+import { makeDirectory } from "@rookery/storage/internal";
 import { ownerOf } from "../engine.ts";
 import { askForSnapshot, type ForZooKeeper } from "./control.ts";
 import { syncFolder, writeNewFile } from "./new-file.ts";
@@ -24,7 +26,7 @@ export interface ExportRequest {
 /** Returns what was done, and before it a line for each snapshot of ZooKeeper's that was passed over. */
 export async function exportData({ folder, logFolder, target, signal }: ExportRequest): Promise<string> {
   const version = join(target, "version-2");
-  await mkdir(version, { recursive: true, mode: 0o750 });
+  await makeDirectory(version, 0o750);
   if ((await readdir(version)).length > 0) throw new Refusal(`${version} is not empty: choose another folder.`);
   const progress = new Progress("exporting");
   const isZooKeepers = ownerOf(folder) === undefined && existsSync(join(folder, "version-2"));

@@ -1,9 +1,10 @@
 /** `rookery log`: prints stored transactions, and cuts a log behind one of them. */
-import { cp, mkdir, readdir, rm } from "node:fs/promises";
+
+import { cp, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type DescribedTransaction, zxidOf, zxidText } from "@rookery/backup";
+import { makeDirectory, syncTree } from "@rookery/storage/internal";
 import { cutStoredLog, lockFolder, readStoredLog } from "@rookery/storage-lmdb";
-import { syncFolder } from "./new-file.ts";
 import type { Keys } from "./place.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
@@ -81,10 +82,10 @@ export async function cut(folder: string, zxid: bigint): Promise<string> {
   const kept = join(folder, `before-cut-${new Date().toISOString().replace(/[:.]/g, "-")}`);
   const lock = await lockFolder(folder);
   try {
-    await mkdir(kept, { mode: 0o750 });
+    await makeDirectory(kept, 0o750);
     await cp(join(folder, "log"), join(kept, "log"), { recursive: true, dereference: true });
     await cp(join(folder, "meta"), join(kept, "meta"));
-    await syncFolder(kept);
+    await syncTree(kept);
     await cutStoredLog(folder, index);
   } finally {
     await lock.release();
@@ -107,5 +108,7 @@ async function putBack(folder: string, kept: string): Promise<void> {
   for (const name of await readdir(log)) await rm(join(log, name));
   for (const name of await readdir(join(kept, "log"))) await cp(join(kept, "log", name), join(log, name));
   await cp(join(kept, "meta"), join(folder, "meta"));
+  await syncTree(log);
+  await syncTree(folder);
   await rm(kept, { recursive: true });
 }

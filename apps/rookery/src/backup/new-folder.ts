@@ -2,11 +2,13 @@
  * Fills an empty data folder. Everything is made in a folder within it, and moved up when it is complete. No server starts while that inner
  * folder is there. So nobody is served half a tree, whenever the process or the machine dies.
  */
+
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { STATE_TABLES } from "@rookery/server";
 import { sidOf } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
+import { makeDirectory, replaceFile } from "@rookery/storage/internal";
 import { lockFolder } from "@rookery/storage-lmdb";
 import { openEngine } from "../engine.ts";
 import { DRAFT } from "./draft.ts";
@@ -35,7 +37,7 @@ export async function fillFolder<T>(
   make: (engine: StorageEngine) => Promise<T>,
   storageEngine?: string,
 ): Promise<T> {
-  await mkdir(folder, { recursive: true, mode: 0o750 });
+  await makeDirectory(folder, 0o750);
   // A running server or another restore may hold the lock.
   const lock = await lockFolder(folder);
   try {
@@ -45,7 +47,7 @@ export async function fillFolder<T>(
         `${join(folder, "myid")} says ${written}, and --myid says ${said}. Correct the one that is wrong.`,
       );
     const made = await fill(folder, sidOf(said ?? written ?? 1), make, storageEngine);
-    if (said !== undefined && written === undefined) await writeFile(join(folder, "myid"), `${said}\n`);
+    if (said !== undefined && written === undefined) await replaceFile(join(folder, "myid"), `${said}\n`);
     return made;
   } finally {
     await lock.release();

@@ -3,11 +3,13 @@
  * does, and sends them to its caller. **Invariant**: these copies never take more room than stays free on their disk, since the server needs
  * that room for its data.
  */
-import { mkdir, readdir, rm, stat, statfs } from "node:fs/promises";
+
+import { readdir, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { writeSnapshot, zxidOf } from "@rookery/backup";
 import type { Logger } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
+import { makeDirectory } from "@rookery/storage/internal";
 import type { Backed } from "./control.ts";
 import { writeNewFile } from "./new-file.ts";
 import { sizeText } from "./progress.ts";
@@ -40,7 +42,7 @@ export function takeSnapshot(dataFolder: string, backed: Backed): Promise<Snapsh
  */
 export async function writeState(dataFolder: string, engine: StorageEngine): Promise<Snapshot> {
   const folder = join(dataFolder, FOLDER);
-  await mkdir(folder, { recursive: true, mode: 0o750 });
+  await makeDirectory(folder, 0o750);
   await removeDrafts(folder);
   const others = await makeRoom(folder);
   const snapshot = engine.state.snapshot();

@@ -1,5 +1,6 @@
 /** The ports that show how following goes. ZooKeeper has the usual ones meanwhile. */
 import { createServer, type Socket } from "node:net";
+import { DescriptorBudget } from "@rookery/server/internal";
 import type { Progress } from "@rookery/takeover";
 import type { Logger } from "pino";
 import { openOperatorPorts } from "../admin.ts";
@@ -27,7 +28,9 @@ export async function showProgress(
   const admin = await openOperatorPorts(own, shown(configuration), logger);
   admin.standBy(progress);
   const open = new Set<Socket>();
+  const descriptors = new DescriptorBudget();
   const words = createServer((socket) => {
+    if (!descriptors.admits("operator", socket)) return void socket.destroy();
     open.add(socket.once("close", () => open.delete(socket)));
     answerWord(socket, progress);
   });

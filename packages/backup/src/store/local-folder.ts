@@ -1,9 +1,11 @@
 /** Keeps objects as files of a folder, which may be on another machine (NFS, SMB). */
+
 import { randomBytes } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { type FileHandle, link, mkdir, open, readdir, rename, stat, unlink } from "node:fs/promises";
+import { type FileHandle, link, open, readdir, rename, stat, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
+import { makeDirectory } from "@rookery/storage/internal";
 import { BackupError } from "../backup-error.ts";
 import type { ObjectStore, StoredObject } from "./object-store.ts";
 import { untilAborted } from "./until-aborted.ts";
@@ -53,7 +55,7 @@ class LocalFolder implements ObjectStore {
   }
 
   async write(name: string, bytes: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
-    await mkdir(this.name, { recursive: true, mode: 0o750 });
+    await makeDirectory(this.name, 0o750);
     const path = join(this.name, name);
     // Writers in containers have the same process id, and maybe the same host name. Only chance tells them apart.
     const draft = `${path}.${randomBytes(8).toString("hex")}${DRAFT}`;

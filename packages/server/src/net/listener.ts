@@ -6,12 +6,12 @@ import { tellRefused } from "../member/clients/refusing.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 import type { Refusals } from "../refusals.ts";
-import { THIS_HOST } from "../report/host.ts";
 import { TlsAcceptor } from "../secure/acceptor.ts";
 import type { TlsIdentity } from "../secure/tls-identity.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";
 import { type AnswerWord, Connection, plainAddress } from "./connection.ts";
-import { canOpenFile, descriptorOf, nextDescriptor } from "./descriptors.ts";
+import { DescriptorBudget } from "./descriptor-budget.ts";
+import { canOpenFile, nextDescriptor } from "./descriptors.ts";
 import { isEveryAddress, type ListenPlace, listen } from "./listen.ts";
 import { MovedPort } from "./moved-port.ts";
 
@@ -35,8 +35,7 @@ export class Listener {
   private readonly reaper: Timer;
   /** The ports that a `reconfig` has given this server, without TLS and with it. */
   private readonly moved: { readonly plain: MovedPort; readonly secure: MovedPort };
-  /** Read at the start, while there is still a descriptor to read it with. */
-  private readonly filesMax = THIS_HOST.maxFiles();
+  private readonly descriptors = new DescriptorBudget();
 
   /** @param identity - The identity for TLS; undefined where no port uses TLS. */
   constructor(
@@ -78,7 +77,8 @@ export class Listener {
     const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress } = this.member.base.options;
     const { membership } = this.member;
     try {
-      if (!this.hasFileFor(nextDescriptor())) throw Object.assign(new Error("too many open files"), { code: "EMFILE" });
+      if (!this.descriptors.allows("client", nextDescriptor()))
+        throw Object.assign(new Error("too many open files"), { code: "EMFILE" });
       const plain =
         clientPort === NO_PORT ? undefined : await this.openPort(clientPortAddress, clientPort, attempts, this.onPlain);
       const secure =
@@ -172,7 +172,7 @@ export class Listener {
 
   /** When no descriptor is left at all, the system closes new connections and tells nobody. So this server looks by itself. */
   private tellNoDescriptors(): void {
-    const fields = { connections: this.connections.size, limit: this.filesMax };
+    const fields = { connections: this.connections.size, limit: this.descriptors.limit };
     const remedy = "raise the limit: ulimit -n, or LimitNOFILE= of the systemd unit";
     this.refusals.tell(
       "ulimit -n",
@@ -183,16 +183,11 @@ export class Listener {
 
   /** Returns false when the connection took one of the last descriptors; it has then been closed. */
   private leavesFiles(socket: Socket): boolean {
-    if (this.hasFileFor(descriptorOf(socket) ?? 0)) return true;
+    if (this.descriptors.admits("client", socket)) return true;
     this.member.base.stats.metrics.connection_rejected++;
     this.tellNoDescriptors();
     socket.destroy();
     return false;
-  }
-
-  /** Whether a client may have this descriptor. */
-  private hasFileFor(descriptor: number): boolean {
-    return this.filesMax < 0 || descriptor < this.filesMax - FILES_KEPT;
   }
 
   /** The setting that leaves no room for another connection, with its value; undefined when there is room. */
@@ -277,11 +272,6 @@ function isSame(a: ListenPlace | undefined, b: ListenPlace | undefined): boolean
   return a?.host === b?.host && a?.port === b?.port;
 }
 
-/**
- * How many descriptors clients cannot take. The storage engine opens files at any time, and ends the server if it cannot. Other servers
- * connect at any time, too.
- */
-const FILES_KEPT = 32;
 /**
  * How many connections the kernel keeps for a port with TLS. All of them are accepted in one turn, which takes 0.1 ms each. With Node's
  * default of 511, a thousand clients at once held the event loop for 64 ms.

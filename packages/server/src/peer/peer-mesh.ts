@@ -26,6 +26,7 @@ import { addressesOf, hasSeveralAddresses, hostsOf } from "../ensemble/addresses
 import type { Logger } from "../logger.ts";
 import { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "../member/base/peers.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
+import { DescriptorBudget } from "../net/descriptor-budget.ts";
 import { type ListenPlace, listen } from "../net/listen.ts";
 import { MovedPort } from "../net/moved-port.ts";
 import { OtherPorts } from "../net/other-ports.ts";
@@ -227,7 +228,11 @@ export class PeerMesh implements PeerNetwork {
   }
 
   private makeServer(): Server {
-    return createServer({ allowHalfOpen: false }, (socket) => this.onAccepted(socket));
+    const descriptors = new DescriptorBudget();
+    return createServer({ allowHalfOpen: false }, (socket) => {
+      if (descriptors.admits("peer", socket)) this.onAccepted(socket);
+      else socket.destroy();
+    });
   }
 
   private async listen(): Promise<void> {
