@@ -1,4 +1,5 @@
 /** The options that each call takes. */
+import type { ListOptions } from "./child-pages.ts";
 import type { CloseOptions, EnsureOptions, ReconfigureOptions } from "./client.ts";
 import type { TransactionCreateOptions } from "./transaction.ts";
 import type {
@@ -35,6 +36,12 @@ export const CALL_RULES: OptionRules<CallOptions> = { ...OF_WRITES, ...LIMITS };
 export const READ_RULES: OptionRules<WatchableOptions> = {
   ...CALL_RULES,
   watch: { ...rules.function, must: "a function that takes an event" },
+};
+
+export const LIST_RULES: OptionRules<ListOptions> = {
+  ...READ_RULES,
+  after: rules.string,
+  pageSize: rules.integer(1, INT32_MAX),
 };
 
 export const VERSION_RULES: OptionRules<VersionOptions> = {

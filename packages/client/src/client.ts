@@ -27,11 +27,13 @@ import {
   CREATE_RULES,
   DELETE_RECURSIVE_RULES,
   ENSURE_RULES,
+  LIST_RULES,
   READ_RULES,
   RECONFIGURE_RULES,
   VERSION_RULES,
   WATCH_RULES,
 } from "./call-rules.ts";
+import { childPages, type ListOptions } from "./child-pages.ts";
 import { type ConnectTarget, type Host, isService } from "./connect-string.ts";
 import { type Environment, realEnvironment } from "./environment.ts";
 import { afterEarlierWrite, badArgument, CoordinationError, isCoordinationError, throwAtCaller } from "./errors.ts";
@@ -220,6 +222,7 @@ interface MethodOf {
   readonly createContainer: "create";
   readonly createTTL: "create";
   readonly multiRead: "reads";
+  readonly getChildrenPaginated: never;
   readonly auth: "addAuth";
   readonly setWatches: never;
   readonly sasl: never;
@@ -498,6 +501,23 @@ export class Client implements AsyncDisposable {
     const hooks = this.hooks(absolute, "child", undefined, options);
     const record = { path: absolute, watch: hooks !== undefined };
     return this.session.call(requestOf(OpCode.getChildren2, path, record, readChildren, hooks), options);
+  }
+
+  /**
+   * The names of a znode's children, sorted by their UTF-8 bytes and read in pages as the loop goes on. A child that exists throughout comes
+   * exactly once; one that is created or deleted meanwhile may be missing. ZooKeeper has no pages, and sends the whole list at once.
+   */
+  async *listChildren(path: string, options?: ListOptions): AsyncGenerator<string, void, undefined> {
+    checkCall("listChildren", options, LIST_RULES, path);
+    for await (const { children } of this.childPages(path, options)) yield* children;
+  }
+
+  /** The pages of {@link Client.listChildren}, each with the znode's Stat at that time. There is always a first page. */
+  async *childPages(path: string, options?: ListOptions): AsyncGenerator<ChildrenResult, void, undefined> {
+    checkCall("childPages", options, LIST_RULES, path);
+    const absolute = this.absolute(path);
+    const hooks = this.hooks(absolute, "child", undefined, options);
+    yield* childPages((request, limits) => this.session.call(request, limits), path, absolute, hooks, options);
   }
 
   async getAcl(path: string, options?: CallOptions): Promise<AclResult> {

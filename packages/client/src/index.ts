@@ -19,6 +19,7 @@ export {
 } from "@rookery/protocol/client";
 export { offAbort, onAbort } from "./aborts.ts";
 export { ownBytes } from "./bytes.ts";
+export type { ListOptions } from "./child-pages.ts";
 export {
   Client,
   type CloseOptions,

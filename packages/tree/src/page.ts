@@ -2,8 +2,9 @@
  * Lists a znode's children in a lasting order, for callers that show them one page at a time. A page costs the
  * same whether there are ten children or ten million.
  */
+import { pageOrder } from "@rookery/protocol/client";
 import type { StateStore } from "@rookery/storage";
-import { childRange, ID_BYTES, isHashed, keyAfter, nameInKey, nodeKey, TABLE } from "./schema.ts";
+import { childRange, isHashed, keyAfter, nameInKey, nodeKey, TABLE } from "./schema.ts";
 import { longNameOf, type Znode } from "./znode.ts";
 
 /** Where a page begins: behind a name, or at the first name that is not before `from`. */
@@ -42,7 +43,7 @@ export function pageOf(store: StateStore, node: Znode, start: PageStart, limit: 
 /** The first `limit` of many names. The list is cut while names arrive, so that no more than twice as many are ever sorted. */
 function firstOf(names: Iterable<string>, start: PageStart, limit: number): string[] {
   const isBehind = "after" in start;
-  const begin = orderOf(isBehind ? start.after : start.from);
+  const begin = pageOrder(isBehind ? start.after : start.from);
   let best: { readonly order: string; readonly name: string }[] = [];
   let last: string | undefined;
   const cut = () => {
@@ -51,7 +52,7 @@ function firstOf(names: Iterable<string>, start: PageStart, limit: number): stri
     if (best.length === limit) last = best.at(-1)?.order;
   };
   for (const name of names) {
-    const order = orderOf(name);
+    const order = pageOrder(name);
     if (isBehind ? order <= begin : order < begin) continue;
     if (last !== undefined && order > last) continue;
     best.push({ order, name });
@@ -59,14 +60,4 @@ function firstOf(names: Iterable<string>, start: PageStart, limit: number): stri
   }
   cut();
   return best.map(({ name }) => name);
-}
-
-const ASCII_MAX = 1800;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: names may hold all but NUL
-const ASCII = /^[\x01-\x7f]*$/;
-
-/** The text by which a name is compared with others. It has one character per byte of the name's key. */
-function orderOf(name: string): string {
-  if (name.length <= ASCII_MAX && ASCII.test(name)) return name;
-  return nodeKey(0, name).key.toString("latin1", ID_BYTES);
 }

@@ -7,10 +7,14 @@
 import {
   type Acl,
   AddWatchMode,
+  decodeNamePage,
   ErrorCode,
   EventType,
+  type GetChildrenPaginatedRequest,
+  getChildrenPaginatedRequest,
   JuteReader,
   JuteWriter,
+  type NamePage,
   OpCode,
   type OpCodeOf,
   Permission,
@@ -18,7 +22,9 @@ import {
   redactDigests,
 } from "@rookery/protocol/client";
 import { type AclList, type AuthConfig, encodeAcl, type Identity, permits, shownUser } from "./acl.ts";
+import { pageByCreation } from "./creation-page.ts";
 import type { Listed } from "./listing.ts";
+import { NAME_KEY_BYTES_MAX } from "./schema.ts";
 import { endOf, Pace } from "./steps.ts";
 import { TextSet } from "./text-keys.ts";
 import type { Tree, TreeSession } from "./tree.ts";
@@ -44,6 +50,11 @@ export interface LongAnswer {
 
 /** A setWatches or multiRead that has more bytes than this for each znode of a step takes several turns. */
 const AT_ONCE_BYTES = 32;
+/** How many names a page of children has at most, and how many bytes. With its header and Stat it fits into the default `jute.maxbuffer`. */
+const PAGE_NAMES_MAX = 4096;
+const PAGE_BYTES_MAX = 1_000_000;
+/** How many names a page has at most if the store holds them as records, where each may take a megabyte. */
+const PAGE_LONG_NAMES_MAX = 16;
 /** How many steps' worth of a session's ephemerals are listed in one turn. */
 const EPHEMERALS_AT_ONCE_STEPS = 10;
 
@@ -79,6 +90,8 @@ export function* answerInTurns(
     if (code !== LATER) return { code, pieces: code === ErrorCode.OK ? [out.take()] : [] };
     if (opcode === OpCode.getEphemerals)
       return yield* tree.holding(listEphemerals(new JuteReader(frame), tree, reader));
+    if (opcode === OpCode.getChildrenPaginated)
+      return yield* listByCreation(getChildrenPaginatedRequest.decode(new JuteReader(frame)), tree, reader, config);
     const input = new JuteReader(frame);
     const path = input.text();
     if (opcode === OpCode.getAllChildrenNumber) {
@@ -155,6 +168,8 @@ export function answerRead(
       return getChildren(input, out, tree, reader, config, false, mayWait);
     case OpCode.getChildren2:
       return getChildren(input, out, tree, reader, config, true, mayWait);
+    case OpCode.getChildrenPaginated:
+      return getChildrenPaginated(input, out, tree, reader, config, mayWait);
     case OpCode.getACL:
       return getAcl(input, out, tree, reader, config);
     case OpCode.sync:
@@ -238,14 +253,85 @@ function getChildren(
   const node = tree.find(path);
   if (node === undefined) return ErrorCode.NONODE;
   if (!permits(node.acl, Permission.READ, reader.identities, config, node.path)) return ErrorCode.NOAUTH;
-  if (mayWait && tree.isLongList(node)) return LATER;
+  const page = withStat ? decodeNamePage(input) : undefined;
+  if (page !== undefined && page.limit < 1) return ErrorCode.BADARGUMENTS;
+  if (page === undefined && mayWait && tree.isLongList(node)) return LATER;
   if (watch) {
     if (!tree.watches.hasRoom(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
     tree.watches.addChild(node.path, reader);
   }
+  if (page !== undefined) {
+    writePage(out, tree, node, page);
+    return ErrorCode.OK;
+  }
   writeChildren(out, tree, node);
   if (withStat) writeStat(out, node);
   return ErrorCode.OK;
+}
+
+function writePage(out: JuteWriter, tree: Tree, node: Znode, page: NamePage): void {
+  // Long names come before all others.
+  const [first = ""] = tree.pageOf(node, page, 1);
+  const limit = Math.min(
+    page.limit,
+    Buffer.byteLength(first) > NAME_KEY_BYTES_MAX ? PAGE_LONG_NAMES_MAX : PAGE_NAMES_MAX,
+  );
+  const names = tree.pageOf(node, page, limit + 1);
+  let count = 0;
+  for (let bytes = 0; count < limit && count < names.length; count++) {
+    bytes += 4 + Buffer.byteLength(names[count] as string);
+    if (bytes > PAGE_BYTES_MAX && count > 0) break;
+  }
+  out.int(count);
+  for (const name of names.slice(0, count)) out.string(name);
+  writeStat(out, node);
+  out.bool(count < names.length);
+}
+
+function getChildrenPaginated(
+  input: JuteReader,
+  out: JuteWriter,
+  tree: Tree,
+  reader: Reader,
+  config: AuthConfig,
+  mayWait: boolean,
+): number {
+  const request = getChildrenPaginatedRequest.decode(input);
+  if (request.path === null) return ErrorCode.MARSHALLINGERROR;
+  const node = tree.find(request.path);
+  if (node === undefined) return ErrorCode.NONODE;
+  if (!permits(node.acl, Permission.READ, reader.identities, config, node.path)) return ErrorCode.NOAUTH;
+  if (request.maxReturned < 1) return ErrorCode.BADARGUMENTS;
+  if (mayWait) return LATER;
+  const { code, pieces } = endOf(listByCreation(request, tree, reader, config));
+  for (const piece of pieces) out.raw(piece);
+  return code;
+}
+
+function* listByCreation(
+  request: GetChildrenPaginatedRequest,
+  tree: Tree,
+  reader: Reader,
+  config: AuthConfig,
+): Generator<undefined, LongAnswer> {
+  const { path, maxReturned, minCzxid, czxidOffset: offset, watch } = request;
+  const limit = Math.min(maxReturned, PAGE_NAMES_MAX);
+  const page = yield* pageByCreation(tree, path || "/", { minCzxid, offset }, limit, PAGE_BYTES_MAX);
+  if (page === undefined) return { code: ErrorCode.NONODE, pieces: [] };
+  const { node, names, next } = page;
+  if (!permits(node.acl, Permission.READ, reader.identities, config, node.path))
+    return { code: ErrorCode.NOAUTH, pieces: [] };
+  if (watch && next === undefined) {
+    if (!tree.watches.hasRoom(reader, 1, node.path.length)) return { code: ErrorCode.THROTTLEDOP, pieces: [] };
+    tree.watches.addChild(node.path, reader);
+  }
+  const out = new JuteWriter();
+  out.int(names.length);
+  for (const name of names) out.string(name);
+  writeStat(out, node);
+  out.long(next?.czxid ?? -1n);
+  out.int(next?.offset ?? -1);
+  return { code: ErrorCode.OK, pieces: [out.take()] };
 }
 
 function getAcl(input: JuteReader, out: JuteWriter, tree: Tree, reader: Reader, config: AuthConfig): number {

@@ -17,6 +17,13 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
+it("`children` prints a part of a list, one name per line", async () => {
+  await using heard = openShell(server.connectString);
+  expect(await heard.says("children /app")).toBe("two\ntwo words\n");
+  expect(await heard.says("children --limit 1 /app", "children --after two /app")).toBe("two\ntwo words\n");
+  expect(await heard.says("children --limit 0 /app")).toContain("it must be a positive whole number");
+});
+
 describe("a line", () => {
   it("is taken apart at blanks, and quotes keep them", async () => {
     await using heard = openShell(server.connectString);

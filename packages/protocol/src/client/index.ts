@@ -90,6 +90,16 @@ export {
   multiResponse,
 } from "./records/multi.ts";
 export {
+  decodeNamePage,
+  encodeNamePage,
+  type GetChildrenPaginatedRequest,
+  type GetChildrenPaginatedResponse,
+  getChildrenPaginatedRequest,
+  getChildrenPaginatedResponse,
+  type NamePage,
+  pageOrder,
+} from "./records/pages.ts";
+export {
   existsRequest,
   existsResponse,
   type GetACLResponse,

@@ -36,6 +36,8 @@ export const OpCode = {
   deleteContainer: 20,
   createTTL: 21,
   multiRead: 22,
+  /** From LinkedIn's ZooKeeper. */
+  getChildrenPaginated: 71,
   auth: 100,
   setWatches: 101,
   sasl: 102,
@@ -105,6 +107,7 @@ export const OPERATIONS = {
   deleteContainer: { kind: "internal", letters: "DELE" },
   createTTL: { kind: "write", within: "multi", letters: "CREA", counter: "create" },
   multiRead: { kind: "read", letters: "MLTR", counter: "multi_read" },
+  getChildrenPaginated: { kind: "read", letters: "GETC", counter: "get_children" },
   auth: { kind: "identity" },
   setWatches: { kind: "read", letters: "SETW", counter: "set_watches" },
   sasl: { kind: "identity" },

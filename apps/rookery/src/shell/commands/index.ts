@@ -1,6 +1,7 @@
 /** Every command of the shell, in the order that `help` lists them. */
 import type { Command } from "../command.ts";
 import { addauth, getAcl, setAcl, whoami } from "./access.ts";
+import { children } from "./children.ts";
 import { cp, diff } from "./copying.ts";
 import { getAllChildrenNumber, getEphemerals } from "./counts.ts";
 import { edit } from "./edit.ts";
@@ -27,6 +28,7 @@ export const COMMANDS: readonly Command[] = [
   whoami,
   getEphemerals,
   getAllChildrenNumber,
+  children,
   tree,
   find,
   grep,

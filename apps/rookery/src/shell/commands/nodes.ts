@@ -8,6 +8,7 @@ import { Failure } from "../failure.ts";
 import { hexDump } from "../hex-dump.ts";
 import { statJson, statLines } from "../stat-text.ts";
 import { again, childPath, parentPath, unlessGone, walk } from "../walk.ts";
+import { allChildren } from "./children.ts";
 import { checkPath } from "./paths.ts";
 
 /** The longest time to live that a znode's record has room for. */
@@ -168,7 +169,8 @@ async function deleteTree(
     batch.push(path);
     if (batch.length >= batchMax) await send();
   };
-  const read = (path: string) => unlessGone(path === root, () => again(signal, () => zk.getChildren(path, { signal })));
+  const read = (path: string) =>
+    unlessGone(path === root, () => again(signal, () => allChildren(zk, path, { signal })));
   for await (const { path } of walk(root, { read })) {
     while (above.length > 0 && !path.startsWith(`${above.at(-1)}/`)) await add(above.pop() as string);
     above.push(path);
@@ -250,8 +252,8 @@ export const ls: Command = {
     checkPath(path);
     if (options.has("R")) return listAll(run, path, isWatched);
     const { children, stat } = isWatched
-      ? await run.watches.set("child", path, (watch) => zk.getChildren(path, { watch, signal }))
-      : await zk.getChildren(path, { signal });
+      ? await run.watches.set("child", path, (watch) => allChildren(zk, path, { watch, signal }))
+      : await allChildren(zk, path, { signal });
     const names = [...children].sort();
     line(`[${names.map((name) => output.part(name)).join(", ")}]`);
     if (options.has("s")) for (const each of statLines(stat)) line(each);
@@ -267,8 +269,8 @@ async function listAll(run: Run, root: string, isWatched: boolean): Promise<obje
     unlessGone(path === root, () =>
       again(signal, () =>
         isWatched
-          ? watches.set("child", path, (watch) => zk.getChildren(path, { watch, signal }))
-          : zk.getChildren(path, { signal }),
+          ? watches.set("child", path, (watch) => allChildren(zk, path, { watch, signal }))
+          : allChildren(zk, path, { signal }),
       ),
     );
   let count = 1;

@@ -3,6 +3,7 @@ import { type Codec, empty } from "../codec.ts";
 import { OpCode, type OpCodeOf, type OperationKind } from "../operations.ts";
 import { authPacket, getSASLRequest, setSASLResponse, whoAmIResponse } from "./auth.ts";
 import { multiRequest, multiResponse } from "./multi.ts";
+import { getChildrenPaginatedRequest, getChildrenPaginatedResponse } from "./pages.ts";
 import {
   existsRequest,
   existsResponse,
@@ -65,6 +66,7 @@ export const requestCodecs = {
   [OpCode.deleteContainer]: deleteContainerRequest,
   [OpCode.createTTL]: createTTLRequest,
   [OpCode.multiRead]: multiRequest,
+  [OpCode.getChildrenPaginated]: getChildrenPaginatedRequest,
   [OpCode.auth]: authPacket,
   [OpCode.setWatches]: setWatches,
   [OpCode.sasl]: getSASLRequest,
@@ -99,6 +101,7 @@ export const responseCodecs = {
   [OpCode.deleteContainer]: empty,
   [OpCode.createTTL]: create2Response,
   [OpCode.multiRead]: multiResponse,
+  [OpCode.getChildrenPaginated]: getChildrenPaginatedResponse,
   [OpCode.auth]: empty,
   [OpCode.setWatches]: empty,
   [OpCode.sasl]: setSASLResponse,
