@@ -5,7 +5,10 @@ import type { TransactionCreateOptions } from "./transaction.ts";
 import type {
   CallOptions,
   CreateOptions,
+  DeleteOptions,
+  GetOptions,
   ProtectOptions,
+  SetOptions,
   VersionOptions,
   WatchableOptions,
   WatchOptions,
@@ -29,6 +32,9 @@ const OF_WRITES = {
   protect: ignored,
   container: ignored,
   version: ignored,
+  gzip: ignored,
+  idempotent: ignored,
+  guaranteed: ignored,
 };
 
 export const CALL_RULES: OptionRules<CallOptions> = { ...OF_WRITES, ...LIMITS };
@@ -49,7 +55,13 @@ export const VERSION_RULES: OptionRules<VersionOptions> = {
   version: { ...rules.integer(-INT32_MAX - 1, INT32_MAX), must: "a Stat's version, or −1 for any" },
 };
 
+export const GZIP_RULES = { gzip: rules.boolean };
+export const GET_RULES: OptionRules<GetOptions> = { ...READ_RULES, ...GZIP_RULES };
+export const SET_RULES: OptionRules<SetOptions> = { ...VERSION_RULES, ...GZIP_RULES, idempotent: rules.boolean };
+export const DELETE_RULES: OptionRules<DeleteOptions> = { ...VERSION_RULES, guaranteed: rules.boolean };
+
 const ZNODE_RULES: OptionRules<TransactionCreateOptions> = {
+  ...GZIP_RULES,
   mode: rules.oneOf("persistent", "ephemeral", "container", "ttl"),
   sequential: rules.boolean,
   ttlMs: rules.integer(1, 0xff_ffff_ffff),
@@ -71,6 +83,7 @@ const OF_COMMIT = { signal: ignored, timeoutMs: ignored };
 
 export const TRANSACTION_CREATE_RULES = { ...ZNODE_RULES, ...OF_COMMIT, parents: ignored, protect: ignored };
 export const TRANSACTION_VERSION_RULES = { ...OF_COMMIT, version: VERSION_RULES.version };
+export const TRANSACTION_SET_RULES = { ...TRANSACTION_VERSION_RULES, ...GZIP_RULES };
 
 export const ENSURE_RULES: OptionRules<EnsureOptions> = {
   ...OF_WRITES,

@@ -26,23 +26,37 @@ import {
   CLOSE_RULES,
   CREATE_RULES,
   DELETE_RECURSIVE_RULES,
+  DELETE_RULES,
   ENSURE_RULES,
+  GET_RULES,
   LIST_RULES,
   READ_RULES,
   RECONFIGURE_RULES,
+  SET_RULES,
   VERSION_RULES,
   WATCH_RULES,
 } from "./call-rules.ts";
 import { childPages, type ListOptions } from "./child-pages.ts";
-import { type ConnectTarget, type Host, isService } from "./connect-string.ts";
+import { type ConnectTarget, isService } from "./connect-string.ts";
 import { type Environment, realEnvironment } from "./environment.ts";
-import { afterEarlierWrite, badArgument, CoordinationError, isCoordinationError, throwAtCaller } from "./errors.ts";
+import {
+  afterEarlierWrite,
+  badArgument,
+  CoordinationError,
+  connectTimeout,
+  isCoordinationError,
+  throwAtCaller,
+} from "./errors.ts";
+import { followConfiguration, followRecords } from "./following.ts";
+import { compress, decompress } from "./gzip.ts";
 import { aclOption, authInfo, type ConnectOptions, type Servers, serversOption, sessionOptions } from "./options.ts";
 import { type Creator, createOnce } from "./protected-create.ts";
 import { readAcl, readChildren, readCreated, readData, readInt, readNames, readNothing, readStat } from "./replies.ts";
 import { type Hooks, requestOf } from "./requests.ts";
 import { Session } from "./session.ts";
+import type { SessionOptions } from "./session-options.ts";
 import type { SessionEvents } from "./states.ts";
+import { deleteGuaranteed, setIdempotent } from "./sure-writes.ts";
 import { ReadBatch, Transaction, type TransactionHost } from "./transaction.ts";
 import type {
   AclResult,
@@ -51,12 +65,16 @@ import type {
   ClientStats,
   CreateOptions,
   CreateResult,
+  DeleteOptions,
   GapEvent,
+  GetOptions,
   GetResult,
+  GzipOptions,
   Identity,
   NodeEvent,
   SessionCredentials,
   SessionState,
+  SetOptions,
   Stat,
   VersionOptions,
   WatchableOptions,
@@ -98,6 +116,7 @@ const TTL_MS_MAX = 0xff_ffff_ffff;
 const CONFIG_PATH = "/zookeeper/config";
 /** How many calls one walk over a subtree has under way at a time. */
 const AT_A_TIME = 64;
+const DNS_REFRESH_MS = 30_000;
 const BUFFER_MAX = 4096;
 /** The kinds of watches that rely on the server's mark of each type. When the server drops a mark, these watches need a new one. */
 const MARKED_BY: Readonly<Record<number, readonly WatchKind[]>> = {
@@ -129,14 +148,7 @@ export async function connectIn(
   options: ConnectOptions = {},
 ): Promise<Client> {
   const given = serversOption(servers);
-  let target: ConnectTarget | undefined = typeof given === "function" ? undefined : given;
-  const current = () => target as ConnectTarget;
-  const checked = sessionOptions(options, () => {
-    if (typeof given === "function") return given().then((found) => withServers(environment, found));
-    const now = current();
-    return now.hosts.some(isService) ? withServers(environment, now) : now;
-  });
-  const acl = aclOption(options.acl);
+  const checked = sessionOptions(options);
   const { signal } = options;
   if (signal?.aborted === true) throw abortError(signal);
   let session: Session | undefined;
@@ -153,39 +165,64 @@ export async function connectIn(
   const timer = environment.after(checked.connectTimeoutMs, () =>
     // If this process was paused, the answer may already be in the socket. Read the input first.
     environment.afterInput(() => {
-      if (isOver) return;
-      const cause = session?.attemptsCause;
-      const text = `no server granted a session within ${checked.connectTimeoutMs} ms`;
-      const detail = cause === undefined ? text : `${text}: ${cause.message}`;
-      giveUp(new CoordinationError("CONNECTION_LOSS", detail, { operation: "connect", cause }));
+      if (!isOver) giveUp(session?.connectTimeout() ?? connectTimeout(checked.connectTimeoutMs, undefined));
     }),
   );
   try {
-    target ??= await Promise.race([(given as () => Promise<ConnectTarget>)(), givenUp]);
-    session = new Session(checked, environment);
+    const ask = typeof given === "function" ? given : undefined;
+    const target = typeof given === "function" ? await Promise.race([given(), givenUp]) : given;
+    const made = assemble(environment, target, ask, checked, options);
+    session = made.session;
+    session.start();
     await Promise.race([session.established(), givenUp]);
+    return made.client;
   } catch (error) {
-    throwAtCaller(error);
+    return throwAtCaller(error);
   } finally {
     isOver = true;
     timer.stop();
     if (signal !== undefined) offAbort(signal, abort);
   }
-  const client = new Client(session, target.chroot, acl, {
-    current,
-    replace: (next) => {
-      target = next;
-    },
-    isFixed: typeof given !== "function",
-    serversOf: (hosts) => withServers(environment, { hosts, chroot: "" }),
-  });
-  return client satisfies Readonly<Record<MethodOf[SentOperation], unknown>>;
 }
 
-/** Puts the servers of each service in its place. */
-async function withServers(environment: Environment, { hosts, chroot }: ConnectTarget): Promise<ConnectTarget> {
-  const found = await Promise.all(hosts.map((host) => (isService(host) ? environment.serversOf(host.host) : [host])));
-  return { hosts: found.flat(), chroot };
+/**
+ * Makes a client at once, and connects only when it is first used: by a call, or by a listener to its state. Until a server has granted a
+ * session, waiting calls fail with `CONNECTION_LOSS` every `connectTimeoutMs`, and the client keeps trying.
+ *
+ * @throws CoordinationError `BAD_ARGUMENTS`
+ */
+export function createClient(
+  servers: string | readonly string[],
+  options: Omit<ConnectOptions, "signal"> = {},
+): Client {
+  const target = serversOption(servers);
+  if (typeof target === "function") throw badArgument("A function that gives the servers needs connect.");
+  const checked = sessionOptions(options);
+  if ((options as ConnectOptions).signal !== undefined)
+    throw badArgument("signal is not an option of createClient: give it to each call.");
+  const { client, session } = assemble(realEnvironment, target, undefined, checked, options);
+  // Recipes wait for the state `connected` before they make a call.
+  (session.events as EventEmitter).once("newListener", () => session.startLazily());
+  return client;
+}
+
+function assemble(
+  environment: Environment,
+  { hosts, chroot }: ConnectTarget,
+  ask: (() => Promise<ConnectTarget>) | undefined,
+  checked: SessionOptions,
+  { acl, followEnsemble, dnsRefreshMs }: ConnectOptions,
+): { readonly client: Client; readonly session: Session } {
+  if (followEnsemble === "dns" && ask === undefined && !hosts.some(isService))
+    throw badArgument('followEnsemble is "dns": that needs the name of a service, such as dns-srv://zk.example.org.');
+  if (followEnsemble !== "dns" && dnsRefreshMs !== undefined)
+    throw badArgument('dnsRefreshMs is for followEnsemble "dns".');
+  const session = new Session(checked, hosts, ask, environment);
+  const client = new Client(session, chroot, aclOption(acl));
+  if (followEnsemble === "dns") followRecords(session, dnsRefreshMs ?? DNS_REFRESH_MS);
+  if (followEnsemble === "config")
+    followConfiguration(session, (options) => client.getConfig(options), checked.tls !== undefined);
+  return { client: client satisfies Readonly<Record<MethodOf[SentOperation], unknown>>, session };
 }
 
 /** The operations that a client may send. */
@@ -196,7 +233,7 @@ type SentOperation = {
 }[keyof typeof OPERATIONS];
 
 /**
- * The method of {@link Client} for each operation of the protocol. `connectIn` does not compile without a row for each operation, nor
+ * The method of {@link Client} for each operation of the protocol. `assemble` does not compile without a row for each operation, nor
  * without each method that is named here. `never` stands for an operation that no program asks for: the session sends it by itself, or
  * a newer operation has replaced it.
  */
@@ -237,19 +274,11 @@ function abortError(signal: AbortSignal): CoordinationError {
   return new CoordinationError("ABORTED", "connect was aborted", { operation: "connect", cause: signal.reason });
 }
 
-interface ServerList {
-  current(): ConnectTarget;
-  replace(target: ConnectTarget): void;
-  readonly isFixed: boolean;
-  /** Puts the servers of each service in its place. */
-  serversOf(hosts: readonly Host[]): Promise<ConnectTarget>;
-}
-
 /**
  * A session with ZooKeeper or Rookery, seen from a chroot: every path given is below it, and so is every path returned.
  *
  * Calls are sent in the order they are made, and are answered in that order. While there is no connection, calls wait for one. A call that
- * was sent when the connection broke fails with `CONNECTION_LOSS`. The client never sends it again by itself.
+ * was sent when the connection broke fails with `CONNECTION_LOSS`. It is sent again only if an option asks for that.
  */
 export class Client implements AsyncDisposable {
   /** Event `state`: the session's state changed. Listeners get the new and the previous {@link SessionState}. */
@@ -258,23 +287,22 @@ export class Client implements AsyncDisposable {
   readonly chroot: string;
   private readonly session: Session;
   private readonly acl: readonly Acl[];
-  private readonly serverList: ServerList;
   private readonly host: TransactionHost;
   /** One watcher per function, so that the same function for the same path counts once. */
   private readonly watchers = new WeakMap<WatchListener, OneShotWatcher>();
 
   /** @internal */
-  constructor(session: Session, chroot: string, acl: readonly Acl[], serverList: ServerList) {
+  constructor(session: Session, chroot: string, acl: readonly Acl[]) {
     this.session = session;
     this.chroot = chroot;
     this.acl = acl;
-    this.serverList = serverList;
     this.events = session.events;
     this.host = {
       createOperation: (path, data, options) => this.createOperation(path, data, options),
       absolute: (path) => this.absolute(path),
       relative: (path) => this.relative(path),
       bytes: bytesOf,
+      decompress: (result, path) => decompress(result, path, session.options.replyBytesMax),
       call: (request, options) => this.session.call(request, options),
     };
   }
@@ -317,7 +345,7 @@ export class Client implements AsyncDisposable {
 
   /** The same session, seen from `path` below this client's chroot. Closing either closes both. */
   namespace(path: string): Client {
-    return new Client(this.session, path === "/" ? this.chroot : this.absolute(path), this.acl, this.serverList);
+    return new Client(this.session, path === "/" ? this.chroot : this.absolute(path), this.acl);
   }
 
   /** Adds an identity to this and every later connection. `digest` credentials are `user:password`. */
@@ -328,25 +356,41 @@ export class Client implements AsyncDisposable {
   /**
    * Replaces the list of servers by other servers of the same ensemble. Clients spread anew over the new list, as ZooKeeper's own do: each decides
    * by chance whether it moves to another server, so that all servers have the same number of clients, and no more than needed move. A server
-   * that is not in the list is left in any case. Calls go on: those that were sent are answered first.
+   * that is not in the list is left in any case. Calls go on: those that were sent are answered first. A client that moves stays `connected` and
+   * keeps its leases, unless it finds no server in time.
    *
    * @throws CoordinationError `BAD_ARGUMENTS` if the client was made with a function that gives the servers.
    */
   updateServers(servers: string | readonly string[]): void {
-    if (!this.serverList.isFixed) throw badArgument("This client asks a function for its servers.");
-    const target = serversOption(servers) as ConnectTarget;
-    const { chroot, hosts } = this.serverList.current();
-    this.serverList.replace({ hosts: target.hosts, chroot });
-    if (![...hosts, ...target.hosts].some(isService)) {
-      this.session.serversChanged(hosts, target.hosts);
+    const { session } = this;
+    const list = session.servers;
+    if (list.ask !== undefined) throw badArgument("This client asks a function for its servers.");
+    const target = serversOption(servers);
+    if (typeof target === "function") throw badArgument("updateServers takes a connect string, or a list of them.");
+    const { given } = list;
+    list.given = target.hosts;
+    if (![...given, ...target.hosts].some(isService)) {
+      session.serversChanged(given, target.hosts);
       return;
     }
-    const { serverList, session } = this;
-    Promise.all([serverList.serversOf(hosts), serverList.serversOf(target.hosts)]).then(
-      ([before, after]) => session.serversChanged(before.hosts, after.hosts),
-      // The DNS does not answer. The client stays where it is, and asks again when it needs another server.
-      () => {},
+    void Promise.all([list.expand(given, session.timeoutMs), list.expand(target.hosts, session.timeoutMs)]).then(
+      ([before, after]) => {
+        // If a lookup has failed, the client stays where it is, and asks again when it needs another server.
+        if (after.errors.length === 0 && list.given === target.hosts) session.serversChanged(before.hosts, after.hosts);
+      },
     );
+  }
+
+  /** Lets the process exit while no call is under way. Watches and waits for a lock do not keep it alive, and the session is not closed. */
+  unref(): this {
+    this.session.setReferenced(false);
+    return this;
+  }
+
+  /** Undoes {@link unref}. */
+  ref(): this {
+    this.session.setReferenced(true);
+    return this;
   }
 
   /**
@@ -433,16 +477,20 @@ export class Client implements AsyncDisposable {
   }
 
   /** Replaces a znode's data. @throws CoordinationError `NO_NODE`, `BAD_VERSION` */
-  async set(path: string, data: Uint8Array | string | null, options?: VersionOptions): Promise<Stat> {
-    checkCall("set", options, VERSION_RULES, path);
-    const record = { path: this.absolute(path), data: bytesOf(data), version: options?.version ?? -1 };
+  async set(path: string, data: Uint8Array | string | null, options?: SetOptions): Promise<Stat> {
+    checkCall("set", options, SET_RULES, path);
+    const record = { path: this.absolute(path), data: bytesOf(data, options), version: options?.version ?? -1 };
+    if (options?.idempotent === true)
+      return setIdempotent(this, path, record.data, record.version, this.session.sharedLimits(options));
     return this.session.call(requestOf(OpCode.setData, path, record, readStat), options);
   }
 
   /** Deletes a znode without children. @throws CoordinationError `NO_NODE`, `BAD_VERSION`, `NOT_EMPTY` */
-  async delete(path: string, options?: VersionOptions): Promise<void> {
-    checkCall("delete", options, VERSION_RULES, path);
+  async delete(path: string, options?: DeleteOptions): Promise<void> {
+    checkCall("delete", options, DELETE_RULES, path);
     const record = { path: this.absolute(path), version: options?.version ?? -1 };
+    if (options?.guaranteed === true)
+      return deleteGuaranteed(this, path, record.version, this.session.sharedLimits(options), this.session.environment);
     return this.session.call(requestOf(OpCode.delete, path, record, readNothing), options);
   }
 
@@ -474,12 +522,13 @@ export class Client implements AsyncDisposable {
   // ── Reads ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Reads a znode's data. The watch fires when the data changes or the znode is deleted. @throws CoordinationError `NO_NODE` */
-  async get(path: string, options?: WatchableOptions): Promise<GetResult> {
-    checkCall("get", options, READ_RULES, path);
+  async get(path: string, options?: GetOptions): Promise<GetResult> {
+    checkCall("get", options, GET_RULES, path);
     const absolute = this.absolute(path);
     const hooks = this.hooks(absolute, "data", undefined, options);
     const record = { path: absolute, watch: hooks !== undefined };
-    return this.session.call(requestOf(OpCode.getData, path, record, readData, hooks), options);
+    const answer = this.session.call(requestOf(OpCode.getData, path, record, readData, hooks), options);
+    return options?.gzip === true ? this.host.decompress(await answer, path) : answer;
   }
 
   /**
@@ -633,7 +682,7 @@ export class Client implements AsyncDisposable {
     const record = { path: absolute, type };
     const request = requestOf(OpCode.removeWatches, this.relative(absolute), record, readNothing, hooks);
     try {
-      await session.call(request, { timeoutMs: FORGET_MS });
+      await session.callOnce(request, { timeoutMs: FORGET_MS });
     } catch (error) {
       // Either the mark is gone already, with its connection or because it has just fired, or the server keeps a mark that no watcher
       // relies on. Neither does harm, so nobody needs to wait for a server that does not answer.
@@ -664,7 +713,7 @@ export class Client implements AsyncDisposable {
     progress = { hasWritten: false },
   ): Promise<void> {
     const absolute = this.absolute(path);
-    const root = this.chroot === "" ? this : new Client(this.session, "", this.acl, this.serverList);
+    const root = this.chroot === "" ? this : new Client(this.session, "", this.acl);
     const createUnlessThere = async (at: string) => {
       try {
         await root.create(at, undefined, { ...options, ...limits });
@@ -790,7 +839,7 @@ export class Client implements AsyncDisposable {
     const acl = options?.acl === undefined ? this.acl : aclOption(options.acl);
     // The server appends digits to a sequential name, so the path may end in "/" here. Check it with a digit at its end.
     const absolute = sequential ? this.absolute(`${path}1`).slice(0, -1) : this.absolute(path);
-    const record = { path: absolute, data: bytesOf(data), acl };
+    const record = { path: absolute, data: bytesOf(data, options), acl };
     if (mode !== "ttl" && ttlMs !== undefined) throw badArgument(`ttlMs is for mode "ttl", not "${mode}".`, path);
     switch (mode) {
       case "persistent":
@@ -890,7 +939,12 @@ class OneShotWatcher implements Watcher {
   }
 }
 
-function bytesOf(data: Uint8Array | string | null | undefined): Uint8Array | null {
+function bytesOf(data: Uint8Array | string | null | undefined, options: GzipOptions | undefined): Uint8Array | null {
+  const bytes = plainBytesOf(data);
+  return options?.gzip === true && bytes !== null ? compress(bytes) : bytes;
+}
+
+function plainBytesOf(data: Uint8Array | string | null | undefined): Uint8Array | null {
   if (data === undefined) return NO_DATA;
   if (data === null) return null;
   if (typeof data === "string") return Buffer.from(data);

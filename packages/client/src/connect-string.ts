@@ -7,6 +7,10 @@ export interface Host {
   readonly host: string;
   /** 0 if the name is that of a service, whose servers and ports the DNS tells (SRV records). */
   readonly port: number;
+  /** Servers with a lower number are tried first. Default 0. */
+  readonly priority?: number | undefined;
+  /** The share of clients among servers of one priority. Only the target of an SRV record has it. */
+  readonly weight?: number | undefined;
 }
 
 export interface ConnectTarget {

@@ -2,11 +2,13 @@
  * What metrics and tracing can listen to, through `node:diagnostics_channel`. A channel without listeners costs nothing.
  *
  * - `rookery:client:call:start`, `rookery:client:call:end`: {@link CallMessage}; the end has `durationMs` and, after a failure, `error`.
+ * - `tracingChannel("rookery:client:call")`: {@link CallTrace}.
  * - `rookery:client:state`: {@link StateMessage}.
  * - `rookery:client:connection`: {@link ConnectionMessage}.
  */
 import { channel } from "node:diagnostics_channel";
 import type { CoordinationError } from "./errors.ts";
+import { type TraceContext, tracer } from "./tracing.ts";
 import type { SessionState } from "./types.ts";
 
 export interface CallMessage {
@@ -17,6 +19,13 @@ export interface CallMessage {
   readonly path: string | undefined;
   readonly durationMs?: number;
   readonly error?: CoordinationError;
+}
+
+/** The context of one request's span. */
+export interface CallTrace extends TraceContext {
+  /** The operation by its name in the protocol. */
+  readonly operation: string;
+  readonly path: string | undefined;
 }
 
 export interface StateMessage {
@@ -36,3 +45,4 @@ export const callStart = channel("rookery:client:call:start");
 export const callEnd = channel("rookery:client:call:end");
 export const stateChanged = channel("rookery:client:state");
 export const connectionChanged = channel("rookery:client:connection");
+export const callTracer = tracer<Omit<CallTrace, keyof TraceContext>>("rookery:client:call");

@@ -1,12 +1,14 @@
 /** Where the client gets time, randomness, addresses and sockets. A test passes its own. */
-import { lookup, resolveSrv } from "node:dns/promises";
 import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 import { wakingClock } from "./clock.ts";
 import type { Host } from "./connect-string.ts";
+import { addressesOf, serversOfService, systemResolver } from "./dns.ts";
 
 export interface Timer {
   stop(): void;
+  /** Lets the process exit although this timer runs. */
+  unref?(): void;
 }
 
 export interface Environment {
@@ -17,8 +19,8 @@ export interface Environment {
   afterInput(act: () => void): void;
   /** At least 0, below 1. */
   random(): number;
-  /** The addresses of a name, one or more. */
-  resolve(host: string): Promise<readonly string[]>;
+  /** The addresses of a name, one or more. `isTarget` says that an SRV record gave the name. */
+  resolve(host: string, isTarget: boolean): Promise<readonly string[]>;
   /** The servers of a service, by its SRV records. */
   serversOf(service: string): Promise<readonly Host[]>;
   /** Begins to connect to one address of a host, encrypted if `tls` is given. */
@@ -32,20 +34,14 @@ export const realEnvironment: Environment = {
   after(ms, act) {
     // Node would not wait at all for a longer time.
     const timer = setTimeout(act, Math.min(ms, TIMER_MS_MAX));
-    return { stop: () => clearTimeout(timer) };
+    return { stop: () => clearTimeout(timer), unref: () => void timer.unref() };
   },
   afterInput(act) {
     setImmediate(act);
   },
   random: Math.random,
-  async resolve(host) {
-    if (isIP(host) !== 0) return [host];
-    const found = await lookup(host, { all: true });
-    return found.map(({ address }) => address);
-  },
-  async serversOf(service) {
-    return (await resolveSrv(service)).map(({ name, port }) => ({ host: name, port }));
-  },
+  resolve: async (host, isTarget) => (isIP(host) === 0 ? addressesOf(systemResolver, host, isTarget) : [host]),
+  serversOf: (service) => serversOfService(systemResolver, service),
   dial(address, { host, port }, tls) {
     if (tls === undefined) return connectTcp({ host: address, port, noDelay: true, keepAlive: true });
     const socket = connectTls({ ...(isIP(host) === 0 ? { servername: host } : {}), ...tls, host: address, port });

@@ -213,6 +213,13 @@ export function badArgument(message: string, path?: string): CoordinationError {
   return new CoordinationError("BAD_ARGUMENTS", message, { path });
 }
 
+/** @param cause - What the servers answered. */
+export function connectTimeout(timeoutMs: number, cause: Error | undefined): CoordinationError {
+  const text = `no server granted a session within ${timeoutMs} ms`;
+  const detail = cause === undefined ? text : `${text}: ${cause.message}`;
+  return new CoordinationError("CONNECTION_LOSS", detail, { operation: "connect", cause });
+}
+
 export function closedError(operation: string, path?: string): CoordinationError {
   return new CoordinationError("CLOSED", `${operation}: the client is closed`, { operation, path });
 }

@@ -24,10 +24,11 @@ export {
   Client,
   type CloseOptions,
   connect,
+  createClient,
   type EnsureOptions,
   type ReconfigureOptions,
 } from "./client.ts";
-export type { CallMessage, ConnectionMessage, StateMessage } from "./diagnostics.ts";
+export type { CallMessage, CallTrace, ConnectionMessage, StateMessage } from "./diagnostics.ts";
 export {
   CoordinationError,
   type CoordinationErrorCode,
@@ -56,13 +57,18 @@ export type {
   CreateMode,
   CreateOptions,
   CreateResult,
+  DeleteOptions,
   GapEvent,
+  GetOptions,
   GetResult,
+  GzipOptions,
   Identity,
   NodeEvent,
   ProtectOptions,
+  RetryPolicy,
   SessionCredentials,
   SessionState,
+  SetOptions,
   Stat,
   VersionOptions,
   WatchableOptions,

@@ -5,8 +5,9 @@ import { isBytes, ownBytes } from "./bytes.ts";
 import { type ConnectTarget, parseConnectString } from "./connect-string.ts";
 import { badArgument } from "./errors.ts";
 import type { SaslCredentials } from "./login.ts";
+import { POLICY_RULES } from "./retry.ts";
 import type { AuthInfo, SessionOptions } from "./session-options.ts";
-import type { SessionCredentials } from "./types.ts";
+import type { RetryPolicy, SessionCredentials } from "./types.ts";
 import { checkArgument, checkOptions, INT32_MAX, type OptionRules, type Rule, rules } from "./validation.ts";
 
 export interface ConnectOptions {
@@ -46,6 +47,18 @@ export interface ConnectOptions {
   readonly requestBytesMax?: number | undefined;
   /** The longest reply, in bytes. A call with a longer reply fails with `REPLY_TOO_LARGE`. Default 16 MiB. */
   readonly replyBytesMax?: number | undefined;
+  /**
+   * Repeats a request that fails with `CONNECTION_LOSS` or `THROTTLED`, unless it is a write that may have been applied. A repeated request
+   * is sent after calls that were made later. Default: nothing is repeated.
+   */
+  readonly retry?: RetryPolicy | undefined;
+  /**
+   * Follows changes of the ensemble's members. `config` watches `/zookeeper/config`, and keeps the given servers as a last resort. `dns` looks
+   * the given SRV names up every `dnsRefreshMs`. Default: neither.
+   */
+  readonly followEnsemble?: "config" | "dns" | undefined;
+  /** For `followEnsemble: "dns"`, in milliseconds. Default 30_000. */
+  readonly dnsRefreshMs?: number | undefined;
 }
 
 /** The servers of one ensemble: a connect string, a list of connect strings, or a function that is called before each round of attempts. */
@@ -66,6 +79,9 @@ const CONNECT_RULES: OptionRules<ConnectOptions> = {
   sasl: { must: '{ user: string, password: string }, or { mechanism: "GSSAPI" } for Kerberos', allows: isLogin },
   tls: { ...rules.either(rules.object, rules.function), must: "options of node:tls, or a function that returns them" },
   acl: rules.acl,
+  retry: { ...rules.object, must: "{ retries, pauseMs, pauseMsMax }" },
+  followEnsemble: rules.oneOf("config", "dns"),
+  dnsRefreshMs: rules.integer(1, INT32_MAX),
   inFlightMax: orNull(rules.integer(1, 1_000_000)),
   waitingMax: orNull(rules.integer(0, 10_000_000)),
   requestBytesMax: orNull(rules.integer(1024, INT32_MAX)),
@@ -73,8 +89,9 @@ const CONNECT_RULES: OptionRules<ConnectOptions> = {
 };
 
 /** @throws CoordinationError `BAD_ARGUMENTS` */
-export function sessionOptions(options: ConnectOptions, servers: SessionOptions["servers"]): SessionOptions {
+export function sessionOptions(options: ConnectOptions): SessionOptions {
   checkOptions("connect", options, CONNECT_RULES);
+  checkOptions("retry", options.retry, POLICY_RULES);
   const { session, tls, sasl, auth = [] } = options;
   return {
     sessionTimeoutMs: options.sessionTimeoutMs ?? 30_000,
@@ -90,7 +107,7 @@ export function sessionOptions(options: ConnectOptions, servers: SessionOptions[
     auth: auth.map((each) => authInfo(each?.scheme, each?.credentials)),
     sasl,
     tls: tls === undefined || typeof tls === "function" ? tls : () => tls,
-    servers,
+    retry: options.retry,
   };
 }
 

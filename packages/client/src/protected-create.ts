@@ -21,7 +21,7 @@ export interface Creator {
 /** The longest pause before another try, in milliseconds. */
 const PAUSE_MS_MAX = 1000;
 /** After these errors the removal of what was left behind is tried again. */
-const PASSING: readonly CoordinationErrorCode[] = [
+export const PASSING: readonly CoordinationErrorCode[] = [
   "CONNECTION_LOSS",
   "SESSION_EXPIRED",
   "SESSION_MOVED",

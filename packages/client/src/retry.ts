@@ -1,6 +1,7 @@
 /** Repeats a call after a failure that may pass. */
 import { offAbort, onAbort } from "./aborts.ts";
 import { type CoordinationErrorCode, isCoordinationError } from "./errors.ts";
+import type { RetryPolicy } from "./types.ts";
 import { checkArgument, checkOptions, INT32_MAX, type OptionRules, rules } from "./validation.ts";
 
 export interface RetryOptions {
@@ -19,10 +20,14 @@ export interface RetryOptions {
   readonly when?: ((error: unknown) => boolean) | undefined;
 }
 
-const RETRY_RULES: OptionRules<RetryOptions> = {
+export const POLICY_RULES: OptionRules<RetryPolicy> = {
   retries: rules.number(0),
   pauseMs: rules.number(0, INT32_MAX),
   pauseMsMax: rules.number(0, INT32_MAX),
+};
+
+const RETRY_RULES: OptionRules<RetryOptions> = {
+  ...POLICY_RULES,
   signal: rules.signal,
   when: rules.function,
 };
@@ -64,7 +69,7 @@ export async function retry<T>(act: (attempt: number) => Promise<T>, options: Re
   }
 }
 
-function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+export function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
     const done = () => {
       clearTimeout(timer);

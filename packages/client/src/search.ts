@@ -9,7 +9,9 @@ import { connectionChanged } from "./diagnostics.ts";
 import type { Environment } from "./environment.ts";
 import { Handshake, type HandshakeHost } from "./handshake.ts";
 import { loginOf } from "./login.ts";
+import type { ServerList } from "./server-list.ts";
 import type { SessionOptions } from "./session-options.ts";
+import { byWeight } from "./spread.ts";
 
 /** The first round after a loss begins at a random moment within this many milliseconds, so that not all clients come at once. */
 const FIRST_PAUSE_MS = 50;
@@ -30,6 +32,7 @@ const PATIENCE_MS_MAX = 1000;
 const ERRORS_MAX = 8;
 
 export interface SearchHost extends HandshakeHost {
+  readonly servers: ServerList;
   /** The session's timeout, in milliseconds. */
   readonly timeoutMs: number;
   /** Whether the next server must carry on a session that exists already. */
@@ -134,19 +137,15 @@ export class Search {
   /** Tries each address once. Throws if every attempt failed because the server broke the protocol. */
   private async round(): Promise<void> {
     const { host } = this;
-    const errors: Error[] = [];
-    let hosts: readonly Host[] = [];
-    try {
-      ({ hosts } = await this.options.servers());
-    } catch (error) {
-      errors.push(error as Error);
-    }
+    const found = await host.servers.find(host.timeoutMs);
+    const { hosts } = found;
+    const errors = [...found.errors];
     const running = new Set<Promise<void>>();
-    for (const each of this.inOrder(hosts, (one) => `${formatHost(one)} `)) {
+    for (const each of this.hostsInOrder(hosts)) {
       let addresses: readonly string[] = [];
       try {
         if (!host.needsServer) return;
-        addresses = await this.environment.resolve(each.host);
+        addresses = await host.servers.addressesOf(each, host.timeoutMs);
       } catch (error) {
         errors.push(error as Error);
       }
@@ -186,6 +185,17 @@ export class Search {
         resolve();
       });
     });
+  }
+
+  /** By priority, and within a priority at random by weight (RFC 2782). The preferred server comes first in any case. */
+  private hostsInOrder(hosts: readonly Host[]): Host[] {
+    const is = (server: string, host: Host) => Number(server.startsWith(`${formatHost(host)} `));
+    return byWeight(hosts, () => this.environment.random()).sort(
+      (a, b) =>
+        is(this.preferredServer, b) - is(this.preferredServer, a) ||
+        (a.priority ?? 0) - (b.priority ?? 0) ||
+        is(this.lastServer, a) - is(this.lastServer, b),
+    );
   }
 
   /** A random order, except that the preferred server comes first and the server that was lost comes last. */

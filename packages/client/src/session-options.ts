@@ -1,8 +1,7 @@
 /** The options of a session, checked and complete. */
 import type { ConnectionOptions } from "node:tls";
-import type { ConnectTarget } from "./connect-string.ts";
 import type { SaslCredentials } from "./login.ts";
-import type { SessionCredentials } from "./types.ts";
+import type { RetryPolicy, SessionCredentials } from "./types.ts";
 
 export interface AuthInfo {
   readonly scheme: string;
@@ -23,6 +22,5 @@ export interface SessionOptions {
   readonly auth: readonly AuthInfo[];
   readonly sasl: SaslCredentials | undefined;
   readonly tls: (() => ConnectionOptions | Promise<ConnectionOptions>) | undefined;
-  /** Gives the servers to try. Called before each round. */
-  readonly servers: () => ConnectTarget | Promise<ConnectTarget>;
+  readonly retry: RetryPolicy | undefined;
 }

@@ -22,18 +22,21 @@ import { Call, type Request } from "./call.ts";
 import { Calls } from "./calls.ts";
 import { formatHost, type Host } from "./connect-string.ts";
 import type { Connection } from "./connection.ts";
-import { connectionChanged } from "./diagnostics.ts";
+import { callTracer, connectionChanged } from "./diagnostics.ts";
 import type { Environment, Timer } from "./environment.ts";
-import { CoordinationError, closedError, protocolError } from "./errors.ts";
+import { CoordinationError, closedError, connectTimeout, protocolError } from "./errors.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { Identities } from "./identities.ts";
+import { KeepAlive } from "./keep-alive.ts";
+import { repeat } from "./repeat.ts";
 import { readNothing } from "./replies.ts";
 import { requestOf } from "./requests.ts";
 import { Search, type SearchHost } from "./search.ts";
+import { ServerList } from "./server-list.ts";
 import type { AuthInfo, SessionOptions } from "./session-options.ts";
-import { moveOf } from "./spread.ts";
+import { moveOf, ofBestPriority } from "./spread.ts";
 import { type SessionEvents, States } from "./states.ts";
-import type { CallOptions, ClientStats, SessionCredentials, SessionState } from "./types.ts";
+import type { CallOptions, ClientStats, RetryPolicy, SessionCredentials, SessionState } from "./types.ts";
 import type { Watch } from "./watch.ts";
 import { Watches, type WatchKind, type WatchLists } from "./watches.ts";
 import { WriterSearch } from "./writer-search.ts";
@@ -55,6 +58,9 @@ const LEAVE_PART = 1 / 3;
 const CLOSE_MS = 5000;
 /** How long the end of a session waits in any case, in milliseconds. */
 const CLOSE_MS_MIN = 500;
+
+/** How often a client that moves to another server looks at the clock, in milliseconds. Timers stop while the machine sleeps. */
+const MOVE_LOOK_MS = 50;
 
 /** The server that the session is with. */
 interface Service {
@@ -86,8 +92,22 @@ export class Session implements SearchHost {
   /** Whether servers that take writes know the session's id. They do not know a session that has only been on read-only servers. */
   isGlobal = false;
   private phase: Phase = { at: "seeking", expiry: undefined };
-  private readonly options: SessionOptions;
-  private readonly environment: Environment;
+  readonly options: SessionOptions;
+  readonly environment: Environment;
+  readonly servers: ServerList;
+  /** Called when a connection has begun to serve. */
+  onConnection: (() => void) | undefined;
+  private readonly keepAlive: KeepAlive;
+  private isStarted = false;
+  private isReferenced = true;
+  /** How many callers wait for something other than a call. */
+  private waiters = 0;
+  /** The connection that this client ends by itself, with nothing in flight, to move to another server. */
+  private left: Connection | undefined;
+  /** Runs while the client moves and still counts as connected. */
+  private moveTimer: Timer | undefined;
+  private periodicTimer: Timer | undefined;
+  private connectTimer: Timer | undefined;
   private readonly states = new States();
   private readonly search: Search;
   private readonly calls: Calls;
@@ -99,9 +119,13 @@ export class Session implements SearchHost {
   private wasExpired = false;
   private readonly counts = { eventsReceived: 0, bytesSent: 0, bytesReceived: 0, connections: 0, sessions: 0 };
 
-  constructor(options: SessionOptions, environment: Environment) {
+  /** Nothing happens before {@link start} or the first call. */
+  constructor(options: SessionOptions, hosts: readonly Host[], ask: ServerList["ask"], base: Environment) {
     this.options = options;
+    this.keepAlive = new KeepAlive(base, () => this.needOfProcess());
+    const { environment } = this.keepAlive;
     this.environment = environment;
+    this.servers = new ServerList(hosts, ask, environment);
     this.timeoutMs = options.sessionTimeoutMs;
     this.identities = new Identities(options.auth);
     this.search = new Search(this, options, environment);
@@ -111,7 +135,52 @@ export class Session implements SearchHost {
       this.password = options.session.password;
       this.isGlobal = true;
     }
+  }
+
+  /** Begins to look for a server. */
+  start(): void {
+    if (this.isStarted || this.isOver) return;
+    this.isStarted = true;
+    this.keepAlive.update();
     this.search.start(false);
+  }
+
+  /** {@link start} for a client that nobody awaits: its calls fail in the place of `connect` while no server grants a first session. */
+  startLazily(): void {
+    if (this.isStarted || this.isOver) return;
+    this.start();
+    const wait = () => {
+      this.connectTimer = this.environment.after(this.options.connectTimeoutMs, () => {
+        const { code, message, cause } = this.connectTimeout();
+        this.calls.failWaiting(code, `was not sent: ${message}`, cause as Error | undefined);
+        wait();
+      });
+    };
+    wait();
+  }
+
+  /** The error of a client that got no session within `connectTimeoutMs`. */
+  connectTimeout(): CoordinationError {
+    return connectTimeout(this.options.connectTimeoutMs, this.search.cause);
+  }
+
+  setReferenced(isReferenced: boolean): void {
+    this.isReferenced = isReferenced;
+    this.keepAlive.update();
+  }
+
+  private needOfProcess(): "always" | "for now" | "no" {
+    if (!this.isStarted || this.phase.at === "over") return "no";
+    if (this.isReferenced || this.phase.at === "closing") return "always";
+    return this.waiters + this.calls.inFlightCount + this.calls.waitingLength > 0 ? "for now" : "no";
+  }
+
+  /** Calls `act` every `ms` until the session is over. There is one such task at most. */
+  every(ms: number, act: () => void): void {
+    this.periodicTimer = this.environment.after(ms, () => {
+      this.every(ms, act);
+      act();
+    });
   }
 
   get state(): SessionState {
@@ -144,11 +213,6 @@ export class Session implements SearchHost {
     return this.connection?.name;
   }
 
-  /** Why no server could be reached lately. */
-  get attemptsCause(): Error | undefined {
-    return this.search.cause;
-  }
-
   /** Resolves as soon as the session has a server. Rejects if the session ends before. */
   established(): Promise<void> {
     return this.states.until((state) => {
@@ -159,7 +223,28 @@ export class Session implements SearchHost {
   }
 
   call<T>(request: Request<T>, options: CallOptions | undefined): Promise<T> {
-    return this.calls.call(request, options);
+    const { retry } = this.options;
+    return retry === undefined ? this.callOnce(request, options) : this.callByPolicy(request, options, retry);
+  }
+
+  /** Sends the request once, whatever the retry policy is. */
+  callOnce<T>(request: Request<T>, options: CallOptions | undefined): Promise<T> {
+    if (!this.isStarted) this.startLazily();
+    const answer = callTracer.isActive ? this.traced(request, options) : this.calls.call(request, options);
+    if (!this.keepAlive.isHolding) this.keepAlive.update();
+    return answer;
+  }
+
+  private traced<T>(request: Request<T>, options: CallOptions | undefined): Promise<T> {
+    const { operation, path } = request;
+    return callTracer.trace(this, { operation, path }, () => this.calls.call(request, options));
+  }
+
+  private callByPolicy<T>(request: Request<T>, options: CallOptions | undefined, policy: RetryPolicy): Promise<T> {
+    const { operation, path } = request;
+    const limits = this.sharedLimits(options);
+    const repetition = { ...policy, operation, path, isIdempotent: false, limits, sessionId: () => this.id };
+    return repeat(() => this.callOnce(request, limits), repetition);
   }
 
   sharedLimits(options: CallOptions | undefined): CallOptions {
@@ -167,9 +252,15 @@ export class Session implements SearchHost {
   }
 
   /** Adds an identity to this and every later connection. */
-  addAuth(info: AuthInfo): Promise<void> {
-    if (this.isOver) return Promise.reject(this.failure ?? closedError("auth"));
-    return this.identities.add(info, this.connection);
+  async addAuth(info: AuthInfo): Promise<void> {
+    if (this.isOver) throw this.failure ?? closedError("auth");
+    this.waiters++;
+    this.keepAlive.update();
+    try {
+      await this.identities.add(info, this.connection);
+    } finally {
+      this.waiters--;
+    }
   }
 
   private get service(): Service | undefined {
@@ -232,8 +323,10 @@ export class Session implements SearchHost {
   begin(connection: Connection, readOnly: boolean): void {
     const { environment, options, search } = this;
     if (this.phase.at === "seeking") this.phase.expiry?.stop();
+    this.moveTimer?.stop();
+    this.connectTimer?.stop();
     const writers = readOnly
-      ? new WriterSearch(connection, options, environment, (server) => {
+      ? new WriterSearch(connection, options, this.servers, environment, (server) => {
           search.prefer(server);
           connection.end(new Error(`${server} takes writes`));
         })
@@ -256,6 +349,7 @@ export class Session implements SearchHost {
     this.states.set(readOnly ? "read-only" : "connected", this.id);
     this.calls.pump();
     heartbeat.beat();
+    this.onConnection?.();
   }
 
   /** Ends the session if a server does not know it any more. If a server refuses a new session, the search goes on with the next server. */
@@ -322,8 +416,19 @@ export class Session implements SearchHost {
     this.identities.settle();
     if (this.isOver) return;
     this.awaitExpiry(undefined);
-    this.states.set("suspended", this.id);
+    if (this.left === connection) this.watchMove();
+    else this.states.set("suspended", this.id);
     search.start(true);
+  }
+
+  /**
+   * A client that moves by itself stays `connected`, so that it keeps its leases. It trusts its session as long as it would with a silent
+   * server (`heartbeat.ts`), and is `suspended` if it has no server by then.
+   */
+  private watchMove(): void {
+    const leftMs = this.provenMs + (this.timeoutMs * 2) / 3 - this.environment.nowMs();
+    if (leftMs <= 0) this.states.set("suspended", this.id);
+    else this.moveTimer = this.environment.after(Math.min(leftMs, MOVE_LOOK_MS), () => this.watchMove());
   }
 
   private countBytes({ bytesSent, bytesReceived }: Connection): void {
@@ -351,6 +456,7 @@ export class Session implements SearchHost {
   private expired(): void {
     if (this.phase.at !== "seeking") return;
     this.phase.expiry?.stop();
+    this.moveTimer?.stop();
     this.phase = { at: "seeking", expiry: undefined };
     const error = new CoordinationError("SESSION_EXPIRED", `session ${formatSessionId(this.id)} has expired`);
     this.search.interrupt(error);
@@ -422,18 +528,27 @@ export class Session implements SearchHost {
     search.keepOnly(after);
     if (phase.at !== "serving") return;
     const { connection } = phase.service;
+    const names = (hosts: readonly Host[]) => ofBestPriority(hosts).map(formatHost).sort();
+    // A client on a server of lower priority is there because it could reach no other.
+    if (after.length === 0 || (this.isWithOneOf(after) && String(names(before)) === String(names(after)))) return;
     const own = connection.name.slice(0, connection.name.indexOf(" "));
-    const move = moveOf(before.map(formatHost), after.map(formatHost), own, () => this.environment.random());
+    const move = moveOf(names(before), names(after), own, () => this.environment.random());
     if (move === undefined) return;
     search.prefer(`${move.to} `);
     this.leave(connection, new Error(`${connection.name} is left for ${move.to}, since the servers have changed`));
+  }
+
+  isWithOneOf(hosts: readonly Host[]): boolean {
+    return hosts.some((host) => this.server?.startsWith(`${formatHost(host)} `));
   }
 
   /** Leaves a server that answers. What was sent is answered first, if that does not take long; new calls wait for the next server. */
   private leave(connection: Connection, reason: Error): void {
     const { calls, environment } = this;
     const end = () => {
-      if (this.phase.at === "serving" && this.connection === connection) connection.end(reason);
+      if (this.phase.at !== "serving" || this.connection !== connection) return;
+      if (calls.inFlightCount === 0) this.left = connection;
+      connection.end(reason);
     };
     calls.pause();
     if (calls.inFlightCount === 0) {
@@ -463,7 +578,9 @@ export class Session implements SearchHost {
     if (phase.at === "seeking") phase.expiry?.stop();
     service?.heartbeat.stop();
     service?.writers?.stop();
+    this.stopTimers();
     this.phase = { at: "over", failure };
+    this.keepAlive.update();
     calls.pause();
     calls.refuse(failure);
     this.states.set(state, this.id);
@@ -495,12 +612,18 @@ export class Session implements SearchHost {
     const done = last.then(() => this.over("closed", error, undefined));
     if (phase.at === "seeking") phase.expiry?.stop();
     service?.writers?.stop();
+    this.stopTimers();
     this.phase = { at: "closing", service, done };
+    this.keepAlive.update();
     calls.refuse(undefined);
     calls.failWaiting("CLOSED", "was not sent: the client was closed");
     search.wake();
     search.interrupt(error);
     return done;
+  }
+
+  private stopTimers(): void {
+    for (const timer of [this.moveTimer, this.periodicTimer, this.connectTimer]) timer?.stop();
   }
 
   private patienceMs({ contact }: Connection): number {

@@ -3,6 +3,11 @@
  * itself and by chance, and only as many move as must. Source: ZooKeeper, StaticHostProvider.updateServerList.
  */
 
+import type { Host } from "./connect-string.ts";
+
+/** RFC 2782 gives a record of weight 0 a very small chance beside records with a weight. */
+const WEIGHT_OF_ZERO = 0.001;
+
 /** Where to go. */
 export interface Move {
   /** The server to try first. */
@@ -39,6 +44,19 @@ export function moveOf(
     : (kept.length * (known.size - wanted.size)) / (wanted.size * Math.max(1, known.size - kept.length));
   const isKept = added.length === 0 || random() < toKept;
   return { to: oneOf(isKept ? kept : added, random) };
+}
+
+/** A random order in which each host is first with a probability in proportion to its weight. */
+export function byWeight(hosts: readonly Host[], random: () => number): Host[] {
+  // Each host draws an exponential waiting time whose rate is its weight.
+  const drawn = hosts.map((host) => ({ host, wait: -Math.log(1 - random()) / ((host.weight ?? 1) || WEIGHT_OF_ZERO) }));
+  return drawn.sort((a, b) => a.wait - b.wait).map(({ host }) => host);
+}
+
+/** The hosts that clients use as long as one of them can be reached. */
+export function ofBestPriority(hosts: readonly Host[]): Host[] {
+  const best = Math.min(...hosts.map(({ priority = 0 }) => priority));
+  return hosts.filter(({ priority = 0 }) => priority === best);
 }
 
 function oneOf(servers: readonly string[], random: () => number): string {

@@ -1,11 +1,25 @@
 /** Several writes in one request, which are applied together or not at all; or several reads as of one moment. */
 import { type MultiOperation, type MultiResult, multiResponse, OpCode, ProtocolError } from "@rookery/protocol/client";
 import type { Request } from "./call.ts";
-import { CALL_RULES, TRANSACTION_CREATE_RULES, TRANSACTION_VERSION_RULES } from "./call-rules.ts";
-import { CoordinationError, recogniseCopies, serverError } from "./errors.ts";
+import {
+  CALL_RULES,
+  GZIP_RULES,
+  TRANSACTION_CREATE_RULES,
+  TRANSACTION_SET_RULES,
+  TRANSACTION_VERSION_RULES,
+} from "./call-rules.ts";
+import { CoordinationError, isCoordinationError, recogniseCopies, serverError } from "./errors.ts";
 import { resultOf } from "./replies.ts";
 import { requestOf } from "./requests.ts";
-import type { CallOptions, CreateOptions, CreateResult, GetResult, Stat, VersionOptions } from "./types.ts";
+import type {
+  CallOptions,
+  CreateOptions,
+  CreateResult,
+  GetResult,
+  GzipOptions,
+  Stat,
+  VersionOptions,
+} from "./types.ts";
 import { checkCall } from "./validation.ts";
 
 /** The error of a transaction. Nothing was applied. `index` is the position of the operation that failed, from 0. */
@@ -33,11 +47,12 @@ export interface TransactionHost {
   ): MultiOperation;
   absolute(path: string): string;
   relative(path: string): string;
-  bytes(data: Uint8Array | string | null | undefined): Uint8Array | null;
+  bytes(data: Uint8Array | string | null | undefined, options: GzipOptions | undefined): Uint8Array | null;
+  decompress(result: GetResult, path: string): GetResult;
   call<T>(request: Request<T>, options: CallOptions | undefined): Promise<T>;
 }
 
-export type TransactionCreateOptions = Pick<CreateOptions, "mode" | "sequential" | "ttlMs" | "acl">;
+export type TransactionCreateOptions = Pick<CreateOptions, "mode" | "sequential" | "ttlMs" | "acl" | "gzip">;
 export type TransactionVersionOptions = Pick<VersionOptions, "version">;
 
 /**
@@ -68,9 +83,14 @@ export class Transaction<Results extends readonly unknown[] = []> {
   set(
     path: string,
     data: Uint8Array | string | null,
-    options?: TransactionVersionOptions,
+    options?: TransactionVersionOptions & GzipOptions,
   ): Transaction<[...Results, Stat]> {
-    const record = { path: this.host.absolute(path), data: this.host.bytes(data), version: versionOf(options) };
+    checkCall("a transaction's set", options, TRANSACTION_SET_RULES, path);
+    const record = {
+      path: this.host.absolute(path),
+      data: this.host.bytes(data, options),
+      version: options?.version ?? -1,
+    };
     return this.with({ type: OpCode.setData, request: record });
   }
 
@@ -118,14 +138,19 @@ export class Transaction<Results extends readonly unknown[] = []> {
 export class ReadBatch<Results extends readonly unknown[] = []> {
   private readonly host: TransactionHost;
   private readonly operations: MultiOperation[] = [];
+  /** The paths of the reads with `gzip`, by position. */
+  private readonly compressed = new Map<number, string>();
 
   /** @internal */
   constructor(host: TransactionHost) {
     this.host = host;
   }
 
-  get(path: string): ReadBatch<[...Results, GetResult | CoordinationError]> {
-    return this.with({ type: OpCode.getData, request: { path: this.host.absolute(path), watch: false } });
+  get(path: string, options?: GzipOptions): ReadBatch<[...Results, GetResult | CoordinationError]> {
+    checkCall("a batch's get", options, GZIP_RULES, path);
+    const request = { path: this.host.absolute(path), watch: false };
+    if (options?.gzip === true) this.compressed.set(this.operations.length, path);
+    return this.with({ type: OpCode.getData, request });
   }
 
   getChildren(path: string): ReadBatch<[...Results, readonly string[] | CoordinationError]> {
@@ -139,10 +164,20 @@ export class ReadBatch<Results extends readonly unknown[] = []> {
     if (operations.length === 0) return [] as unknown as Results;
     const results = await host.call(multi(OpCode.multiRead, operations), options);
     return results.map((result, at) => {
-      if (result.type !== OpCode.error) return resultOf(result);
+      if (result.type !== OpCode.error) return this.decompressed(resultOf(result), at);
       const operation = operations[at] as MultiOperation;
       return serverError(result.err, nameOf(operation.type), host.relative(operation.request.path ?? ""), false);
     }) as unknown as Results;
+  }
+
+  private decompressed(result: unknown, at: number): unknown {
+    const path = this.compressed.get(at);
+    try {
+      return path === undefined ? result : this.host.decompress(result as GetResult, path);
+    } catch (error) {
+      if (isCoordinationError(error)) return error;
+      throw error;
+    }
   }
 
   private with<Result>(operation: MultiOperation): ReadBatch<[...Results, Result]> {

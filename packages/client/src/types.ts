@@ -36,6 +36,21 @@ export interface CallOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+/** How often a client repeats a request by itself, and how long it pauses. */
+export interface RetryPolicy {
+  /** How many attempts may follow the first. Default 5; `Infinity` for as long as the call's limits and its session allow. */
+  readonly retries?: number | undefined;
+  /** The first pause is a random part of this time, in milliseconds. The time doubles with each pause. Default 50. */
+  readonly pauseMs?: number | undefined;
+  /** The longest pause, in milliseconds. Default 5000. */
+  readonly pauseMsMax?: number | undefined;
+}
+
+export interface GzipOptions {
+  /** The znode holds the data compressed, as with Curator's `compressed()` and `decompressed()`. Default false. */
+  readonly gzip?: boolean | undefined;
+}
+
 export interface WatchableOptions extends CallOptions {
   /**
    * Called once, at the next change of what the call looked at. The watch survives reconnects. If the session expires, the listener gets a
@@ -50,7 +65,7 @@ export interface WatchableOptions extends CallOptions {
  */
 export type CreateMode = "persistent" | "ephemeral" | "container" | "ttl";
 
-export interface CreateOptions extends CallOptions {
+export interface CreateOptions extends CallOptions, GzipOptions {
   /** Default `persistent`. */
   readonly mode?: CreateMode | undefined;
   /** Appends ten digits to the name, which grow from one such znode to the next. Default false. */
@@ -85,6 +100,24 @@ export interface VersionOptions extends CallOptions {
   /** Fails with `BAD_VERSION` unless the znode is at this version. Default: any. */
   readonly version?: number | undefined;
 }
+
+export interface SetOptions extends VersionOptions, GzipOptions {
+  /**
+   * Repeats the set after a broken connection, as Curator's `idempotent()` does. With a `version`, the call succeeds also if the znode has the
+   * next version and the same data, whoever wrote it. Default false.
+   */
+  readonly idempotent?: boolean | undefined;
+}
+
+export interface DeleteOptions extends VersionOptions {
+  /**
+   * Repeats the delete until the znode is gone or the client is closed, as Curator's `guaranteed()` does. `signal` and `timeoutMs` end only the
+   * caller's wait. A missing znode counts as deleted. Default false.
+   */
+  readonly guaranteed?: boolean | undefined;
+}
+
+export interface GetOptions extends WatchableOptions, GzipOptions {}
 
 export interface GetResult {
   /** The caller may keep and change this buffer. It is empty if there is no data. */

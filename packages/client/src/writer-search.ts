@@ -4,6 +4,7 @@ import type { Host } from "./connect-string.ts";
 import type { Connection } from "./connection.ts";
 import type { Environment, Timer } from "./environment.ts";
 import { nameOf } from "./search.ts";
+import type { ServerList } from "./server-list.ts";
 import type { SessionOptions } from "./session-options.ts";
 
 /** The first pause between two searches, in milliseconds. It doubles each time, up to `SEARCH_MS_MAX`. */
@@ -14,7 +15,8 @@ const PROBE_MS = 1000;
 
 export class WriterSearch {
   private readonly connection: Connection;
-  private readonly options: Pick<SessionOptions, "servers" | "tls">;
+  private readonly options: Pick<SessionOptions, "sessionTimeoutMs" | "tls">;
+  private readonly servers: ServerList;
   private readonly environment: Environment;
   /** Called once, with the name of a server that takes writes. */
   private readonly onFound: (server: string) => void;
@@ -24,12 +26,14 @@ export class WriterSearch {
 
   constructor(
     connection: Connection,
-    options: Pick<SessionOptions, "servers" | "tls">,
+    options: Pick<SessionOptions, "sessionTimeoutMs" | "tls">,
+    servers: ServerList,
     environment: Environment,
     onFound: (server: string) => void,
   ) {
     this.connection = connection;
     this.options = options;
+    this.servers = servers;
     this.environment = environment;
     this.onFound = onFound;
     this.lookIn(SEARCH_MS);
@@ -53,15 +57,11 @@ export class WriterSearch {
 
   /** The name of another server that takes writes, if there is one. */
   private async find(): Promise<string | undefined> {
-    let hosts: readonly Host[] = [];
-    try {
-      ({ hosts } = await this.options.servers());
-    } catch {
-      // No need to report this here. When the connection is lost, the next search says why there are no servers.
-    }
+    const { sessionTimeoutMs } = this.options;
+    const { hosts } = await this.servers.find(sessionTimeoutMs);
     for (const host of hosts) {
       try {
-        for (const address of await this.environment.resolve(host.host)) {
+        for (const address of await this.servers.addressesOf(host, sessionTimeoutMs)) {
           const name = nameOf(host, address);
           if (this.stopped) return undefined;
           if (name !== this.connection.name && (await this.isWriter(host, address))) return name;

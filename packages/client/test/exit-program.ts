@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { writeSync } from "node:fs";
-import { connect, retry } from "../src/index.ts";
+import { connect, createClient, retry } from "../src/index.ts";
 
 const [what = "", address = "", other = ""] = process.argv.slice(2);
 
@@ -39,6 +39,21 @@ const things: Record<string, () => Promise<void>> = {
     // The other one has been asked, and does not answer.
     await new Promise((resolve) => setTimeout(resolve, 200));
     await zk.close();
+  },
+  async unref() {
+    const zk = (await connect(address)).unref();
+    await zk.watch("/");
+    // A call keeps the process alive until it is answered.
+    await zk.sync();
+  },
+  async "unref-suspended"() {
+    const zk = await connect(address);
+    zk.unref().ref();
+    while (zk.state !== "suspended") await once(zk.events, "state");
+    zk.unref();
+  },
+  async unused() {
+    createClient(address);
   },
   async detach() {
     const zk = await connect(address);

@@ -78,6 +78,35 @@ describe("the caller is told the truth by", () => {
     check: onSuccess((tree) => expect(tree.get("/a")).toMatchObject({ data: "1", version: 1 })),
   });
 
+  survives("an idempotent set", {
+    act: ({ client, limits }) => client.set("/a", "1", { version: 0, idempotent: true, ...limits }),
+    pairs: Math.max(PAIRS, 20),
+    check(_, { told, atEnd }) {
+      if (told.status === "rejected") return expect(told.reason.code).not.toBe("CONNECTION_LOSS");
+      expect([told.value.version, atEnd.get("/a")]).toMatchObject([1, { data: "1", version: 1 }]);
+    },
+  });
+
+  survives("a guaranteed delete", {
+    act: ({ client, limits }) => client.delete("/a/b/c", { guaranteed: true, ...limits }),
+    async check({ tree }, { told, atEnd }) {
+      if (told.status === "fulfilled") expect(atEnd.has("/a/b/c")).toBe(false);
+      else expect(["ABORTED", "TIMEOUT"]).toContain(told.reason.code);
+      await expect.poll(async () => (await tree()).has("/a/b/c")).toBe(false);
+    },
+  });
+
+  survives("a client with a retry policy", {
+    options: { retry: { pauseMs: 1 } },
+    act: async ({ client, limits }) =>
+      client.create("/n-", (await client.get("/a", limits)).data, { sequential: true, ...limits }),
+    check(_, { told, atEnd }) {
+      expect(named(atEnd, "/n-").length).toBeLessThanOrEqual(1);
+      if (told.status === "fulfilled") expect(named(atEnd, "/n-")).toEqual([told.value.path]);
+      else if (told.reason.code === "CONNECTION_LOSS") expect(told.reason.outcome).toBe("unknown");
+    },
+  });
+
   survives("setAcl", {
     act: ({ client, limits }) =>
       client.setAcl("/a", [{ perms: Permission.READ, scheme: "world", id: "anyone" }], limits),

@@ -395,8 +395,7 @@ describe("an ensemble", () => {
     const left = ensemble.servers.find(({ connectString }) => client.server?.startsWith(connectString));
     const rest = ensemble.servers.filter((each) => each !== left).map(({ connectString }) => connectString);
     client.updateServers(rest);
-    await untilState(client, "suspended");
-    await untilState(client, "connected");
+    await client.sync();
     expect(rest.some((address) => client.server?.startsWith(address))).toBe(true);
     expect(client.stats.sessions).toBe(1);
   });
@@ -459,7 +458,7 @@ it("a name of the DNS stands for the servers that it has at the time", async () 
   expect(zk.server).toContain(`:${servers[0]?.port} `);
   servers = ensemble.servers.slice(1);
   zk.updateServers("dns-srv://zk.example.org");
-  await untilState(zk, "suspended");
+  await expect.poll(() => zk.stats.connections).toBe(2);
   await zk.create("/a");
   expect(servers.some(({ port }) => zk.server?.includes(`:${port} `))).toBe(true);
   expect(new Set(asked)).toEqual(new Set(["_client._tcp.zk.example.org", "zk.example.org"]));

@@ -152,6 +152,7 @@ export class World {
       destroy: () => close(),
       end: () => close(),
       resume: () => {},
+      unref: () => {},
     });
     const close = () => {
       if (!socket.isOpen) return;
