@@ -823,6 +823,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@rookery/credentials':
+        specifier: workspace:^
+        version: link:../../packages/credentials
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol

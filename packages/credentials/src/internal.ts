@@ -6,10 +6,12 @@
 export { announced } from "./certificates/announced.ts";
 export { isFor } from "./certificates/host-names.ts";
 export { ocspRequest, readOcspAnswer, responderOf } from "./certificates/ocsp.ts";
+export { OpensslValidator } from "./certificates/openssl-validator.ts";
+export type { Occasion } from "./certificates/path-rules.ts";
 export { Revocation, type Standing } from "./certificates/revocation.ts";
 export { RevocationList, readRevocationLists } from "./certificates/revocation-list.ts";
-export { CHAIN_LENGTH_MAX, type Occasion, Trust } from "./certificates/trust.ts";
-export { Certificate, comparable, Extension, Purpose, Usage } from "./certificates/x509.ts";
+export { CHAIN_LENGTH_MAX, Trust } from "./certificates/trust.ts";
+export { Certificate, comparable, Extension, type Path, Purpose, Usage } from "./certificates/x509.ts";
 export { bits, child, der, integer, NULL, octets, oid, readDer, sequence, set, Tag, tagged } from "./der.ts";
 export { GssapiServer, type GssapiService, ReplayCache } from "./kerberos/gssapi.ts";
 export { GssapiCaller } from "./kerberos/gssapi-caller.ts";

@@ -1,5 +1,5 @@
-/** Certificates, lists and OCSP answers of any shape, also wrong ones. None has key identifiers, so only signatures tell namesakes apart. */
-import { createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
+/** Certificates, lists and OCSP answers of any shape, also wrong ones. None has key identifiers unless it is given them. */
+import { createHash, createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
 import type { Credential } from "@rookery/credentials";
 import {
   bits,
@@ -21,12 +21,16 @@ export interface Forged extends Credential {
   readonly serial: Buffer;
 }
 
+type Hash = "md5" | "sha1" | "sha256";
 type Days = readonly [from: number, to: number];
 
 export interface Shape {
   readonly days?: Days;
   readonly key?: KeyObject;
-  readonly sha1?: boolean;
+  readonly hash?: Hash;
+  /** Instead of a subject with only the common name. */
+  readonly subject?: Buffer;
+  readonly isVersion1?: boolean;
 }
 
 const TRUE = der(Tag.boolean, Buffer.of(0xff));
@@ -36,6 +40,8 @@ export const authority = (...belowMax: number[]) =>
   extension(Extension.constraints, sequence(TRUE, ...belowMax.map(integer)), true);
 export const purpose = (name: string) => extension(Extension.purposes, sequence(oid(name)));
 export const usage = (byte: number) => extension(Extension.keyUsage, bits(Buffer.of(byte)));
+export const subjectKeyId = (key: KeyObject) => extension(Extension.subjectKey, octets(idOf(key)));
+export const issuerKeyId = (key: KeyObject) => extension(Extension.issuerKey, sequence(der(0x80, idOf(key))));
 export const text = (tag: number, value: string) => der(tag, Buffer.from(value));
 export const nameOf = (common: string) => sequence(set(sequence(oid("2.5.4.3"), text(Tag.utf8, common))));
 export const rsa = (modulusLength: number) => generateKeyPairSync("rsa", { modulusLength }).privateKey;
@@ -44,25 +50,25 @@ let serials = 0;
 
 /** @param by - Undefined for a certificate that signs itself. */
 export function forge(common: string, by?: Forged, extensions: readonly Buffer[] = [], shape: Shape = {}): Forged {
-  const { days = [-1, 365], key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey, sha1 } = shape;
-  const own = { key, name: nameOf(common), serial: integer(++serials) };
+  const { days = [-1, 365], key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey, hash } = shape;
+  const own = { key, name: shape.subject ?? nameOf(common), serial: integer(++serials) };
   const signer = by ?? own;
   const content = sequence(
-    tagged(0, integer(2)),
+    ...(shape.isVersion1 ? [] : [tagged(0, integer(2))]),
     own.serial,
-    algorithmOf(signer.key, sha1),
+    algorithmOf(signer.key, hash),
     signer.name,
     sequence(...days.map(time)),
     own.name,
-    createPublicKey(key).export({ type: "spki", format: "der" }),
+    publicKeyOf(key),
     ...(extensions.length === 0 ? [] : [tagged(3, sequence(...extensions))]),
   );
-  return { ...own, certificate: sequence(...signed(content, signer.key, sha1)) };
+  return { ...own, certificate: sequence(...signed(content, signer.key, hash)) };
 }
 
-export function listOf(by: Forged, revoked: readonly Forged[] = [], days: Days = [-1, 99], more?: Buffer): string {
+export function listOf(by: Forged, revoked: readonly Forged[] = [], days: Days = [-1, 99], ...more: Buffer[]): string {
   const entries = revoked.length === 0 ? [] : [sequence(...revoked.map(({ serial }) => sequence(serial, time(-1))))];
-  const extensions = more === undefined ? [] : [tagged(0, sequence(more))];
+  const extensions = more.length === 0 ? [] : [tagged(0, sequence(...more))];
   const content = sequence(integer(1), algorithmOf(by.key), by.name, ...days.map(time), ...entries, ...extensions);
   return pemOf("X509 CRL", sequence(...signed(content, by.key)));
 }
@@ -81,13 +87,26 @@ export function ocspAnswer(
   return sequence(der(Tag.enumerated, Buffer.of(0)), tagged(0, sequence(oid("1.3.6.1.5.5.7.48.1.1"), octets(basic))));
 }
 
-function signed(content: Buffer, key: KeyObject, sha1 = false): readonly Buffer[] {
-  return [content, algorithmOf(key, sha1), bits(sign(sha1 ? "sha1" : "sha256", content, key))];
+const publicKeys = new WeakMap<KeyObject, Buffer>();
+
+function publicKeyOf(key: KeyObject): Buffer {
+  const bytes = publicKeys.get(key) ?? createPublicKey(key).export({ type: "spki", format: "der" });
+  publicKeys.set(key, bytes);
+  return bytes;
 }
 
-function algorithmOf({ asymmetricKeyType }: KeyObject, sha1 = false): Buffer {
-  if (asymmetricKeyType === "rsa") return sequence(oid(`1.2.840.113549.1.1.${sha1 ? 5 : 11}`), NULL);
-  return sequence(oid(`1.2.840.10045.4.${sha1 ? "1" : "3.2"}`));
+function idOf(key: KeyObject): Buffer {
+  return createHash("sha1").update(publicKeyOf(key)).digest();
+}
+
+function signed(content: Buffer, key: KeyObject, hash: Hash = "sha256"): readonly Buffer[] {
+  return [content, algorithmOf(key, hash), bits(sign(hash, content, key))];
+}
+
+/** MD5 needs an RSA key. */
+function algorithmOf({ asymmetricKeyType }: KeyObject, hash: Hash = "sha256"): Buffer {
+  if (asymmetricKeyType !== "rsa") return sequence(oid(`1.2.840.10045.4.${hash === "sha1" ? "1" : "3.2"}`));
+  return sequence(oid(`1.2.840.113549.1.1.${{ md5: 4, sha1: 5, sha256: 11 }[hash]}`), NULL);
 }
 
 function time(days: number): Buffer {

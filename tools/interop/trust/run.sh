@@ -1,6 +1,15 @@
 #!/usr/bin/env bash
 # Trust stores, OCSP and DHE, with OpenSSL's tools and beside ZooKeeper. See README.md.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+case ${1:-} in
+  '') ;;
+  chains | memory)
+    if [ "$1" = chains ]; then need_java; else need_target; fi
+    cd "$interop"
+    exec pnpm exec vitest run --config trust/vitest.config.ts "$1"
+    ;;
+  *) echo "unknown part \"$1\": give chains, memory, or nothing" >&2 && exit 2 ;;
+esac
 heading "trust stores and OCSP"
 need_java
 need openssl openssl

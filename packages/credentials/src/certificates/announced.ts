@@ -1,6 +1,6 @@
 /**
  * The trust store as OpenSSL gets it: the names without the keys. A server announces these names, and clients choose their certificate by
- * them. `trust.ts` judges certificates, and OpenSSL must not find an authority of its own, for two reasons:
+ * them. `trust.ts` validates certificates afterwards. In the handshake OpenSSL must not find an authority, for two reasons:
  *
  * - It tries the first authority of a name. A signature that fails leaves an error behind, for which Node may end the connection.
  * - Node 24 drops the authorities that a client has shown, once OpenSSL has passed them.

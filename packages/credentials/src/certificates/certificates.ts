@@ -6,6 +6,7 @@ import { createHash, createPublicKey, generateKeyPairSync, type KeyObject, rando
 import { isIP } from "node:net";
 import { bits, child, der, integer, octets, oid, readDer, sequence, set, Tag, tagged } from "../der.ts";
 import { pemOf, toPem } from "../stores/pem.ts";
+import { addressBytes } from "./host-names.ts";
 import { Extension, Purpose } from "./x509.ts";
 
 /** A certificate with its private key. */
@@ -131,20 +132,7 @@ function nameOf({ commonName, organization }: Wanted): Buffer {
 
 /** A DNS name or an address, as an alternative name of the subject. */
 function hostName(host: string): Buffer {
-  const family = isIP(host);
-  if (family === 0) return der(0x82, Buffer.from(host, "latin1"));
-  return der(0x87, family === 4 ? Buffer.from(host.split(".").map(Number)) : ipv6Bytes(host));
-}
-
-function ipv6Bytes(address: string): Buffer {
-  // The URL parser writes every address in its one short form, without dotted parts.
-  const short = new URL(`http://[${address}]`).hostname.slice(1, -1);
-  const [head = "", tail] = short.split("::");
-  const groups = (text: string) => (text === "" ? [] : text.split(":").map((group) => Number.parseInt(group, 16)));
-  const left = groups(head);
-  const right = tail === undefined ? [] : groups(tail);
-  const all = [...left, ...new Array<number>(8 - left.length - right.length).fill(0), ...right];
-  return Buffer.from(all.flatMap((group) => [group >> 8, group & 255]));
+  return isIP(host) === 0 ? der(0x82, Buffer.from(host, "latin1")) : der(0x87, addressBytes(host));
 }
 
 function publicKey(key: KeyObject): Buffer {

@@ -2,7 +2,7 @@
 import { createHash, X509Certificate } from "node:crypto";
 import { child, type DerNode, NULL, octets, oid, oidOf, readDer, sequence } from "../der.ts";
 import { hasSigned, hasWeakKey, hasWeakSignature } from "./signatures.ts";
-import { Certificate, Extension, Extensions, momentOf, Purpose, partOf } from "./x509.ts";
+import { Certificate, Extension, Extensions, momentOf, Purpose, partOf, Usage } from "./x509.ts";
 
 const OCSP = "1.3.6.1.5.5.7.48.1";
 const BASIC = `${OCSP}.1`;
@@ -12,6 +12,15 @@ const Status = { good: 0x80, revoked: 0xa1 } as const;
 /** How far the responder's clock may be off, as in Java. An answer that names no end is good for as long. */
 const SKEW_MS = 900_000;
 const SIGNERS_MAX = 8;
+/** What may be critical in a responder's certificate. */
+const RESPONDER_EXTENSIONS: readonly string[] = [
+  Extension.constraints,
+  Extension.keyUsage,
+  Extension.purposes,
+  Extension.hosts,
+  Extension.policies,
+  Extension.noOcspCheck,
+];
 
 /** The address of the responder that a certificate names. */
 export function responderOf({ extensions }: Certificate): string | undefined {
@@ -70,5 +79,7 @@ function isSignedFor(issuer: Certificate, basic: DerNode, nowMs: number): boolea
   return enclosed
     .map(({ raw }) => new Certificate(new X509Certificate(raw)))
     .filter(({ purposes, fromMs, toMs }) => purposes?.includes(Purpose.responder) && fromMs <= nowMs && nowMs <= toMs)
+    .filter(({ extensions }) => extensions.critical.every((name) => RESPONDER_EXTENSIONS.includes(name)))
+    .filter(({ extensions }) => extensions.allows(Extension.keyUsage, Usage.signs | Usage.commits))
     .some((one) => !hasWeakKey(one) && !hasWeakSignature(one) && one.isSignedBy(issuer) && hasSigned(one, signed));
 }

@@ -31,6 +31,8 @@ export class RevocationList {
   readonly toMs: number;
   /** Lists of one signer that have the same text here are editions of one list. */
   readonly series: string;
+  /** Whether the list says which key of its authority has signed it. */
+  readonly hasKeyId: boolean;
   private readonly signed: Signed;
   private readonly scope: DerNode | undefined;
   /** Whether the list has all that is revoked in its scope. A delta has not, for example. */
@@ -47,6 +49,7 @@ export class RevocationList {
     const extensions = new Extensions(more && readDer(more.body));
     this.signed = signed;
     this.issuer = comparable(readDer(issuer.raw));
+    this.hasKeyId = extensions.find(Extension.issuerKey) !== undefined;
     this.scope = extensions.find(Extension.listScope);
     this.isWhole =
       extensions.find(Extension.delta) === undefined &&

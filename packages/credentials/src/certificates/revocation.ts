@@ -2,9 +2,10 @@
  * Decides whether a certificate of a good path is revoked. Each one below the anchor needs a word of its authority, from a responder or
  * from a list. Without that word it is refused, as by ZooKeeper. An anchor needs none, but a list that names it counts.
  */
+import { called } from "./path-rules.ts";
 import type { RevocationList } from "./revocation-list.ts";
-import { called, type Path, type Trust } from "./trust.ts";
-import { type Certificate, comparable } from "./x509.ts";
+import type { Trust } from "./trust.ts";
+import { type Certificate, comparable, Extension, type Path } from "./x509.ts";
 
 /** What a responder has said, or why it has said nothing of use. */
 export type Standing = "good" | "revoked" | { readonly unknown: string };
@@ -28,7 +29,8 @@ export class Revocation {
       if (issuer === undefined) return this.isAnchorRevoked(one, nowMs, new Set()) ? `${who} ${REVOKED}` : undefined;
       const lists = this.listsFor(one, (list) => list.isSignedBy(issuer), nowMs);
       const answer = answers[at];
-      if (answer === "revoked" || lists.some((list) => list.names(one))) return `${who} ${REVOKED}`;
+      const isListed = lists.some((list) => list.names(one)) || this.isListedByRenewedKey(one, path, nowMs);
+      if (answer === "revoked" || isListed) return `${who} ${REVOKED}`;
       const covering = lists.filter((list) => list.covers(one));
       if (answer === "good" || covering.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs <= toMs)) continue;
       if (answer !== undefined) return `nobody says whether ${who} is revoked (ocsp): ${answer.unknown}`;
@@ -39,6 +41,19 @@ export class Revocation {
         : "the list of revoked certificates is not valid yet: look at this server's clock";
     }
     return undefined;
+  }
+
+  /**
+   * An authority that has renewed its key keeps its name, and revokes with the new key what the old one signed (RFC 5280, section 6.3.3).
+   * As in Java, that takes key identifiers in both the list and the certificate.
+   */
+  private isListedByRenewedKey(one: Certificate, path: readonly Certificate[], nowMs: number): boolean {
+    if (one.extensions.find(Extension.issuerKey) === undefined) return false;
+    const name = comparable(one.issuer);
+    const inPath = path.slice(1).filter(({ subject }) => comparable(subject) === name);
+    return [...inPath, ...this.trust.named(name)].some((signer) =>
+      this.listsFor(one, (list) => list.hasKeyId && list.isSignedBy(signer), nowMs).some((list) => list.names(one)),
+    );
   }
 
   /** The lists of the certificate's authority, without those of which a later edition is in force. */
@@ -60,6 +75,7 @@ export class Revocation {
     const isOwn = (list: RevocationList) =>
       signers.length > 0 ? signers.some((one) => list.isSignedBy(one)) : !namesakes.some((one) => list.isSignedBy(one));
     if (this.listsFor(anchor, isOwn, nowMs).some((list) => list.names(anchor))) return true;
+    if (signers.length > 0 && this.isListedByRenewedKey(anchor, [], nowMs)) return true;
     return signers.some((one) => this.isAnchorRevoked(one, nowMs, seen));
   }
 }

@@ -37,16 +37,21 @@ export function hasSigned({ x509 }: Certificate, { content, algorithm, signature
   }
 }
 
-export function hasWeakSignature({ algorithm }: Certificate): boolean {
-  return [undefined, "sha1"].includes(hashOf(algorithm) as string);
+/** @param takesWeak - Whether SHA-1 passes. MD5 and unknown algorithms never do. */
+export function hasWeakSignature({ algorithm }: Certificate, takesWeak = false): boolean {
+  const hash = hashOf(algorithm);
+  return hash === undefined || (hash === "sha1" && !takesWeak);
 }
 
-/** The bound is that of OpenSSL's default security level, which is higher from its version 3.2 on. */
-export function hasWeakKey({ x509 }: Certificate): boolean {
+/**
+ * The bound is that of OpenSSL's default security level, which is higher from its version 3.2 on.
+ * @param takesWeak - Lowers it to Java's, which holds for every version of TLS.
+ */
+export function hasWeakKey({ x509 }: Certificate, takesWeak = false): boolean {
   const { publicKey } = x509;
   const { modulusLength = 2048, namedCurve = "" } = publicKey.asymmetricKeyDetails ?? {};
   if (publicKey.asymmetricKeyType !== "ec")
-    return modulusLength < (/^3\.[01]\./.test(process.versions.openssl) ? 1024 : 2048);
+    return modulusLength < (takesWeak || /^3\.[01]\./.test(process.versions.openssl) ? 1024 : 2048);
   return Number(/\d{3}/.exec(namedCurve)?.[0] ?? 0) < 224;
 }
 

@@ -1,4 +1,4 @@
-/** Reads the parts of a certificate that Node does not show. `trust.ts` judges them. Source: RFC 5280, section 4. */
+/** Reads the parts of a certificate that Node does not show. `path-rules.ts` judges them. Source: RFC 5280, section 4. */
 import type { X509Certificate } from "node:crypto";
 import { child, type DerNode, integerOf, oidOf, readDer, StoreError, Tag } from "../der.ts";
 
@@ -32,15 +32,29 @@ export const Purpose = {
 } as const;
 
 /** The bits in the first byte of a key's usage. */
-export const Usage = { signs: 0x80, enciphers: 0x20, agrees: 0x08, signsCertificates: 0x04, signsLists: 0x02 } as const;
+export const Usage = {
+  signs: 0x80,
+  commits: 0x40,
+  enciphers: 0x20,
+  signsCertificates: 0x04,
+  signsLists: 0x02,
+} as const;
+
+/** What the owner of a certificate is in a connection. */
+export type Side = "client" | "server";
+
+/** The other side's own certificate comes first, and an anchor last. A pinned certificate is both. */
+export type Path = readonly [Certificate, ...Certificate[]];
 
 export class Extensions {
+  readonly all: readonly DerNode[];
   /** The extensions that a reader must understand. */
   readonly critical: string[] = [];
   private readonly values = new Map<string, Buffer>();
 
   constructor(list: DerNode | undefined) {
-    for (const one of list?.children ?? []) {
+    this.all = list?.children ?? [];
+    for (const one of this.all) {
       const name = oidOf(child(one, 0));
       if (this.values.has(name)) throw new StoreError(`it has the extension ${name} twice`);
       this.values.set(name, child(one, one.children.length - 1).body);

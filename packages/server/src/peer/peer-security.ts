@@ -6,6 +6,7 @@ import type { Runtime } from "../member/base/ports.ts";
 import { type Proof, TlsAcceptor } from "../secure/acceptor.ts";
 import type { Material } from "../secure/material.ts";
 import { handshakeObjection } from "../secure/objections.ts";
+import { peerChainOf } from "../secure/peer-chain.ts";
 import type { TlsIdentity } from "../secure/tls-identity.ts";
 
 /** The member to which a connection is being opened. */
@@ -81,8 +82,9 @@ export class PeerSecurity {
       secured.once("close", onClose);
       secured.on("error", onError);
       secured.once("secureConnect", async () => {
-        const certificate = secured.getPeerX509Certificate();
-        const objection = certificate && (await examiner.objectionTo(secured, certificate, "server"));
+        const shown = peerChainOf(secured);
+        const certificate = shown?.leaf;
+        const objection = shown && (await examiner.objectionTo(secured, shown, "server"));
         // The listener for errors stays, because an error may come before the connection's owner listens.
         secured.off("close", onClose);
         if (certificate === undefined) refuse("it shows no certificate");

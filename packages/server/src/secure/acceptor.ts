@@ -15,6 +15,7 @@ import { isFor } from "@rookery/credentials/internal";
 import type { Runtime, Timer } from "../member/base/ports.ts";
 import { plainAddress } from "../net/connection.ts";
 import { handshakeObjection } from "./objections.ts";
+import { type PeerChain, peerChainOf } from "./peer-chain.ts";
 import type { TlsIdentity } from "./tls-identity.ts";
 
 const HANDSHAKES_AT_ONCE = 4;
@@ -198,9 +199,10 @@ export class TlsAcceptor {
     }
     socket.on("error", ignore);
     const { clientAuth } = this.ports.identity.options;
-    const certificate = clientAuth === "none" ? undefined : socket.getPeerX509Certificate();
+    const shown = clientAuth === "none" ? undefined : peerChainOf(socket);
+    const certificate = shown?.leaf;
     const subject = certificate && readableName(certificate);
-    void this.objectionTo(guest, socket, certificate, subject).then((objection) => {
+    void this.objectionTo(guest, socket, shown, subject).then((objection) => {
       // The connection may have ended while a responder was asked.
       if (this.guests.get(guest.key) !== guest) return;
       // Whoever gets the socket may ask it, as with any server of Node's.
@@ -214,18 +216,18 @@ export class TlsAcceptor {
   private async objectionTo(
     { address }: Guest,
     socket: TLSSocket,
-    certificate: X509Certificate | undefined,
+    shown: PeerChain | undefined,
     subject: string | undefined,
   ): Promise<string | undefined> {
     const { clientAuth, checkClientHostNames, checkHostNames } = this.ports.identity.options;
-    if (certificate === undefined) {
+    if (shown === undefined) {
       return clientAuth === "need" ? "it shows no certificate, and one is needed (clientAuth=need)" : undefined;
     }
     if (subject === undefined) return "the name in its certificate cannot be read";
     const who = `; it is ${subject}`;
-    const objection = await this.ports.identity.examiner.objectionTo(socket, certificate, "client");
+    const objection = await this.ports.identity.examiner.objectionTo(socket, shown, "client");
     if (objection !== undefined) return objection + who;
-    if (!this.ports.checksAddresses || !checkHostNames || !checkClientHostNames || isFor(certificate, address)) {
+    if (!this.ports.checksAddresses || !checkHostNames || !checkClientHostNames || isFor(shown.leaf, address)) {
       return undefined;
     }
     return `its certificate is not for its address ${address} (clientHostnameVerification)${who}`;

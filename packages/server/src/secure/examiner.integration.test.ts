@@ -1,5 +1,6 @@
 import { createServer, type ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
+import { TLSSocket } from "node:tls";
 import { toPem } from "@rookery/credentials";
 import {
   child,
@@ -7,6 +8,7 @@ import {
   Extension,
   integer,
   NULL,
+  octets,
   oid,
   Purpose,
   readDer,
@@ -22,6 +24,7 @@ import {
   extension,
   type Forged,
   forge,
+  issuerKeyId,
   listOf,
   nameOf,
   ocspAnswer,
@@ -68,12 +71,31 @@ const below = (...above: [Forged, ...Forged[]]): Chain => [forge("somebody", abo
 const scope = (part: Buffer) => extension(Extension.listScope, sequence(part), true);
 const place = tagged(0, tagged(0, text(0x86, "http://lists.invalid/1")));
 const NOW = [-1, 9] as const;
+const policy = (id: string) => extension(Extension.policies, sequence(sequence(oid(id))));
+const requiresPolicy = extension(Extension.policyConstraints, sequence(der(0x80, Buffer.of(0))), true);
+const mapsPolicy = extension(Extension.policyMappings, sequence(sequence(oid("1.2.3.1"), oid("1.2.3.2"))), true);
+const partner = forge("partner", root, [...CA, policy("1.2.3.1"), requiresPolicy]);
+const bridge = forge("bridge", partner, [...CA, policy("1.2.3.1"), mapsPolicy]);
+const signingClient = forge("client", undefined, [usage(Usage.signs | Usage.signsCertificates)]);
+const version1Root = forge("root", undefined, [], { isVersion1: true });
+const excluding = (base: Buffer) =>
+  forge("team", root, [...CA, extension(Extension.nameConstraints, sequence(tagged(1, sequence(base))), true)]);
+const noAddresses = excluding(der(0x87, Buffer.alloc(8)));
+const noAdmin = excluding(text(0x82, "admin"));
+const ofOldKey = forge("x", root, [issuerKeyId(root.key)]);
+const WITH_TLS_1_1 = { protocols: ["TLSv1.1", "TLSv1.2", "TLSv1.3"] } as const;
 
 const GOOD: readonly [what: string, tls: TlsOptions, chain: Chain][] = [
   ["a chain up to a root", trusting([root]), [alice, issuing]],
   ["a chain in any order", trusting([root]), [forge("deep", lower), root, oldIssuing, self, issuing, lower]],
   ["a certificate of an authority that stands there without its root", trusting([issuing]), [alice]],
   ["a chain that goes on above that authority", trusting([issuing]), [alice, issuing, root]],
+  ["a chain with the top authority first", trusting([root]), [forge("deep", lower), issuing, lower]],
+  ["a chain with an expired copy of its authority first", trusting([root]), [alice, oldIssuing, issuing]],
+  ["a certificate of a root of version 1", trusting([version1Root]), below(version1Root)],
+  ["a certificate for any purpose", trusting([root]), [forge("x", root, [purpose(Purpose.any)])]],
+  ["the policy that its authority requires", trusting([root]), [forge("x", partner, [policy("1.2.3.1")]), partner]],
+  ["a policy that is mapped to it", trusting([root]), [forge("x", bridge, [policy("1.2.3.2")]), bridge, partner]],
   ["a pinned certificate", trusting([bob]), [bob]],
   ["one of two pinned certificates of one name", trusting([forge("self"), self]), [self]],
   ["a certificate of a root that has expired", trusting([oldRoot]), below(oldRoot)],
@@ -99,6 +121,53 @@ const BAD: readonly [what: string, tls: TlsOptions, chain: Chain, reason: string
   ["what a pinned certificate has signed", trusting([bob]), below(bob), "may not sign others"],
   ["what a pinned one that signs itself has signed", trusting([self]), below(self), "may not sign others"],
   ["what a pinned one with CA:FALSE has signed", trusting([noAuthority]), below(noAuthority), "may not sign others"],
+  ["what a pinned one with keyCertSign has signed", trusting([signingClient]), below(signingClient), "may not sign"],
+  ["a certificate without the required policy", trusting([root]), below(partner), "lacks a certificate policy"],
+  [
+    "another policy",
+    trusting([root]),
+    [forge("x", partner, [policy("1.2.3.2")]), partner],
+    "lacks a certificate policy",
+  ],
+  [
+    "a policy that was mapped away",
+    trusting([root]),
+    [forge("x", bridge, [policy("1.2.3.1")]), bridge, partner],
+    "lacks a certificate policy",
+  ],
+  [
+    "an excluded address as common name",
+    trusting([root]),
+    [forge("127.0.0.1", noAddresses), noAddresses],
+    "name constr",
+  ],
+  [
+    "an excluded host without a dot as common name",
+    trusting([root]),
+    [forge("admin", noAdmin), noAdmin],
+    "name constr",
+  ],
+  [
+    "MD5 while TLS 1.1 is on",
+    { ...trusting([rsaRoot]), ...WITH_TLS_1_1 },
+    [forge("x", rsaRoot, [], { hash: "md5" })],
+    "weak hash",
+  ],
+  [
+    "RSA with 512 bits while TLS 1.1 is on",
+    { ...trusting([root]), ...WITH_TLS_1_1 },
+    below(forge("x", root, CA, { key: rsa(512) })),
+    "too short",
+  ],
+  [
+    "what a root's renewed key revokes",
+    trusting(
+      [root, twin],
+      listOf(root, [], NOW, issuerKeyId(root.key)) + listOf(twin, [ofOldKey], NOW, issuerKeyId(twin.key)),
+    ),
+    [ofOldKey],
+    "been revoked",
+  ],
   ["what a client has signed", trusting([root]), below(bob), "may not sign others"],
   ["a pinned name with another key", trusting([bob]), [forge("bob", root), root], "no authority"],
   ["a stranger who encloses a pinned certificate", trusting([self]), [forge("self"), self], "signed by itself"],
@@ -119,7 +188,7 @@ const BAD: readonly [what: string, tls: TlsOptions, chain: Chain, reason: string
   ],
   ["an unknown critical extension", trusting([root]), [forge("x", root, [extension("1.2.3", NULL, true)])], "(1.2.3)"],
   ["an authority with a short key", trusting([root]), below(forge("x", root, CA, { key: rsa(512) })), "too short"],
-  ["a signature with SHA-1", trusting([issuing]), [forge("x", issuing, [], { sha1: true })], "weak hash"],
+  ["a signature with SHA-1", trusting([issuing]), [forge("x", issuing, [], { hash: "sha1" })], "weak hash"],
   [
     "what the second list of a file revokes",
     trusting([root, twin], listOf(root) + listOf(twin, [carol])),
@@ -203,6 +272,12 @@ describe.each(DOORS)("$name", ({ open, side }) => {
     expect(await verdict(tls, chain)).toContain(reason);
   });
 
+  it("takes SHA-1 while TLS 1.1 is on", async () => {
+    expect(await verdict({ ...trusting([root]), ...WITH_TLS_1_1 }, [forge("x", root, [], { hash: "sha1" })])).toBe(
+      SERVED,
+    );
+  });
+
   it("refuses what is meant for the other side, also when it is pinned", async () => {
     const other = purpose(side === "client" ? Purpose.server : Purpose.client);
     const wrong = forge("x", issuing, [other]);
@@ -269,6 +344,11 @@ describe("OCSP", () => {
     [
       "refuses the word of an expired responder",
       (id) => ocspAnswer(id, forge("r", root, RESPONDS, PAST), "good"),
+      "not signed by",
+    ],
+    [
+      "refuses the word of a responder with an unknown critical extension",
+      (id) => ocspAnswer(id, forge("r", root, [...RESPONDS, extension("1.2.3", NULL, true)]), "good"),
       "not signed by",
     ],
     [
@@ -393,6 +473,32 @@ describe("a server with TLS", () => {
     const again = async () => (await knock([dave, issuing], { session: his.session })).verdict;
     await expect.poll(again, { timeout: 20_000, interval: 200 }).toContain("been revoked");
     expect((await knock([alice, issuing], { session: hers.session })).verdict).toBe(SERVED);
+  });
+
+  it("refuses what only OpenSSL objects to", async () => {
+    const pinned = forge("x", root, [usage(Usage.signsLists)]);
+    expect(await atClientPort(trusting([pinned]), [pinned])).toContain(
+      "OpenSSL refuses its certificate chain (INVALID_PURPOSE)",
+    );
+  });
+
+  it("reads only so many chains with Node's call that leaks them, and still serves chains that it has seen", async () => {
+    const leaking = vi.spyOn(TLSSocket.prototype, "getPeerX509Certificate");
+    const knock = await CLIENT_PORT.open(trusting([root]));
+    const unordered = async () => (await knock([forge("deep", lower), issuing, lower])).verdict;
+    expect([(await knock([alice, issuing])).verdict, await unordered(), await unordered()]).toEqual([
+      SERVED,
+      SERVED,
+      SERVED,
+    ]);
+    expect(leaking).toHaveBeenCalledTimes(1);
+    const large = forge("large", undefined, [...CA, extension("1.2.3", octets(Buffer.alloc(90_000)))]);
+    const stranger = below(large);
+    for (let tries = 0; tries < 3; tries++) await knock(stranger);
+    expect(leaking).toHaveBeenCalledTimes(2);
+    for (let strangers = 0; strangers < 10; strangers++) await knock(below(large));
+    expect(leaking).toHaveBeenCalledTimes(7);
+    expect(await unordered()).toBe(SERVED);
   });
 
   it("gives up on authorities that all sign each other", async () => {

@@ -2,11 +2,12 @@
  * Judges the certificate that the other side has shown in a handshake, on every port and in both directions. A resumed session is judged
  * like a new one, since its certificate may have ended or been revoked meanwhile. The caller compares host names.
  */
-import type { X509Certificate } from "node:crypto";
+import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
-import { Certificate, CHAIN_LENGTH_MAX, type Occasion } from "@rookery/credentials/internal";
+import { Certificate, type Occasion, type Path } from "@rookery/credentials/internal";
 import type { Runtime } from "../member/base/ports.ts";
 import type { Material } from "./material.ts";
+import { type PeerChain, UnorderedChains } from "./peer-chain.ts";
 import { Responders } from "./responders.ts";
 import type { SettledTlsOptions } from "./tls-options.ts";
 
@@ -14,6 +15,7 @@ export class Examiner {
   private readonly material: () => Material;
   private readonly runtime: Runtime;
   private readonly responders: Responders | undefined;
+  private readonly unordered = new UnorderedChains();
 
   constructor({ ocsp, ocspResponder }: SettledTlsOptions, material: () => Material, runtime: Runtime) {
     this.material = material;
@@ -21,19 +23,13 @@ export class Examiner {
     this.responders = ocsp ? new Responders(ocspResponder, runtime) : undefined;
   }
 
-  /**
-   * Resolves in bounded time with a reason for people, or with undefined if the certificate is good. It never rejects.
-   * @param shown - What the first call of `getPeerX509Certificate` gave. Node hands out the authorities only once.
-   */
-  async objectionTo(socket: TLSSocket, shown: X509Certificate, side: Occasion["side"]): Promise<string | undefined> {
-    const { trust, revocation, context } = this.material();
+  /** Resolves in bounded time with a reason for people, or with undefined if the certificate is good. It never rejects. */
+  async objectionTo(socket: TLSSocket, shown: PeerChain, side: Occasion["side"]): Promise<string | undefined> {
+    const material = this.material();
+    const { revocation } = material;
     const { responders, runtime } = this;
     try {
-      // The old versions of TLS come with OpenSSL's lowest security level.
-      const takesWeak = context.minVersion === "TLSv1" || context.minVersion === "TLSv1.1";
-      const occasion = { side, nowMs: runtime.wallMs(), takesWeak };
-      const between = socket.isSessionReused() ? undefined : authoritiesOf(shown);
-      const path = trust.pathOf(new Certificate(shown), between, occasion);
+      const path = await this.pathOf(material, socket, shown, side);
       if (typeof path === "string") return path;
       const asked = path
         .slice(1)
@@ -47,12 +43,25 @@ export class Examiner {
   close(): void {
     this.responders?.close();
   }
-}
 
-/** Node links the certificates in the order in which they came, whoever signed them. */
-function authoritiesOf(shown: X509Certificate): readonly Certificate[] {
-  const all: Certificate[] = [];
-  for (let next = shown.issuerCertificate; next && all.length < CHAIN_LENGTH_MAX; next = next.issuerCertificate)
-    all.push(new Certificate(next));
-  return all;
+  private async pathOf(
+    { trust, context }: Material,
+    socket: TLSSocket,
+    shown: PeerChain,
+    side: Occasion["side"],
+  ): Promise<Path | string> {
+    const occasion = {
+      side,
+      nowMs: this.runtime.wallMs(),
+      // The old versions of TLS come with OpenSSL's lowest security level.
+      takesWeak: context.minVersion === "TLSv1" || context.minVersion === "TLSv1.1",
+      isKeyTransport: socket.getCipher()?.standardName.startsWith("TLS_RSA_") === true,
+    };
+    const leaf = new Certificate(shown.leaf);
+    if (socket.isSessionReused()) return trust.pathOf(leaf, undefined, occasion);
+    const validate = (authorities: readonly Certificate[]) => trust.pathOf(leaf, authorities, occasion);
+    const path = await validate(shown.issuers.map((der) => new Certificate(new X509Certificate(der))));
+    if (typeof path !== "string" || shown.issuers.length === 0) return path;
+    return (await this.unordered.pathOf(socket, leaf, validate)) ?? path;
+  }
 }

@@ -43,11 +43,27 @@ export function filesOf(options: SettledTlsOptions): readonly string[] {
   return files.filter((file) => file !== undefined);
 }
 
-/** Rejects with a {@link StoreError} that names the file or the setting that is wrong. */
-export async function loadMaterial(options: SettledTlsOptions): Promise<Material> {
-  const { keyStore, trustStore } = options;
+/** Throws a {@link StoreError} for settings that cannot work, whatever the files hold. */
+export function checkTlsSettings(
+  options: SettledTlsOptions,
+): asserts options is SettledTlsOptions & { readonly keyStore: string } {
+  const { keyStore, revocationLists, checkRevocation, ocsp, ocspResponder } = options;
   if (keyStore === undefined)
     throw new StoreError("TLS needs a key and a certificate: name their file as the key store");
+  if (checkRevocation && revocationLists.length === 0 && !ocsp) {
+    throw new StoreError(
+      "to refuse revoked certificates (crl), name the files with lists of them (crlFiles): Node fetches none",
+    );
+  }
+  if (ocspResponder !== undefined && !(ocsp && /^https?:\/\//i.test(ocspResponder) && URL.canParse(ocspResponder)))
+    throw new StoreError("ocspResponder must be a URL with http:// or https://, and needs ocsp=true");
+  spoken(options.protocols, usableSuites(options.cipherSuites).usable);
+}
+
+/** Rejects with a {@link StoreError} that names the file or the setting that is wrong. */
+export async function loadMaterial(options: SettledTlsOptions): Promise<Material> {
+  checkTlsSettings(options);
+  const { keyStore, trustStore } = options;
   const own = await openStore(keyStore, options.keyStorePassword, options.keyStorePasswordPath);
   const [first] = own.entries.flatMap(({ chain }) => chain.slice(0, 1));
   if (first === undefined) throw new StoreError(`${keyStore} has no private key with its certificate`);
@@ -96,14 +112,7 @@ function certificatesOf(all: readonly Buffer[], path: string | undefined): reado
 }
 
 async function listsOf(options: SettledTlsOptions): Promise<Material["lists"]> {
-  const { revocationLists, checkRevocation = revocationLists.length > 0, ocsp, ocspResponder } = options;
-  if (checkRevocation && revocationLists.length === 0 && !ocsp) {
-    throw new StoreError(
-      "to refuse revoked certificates (crl), name the files with lists of them (crlFiles): Node fetches none",
-    );
-  }
-  if (ocspResponder !== undefined && !(ocsp && /^https?:\/\//i.test(ocspResponder) && URL.canParse(ocspResponder)))
-    throw new StoreError("ocspResponder must be a URL with http:// or https://, and needs ocsp=true");
+  const { revocationLists, checkRevocation = revocationLists.length > 0 } = options;
   return checkRevocation ? (await Promise.all(revocationLists.map(openLists))).flat() : [];
 }
 

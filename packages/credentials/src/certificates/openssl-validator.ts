@@ -1,0 +1,62 @@
+/**
+ * Has OpenSSL validate a certification path: basic constraints, path length, key usages, name constraints and critical extensions.
+ * It shows a copy of the path (`path-copy.ts`) in a handshake that stays in memory.
+ *
+ * The real handshake cannot give that verdict. It reports only its last error, which may hide another behind an expired anchor, and it
+ * tries only the first authority of a name.
+ */
+import { generateKeyPairSync } from "node:crypto";
+import { duplexPair } from "node:stream";
+import { connect, createServer, type TLSSocket } from "node:tls";
+import { copyOfPath } from "./path-copy.ts";
+import type { Path, Side } from "./x509.ts";
+
+const VERDICTS_MAX = 10_000;
+
+export class OpensslValidator {
+  private readonly key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
+  private readonly keyPem = this.key.export({ type: "pkcs8", format: "pem" });
+  /** A verdict does not depend on the time, so a path costs one more handshake only when it is first seen. */
+  private readonly verdicts = new Map<string, Promise<string | undefined>>();
+
+  /** Resolves with OpenSSL's error, or with undefined if the path is valid. */
+  errorOf(path: Path, side: Side): Promise<string | undefined> {
+    const id = `${side} ${path.map((certificate) => certificate.id).join(" ")}`;
+    const verdict = this.verdicts.get(id) ?? this.handshake(path, side).catch(({ message }: Error) => message);
+    this.verdicts.delete(id);
+    this.verdicts.set(id, verdict);
+    const [oldest = ""] = this.verdicts.keys();
+    if (this.verdicts.size > VERDICTS_MAX) this.verdicts.delete(oldest);
+    return verdict;
+  }
+
+  private async handshake(path: Path, side: Side): Promise<string | undefined> {
+    const copies = copyOfPath(path, this.key);
+    // Both ends get the same options. With TLS 1.3 the key usage has no say in whether an end may show its certificate.
+    const options = {
+      key: this.keyPem,
+      cert: copies.join(""),
+      ca: copies.slice(-1),
+      minVersion: "TLSv1.3",
+      maxVersion: "TLSv1.3",
+      rejectUnauthorized: false,
+    } as const;
+    const [near, far] = duplexPair();
+    try {
+      const judge = await new Promise<TLSSocket>((resolve, reject) => {
+        const server = createServer({ ...options, requestCert: side === "client" });
+        server.on("tlsClientError", reject).emit("connection", far);
+        const client = connect({ ...options, socket: near, checkServerIdentity: () => undefined });
+        client.on("error", reject).on("close", () => reject(new Error("the handshake was cut off")));
+        server.on("secureConnection", (socket) => {
+          socket.on("error", reject);
+          resolve(side === "client" ? socket : client);
+        });
+      });
+      return judge.authorized ? undefined : `${judge.authorizationError}`;
+    } finally {
+      near.destroy();
+      far.destroy();
+    }
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * Our own objections to a certification path. They can only narrow OpenSSL's verdict (`openssl-validator.ts`). They refuse what Java
+ * refuses and OpenSSL does not, check the dates and strengths that OpenSSL's copy lacks, and say what to do, where OpenSSL gives a code.
+ */
+import { Tag } from "../der.ts";
+import { permitsNames } from "./name-constraints.ts";
+import { hasCriticalQualifiers, satisfiesPolicies } from "./policies.ts";
+import { hasWeakKey, hasWeakSignature } from "./signatures.ts";
+import { type Certificate, Extension, type Path, Purpose, type Side, Usage } from "./x509.ts";
+
+/** What may be critical below the anchor. Java processes no other extension. */
+const PROCESSED: readonly string[] = [
+  Extension.keyUsage,
+  Extension.hosts,
+  Extension.constraints,
+  Extension.nameConstraints,
+  Extension.policies,
+  Extension.policyMappings,
+  Extension.policyConstraints,
+  Extension.purposes,
+  Extension.noAnyPolicy,
+];
+const KNOWN: readonly string[] = Object.values(Extension);
+
+export interface Occasion {
+  /** What the owner of the certificate is in this connection. */
+  readonly side: Side;
+  readonly nowMs: number;
+  /** Whether SHA-1 and RSA with 1024 bits pass. */
+  readonly takesWeak: boolean;
+  /** Whether the cipher suite encrypts its secret with the server's RSA key, which then signs nothing. */
+  readonly isKeyTransport?: boolean;
+}
+
+/** How a reason names the certificate at that place of a path. What varies stands in brackets: the log counts reasons by the text before. */
+export function called({ name }: Certificate, at: number): string {
+  return at === 0 ? "its certificate" : `the certificate of its authority (${name})`;
+}
+
+/** A reason for people, or undefined if there is no objection. */
+export function objectionTo(path: Path, occasion: Occasion): string | undefined {
+  for (const [at, one] of path.entries()) {
+    const isAnchor = at === path.length - 1;
+    const flaw =
+      (at > 0 ? flawOfSigner(one, path.slice(0, at), isAnchor) : undefined) ??
+      // Java accepts a pinned certificate after its expiry, too. Then a short life would not help against a stolen key.
+      (at === 0 || !isAnchor ? flawOfDates(one, occasion.nowMs) : undefined) ??
+      flawOfForm(one, isAnchor) ??
+      flawOfUse(one, occasion, at === 0, isAnchor) ??
+      flawOfStrength(one, isAnchor, occasion.takesWeak);
+    if (flaw !== undefined) return `${called(one, at)} ${flaw}`;
+  }
+  if (satisfiesPolicies(path)) return undefined;
+  return "its certificate lacks a certificate policy that one of its authorities requires: see their policy constraints";
+}
+
+function flawOfSigner(signer: Certificate, below: readonly Certificate[], isAnchor: boolean): string | undefined {
+  // A root of version 1 has no extensions, so it cannot say that it is an authority.
+  const isOldRoot = isAnchor && signer.isSelfIssued && signer.isVersion1;
+  const max = signer.authoritiesBelowMax ?? (isOldRoot ? Number.POSITIVE_INFINITY : -1);
+  if (max < 0) return "may not sign others: its basic constraints must say CA:TRUE";
+  const counted = below.filter((one, at) => at === 0 || !one.isSelfIssued);
+  if (counted.length - 1 > max) return `allows only ${max} authorities below it`;
+  if (counted.every((one, at) => permitsNames(signer, one, at === 0, isAnchor))) return undefined;
+  return "may not sign these names: see its name constraints";
+}
+
+function flawOfDates({ fromMs, toMs, x509 }: Certificate, nowMs: number): string | undefined {
+  if (nowMs > toMs) return `has expired (${x509.validTo}): renew it`;
+  return nowMs < fromMs ? "is not valid yet: look at both clocks" : undefined;
+}
+
+function flawOfForm(one: Certificate, isAnchor: boolean): string | undefined {
+  const { critical } = one.extensions;
+  const unknown = critical.find((name) => !(isAnchor ? KNOWN : PROCESSED).includes(name));
+  if (unknown !== undefined) return `has a critical extension that is not known here (${unknown})`;
+  // OpenSSL reads this extension only when it checks policies.
+  if (critical.includes(Extension.policies) && one.extensions.find(Extension.policies)?.tag !== Tag.sequence)
+    return "has corrupt certificate policies";
+  if (one.subject.children.length === 0 && !critical.includes(Extension.hosts))
+    return "has no subject: give it one, or mark its subject alternative names as critical";
+  if (!isAnchor && hasCriticalQualifiers(one))
+    return "has critical certificate policies with qualifiers: do not mark them as critical";
+  return undefined;
+}
+
+function flawOfUse(one: Certificate, occasion: Occasion, isLeaf: boolean, isAnchor: boolean): string | undefined {
+  const { extensions, purposes } = one;
+  const { side } = occasion;
+  if (purposes !== undefined && !purposes.includes(Purpose[side]) && !purposes.includes(Purpose.any))
+    return "is not meant for this side of a connection: its extended key usage must name both, or none";
+  if (!isLeaf) return undefined;
+  const isServer = side === "server";
+  const enciphers = isServer && occasion.isKeyTransport === true;
+  // Java does not look at the key usage of a pinned certificate.
+  if (!isAnchor && !extensions.allows(Extension.keyUsage, enciphers ? Usage.enciphers : Usage.signs))
+    return `is not meant for TLS: its key usage must have ${enciphers ? "keyEncipherment" : "digitalSignature"}`;
+  if (extensions.allows(Extension.netscapeType, isServer ? 0x40 : 0x80)) return undefined;
+  return `is not meant for this side of a connection: its nsCertType must have ${side}`;
+}
+
+function flawOfStrength(one: Certificate, isAnchor: boolean, takesWeak: boolean): string | undefined {
+  if (hasWeakKey(one, takesWeak)) return "has a key that is too short: take RSA with 2048 bits, or a curve with 256";
+  if (isAnchor || !hasWeakSignature(one, takesWeak)) return undefined;
+  return "is signed with a weak hash: have it signed with SHA-256";
+}
