@@ -93,6 +93,24 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(readdirSync(at.folder)).toEqual([]);
   });
 
+  it.each([
+    ["ssl.keyStore.location=own.pem\nssl.crl=true", 2, "name the files with lists"],
+    ["ssl.keyStore.location=own.pem\nssl.ocspResponder=http://127.0.0.1/", 2, "needs ocsp=true"],
+    ["", 2, "TLS needs a key and a certificate"],
+    ["ssl.keyStore.location=own.pem", 0, "# Warning: the server would not start here with its settings ssl.*: own.pem"],
+  ])("--show-config tells that TLS would fail the start with %j", (lines, status, message) => {
+    writeFileSync(join(at.folder, "zoo.cfg"), `dataDir=data\nsecureClientPort=2281\n${lines}\n`);
+    const { code, out, problem } = run("serve", "--config=zoo.cfg", "--show-config");
+    expect([code, problem + out]).toEqual([status, expect.stringContaining(message)]);
+  });
+
+  it("accepts x509 ACLs without a secure port if the provider is named", async () => {
+    const provider = "org.apache.zookeeper.server.auth.X509AuthenticationProvider";
+    const { port } = await start("--client-port=0", `--auth-provider=${provider}`);
+    const created = run("shell", "-server", `127.0.0.1:${port}`, "create", "/a", "", "x509:CN=alice:r");
+    expect(created).toMatchObject({ code: 0 });
+  });
+
   it("reads myid and the dynamic file of an ensemble", () => {
     mkdirSync(join(at.folder, "data"));
     writeFileSync(join(at.folder, "data", "myid"), "2\n");

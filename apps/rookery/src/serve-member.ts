@@ -15,6 +15,7 @@ import { complain, greet, shown } from "./messages.ts";
 import { loadProviders } from "./providers.ts";
 import type { ReadSettings } from "./read-settings.ts";
 import { type EnsembleOptions, ownOf } from "./server-line.ts";
+import { namesX509 } from "./settings/sasl.ts";
 import { DEFAULT_DATA_DIR } from "./settings/where.ts";
 import { type Wired, wired } from "./settings.ts";
 import { exitOnSurprise, firstSignal, notifySystemd, type Signal } from "./signals.ts";
@@ -55,7 +56,15 @@ export async function serveMember(
   }
   // Listen on every address, as ZooKeeper does, unless somebody only tries a server.
   const everywhere = configuration.file !== undefined || ensemble !== undefined ? { clientPortAddress: "*" } : {};
-  const server = { ...everywhere, ...portsOf(options.server), ...options.server, sasl, authenticationProviders };
+  const x509Acls = namesX509(values.authProvider);
+  const server = {
+    ...everywhere,
+    ...portsOf(options.server),
+    ...options.server,
+    sasl,
+    authenticationProviders,
+    x509Acls,
+  };
   const vouched = existsSync(join(folder, VOUCHED_FILE));
   const own = ensemble === undefined ? undefined : { ...ensemble, vouched, sasl: peers };
   let audit: AuditSink | undefined;

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { checkTls } from "./check-tls.ts";
 import { prepareFolder, TAKEOVER } from "./data-folder.ts";
 import { INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "./exit-codes.ts";
 import { openLog } from "./log.ts";
@@ -16,8 +17,10 @@ export async function serve(request: ServeRequest): Promise<number> {
   const configuration = await configurationOf(request);
   if (configuration === undefined) return INVALID_INVOCATION;
   if (request.showConfig) {
-    process.stdout.write(shown(configuration));
-    return OK;
+    const { mistakes, warnings } = await checkTls(configuration.values, configuration.ensemble !== undefined);
+    process.stdout.write(shown({ ...configuration, warnings: [...configuration.warnings, ...warnings] }));
+    for (const mistake of mistakes) complain(mistake);
+    return mistakes.length === 0 ? OK : INVALID_INVOCATION;
   }
   const logger = openLog(configuration.values.logLevel ?? "warn");
   announce(configuration, logger);

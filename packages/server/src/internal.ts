@@ -22,5 +22,6 @@ export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
 export { beginSlice, RUNTIME } from "./runtime.ts";
 export { kerberosOf, serviceAt } from "./sasl/peer-login.ts";
+export { checkTlsSettings, loadMaterial } from "./secure/material.ts";
 export { peerTls } from "./server.ts";
 export { type ReservedPorts, reservePorts } from "./testing/reserved-ports.ts";

@@ -195,6 +195,8 @@ export interface ServerOptions {
    * netty.server.outstandingHandshake.limit
    */
   readonly outstandingHandshakesMax?: number;
+  /** Whether ACLs may name the scheme `x509` although no port for clients speaks TLS. authProvider.N=…X509AuthenticationProvider */
+  readonly x509Acls?: boolean | undefined;
   /** The name in a certificate whose holder may do everything. X509AuthenticationProvider.superUser */
   readonly x509SuperUser?: string | undefined;
   /** The names of this ensemble. A client that names another ensemble, by the scheme `ensemble`, is closed. ensembleAuthName */
@@ -304,6 +306,7 @@ export const DEFAULT_OPTIONS: SettledOptions = {
   secureClientPortAddress: undefined,
   clientPortUnification: false,
   outstandingHandshakesMax: 0,
+  x509Acls: undefined,
   x509SuperUser: undefined,
   ensembleNames: undefined,
   tls: TLS_DEFAULTS,

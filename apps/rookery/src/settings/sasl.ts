@@ -23,6 +23,11 @@ const PROVIDER = new RegExp(`${CLASSES.source}|^\\.{0,2}/.+|(?!^(?:\\w+\\.)+[A-Z
 
 export const SASL_CLASS = "org.apache.zookeeper.server.auth.SASLAuthenticationProvider";
 
+/** Whether `authProvider` names ZooKeeper's provider of the scheme `x509`. */
+export function namesX509(providers: readonly string[] = []): boolean {
+  return providers.includes("org.apache.zookeeper.server.auth.X509AuthenticationProvider");
+}
+
 /** Whether a provider is not built in, but a package or a file. */
 export function isBrought(provider: string): boolean {
   return !CLASSES.test(provider);

@@ -14,7 +14,8 @@ const SLOW_MS = 10;
 export function aclSchemes(options: ServerOptions, refusals: Refusals): ReadonlyMap<string, AclScheme> {
   const { sasl, authenticationProviders = [], secureClientPort, clientPortUnification } = options;
   const schemes = new Map<string, AclScheme>();
-  if (secureClientPort !== undefined || clientPortUnification === true) schemes.set("x509", X509_SCHEME);
+  if (secureClientPort !== undefined || clientPortUnification === true || options.x509Acls === true)
+    schemes.set("x509", X509_SCHEME);
   if (sasl !== undefined) schemes.set("sasl", saslScheme(sasl.anyUserId));
   for (const provider of authenticationProviders)
     schemes.set(

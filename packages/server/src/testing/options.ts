@@ -74,6 +74,7 @@ const UNSET: Readonly<Record<string, string>> = {
   minSessionTimeoutMs: "number",
   maxSessionTimeoutMs: "number",
   superDigest: "string",
+  x509Acls: "boolean",
   x509SuperUser: "string",
   sasl: "object",
 };

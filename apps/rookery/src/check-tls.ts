@@ -1,0 +1,32 @@
+/** Finds out for `--show-config` whether a start would fail over its TLS settings. */
+import { TLS_DEFAULTS, type TlsOptions } from "@rookery/server";
+import { checkTlsSettings, loadMaterial } from "@rookery/server/internal";
+import { type Values, wired } from "./settings.ts";
+
+export interface TlsFindings {
+  /** Settings that cannot work anywhere. */
+  readonly mistakes: string[];
+  /** Files that cannot be used. They may be fine for the server's own user or host. */
+  readonly warnings: string[];
+}
+
+export async function checkTls(values: Values, isEnsemble: boolean): Promise<TlsFindings> {
+  const { server, ensemble } = wired(values);
+  const used = new Map<string, TlsOptions | undefined>();
+  if (server.secureClientPort !== undefined || server.clientPortUnification) used.set("ssl.*", server.tls);
+  if (isEnsemble && (ensemble.secure || ensemble.secureAndPlain)) used.set("ssl.quorum.*", ensemble.tls);
+  const findings: TlsFindings = { mistakes: [], warnings: [] };
+  for (const [keys, tls] of used) {
+    const options = { ...TLS_DEFAULTS, ...tls };
+    try {
+      checkTlsSettings(options);
+    } catch (error) {
+      findings.mistakes.push(`The server would not start with its settings ${keys}: ${(error as Error).message}.`);
+      continue;
+    }
+    await loadMaterial(options).catch(({ message }: Error) =>
+      findings.warnings.push(`the server would not start here with its settings ${keys}: ${message}`),
+    );
+  }
+  return findings;
+}
