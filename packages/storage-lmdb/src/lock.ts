@@ -85,7 +85,7 @@ const SOCKET_NAME_BYTES = 108;
 /** Takes an abstract name in each form that some version of Node gives it. */
 async function takeAbstract(name: string, folder: string): Promise<Server[]> {
   const servers = [await take(`\0${name}`, folder)];
-  if (await padsNames()) return servers;
+  if (!(await hasSecondForm())) return servers;
   try {
     servers.push(await take(padded(name), folder));
   } catch (error) {
@@ -95,16 +95,17 @@ async function takeAbstract(name: string, folder: string): Promise<Server[]> {
   return servers;
 }
 
-/** Whether this version of Node pads names. If so, a name and its padded form are one address, which cannot be taken twice. */
-async function padsNames(): Promise<boolean> {
+/** Whether the padded form is another address that can be taken. Node 20 pads every name, and Bun refuses a name of the full length. */
+async function hasSecondForm(): Promise<boolean> {
   const name = `rookery-probe-${randomBytes(8).toString("hex")}`;
   const short = await listen(`\0${name}`);
   try {
     await close(await listen(padded(name)));
-    return false;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
     return true;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== "EADDRINUSE" && code !== "EINVAL") throw error;
+    return false;
   } finally {
     await close(short);
   }

@@ -100,6 +100,8 @@ class SqliteMedium implements Medium {
     const database = connect();
     this.#database = database;
     assertKnown(database, path);
+    // On macOS a plain fsync leaves the data in the disk's cache.
+    database.exec("PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON");
     // FULL flushes at each commit.
     database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
     database.exec(`
