@@ -1,14 +1,14 @@
 /**
- * Builds what a git URL installs: `npm install rookery@git+https://…`. npm runs this as the script `prepare`, in a clone with the root's own
- * dependencies and without a workspace. pnpm, which knows the workspace, builds by `pnpm build` and has nothing to do here.
+ * Builds what a git URL installs: `npm install rookery@git+https://…`. npm and yarn run this as the script `prepare`, in a clone with the
+ * root's own dependencies. pnpm runs `prepare` after every install of the workspace, where there is nothing to do, and `prepack` for a git URL.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
-// biome-ignore lint/suspicious/noUndeclaredEnvVars: npm sets it, and turbo does not run this
-if (!process.env.npm_config_user_agent?.startsWith("npm/")) process.exit(0);
+const { npm_config_user_agent = "", npm_lifecycle_event } = process.env;
+if (npm_config_user_agent.startsWith("pnpm/") && npm_lifecycle_event === "prepare") process.exit(0);
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 process.chdir(root);

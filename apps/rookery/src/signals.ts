@@ -6,16 +6,20 @@ import { DEV_VARIABLE } from "./sources/variables.ts";
 
 export type Signal = "SIGTERM" | "SIGINT";
 
+/** After Ctrl+C, npm and pnpm pass on the signal that the terminal has already sent to the server. */
+const DUPLICATE_MS = 500;
+
 /**
  * Resolves with the first SIGTERM or SIGINT. A second one ends the process at once, since somebody who asks twice wants that. A server that
  * `rookery dev` has started stops with it, however that ended.
  */
 export function firstSignal(): Promise<Signal> {
   return new Promise((resolve) => {
-    let asked = false;
+    let first: { readonly signal: Signal; readonly atMs: number } | undefined;
     const onSignal = (signal: Signal) => {
-      if (asked) process.exit(signal === "SIGTERM" ? 143 : 130);
-      asked = true;
+      if (signal === "SIGINT" && first?.signal === signal && performance.now() - first.atMs < DUPLICATE_MS) return;
+      if (first !== undefined) process.exit(signal === "SIGTERM" ? 143 : 130);
+      first = { signal, atMs: performance.now() };
       resolve(signal);
     };
     process.on("SIGTERM", onSignal);

@@ -41,6 +41,36 @@ node "$repo/node_modules/typescript/bin/tsc" -p .
 [ "$(node program.js)" = "a lock was held" ]
 echo "a server that runs, and a client with its types"
 
+heading "the other layers"
+cat >layers.ts <<'TS'
+import { Core } from "rookery/consensus";
+import { OpCode } from "rookery/protocol/client";
+import * as peer from "rookery/protocol/peer";
+import { STATE_TABLES, startServer } from "rookery/server";
+import { openLmdbEngine } from "rookery/storage-lmdb";
+import * as tree from "rookery/tree";
+
+const server = await startServer(await openLmdbEngine({ folder: "data", tables: STATE_TABLES }), { clientPort: 0 });
+await server.stop();
+console.log([Core, OpCode, peer, tree].map((layer) => typeof layer).join(" "));
+TS
+sed -i 's/"program.ts"/"layers.ts"/' tsconfig.json
+node "$repo/node_modules/typescript/bin/tsc" -p .
+[ "$(node layers.js)" = "function object object object" ]
+
+heading "pnpm pack of a package that is not built"
+if pnpm --dir source/packages/consensus pack --pack-destination "$folder" >packed 2>&1; then echo "FAILED: it was packed" && exit 1; fi
+grep 'Run "pnpm build"' packed
+
+heading "pnpm add of a git URL"
+mkdir "$folder/with-pnpm"
+cd "$folder/with-pnpm"
+echo '{ "type": "module", "private": true }' >package.json
+pnpm add --reporter=append-only --loglevel=error --allow-build=rookery-workspace "rookery@git+file://$folder/source"
+pnpm exec rookery --version
+cp ../program.js .
+[ "$(node program.js)" = "a lock was held" ]
+
 heading "single packages from a clone that is built, as their READMEs say"
 (cd "$repo" && pnpm exec turbo run build --filter='./packages/*' --output-logs=errors-only)
 mkdir "$folder/project"

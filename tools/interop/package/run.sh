@@ -7,6 +7,12 @@ release deb archive
 release=$repo/dist/release
 (cd "$release" && sha256sum --quiet --check SHA256SUMS)
 
+"$interop/package/old-glibc.sh"
+need lintian lintian
+# Its other tags object to the Node and the npm packages that the package brings on purpose.
+lintian --fail-on error,warning --check-part debian/changelog,fields/mail-address,fields/required "$release"/*.deb
+echo "right: lintian accepts the changelog and the maintainer"
+
 podman build --quiet --tag rookery-trial-systemd "$interop/package" >/dev/null
 # Without SYS_ADMIN, systemd would pass over the unit's protections in silence.
 machine=$(podman run --detach --network none --systemd always --cap-add SYS_ADMIN \

@@ -14,7 +14,9 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
 import { makeFolder } from "./folder.mjs";
+import { glibcNeededBy, missingBuildTools, OLDEST_GLIBC, rebuildLmdb } from "./native.mjs";
 import { packageIn } from "./packages.mjs";
 
 const repository = fileURLToPath(new URL("../../..", import.meta.url));
@@ -50,12 +52,26 @@ function release(names) {
     mkdirSync(folder, { recursive: true });
   }
   makeFolder(repository, FOLDER);
+  if (names.includes("archive") || names.includes("deb")) makePortable();
   for (const step of steps) step();
   rmSync(WORK, { recursive: true });
   cpSync(join(FOLDER, "sbom.cdx.json"), join(OUT, `${stem}.cdx.json`));
   const sums = sumsOf("sha256", OUT, readdirSync(OUT));
   writeFileSync(join(OUT, "SHA256SUMS"), sums);
   process.stdout.write(`${OUT} has:\n${sums}`);
+}
+
+/** The image brings its own glibc. The archive and the Debian package depend on the host's. */
+function makePortable() {
+  const missing = missingBuildTools();
+  if (missing.length === 0) rebuildLmdb(FOLDER, WORK);
+  const needed = glibcNeededBy(FOLDER);
+  if (needed === OLDEST_GLIBC) return;
+  if (missing.length === 0) throw new Error(`${FOLDER} needs glibc ${needed}, and must run on ${OLDEST_GLIBC}`);
+  console.warn(
+    `release: WARNING: this release needs glibc ${needed}, so it will not start on RHEL 8, Debian 11 or Ubuntu 20.04. ` +
+      `Install ${missing.join(" and ")} to build it for glibc ${OLDEST_GLIBC}.`,
+  );
 }
 
 /** @param {string} name */
@@ -91,17 +107,41 @@ function makeDeb(dpkgDeb) {
   symlinkSync("/etc/rookery", join(root, "usr/lib/rookery/conf"));
   symlinkSync("/var/log/rookery", join(root, "usr/lib/rookery/logs"));
   for (const name of ["postinst", "prerm", "postrm"]) copyText(`packaging/debian/${name}`, control, name, 0o755);
+  // To dpkg, 1.0.0~rc.1 is earlier than 1.0.0, and 1.0.0-rc.1 is later.
+  const debVersion = version.replace("-", "~");
+  const maintainer = maintainerOfDeb();
+  const changelog = [
+    `rookery (${debVersion}) stable; urgency=medium\n`,
+    `  * Release ${version}. NEWS.gz lists the changes.\n`,
+    ` -- ${maintainer}  ${new Date(1000 * Number(commitTime())).toUTCString().replace("GMT", "+0000")}\n`,
+  ];
+  const documents = { "changelog.gz": changelog.join("\n"), "NEWS.gz": readFileSync("apps/rookery/CHANGELOG.md") };
+  for (const [name, text] of Object.entries(documents))
+    writeFileSync(join(root, "usr/share/doc/rookery", name), gzipSync(text, { level: 9 }));
   const fields = [
-    // To dpkg, 1.0.0~rc.1 is earlier than 1.0.0, and 1.0.0-rc.1 is later.
-    `Version: ${version.replace("-", "~")}`,
+    `Maintainer: ${maintainer}`,
+    `Version: ${debVersion}`,
     `Architecture: ${said("dpkg", ["--print-architecture"])}`,
     `Installed-Size: ${Number.parseInt(said("du", ["-sk", "--apparent-size", root]), 10)}`,
   ];
-  writeFileSync(join(control, "control"), `${readFileSync("packaging/debian/control", "utf8")}${fields.join("\n")}\n`);
+  // The file names the glibc that lmdb's prebuilt module needs. A rebuilt module needs an older one.
+  const fixed = readFileSync("packaging/debian/control", "utf8").replace(
+    /(?<=libc6 \(>= )[\d.]+/,
+    glibcNeededBy(FOLDER),
+  );
+  writeFileSync(join(control, "control"), `${fixed}${fields.join("\n")}\n`);
   writeFileSync(join(control, "conffiles"), "/etc/rookery/zoo.cfg\n");
   const files = said("find", [join(root, "usr"), "-type", "f", "-printf", "usr/%P\n"]).split("\n");
   writeFileSync(join(control, "md5sums"), sumsOf("md5", root, files));
   run(dpkgDeb, ["--root-owner-group", "-Zgzip", "-z6", "--build", root, OUT], { SOURCE_DATE_EPOCH: commitTime() });
+}
+
+/** From Debian's usual variables, or else the committer of the release. */
+function maintainerOfDeb() {
+  const { DEBFULLNAME = "Rookery maintainers", DEBEMAIL } = process.env;
+  if (DEBEMAIL !== undefined) return DEBEMAIL.includes("<") ? DEBEMAIL : `${DEBFULLNAME} <${DEBEMAIL}>`;
+  if (existsSync(".git")) return said("git", ["log", "-1", "--format=%cn <%ce>"]);
+  throw new Error("the Debian package needs a maintainer: set DEBEMAIL to an email address");
 }
 
 /** @param {string} helm */

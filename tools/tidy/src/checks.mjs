@@ -151,6 +151,7 @@ export function manifests(members, root) {
     for (const script of ["build", "types"]) {
       must(manifest.scripts?.[script] !== undefined, `script ${script} is missing`);
     }
+    must(manifest.scripts?.prepack !== undefined, "script prepack is missing, which refuses to pack what is not built");
     const own = manifest.exports?.["./package.json"];
     must(
       manifest.exports === undefined || (typeof own === "object" && own.default === "./package.json"),

@@ -1,0 +1,17 @@
+/** `pnpm start`: builds what has changed, and serves. The build prints one line, unless it fails. */
+import { spawnSync } from "node:child_process";
+import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
+
+const turbo = createRequire(import.meta.url).resolve("turbo/bin/turbo");
+const main = new URL("../../../apps/rookery/dist/main.js", import.meta.url);
+
+console.error("Building Rookery. The first build takes about a minute.");
+const words = [turbo, "run", "build", "--filter=rookery", "--output-logs=errors-only"];
+const { status, stdout, stderr } = spawnSync(process.execPath, words, { encoding: "utf8", maxBuffer: 1 << 26 });
+if (status !== 0) {
+  console.error(`${stdout}${stderr}`);
+  process.exit(status ?? 1);
+}
+process.argv.splice(1, 1, fileURLToPath(main), "serve");
+await import(main.href);
