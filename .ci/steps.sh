@@ -60,11 +60,10 @@ run_step() {
   printf '=== %s: started\n' "$name"
   # In the background, so that a signal reaches the lane at once. timeout passes it on to the step's whole process group.
   timeout --kill-after=20 "${minutes_of[$name]}m" bash -c "${command_of[$name]}" </dev/null >"$file.log" 2>&1 &
-  child=$!
+  local child=$!
   wait "$child" || status=$?
   # What the step left running would disturb later ones.
   kill -- "-$child" 2>/dev/null || true
-  child=
   case $status in
     0) result=passed ;;
     77) result="FAILED: $(grep -m1 'not run' "$file.log" || echo 'not run')" ;;
@@ -81,11 +80,23 @@ run_step() {
   ) 9>"$work/printing"
 }
 
+# Asks the shell for its jobs, because a signal may come before the pid of a new one is saved.
+stop_jobs() {
+  trap '' HUP INT TERM
+  local pid pids
+  pids=$(jobs -p)
+  for pid in $pids; do kill "$pid" 2>/dev/null || true; done
+  wait
+  # timeout does not pass on a signal that comes while it starts its command.
+  for pid in $pids; do kill -- "-$pid" 2>/dev/null || true; done
+  exit 130
+}
+
 # run_lane <stage> <lane>, in a subshell.
 run_lane() {
-  local name child=
+  local name
   trap - EXIT
-  trap '[ -z "$child" ] || kill "$child" 2>/dev/null; wait; exit 130' HUP INT TERM
+  trap stop_jobs HUP INT TERM
   for name in "${selected[@]}"; do
     [ "${stage_of[$name]}/${lane_of[$name]}" != "$1/$2" ] || run_step "$name"
   done
@@ -114,15 +125,12 @@ run_steps() {
     PATH=$(dirname "$(npx -y -p "$pnpm" -- sh -c 'command -v pnpm')"):$PATH
   fi
   work=$(mktemp -d)
-  lanes=()
   trap 'rm -rf "$work"' EXIT
-  trap 'trap - HUP INT TERM; kill "${lanes[@]}" 2>/dev/null || true; wait; exit 130' HUP INT TERM
+  trap stop_jobs HUP INT TERM
   local stage lane
   for stage in $(seq "$stages"); do
-    lanes=()
     for lane in $(printf '%s\n' "${lane_of[@]}" | sort -u); do
       run_lane "$stage" "$lane" &
-      lanes+=($!)
     done
     wait
     [ "$stage" != "${stage_of[build]:-}" ] || has_passed build || break
