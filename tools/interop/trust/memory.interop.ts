@@ -120,7 +120,7 @@ it.each<readonly [what: string, visit: () => Promise<unknown>]>([
   ],
   ["a SASL login that is abandoned", () => sendInSession(frame(1, 102, ""))],
   ["an unknown authentication scheme", () => sendInSession(frame(-4, 100, 0, "none", "x".repeat(50_000)))],
-])("memory does not grow with %s", { timeout: 600_000 }, async (_, visit) => {
+])("memory does not grow with %s", { timeout: 300_000 }, async (_, visit) => {
   const round = async () => {
     for (let count = 0; count < CONNECTIONS; count++) await visit();
     return memory();

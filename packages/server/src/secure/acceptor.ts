@@ -175,6 +175,8 @@ export class TlsAcceptor {
       guest.inPlace = true;
       this.places++;
       guest.timer = this.ports.runtime.after(PLACE_MS, () => this.leavePlace(guest));
+      // An HTTP server's sockets allow it, and a caller that has left would then hold its descriptor until the handshake times out.
+      guest.socket.allowHalfOpen = false;
       this.server.emit("connection", guest.socket);
     }
   }
