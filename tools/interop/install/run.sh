@@ -66,7 +66,11 @@ heading "pnpm add of a git URL"
 mkdir "$folder/with-pnpm"
 cd "$folder/with-pnpm"
 echo '{ "type": "module", "private": true }' >package.json
-pnpm add --reporter=append-only --loglevel=error --allow-build=rookery-workspace "rookery@git+file://$folder/source"
+add=(pnpm add --reporter=append-only --loglevel=error "rookery@git+file://$folder/source")
+# pnpm refuses to build a git dependency until it is allowed, and prints the lines that allow it.
+if "${add[@]}" >refusal 2>&1; then echo "FAILED: pnpm did not want to build it" && exit 1; fi
+grep -A1 '^onlyBuiltDependencies:' refusal >pnpm-workspace.yaml
+"${add[@]}"
 pnpm exec rookery --version
 cp ../program.js .
 [ "$(node program.js)" = "a lock was held" ]
