@@ -3,6 +3,7 @@ import type { StateAnswer } from "@rookery/admin/console";
 import { useEffect } from "preact/hooks";
 import { EnsembleScreen } from "./ensemble/ensemble.tsx";
 import { Keys } from "./keys.tsx";
+import { LimitsScreen } from "./limits/limits.tsx";
 import { LoadScreen } from "./load/load.tsx";
 import { SessionsScreen } from "./sessions/sessions.tsx";
 import { hashOf, type Screen, useAddress } from "./shared/address.ts";
@@ -16,6 +17,7 @@ const SCREENS: readonly (readonly [Screen, string])[] = [
   ["load", "Load"],
   ["tree", "Tree"],
   ["sessions", "Sessions"],
+  ["limits", "Limits"],
 ];
 
 export function App() {
@@ -57,6 +59,7 @@ export function App() {
       {screen === "load" && <LoadScreen address={address} />}
       {screen === "tree" && <TreeScreen address={address} />}
       {screen === "sessions" && <SessionsScreen address={address} />}
+      {screen === "limits" && <LimitsScreen />}
     </div>
   );
 }

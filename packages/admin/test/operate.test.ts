@@ -23,6 +23,17 @@ describe("an operator", () => {
     expect((await command("slow_requests")).error).toBeNull();
   });
 
+  it("sets limits with the right credentials, and is told what is wrong with them", async () => {
+    const { connect, command, ask } = await run({ superDigest: SUPER });
+    const change = { target: "address:127.0.0.1", limits: { watches: 0 } };
+    expect((await ask("/commands/set_limits", post(change, "digest super:wrong"))).status).toBe(401);
+    for (const wrong of [{}, { ...change, target: "all" }, { ...change, limits: { watches: -1 } }])
+      expect((await ask("/commands/set_limits", post(wrong))).status).toBe(400);
+    expect((await command("set_limits", post(change))).error).toBeNull();
+    expect((await command("limits")).limits).toEqual({ "address:127.0.0.1": { watches: 0 } });
+    await expect((await connect()).get("/", { watch() {} })).rejects.toMatchObject({ code: "TIMEOUT" });
+  });
+
   it("sees which znodes are largest", async () => {
     const { connect, command, server } = await run();
     const client = await connect();

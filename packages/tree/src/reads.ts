@@ -497,7 +497,7 @@ function* settingWatches(
     paths += tables * count;
     lists.push(list);
   }
-  if (!tree.watches.hasRoom(reader, paths, characters)) return ErrorCode.THROTTLEDOP;
+  if (!tree.watches.hasRoom(reader, paths, characters, true)) return ErrorCode.THROTTLEDOP;
   const [data = [], exist = [], child = [], persistent = [], recursive = []] = lists;
   for (const path of data) {
     const node = tree.find(path);
@@ -533,7 +533,8 @@ function addWatch(input: JuteReader, out: JuteWriter, tree: Tree, reader: Reader
   const path = input.string() ?? "";
   const mode = input.int();
   // A persistent watch is in both tables.
-  if (!tree.watches.hasRoom(reader, 2, 2 * path.length)) return ErrorCode.THROTTLEDOP;
+  const tables = mode === AddWatchMode.persistent ? 2 : 1;
+  if (!tree.watches.hasRoom(reader, tables, tables * path.length)) return ErrorCode.THROTTLEDOP;
   if (mode === AddWatchMode.persistent) tree.watches.addPersistent(path, reader);
   else if (mode === AddWatchMode.persistentRecursive) tree.watches.addPersistentRecursive(path, reader);
   else return ErrorCode.MARSHALLINGERROR;

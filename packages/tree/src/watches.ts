@@ -18,6 +18,8 @@ export interface Watcher {
   notify(type: number, path: string, epoch: number, counter: number, acl: AclList): void;
   /** Called when a request of the watcher is refused, or a part of it. */
   refused?(bound: ReadBound): void;
+  /** Whether the watcher's own limits allow so many more registrations. `isRestored`: it had them before a reconnect. */
+  mayWatch?(count: number, isRestored: boolean): boolean;
 }
 
 /** The bounds at which a read is refused. */
@@ -135,13 +137,14 @@ export class WatchManager {
   }
 
   /** Whether the watcher may be registered at `paths` more paths, which have `characters` characters together. If not, it is notified. */
-  hasRoom(watcher: Watcher, paths: number, characters: number): boolean {
+  hasRoom(watcher: Watcher, paths: number, characters: number, isRestored = false): boolean {
     const { bytesMax, perWatcherMax } = this.limits;
     if (this.registeredBytes + paths * REGISTRATION_COST + 2 * characters > bytesMax) {
       watcher.refused?.("watchBytesMax");
       return false;
     }
-    if (this.registrations + paths <= perWatcherMax || this.countOf(watcher) + paths <= perWatcherMax) return true;
+    if (this.registrations + paths <= perWatcherMax || this.countOf(watcher) + paths <= perWatcherMax)
+      return watcher.mayWatch?.(paths, isRestored) ?? true;
     watcher.refused?.("watchesPerConnection");
     return false;
   }

@@ -363,8 +363,8 @@ export const DIFFERENCES = {
     title: "JMX",
     zookeeper: "has beans that tell figures, change limits while the server runs, and end sessions and connections",
     rookery:
-      "has the figures and the commands end_session, close_connection and shed_connections at the admin port; limits change with a restart",
-    why: "JMX is Java's; a setting that is in the file is still there after the next start",
+      "has the figures and the commands end_session, close_connection and shed_connections at the admin port; set_limits changes some limits on all servers at run time, and the others need a restart",
+    why: "JMX is Java's; a limit that is replicated is still there after the next start",
     untested: OPERATORS,
   },
   faults: {

@@ -121,6 +121,28 @@ it("marks what others change, and says who holds a lock", async () => {
   expect(stand.complaints).toEqual([]);
 });
 
+it("sets a limit that the server then enforces, and removes it", async () => {
+  await using stand = await Stand.open();
+  const { client, page } = stand;
+  await stand.visit("#/limits");
+  await stand.login("ann", "secret");
+  await page.getByRole("textbox", { name: "Address" }).fill("127.0.0.1");
+  await page.getByRole("combobox", { name: /^Limit/ }).selectOption("ephemerals");
+  await page.getByLabel("Value").fill("none");
+  await page.getByRole("button", { name: "Set the limit" }).click();
+  await page.getByRole("alert").getByText("must be a whole number").waitFor();
+  await page.getByLabel("Value").fill("0");
+  await page.getByRole("button", { name: "Set the limit" }).click();
+  const remove = page.getByRole("button", { name: "Remove ephemerals of address:127.0.0.1" });
+  await remove.waitFor();
+  await page.getByRole("cell", { name: "0", exact: true }).waitFor();
+  await expect(client.create("/lock", "", { mode: "ephemeral" })).rejects.toMatchObject({ code: "SYSTEM_ERROR" });
+  await remove.click();
+  await page.getByText("No limits are set.").waitFor();
+  await client.create("/lock", "", { mode: "ephemeral" });
+  expect(stand.complaints).toEqual([]);
+});
+
 it("says since when a server does not answer, and keeps what it showed", async () => {
   await using stand = await Stand.open();
   const { page } = stand;

@@ -24,6 +24,20 @@ it("`children` prints a part of a list, one name per line", async () => {
   expect(await heard.says("children --limit 0 /app")).toContain("it must be a positive whole number");
 });
 
+it("`limits` shows the limits to everybody, and lets super change them", async () => {
+  await using own = await startTestServer({ superPassword: "test" });
+  await using heard = openShell(own.connectString);
+  const set = "limits set chroot:/app watches=5 bytesPerSecond=1k";
+  expect(await heard.says(set, "limits")).toBe(
+    "Insufficient permission : /zookeeper/config/limits\nNo limits are set.\n",
+  );
+  expect(await heard.says("addauth digest super:test", set)).toBe("chroot:/app watches=5 bytesPerSecond=1024\n");
+  expect(await heard.says("limits set chroot:/app watch=5")).toContain("has no limit");
+  expect(await heard.says("limits remove chroot:/app watches", "limits remove chroot:/app")).toBe(
+    "chroot:/app bytesPerSecond=1024\nNo limits are set.\n",
+  );
+});
+
 describe("a line", () => {
   it("is taken apart at blanks, and quotes keep them", async () => {
     await using heard = openShell(server.connectString);

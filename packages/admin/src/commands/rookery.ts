@@ -1,5 +1,5 @@
 /** Commands that ZooKeeper 3.9 does not have. They show where the load comes from, and let an operator do something about it. */
-import type { AdminPort } from "@rookery/server";
+import { type AdminPort, LimitsError } from "@rookery/server";
 import { type JsonObject, List } from "../json.ts";
 import { stepsInTurns } from "../turns.ts";
 import { addressText } from "./addresses.ts";
@@ -10,6 +10,8 @@ export const ROOKERY_COMMANDS: readonly Command[] = [
   telling(["hot_paths"], hotPaths),
   telling(["slow_requests"], slowRequests),
   telling(["largest_znodes"], largestZnodes),
+  telling(["limits"], ({ port }) => ({ limits: port.limits() })),
+  changing(["set_limits"], setLimits),
   // ZooKeeper 3.10 has the same names.
   changing(["shed_connections", "shed"], shedConnections),
   changing(["end_session"], endSession),
@@ -106,6 +108,20 @@ function endSession({ port, body }: Asked): Answer {
         ended === "unknown" ? "there is no such session" : "nobody leads now, so no session can be ended",
         404,
       );
+}
+
+async function setLimits({ port, body }: Asked): Promise<Answer> {
+  const [target, limits] = [fieldOf(body, "target"), fieldOf(body, "limits")];
+  if (target === undefined || limits === undefined)
+    return new Refusal(
+      'the body must be {"target": "address:10.0.0.7", "limits": {"requestsPerSecond": 500}}; null removes',
+      400,
+    );
+  try {
+    return { limits: await port.setLimits(target, limits) };
+  } catch (error) {
+    return new Refusal((error as Error).message, error instanceof LimitsError ? 400 : 503);
+  }
 }
 
 function finishUpgrade({ port }: Asked): Answer {

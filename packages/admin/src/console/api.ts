@@ -303,6 +303,17 @@ export interface EndSessionRequest {
   readonly id: string;
 }
 
+/** `GET limits`, and the answer to `POST limits`: values by name, by target. */
+export interface LimitsAnswer {
+  readonly limits: Readonly<Record<string, Readonly<Record<string, number | string>>>>;
+}
+
+/** `POST limits`. Null removes a limit. */
+export interface SetLimitsRequest {
+  readonly target: string;
+  readonly limits: Readonly<Record<string, string | null>>;
+}
+
 /** A header that every POST must have. No form of another page can send it. */
 export const CONSOLE_HEADER = "x-rookery-console";
 

@@ -34,6 +34,18 @@ describe("the console's interface", () => {
     expect((await client.get("/a")).data.toString()).toBe("1");
   });
 
+  it("changes limits only for a visitor who may do everything at the root", async () => {
+    const running = await run();
+    await (await running.connect()).setAcl("/", ANN_ONLY);
+    const change = { target: "server", limits: { maxCnxns: "100" } };
+    const statuses: number[] = [];
+    for (const cookie of ["", await loggedIn(running, "bob"), await loggedIn(running)])
+      statuses.push((await post(running, "limits", change, cookie)).status);
+    expect(statuses).toEqual([401, 403, 200]);
+    const shown = await running.ask(`${API}/limits`, { headers: { host: "localhost" } });
+    expect(JSON.parse(shown.text)).toEqual({ limits: { server: { maxCnxns: 100 } } });
+  });
+
   it("says what is there now when the version is another one", async () => {
     const running = await run();
     const client = await running.connect();

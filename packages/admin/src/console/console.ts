@@ -9,6 +9,7 @@ import type { AdminEnv, Attached } from "../env.ts";
 import { CONSOLE_HEADER, type StateAnswer } from "./api.ts";
 import { fieldsOf, pathIn, textIn } from "./asked.ts";
 import { Ensemble } from "./ensemble.ts";
+import { setLimits } from "./limits.ts";
 import { liveEvents } from "./live.ts";
 import { asset, indexPage } from "./page.ts";
 import { Recorder } from "./recorder.ts";
@@ -145,6 +146,9 @@ export function addConsole(app: Hono<AdminEnv>, attached: Attached, { consoleFol
     endSession(serving(), visitorOf(context), addressOf(context), body);
     return {};
   });
+
+  get("limits", () => ({ limits: serving().limits() }));
+  post("limits", (context, body) => setLimits(serving(), visitorOf(context), addressOf(context), body));
 
   post("login", (context, body) => {
     const fields = fieldsOf(body);

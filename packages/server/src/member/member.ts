@@ -17,6 +17,7 @@ import { Pauses } from "./base/pauses.ts";
 import type { Timer } from "./base/ports.ts";
 import { Connections } from "./clients/connections.ts";
 import { InFlight } from "./clients/in-flight.ts";
+import { LiveLimits } from "./clients/live-limits.ts";
 import { Replies } from "./clients/replies.ts";
 import { RequestThrottle } from "./clients/request-throttle.ts";
 import { Handshakes } from "./handshakes.ts";
@@ -73,6 +74,7 @@ export class Member {
   readonly writes: Writes;
   readonly handshakes: Handshakes;
   readonly requests: Requests;
+  readonly liveLimits: LiveLimits;
   readonly commits: StateCommits;
   readonly applying: Applying;
   readonly roleChanges: RoleChanges;
@@ -149,6 +151,7 @@ export class Member {
     this.commits = new StateCommits(base, replication, connections, syncs, ports.logEntriesKept ?? LOG_ENTRIES_KEPT);
     const { writes, handshakes, commits } = this;
     this.requests = new Requests(base, role, connections, replies, syncs, writes, handshakes, throttle);
+    this.liveLimits = new LiveLimits(base, this.requests.limits);
     const both = [base, role, replication, membership, formats, connections, syncs, sessions, handshakes] as const;
     this.applying = new Applying(...both, replies, inFlight.proposed, commits, throttle, audit);
     this.roleChanges = new RoleChanges(...both, snapshots, inFlight, writes, autoJoin, this.leaderless);
@@ -245,11 +248,16 @@ export class Member {
     base.insight.pass(nowMs);
     base.stats.pass(nowMs, base.options.quantileIntervalMs ?? DEFAULT_OPTIONS.quantileIntervalMs);
     this.throttle?.release();
+    this.lookAtLimits();
     lookAtFitness(base, role, replication, connections, commits.committingMs);
     this.leaderless.look();
     this.autoJoin.look();
     this.voteless.look();
     commits.commitWhenDue();
+  }
+
+  lookAtLimits(): void {
+    if (this.role.serving) this.liveLimits.look();
   }
 
   /** A snapshot has replaced the state. No client is served during the replacement, so none can notice it. */
@@ -312,6 +320,7 @@ export class Member {
 
   private stopTimers(): void {
     this.pauses?.stop();
+    this.liveLimits.stop();
     for (const timer of this.timers) timer.stop();
     this.endRecount();
     this.spaceReports.stop();

@@ -3,6 +3,7 @@ import { ErrorCode, kindOf, kinOf, OpCode } from "@rookery/protocol/client";
 import type { Base } from "./base/base.ts";
 import { Authentication } from "./clients/authentication.ts";
 import type { Client, ServerSession } from "./clients/client.ts";
+import { ClientLimits } from "./clients/client-limits.ts";
 import type { Connections } from "./clients/connections.ts";
 import { Keeper } from "./clients/keeper.ts";
 import type { Replies } from "./clients/replies.ts";
@@ -13,6 +14,7 @@ import type { Syncs } from "./roles/syncs.ts";
 import type { Writes } from "./writes.ts";
 
 export class Requests {
+  readonly limits: ClientLimits;
   private readonly authentication: Authentication;
   private readonly keeper: Keeper;
 
@@ -28,6 +30,7 @@ export class Requests {
   ) {
     this.authentication = new Authentication(base, connections, replies);
     this.keeper = new Keeper(base, replies.refusing);
+    this.limits = new ClientLimits(base, connections, replies, (...frame) => this.pass(...frame));
   }
 
   /**
@@ -40,6 +43,10 @@ export class Requests {
     client.received++;
     stats.metrics.packets_received++;
     stats.metrics.bytes_received_count += end - start + 4;
+    return this.limits.isOn ? this.limits.receive(client, buffer, start, end) : this.pass(client, buffer, start, end);
+  }
+
+  private pass(client: Client, buffer: Buffer, start: number, end: number): boolean {
     if (client.state !== "open") return this.handshakes.receive(client, buffer, start, end);
     return this.throttle === undefined
       ? this.handle(client, buffer, start, end)

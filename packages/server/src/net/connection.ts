@@ -76,7 +76,7 @@ export class Connection implements Transport {
   }
 
   resume(): void {
-    if (this.ended) return;
+    if (this.ended || this.client.meter?.isPaused === true) return;
     if (!this.feed(() => this.splitter.resume(this.onFrame))) return;
     this.socket.resume();
   }

@@ -4,6 +4,7 @@
  */
 import { type EpochRow, zxidAt } from "@rookery/consensus";
 import type { Watcher } from "@rookery/tree";
+import type { LimitsDocument } from "../limits-document.ts";
 import type { PathLoad } from "../member/base/insight.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
@@ -15,6 +16,7 @@ import { type Asker, type Check, checksOf } from "./health.ts";
 import { type Metric, metrics } from "./metrics.ts";
 import { type Permit, permitOf } from "./permit.ts";
 import type { Report } from "./report.ts";
+import { setLimits } from "./set-limits.ts";
 import { nodeCount, proposalSizes } from "./srvr.ts";
 import { VERSION } from "./version.ts";
 
@@ -181,6 +183,10 @@ export interface AdminPort {
    * leader can do this.
    */
   finishUpgrade(): string | undefined;
+  /** The run-time limits that are in force on this server. */
+  limits(): LimitsDocument;
+  /** Changes them on all servers, as `changeLimits` does. Rejects with a `LimitsError` if the change is not allowed. */
+  setLimits(target: unknown, changes: unknown): Promise<LimitsDocument>;
   endSession(id: bigint): Ended;
   closeConnection(address: string, port: number): boolean;
   /** Closes this percentage of the connections. Returns how many that are. */
@@ -382,6 +388,14 @@ class ReportingPort implements AdminPort {
 
   finishUpgrade(): string | undefined {
     return finishUpgrade(this.member);
+  }
+
+  limits(): LimitsDocument {
+    return this.member.liveLimits.limits;
+  }
+
+  setLimits(target: unknown, changes: unknown): Promise<LimitsDocument> {
+    return setLimits(this.member, target, changes);
   }
 
   endSession(id: bigint): Ended {

@@ -6,6 +6,7 @@ import { cp, diff } from "./copying.ts";
 import { getAllChildrenNumber, getEphemerals } from "./counts.ts";
 import { edit } from "./edit.ts";
 import { config, reconfig } from "./ensemble.ts";
+import { limits } from "./limits.ts";
 import { top, watch } from "./live.ts";
 import { du, find, grep, tree } from "./looking.ts";
 import { create, deleteall, get, ls, ls2, remove, set, stat, sync } from "./nodes.ts";
@@ -44,6 +45,7 @@ export const COMMANDS: readonly Command[] = [
   setquota,
   listquota,
   delquota,
+  limits,
   config,
   reconfig,
   connect,

@@ -68,8 +68,15 @@ export class Base {
   }
 
   openTree(): Tree {
-    const { cacheBytesMax, watchBytesMax: bytesMax = DEFAULT_OPTIONS.watchBytesMax } = this.options;
-    const watches = { bytesMax, perWatcherMax: WATCHES_MAX };
+    const { options } = this;
+    const { cacheBytesMax } = options;
+    const watches = {
+      // An operator can change it at run time.
+      get bytesMax() {
+        return options.watchBytesMax ?? DEFAULT_OPTIONS.watchBytesMax;
+      },
+      perWatcherMax: WATCHES_MAX,
+    };
     return new Tree(this.engine.state, { cacheBytesMax, step: this.bounds.step, watches });
   }
 

@@ -145,6 +145,7 @@ export class Authentication {
   ): void {
     const patienceMs = Math.min(PROVIDER_MS_MAX, (client.session?.timeoutMs ?? 0) * PROVIDER_SHARE_OF_TIMEOUT);
     let timer: Timer | undefined;
+    client.isAuthenticating = true;
     const settle = (id: string | undefined) => {
       if (timer === undefined) return;
       timer.stop();
@@ -152,7 +153,9 @@ export class Authentication {
       if (client.state !== "open") return;
       this.base.turn.begin();
       if (client.session !== undefined) client.session.heardMs = this.base.turn.nowMs;
-      if (this.answer(client, xid, identityOf(scheme, id))) client.transport.resume();
+      const added = identityOf(scheme, id);
+      client.isAuthenticating = added === undefined;
+      if (this.answer(client, xid, added)) client.transport.resume();
       this.base.turn.end();
     };
     timer = this.base.runtime.after(patienceMs, () => {

@@ -101,6 +101,15 @@ const FOR_CLICKHOUSE: ReadonlyMap<number, number> = new Map([
   [ErrorCode.NEWCONFIGNOQUORUM, ErrorCode.SYSTEMERROR],
 ]);
 
+/** What the limits per client need to know of a connection. */
+export interface Metered {
+  /** No frames may come, whatever else has room. */
+  readonly isPaused: boolean;
+  sent(bytes: number): void;
+  mayWatch(count: number, isRestored: boolean): boolean;
+  closed(): void;
+}
+
 export type ClientState = "new" | "opening" | "open" | "closed";
 
 export class Client implements KeeperReader {
@@ -136,6 +145,10 @@ export class Client implements KeeperReader {
   unreadBytes = 0;
   /** A frame of the client was refused, and the client waits for room. */
   stalled = false;
+  /** An authentication provider has yet to answer. No request of the client may be handled meanwhile. */
+  isAuthenticating = false;
+  /** Undefined unless there are limits per client. */
+  meter: Metered | undefined = undefined;
   /** `out` has replies that no flush has taken yet. */
   unflushed = false;
 
@@ -210,6 +223,10 @@ export class Client implements KeeperReader {
     return this.isClickHouse ? (FOR_CLICKHOUSE.get(code) ?? code) : code;
   }
 
+  mayWatch(count: number, isRestored: boolean): boolean {
+    return this.meter?.mayWatch(count, isRestored) ?? true;
+  }
+
   refused(bound: ReadBound): void {
     this.onRefused(this, bound);
   }
@@ -235,6 +252,7 @@ export class Client implements KeeperReader {
 
   flush(): void {
     this.unflushed = false;
+    this.meter?.sent(this.out.position);
     if (this.state === "closed") this.out.reset();
     else if (this.out.position === 0) return;
     else if (this.pieces.length > 0) this.queue(this.out.take());

@@ -72,6 +72,7 @@ export class Connections {
     if (client.state === "closed") return;
     client.state = "closed";
     this.clients.delete(client);
+    client.meter?.closed();
     this.forgetWatches(client);
     client.pieces.clear();
     client.pieceBytes = 0;
@@ -192,6 +193,7 @@ export class Connections {
     const before = client.pieceBytes;
     for (const piece of pieces) client.queue(piece);
     client.pieceBytesAllowed += client.pieceBytes - before;
+    client.meter?.sent(client.pieceBytes - before);
     this.sending.add(client);
     this.pump(client);
   }

@@ -15,15 +15,20 @@ import {
 
 /** Whether the request creates an ephemeral, alone or within a multi. False if the request cannot be decoded. */
 export function createsEphemeral(opcode: number, input: JuteReader): boolean {
+  return ephemeralsIn(opcode, input) > 0;
+}
+
+/** How many ephemerals the request creates. 0 if it cannot be decoded. */
+export function ephemeralsIn(opcode: number, input: JuteReader): number {
   try {
-    if (opcode !== OpCode.multi && !isKeeperWrite(opcode)) return isEphemeralCreate(opcode, input);
+    if (opcode !== OpCode.multi && !isKeeperWrite(opcode)) return Number(isEphemeralCreate(opcode, input));
     const operations = opcode === OpCode.multi ? operationsOf(input) : keeperWritesOf(opcode, input);
-    return operations.some((operation) => {
+    return operations.filter((operation) => {
       input.position = operation.position;
       return isEphemeralCreate(operation.opcode, input);
-    });
+    }).length;
   } catch (error) {
-    if (error instanceof ProtocolError) return false;
+    if (error instanceof ProtocolError) return 0;
     throw error;
   }
 }

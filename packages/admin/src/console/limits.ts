@@ -1,0 +1,21 @@
+/** Changes the run-time limits for a visitor who may do everything at the root. */
+import { type AdminPort, LimitsError } from "@rookery/server";
+import type { LimitsAnswer } from "./api.ts";
+import { fieldsOf } from "./asked.ts";
+import { Refused } from "./refusal.ts";
+import { demandOperator, type Visitor } from "./visitors.ts";
+
+export async function setLimits(
+  port: AdminPort,
+  visitor: Visitor,
+  address: string,
+  body: unknown,
+): Promise<LimitsAnswer> {
+  const { target, limits } = fieldsOf(body);
+  demandOperator(port, visitor, address);
+  try {
+    return { limits: await port.setLimits(target, limits) };
+  } catch (error) {
+    throw new Refused(error instanceof LimitsError ? "bad request" : "not serving", (error as Error).message);
+  }
+}

@@ -1,0 +1,72 @@
+/** What one group of clients may use on this server, and what it has used. */
+import type { CLIENT_LIMITS } from "../../limits-document.ts";
+
+export type GroupLimits = { readonly [Name in keyof typeof CLIENT_LIMITS]?: number };
+export type Holding = "watches" | "ephemerals";
+export type Rate = "requestsPerSecond" | "bytesPerSecond";
+
+export interface Holder {
+  /** How many it has now, including those that are on their way. */
+  count(what: Holding): number;
+}
+
+export class Allowance<Member extends Holder> {
+  readonly members = new Set<Member>();
+  /** Members wait for this allowance. A new request must not overtake them. */
+  isAwaited = false;
+  /** Token buckets that hold one second's worth. The cost of a reply is known only afterwards, so they can be in debt. */
+  private requests: number;
+  private bytes: number;
+  /** Never below the true sums. The members are counted only when one of these reaches its limit. */
+  private readonly atMost = { watches: 0, ephemerals: 0 };
+
+  constructor(
+    readonly target: string,
+    readonly limits: GroupLimits,
+    private filledMs: number,
+  ) {
+    this.requests = limits.requestsPerSecond ?? Number.POSITIVE_INFINITY;
+    this.bytes = limits.bytesPerSecond ?? Number.POSITIVE_INFINITY;
+  }
+
+  add(member: Member): void {
+    this.members.add(member);
+    this.note("watches", member.count("watches"));
+    this.note("ephemerals", member.count("ephemerals"));
+  }
+
+  /** The rate that allows no request now, if there is one. */
+  exhausted(nowMs: number): Rate | undefined {
+    const { requestsPerSecond: requests, bytesPerSecond: bytes } = this.limits;
+    const seconds = (nowMs - this.filledMs) / 1000;
+    this.filledMs = nowMs;
+    if (requests !== undefined) this.requests = Math.min(requests, this.requests + seconds * requests);
+    if (bytes !== undefined) this.bytes = Math.min(bytes, this.bytes + seconds * bytes);
+    return this.requests < 1 ? "requestsPerSecond" : this.bytes <= 0 ? "bytesPerSecond" : undefined;
+  }
+
+  /** Whether a new allowance would be the same. */
+  isUnused(nowMs: number): boolean {
+    if (this.members.size > 0) return false;
+    this.exhausted(nowMs);
+    return this.requests >= (this.limits.requestsPerSecond ?? 0) && this.bytes >= (this.limits.bytesPerSecond ?? 0);
+  }
+
+  charge(requests: number, bytes: number): void {
+    this.requests -= requests;
+    this.bytes -= bytes;
+  }
+
+  hasRoom(what: Holding, more: number): boolean {
+    const limit = this.limits[what];
+    if (limit === undefined || this.atMost[what] + more <= limit) return true;
+    this.atMost[what] = 0;
+    for (const member of this.members) this.atMost[what] += member.count(what);
+    return this.atMost[what] + more <= limit;
+  }
+
+  /** Must be called whenever a member gets more. */
+  note(what: Holding, more: number): void {
+    this.atMost[what] += more;
+  }
+}

@@ -1,0 +1,63 @@
+/** Puts the limits of the tree in force on this member. It looks at their znode now and then, so the path of writes knows nothing of them. */
+import { STAT } from "@rookery/tree";
+import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
+import { LIMITS_PATH, type LimitsDocument, readLimits, SERVER_LIMITS } from "../../limits-document.ts";
+import type { Base } from "../base/base.ts";
+import type { ClientLimits } from "./client-limits.ts";
+
+export class LiveLimits {
+  limits: LimitsDocument = {};
+  /** The mzxid of the znode that they are from. 0 without one. */
+  private zxid = 0n;
+  /** The options and the log level from before the first change. */
+  private readonly configured: Base["options"];
+  private configuredLevel: unknown;
+
+  constructor(
+    private readonly base: Base,
+    private readonly clients: ClientLimits,
+  ) {
+    this.configured = { ...base.options };
+  }
+
+  /** Must be called within a turn, and only while the member serves: no snapshot replaces the state then. */
+  look(): void {
+    const { tree, logger } = this.base;
+    this.clients.sweep();
+    if (tree.busy) return;
+    const node = tree.find(CONFIG_PATH)?.numChildren ? tree.find(LIMITS_PATH) : undefined;
+    const zxid = node?.wire.readBigInt64BE(node.wire.length - STAT.bytes + STAT.mzxid) ?? 0n;
+    if (zxid === this.zxid) return;
+    this.zxid = zxid;
+    const { limits, problems } = readLimits(node?.wire.subarray(4, node.wire.length - STAT.bytes) ?? null);
+    if (problems.length > 0)
+      logger.warn({ path: LIMITS_PATH, problems: problems.slice(0, 8) }, "invalid run-time limits are ignored");
+    this.limits = limits;
+    this.setServer(limits.server ?? {});
+    this.clients.set(limits);
+    logger.info({ limits }, "the run-time limits have changed");
+  }
+
+  /** The logger outlives the member. */
+  stop(): void {
+    this.setLevel(undefined);
+  }
+
+  private setServer(values: LimitsDocument[string]): void {
+    const { options } = this.base;
+    for (const [name, { option }] of Object.entries(SERVER_LIMITS))
+      Object.assign(options, { [option]: values[name] ?? this.configured[option] });
+    if (values.outputBytesMax !== undefined)
+      Object.assign(options, { outputBytesMax: Math.max(options.outputBytesMax, options.outputBytesPause) });
+    this.setLevel(values.logLevel);
+  }
+
+  /** Works with a logger that has a `level`, as pino's do. */
+  private setLevel(level: unknown): void {
+    const { logger } = this.base;
+    if (!("level" in logger) || typeof logger.level !== "string") return;
+    if (level === undefined && this.configuredLevel === undefined) return;
+    this.configuredLevel ??= logger.level;
+    logger.level = level ?? this.configuredLevel;
+  }
+}
