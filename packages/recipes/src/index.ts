@@ -112,6 +112,7 @@ export {
   ReadLock,
   type ReadWriteContender,
   ReadWriteLock,
+  type ReadWriteLockOptions,
   requestRevocation,
   Semaphore,
   type SemaphoreCount,
@@ -158,20 +159,30 @@ export {
 } from "./partition/index.ts";
 export {
   BaseQueue,
+  type BulkOptions,
   type ConsumeOptions,
   type DelayOptions,
   DelayQueue,
   type FailedItem,
   type FailureDecision,
+  type FailuresOptions,
   type Handler,
   IdQueue,
   type ItemContext,
+  type JobEvent,
+  type JobOptions,
+  JobQueue,
   type PriorityOptions,
   PriorityQueue,
   type Putable,
   Queue,
+  type QueueCounts,
+  type QueueEvents,
   type QueueOptions,
+  type Schedule,
+  type ScheduleOptions,
 } from "./queues/index.ts";
+export type { JobTrace, WaitTrace } from "./support/tracing.ts";
 export {
   type BeginOptions,
   type CoordinatorOptions,

@@ -34,7 +34,7 @@ const families = [...readme.matchAll(/^\*\*([^*]+)\.\*\*[\s\S]*?```ts\n([\s\S]*?
 );
 
 it("the README has an example of every family", () => {
-  expect(families).toHaveLength(13);
+  expect(families).toHaveLength(14);
   const used = families.map(({ code }) => code).join();
   const missing = ["Mutex", "LeaderLatch", "Barrier", "Queue", "Counter", "Group", "TreeCache", "ServiceDiscovery"];
   expect(missing.filter((name) => !used.includes(name))).toEqual([]);

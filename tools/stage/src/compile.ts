@@ -14,7 +14,7 @@ export async function compile(source: URL): Promise<string> {
     platform: "node",
     format: "esm",
     target: "node20",
-    external: ["lmdb"],
+    external: ["lmdb", "@opentelemetry/*"],
     conditions: ["@rookery/source"],
     logLevel: "silent",
   });

@@ -62,6 +62,8 @@ const MAY_DEPEND_ON = new Map(
     "storage-lmdb": ["lmdb"],
     // Routes and their HTTP: no dependencies of their own, and the console's client is typed by them.
     admin: ["@hono/node-server", "hono"],
+    // Cron expressions with time zones and summer time. It has no dependencies, and runs on Node, Bun and Deno.
+    recipes: ["croner"],
     rookery: ["commander", "picocolors", "pino", "zod"],
   }),
 );

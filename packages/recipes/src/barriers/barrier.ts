@@ -1,14 +1,17 @@
 /** A gate that is closed while a znode is there. */
 
-import { type Acl, type Client, isCoordinationError } from "@rookery/client";
+import { type Acl, type Client, isCoordinationError, type OptionRules, rules } from "@rookery/client";
 import { persist } from "../support/calls.ts";
-import { limit, type WaitOptions } from "../support/waiting.ts";
+import { checkRecipe } from "../support/checks.ts";
+import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { whenGone } from "../support/when-gone.ts";
 
 export interface BarrierOptions {
   /** The ACL of the znode. Default: the client's. */
   readonly acl?: readonly Acl[] | undefined;
 }
+
+const BARRIER_RULES: OptionRules<BarrierOptions> = { acl: rules.acl };
 
 /**
  * Makes every process that calls `wait` wait, from `set` until `remove`. The barrier is the znode itself, persistent and without data, so
@@ -21,15 +24,16 @@ export class Barrier {
   readonly path: string;
   private readonly acl: readonly Acl[] | undefined;
 
-  constructor(client: Client, path: string, { acl }: BarrierOptions = {}) {
+  constructor(client: Client, path: string, options: BarrierOptions = {}) {
+    checkRecipe("Barrier", client, path, options, BARRIER_RULES);
     this.client = client;
     this.path = path;
-    this.acl = acl;
+    this.acl = options.acl;
   }
 
   /** Closes the gate. Does nothing if it is closed already. Missing parents are created as containers. */
   set(options?: WaitOptions): Promise<void> {
-    return limit(`setting the barrier ${this.path}`, options, (signal) =>
+    return limit(about(this.client, "setting the barrier", this.path), options, (signal) =>
       persist(signal, async () => {
         try {
           await this.client.create(this.path, undefined, { acl: this.acl, parents: "container", signal });
@@ -42,7 +46,7 @@ export class Barrier {
 
   /** Opens the gate. Does nothing if it is open already. */
   remove(options?: WaitOptions): Promise<void> {
-    return limit(`removing the barrier ${this.path}`, options, (signal) =>
+    return limit(about(this.client, "removing the barrier", this.path), options, (signal) =>
       persist(signal, async () => {
         try {
           await this.client.delete(this.path, { signal });
@@ -54,7 +58,7 @@ export class Barrier {
   }
 
   isSet(options?: WaitOptions): Promise<boolean> {
-    return limit(`looking at the barrier ${this.path}`, options, (signal) =>
+    return limit(about(this.client, "looking at the barrier", this.path), options, (signal) =>
       persist(signal, async () => (await this.client.exists(this.path, { signal })) !== undefined),
     );
   }
@@ -62,6 +66,6 @@ export class Barrier {
   /** Resolves when the gate is open, or at once if it is open already. @throws CoordinationError `TIMEOUT`, `ABORTED` */
   wait(options?: WaitOptions): Promise<void> {
     const { client, path } = this;
-    return limit(`waiting for the barrier ${path}`, options, (signal) => whenGone(client, path, signal));
+    return limit(about(client, "waiting for the barrier", path), options, (signal) => whenGone(client, path, signal));
   }
 }

@@ -5,15 +5,19 @@ import {
   type Acl,
   type Client,
   CoordinationError,
+  checkArgument,
   isCoordinationError,
+  type OptionRules,
+  rules,
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
 import { ifThere, isInterruption, persist, unwatch } from "../support/calls.ts";
+import { checkRecipe, POSITIVE_INTEGER } from "../support/checks.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { deleteForCertain } from "../support/protected-create.ts";
-import { abortable, limit, type WaitOptions } from "../support/waiting.ts";
+import { abortable, about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { whenGone } from "../support/when-gone.ts";
 
 export interface DoubleBarrierOptions {
@@ -31,6 +35,8 @@ interface Member {
   /** The zxid that created the `ready` under which this member passed. It names the round. Undefined if `ready` was gone by then. */
   ready: Zxid | undefined;
 }
+
+const BARRIER_RULES: OptionRules<DoubleBarrierOptions> = { acl: rules.acl };
 
 /**
  * `enter` resolves when `count` members are in. `leave` resolves when all members that were in have left. `count` is a threshold and not a
@@ -50,15 +56,13 @@ export class DoubleBarrier {
   private readonly acl: readonly Acl[] | undefined;
   private member: Member | undefined;
 
-  constructor(client: Client, path: string, count: number, { acl }: DoubleBarrierOptions = {}) {
-    if (!Number.isInteger(count) || count < 1)
-      throw new CoordinationError("BAD_ARGUMENTS", `count is ${String(count)}: it must be a positive integer.`, {
-        path,
-      });
+  constructor(client: Client, path: string, count: number, options: DoubleBarrierOptions = {}) {
+    checkRecipe("DoubleBarrier", client, path, options, BARRIER_RULES);
+    checkArgument("count", count, POSITIVE_INTEGER, path);
     this.client = client;
     this.path = path;
     this.count = count;
-    this.acl = acl;
+    this.acl = options.acl;
   }
 
   /**
@@ -74,7 +78,7 @@ export class DoubleBarrier {
     const member: Member = { path: undefined, hasPassed: false, ready: undefined };
     this.member = member;
     try {
-      await limit(`entering ${this.path}`, options, (signal) => this.whenReady(member, signal));
+      await limit(about(this.client, "entering", this.path), options, (signal) => this.whenReady(member, signal));
       member.hasPassed = true;
     } catch (error) {
       this.member = undefined;
@@ -90,6 +94,7 @@ export class DoubleBarrier {
    * @throws CoordinationError `TIMEOUT`, `ABORTED`; `BAD_ARGUMENTS` if this object is not in.
    */
   async leave(options?: WaitOptions): Promise<void> {
+    checkWait("leave", options);
     const { member } = this;
     if (member?.hasPassed !== true)
       throw new CoordinationError("BAD_ARGUMENTS", `This member is not in ${this.path}: enter first.`, {
@@ -101,7 +106,7 @@ export class DoubleBarrier {
     const left = deleteForCertain(this.client, member.path as string);
     looking.catch(() => {});
     left.catch(() => {});
-    await limit(`leaving ${this.path}`, options, async (signal) => {
+    await limit(about(this.client, "leaving", this.path), options, async (signal) => {
       const others = await abortable(looking, signal).catch((error) => {
         if (!isInterruption(error) || error === signal.reason) throw error;
         return [];

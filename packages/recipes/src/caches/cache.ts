@@ -13,18 +13,20 @@ import {
   CoordinationError,
   type GapEvent,
   isCoordinationError,
+  type OptionRules,
+  rules,
   type SessionState,
   type Stat,
   type Watch,
   type WatchEvent,
 } from "@rookery/client";
 import { persist } from "../support/calls.ts";
-import { positiveInteger } from "../support/checks.ts";
+import { POSITIVE_INTEGER } from "../support/checks.ts";
 import { cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { tell, tellProblem } from "../support/tell.ts";
-import { type WaitOptions, within } from "../support/waiting.ts";
+import { about, type WaitOptions, within } from "../support/waiting.ts";
 
 export interface CachedNode {
   readonly path: string;
@@ -112,6 +114,13 @@ interface Read {
   next: boolean | undefined;
 }
 
+export const CACHE_RULES: OptionRules<CacheOptions> = {
+  data: rules.boolean,
+  dataBytesMax: rules.number(0),
+  nodesMax: POSITIVE_INTEGER,
+  readsMax: POSITIVE_INTEGER,
+};
+
 /** What the caches have in common. */
 export abstract class Cache implements AsyncDisposable {
   readonly path: string;
@@ -154,13 +163,6 @@ export abstract class Cache implements AsyncDisposable {
       nodesMax = NODES_MAX,
       readsMax = READS_MAX,
     } = options;
-    if (!(dataBytesMax >= 0))
-      throw new CoordinationError(
-        "BAD_ARGUMENTS",
-        `dataBytesMax is ${String(dataBytesMax)}: it must be 0 or a positive number.`,
-      );
-    positiveInteger("nodesMax", nodesMax);
-    positiveInteger("readsMax", readsMax);
     this.client = client;
     this.path = path;
     this.scope = scope;
@@ -185,7 +187,7 @@ export abstract class Cache implements AsyncDisposable {
    */
   ready(options: WaitOptions = {}): Promise<void> {
     this.isAwaited = true;
-    return within(`reading ${this.path}`, options, this.initialized.promise);
+    return within(about(this.client, "reading", this.path), options, this.initialized.promise);
   }
 
   /**

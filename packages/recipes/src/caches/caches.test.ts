@@ -385,7 +385,8 @@ it("refuses options and paths that make no sense", async () => {
   await using cache = new NodeCache(zk, "/t");
   await expect(cache.ready({ timeoutMs: 2 ** 31 })).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   await cache.close();
-  await expect(new NodeCache(zk, "nowhere").ready()).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+  expect(() => new NodeCache(zk, "nowhere")).toThrow("must be a path");
+  await expect(new NodeCache(zk, "/no/../where").ready()).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   expect(zk.events.listenerCount("state")).toBe(0);
 });
 

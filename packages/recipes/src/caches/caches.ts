@@ -1,8 +1,11 @@
 /** The three kinds of caches: one znode, the children of one znode, and a znode with all below it. */
 
-import type { Client } from "@rookery/client";
-import { positiveInteger } from "../support/checks.ts";
-import { Cache, type CachedNode, type CacheOptions } from "./cache.ts";
+import { type Client, type OptionRules, rules } from "@rookery/client";
+import { checkRecipe, POSITIVE_INTEGER } from "../support/checks.ts";
+import { CACHE_RULES, Cache, type CachedNode, type CacheOptions } from "./cache.ts";
+
+const CHILDREN_RULES: OptionRules<ChildrenCacheOptions> = { ...CACHE_RULES, include: rules.function };
+const TREE_RULES: OptionRules<TreeCacheOptions> = { ...CHILDREN_RULES, depthMax: POSITIVE_INTEGER };
 
 /**
  * Caches one znode, whether or not it exists.
@@ -23,6 +26,7 @@ import { Cache, type CachedNode, type CacheOptions } from "./cache.ts";
  */
 export class NodeCache extends Cache {
   constructor(client: Client, path: string, options: CacheOptions = {}) {
+    checkRecipe("NodeCache", client, path, options, CACHE_RULES);
     super(client, path, options, { depthMax: 0, root: true, include: undefined });
   }
 
@@ -40,6 +44,7 @@ export interface ChildrenCacheOptions extends CacheOptions {
 /** Caches the children of a znode with their data, whether or not the znode exists. See {@link NodeCache} for the guarantees. */
 export class ChildrenCache extends Cache {
   constructor(client: Client, path: string, options: ChildrenCacheOptions = {}) {
+    checkRecipe("ChildrenCache", client, path, options, CHILDREN_RULES);
     const { include, ...rest } = options;
     const byPath = include && ((at: string) => include(at.slice(at.lastIndexOf("/") + 1)));
     super(client, path, rest, { depthMax: 1, root: false, include: byPath });
@@ -71,8 +76,8 @@ export interface TreeCacheOptions extends CacheOptions {
 /** Caches a znode and all below it, whether or not it exists. See {@link NodeCache} for the guarantees. */
 export class TreeCache extends Cache {
   constructor(client: Client, path: string, options: TreeCacheOptions = {}) {
+    checkRecipe("TreeCache", client, path, options, TREE_RULES);
     const { depthMax, include, ...rest } = options;
-    if (depthMax !== undefined) positiveInteger("depthMax", depthMax);
     super(client, path, rest, { depthMax: depthMax ?? Number.POSITIVE_INFINITY, root: true, include });
   }
 

@@ -4,7 +4,11 @@ import { EventEmitter } from "node:events";
 import {
   type Client,
   CoordinationError,
+  checkArgument,
+  checkOptions,
   isCoordinationError,
+  type OptionRules,
+  rules,
   type SessionState,
   type Stat,
   type Watch,
@@ -13,13 +17,14 @@ import {
 } from "@rookery/client";
 import type { CacheState } from "../caches/cache.ts";
 import { persist } from "../support/calls.ts";
+import { checkCall, checkRecipe, NAME, withMethods } from "../support/checks.ts";
 import { cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, Outlook } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { addUnchanged, creationsBelow, isChanged, isUnguarded } from "../support/same-node.ts";
 import { tell, tellProblem } from "../support/tell.ts";
-import { abortable, follow, limit, type WaitOptions, within } from "../support/waiting.ts";
+import { abortable, about, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 import type { Setting } from "./settings.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: a setting takes its own values only, so that no other type fits all of them.
@@ -83,6 +88,12 @@ interface Stored {
 /** How often a write is tried while others create and delete the same znodes. */
 const TRIES = 20;
 
+const CONFIG_RULES: OptionRules<ConfigOptions<ConfigSchema>> = { schema: rules.required(rules.object) };
+const SETTING = withMethods("a setting, such as setting.number()", "parse", "format");
+const VERSION = rules.either(rules.integer(-1), rules.oneOf("absent"));
+const SET_RULES: OptionRules<SetOptions> = { ...WAIT_RULES, version: VERSION };
+const SET_ALL_RULES: OptionRules<SetAllOptions<ConfigSchema>> = { ...WAIT_RULES, versions: rules.object };
+
 /**
  * Values below one znode, typed by a schema. They follow what is stored there.
  *
@@ -130,14 +141,17 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   /** Calls that wait for a read that begins from now on. */
   private waiters: Deferred<void>[] = [];
 
-  constructor(client: Client, path: string, { schema }: ConfigOptions<Schema>) {
+  constructor(client: Client, path: string, options: ConfigOptions<Schema>) {
+    checkRecipe("Config", client, path, options, CONFIG_RULES);
+    const { schema } = options;
     this.client = client;
     this.path = path;
     this.schema = schema;
     this.names = Object.keys(schema);
-    for (const name of this.names)
-      if (name === "" || name.includes("/"))
-        throw new CoordinationError("BAD_ARGUMENTS", `${JSON.stringify(name)} must be a name without slashes.`);
+    for (const name of this.names) {
+      checkArgument("A name in the schema", name, NAME, path);
+      checkArgument(`schema.${name}`, schema[name], SETTING, path);
+    }
     this.paths = new Set(this.names.map((name) => this.pathOf(name)));
     this.events.setMaxListeners(0);
     client.events.on("state", this.onState);
@@ -157,7 +171,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
    */
   ready(options: WaitOptions = {}): Promise<void> {
     this.isAwaited = true;
-    return within(`reading ${this.path}`, options, this.firstly.promise);
+    return within(about(this.client, "reading", this.path), options, this.firstly.promise);
   }
 
   /** All values as of one moment. A change makes another object. @throws CoordinationError if there are no values yet. */
@@ -194,25 +208,32 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
    * @throws CoordinationError `BAD_ARGUMENTS` if the value is not allowed; `BAD_VERSION`, `NO_NODE`, `NODE_EXISTS` if `version` is not what
    *   is stored; `CONNECTION_LOSS`: the value may have been stored.
    */
-  set<Name extends keyof Schema & string>(
+  async set<Name extends keyof Schema & string>(
     name: Name,
     value: ConfigValues<Schema>[Name],
-    { version, ...options }: SetOptions = {},
+    options: SetOptions = {},
   ): Promise<void> {
+    checkCall("set", options, SET_RULES);
+    const { version, signal, timeoutMs } = options;
     const values = { [name]: value } as unknown as Partial<ConfigValues<Schema>>;
     const versions = { [name]: version } as { [Each in keyof Schema]?: ExpectedVersion | undefined };
-    return this.setAll(values, { ...options, versions });
+    return this.setAll(values, { signal, timeoutMs, versions });
   }
 
   /** Stores several values at one moment, or none of them. Everything else is as in `set`. */
   async setAll(values: Partial<ConfigValues<Schema>>, options: SetAllOptions<Schema> = {}): Promise<void> {
+    checkArgument("values", values, rules.object);
+    checkCall("setAll", options, SET_ALL_RULES);
+    checkOptions("versions", options.versions, Object.fromEntries(this.names.map((name) => [name, VERSION])));
     const texts = new Map<string, string>();
     for (const [name, value] of Object.entries(values)) texts.set(name, this.textOf(name, value));
     await this.store(texts, new Map(Object.entries(options.versions ?? {})), options);
   }
 
   /** Deletes a stored value, so that the default is in force. Succeeds if nothing is stored. Everything else is as in `set`. */
-  async unset(name: keyof Schema & string, { version, ...options }: SetOptions = {}): Promise<void> {
+  async unset(name: keyof Schema & string, options: SetOptions = {}): Promise<void> {
+    checkCall("unset", options, SET_RULES);
+    const { version } = options;
     this.settingOf(name);
     const expected = typeof version === "number" ? version : undefined;
     await this.store(new Map([[name, undefined]]), new Map([[name, expected]]), options);
@@ -230,7 +251,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
       return stored !== undefined && stored.version === expected.get(name) ? [{ name, czxid: stored.czxid }] : [];
     });
     let isGuarded = meant.length > 0;
-    await this.write(options, async (signal) => {
+    await this.write({ signal: options.signal, timeoutMs: options.timeoutMs }, async (signal) => {
       const other = meant.find(({ name, czxid }) => (this.stored.get(name)?.czxid ?? czxid) !== czxid);
       if (other !== undefined) throw remade(this.pathOf(other.name));
       const transaction: AnyTransaction = this.client.transaction();
@@ -270,7 +291,8 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     change: (value: ConfigValues<Schema>[Name]) => ConfigValues<Schema>[Name],
     options: WaitOptions = {},
   ): Promise<ConfigValues<Schema>[Name]> {
-    return limit(`updating ${this.pathOf(name)}`, options, async (signal) => {
+    return limit(about(this.client, "updating", this.pathOf(name)), options, async (signal) => {
+      checkArgument("change", change, rules.function);
       for (;;) {
         await abortable(this.refresh(), signal);
         const next = change(this.values[name]);

@@ -1,5 +1,7 @@
 /** The kinds of values in a configuration. Each kind reads its values from text, checks them and writes them. */
-import { CoordinationError } from "@rookery/client";
+
+import { CoordinationError, checkOptions, type OptionRules, rules } from "@rookery/client";
+import { NUMBER, withMethods } from "../support/checks.ts";
 
 export interface Setting<Value> {
   /** What is allowed, for people: `an integer from 1 to 64`. */
@@ -19,8 +21,23 @@ export interface NumberOptions {
   readonly integer?: boolean | undefined;
 }
 
+const NUMBER_RULES: OptionRules<NumberOptions> = { default: NUMBER, min: NUMBER, max: NUMBER, integer: rules.boolean };
+const STRING_RULES: OptionRules<StringOptions> = {
+  default: rules.string,
+  oneOf: rules.array,
+  pattern: withMethods("a regular expression", "test"),
+  lengthMin: rules.number(0),
+  lengthMax: rules.number(0),
+};
+const JSON_RULES: OptionRules<JsonOptions<unknown>> = {
+  default: rules.any,
+  check: rules.function,
+  allowed: rules.string,
+};
+
 /** A decimal number, as JavaScript writes it. */
 export function number(options: NumberOptions = {}): Setting<number> {
+  checkOptions("setting.number", options, NUMBER_RULES);
   const { min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY, integer = false } = options;
   const from = min > Number.NEGATIVE_INFINITY ? ` from ${min}` : "";
   const to = max < Number.POSITIVE_INFINITY ? ` to ${max}` : "";
@@ -51,6 +68,7 @@ export interface StringOptions<Value extends string = string> {
 
 /** Text, used as it is stored. */
 export function string<const Value extends string = string>(options: StringOptions<Value> = {}): Setting<Value> {
+  checkOptions("setting.string", options, STRING_RULES);
   const { oneOf, pattern, lengthMin = 0, lengthMax = Number.POSITIVE_INFINITY } = options;
   const limits = [
     pattern && `that matches ${pattern}`,
@@ -79,6 +97,7 @@ export function string<const Value extends string = string>(options: StringOptio
 
 /** `true` or `false`. */
 export function boolean(options: { readonly default?: boolean | undefined } = {}): Setting<boolean> {
+  checkOptions("setting.boolean", options, { default: rules.boolean });
   return checked({
     allowed: "true or false",
     default: options.default,
@@ -101,6 +120,7 @@ export interface JsonOptions<Value> {
 
 /** JSON. The values are frozen, with all that is in them. */
 export function json<Value>(options: JsonOptions<Value> = {}): Setting<Value> {
+  checkOptions("setting.json", options, JSON_RULES);
   const { check = (value) => value as Value, allowed = "JSON" } = options;
   return checked({
     allowed,

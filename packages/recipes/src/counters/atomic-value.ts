@@ -1,14 +1,24 @@
 /** A value that many processes change, without overwriting each other's changes by mistake. */
 
-import { type Acl, type Client, CoordinationError, isCoordinationError, TransactionError } from "@rookery/client";
+import {
+  type Acl,
+  type Client,
+  CoordinationError,
+  checkArgument,
+  isCoordinationError,
+  type OptionRules,
+  rules,
+  TransactionError,
+} from "@rookery/client";
 import { Mutex } from "../locks/mutex.ts";
 import { pause } from "../support/bell.ts";
 import { ifThere, persist } from "../support/calls.ts";
+import { CODEC, checkRecipe, INFINITY, OWN_PATH, PATH } from "../support/checks.ts";
 import { bytesCodec, type Codec } from "../support/codec.ts";
 import { inLine } from "../support/line.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
-import { limit, type WaitOptions } from "../support/waiting.ts";
+import { about, limit, type WaitOptions } from "../support/waiting.ts";
 
 /** A value and the version of its znode, which each change raises by one. */
 export interface Versioned<T> {
@@ -59,6 +69,13 @@ const GUARDED_TRIES = 5;
 const PAUSE_MS = 2;
 const PAUSE_MS_MAX = 100;
 
+export const ATOMIC_RULES: OptionRules<Omit<AtomicValueOptions<never>, "codec">> = {
+  optimisticTries: rules.either(rules.integer(0), INFINITY),
+  lockPath: PATH,
+  marksPath: OWN_PATH,
+  acl: rules.acl,
+};
+
 /**
  * One value in one znode, changed atomically. Each change takes effect once, even if replies are lost. A change fails with outcome
  * `unknown` only if the session expires before its outcome is known, or if the call is given up.
@@ -83,13 +100,8 @@ export class AtomicValue<T = Buffer> {
   private readonly mutex: Mutex;
 
   constructor(client: Client, path: string, options: AtomicValueOptions<T> = {}) {
+    checkRecipe("AtomicValue", client, path, options, { ...ATOMIC_RULES, codec: CODEC }, OWN_PATH);
     const { codec = bytesCodec as unknown as Codec<T>, optimisticTries = TRIES, acl } = options;
-    if (typeof path !== "string" || !/^(?:\/[^/]+)+$/.test(path))
-      throw badArgument(
-        `The path is ${JSON.stringify(path)}: a value needs a path of its own, such as /counters/visits.`,
-      );
-    if (optimisticTries !== Number.POSITIVE_INFINITY && (!Number.isInteger(optimisticTries) || optimisticTries < 0))
-      throw badArgument(`optimisticTries is ${String(optimisticTries)}: it must be an integer from 0, or Infinity.`);
     this.client = client;
     this.path = path;
     this.codec = codec;
@@ -101,7 +113,7 @@ export class AtomicValue<T = Buffer> {
 
   /** Undefined if there is no such znode. */
   get(options?: WaitOptions): Promise<Versioned<T> | undefined> {
-    return limit(`reading ${this.path}`, options, (signal) => this.read(signal));
+    return limit(about(this.client, "reading", this.path), options, (signal) => this.read(signal));
   }
 
   /** Sets the value, whatever it was. Of several calls of one client, the last one wins. */
@@ -114,7 +126,9 @@ export class AtomicValue<T = Buffer> {
         !(await this.commit((transaction) => transaction.create(path, data, { acl }), signal))
       );
     };
-    await limit(`setting ${path}`, options, (signal) => inLine(client, `${path} set`, signal, () => act(signal)));
+    await limit(about(this.client, "setting", path), options, (signal) =>
+      inLine(client, `${path} set`, signal, () => act(signal)),
+    );
   }
 
   /**
@@ -124,13 +138,15 @@ export class AtomicValue<T = Buffer> {
   async trySet(value: T, version: number, options?: WaitOptions): Promise<Versioned<T> | undefined> {
     if (!Number.isInteger(version) || version < -1)
       throw badArgument(`version is ${String(version)}: it must be that of a value read, or −1.`);
-    return limit(`setting ${this.path}`, options, (signal) => this.replace(value, { version }, signal));
+    return limit(about(this.client, "setting", this.path), options, (signal) =>
+      this.replace(value, { version }, signal),
+    );
   }
 
   /** Sets the value if it is `expected`, byte for byte; undefined stands for no such znode. Resolves with whether the value was set. */
   async compareAndSet(expected: T | undefined, value: T, options?: WaitOptions): Promise<boolean> {
     const bytes = expected === undefined ? undefined : Buffer.from(this.codec.encode(expected));
-    return limit(`setting ${this.path}`, options, async (signal) => {
+    return limit(about(this.client, "setting", this.path), options, async (signal) => {
       for (let tries = 0; ; tries++) {
         const isSet = await this.withCurrent(tries, signal, async (current) => {
           const isExpected = bytes === undefined ? current === undefined : current?.data.equals(bytes) === true;
@@ -147,7 +163,8 @@ export class AtomicValue<T = Buffer> {
    * others change the value, too. After `optimisticTries` failures this takes a lock, so that every call succeeds under contention.
    */
   update(change: (current: T | undefined) => T, options?: WaitOptions): Promise<Updated<T>> {
-    return limit(`updating ${this.path}`, options, async (signal) => {
+    return limit(about(this.client, "updating", this.path), options, async (signal) => {
+      checkArgument("change", change, rules.function);
       for (let tries = 0; tries < this.optimisticTries; tries++) {
         const updated = await this.tryUpdate(change, tries, signal);
         if (updated !== undefined) return updated;

@@ -1,9 +1,10 @@
 /** A number that many processes count in. */
 
-import { type Client, CoordinationError } from "@rookery/client";
+import { type Client, CoordinationError, type OptionRules, rules } from "@rookery/client";
+import { checkRecipe, NUMBER, OWN_PATH } from "../support/checks.ts";
 import { type Codec, int32Codec, int64Codec, numberCodec } from "../support/codec.ts";
 import type { WaitOptions } from "../support/waiting.ts";
-import { AtomicValue, type AtomicValueOptions, type Updated } from "./atomic-value.ts";
+import { ATOMIC_RULES, AtomicValue, type AtomicValueOptions, type Updated } from "./atomic-value.ts";
 
 /**
  * How the number is stored in the znode.
@@ -30,6 +31,12 @@ const CODECS: Record<CounterFormat, Codec<number> | Codec<bigint>> = {
   int32: int32Codec,
 };
 
+const COUNTER_RULES: OptionRules<CounterOptions<CounterFormat>> = {
+  ...ATOMIC_RULES,
+  format: rules.oneOf(...Object.keys(CODECS)),
+  initial: rules.either(NUMBER, rules.bigint),
+};
+
 /**
  * A number that many processes count in, from `initial`. Each count takes effect once, even if connections break; the guarantees are those
  * of {@link AtomicValue}. A result that the format cannot hold is refused with `BAD_ARGUMENTS`, and leaves the number as it was.
@@ -42,10 +49,9 @@ export class Counter<Format extends CounterFormat = "text"> {
   private readonly one: CounterNumber<Format>;
 
   constructor(client: Client, path: string, options: CounterOptions<Format> = {}) {
+    checkRecipe("Counter", client, path, options, COUNTER_RULES, OWN_PATH);
     const { format = "text" as Format, initial, ...rest } = options;
-    const codec = CODECS[format] as unknown as Codec<CounterNumber<Format>> | undefined;
-    if (codec === undefined)
-      throw new CoordinationError("BAD_ARGUMENTS", `format is ${String(format)}: it must be text, int64 or int32.`);
+    const codec = CODECS[format] as unknown as Codec<CounterNumber<Format>>;
     this.client = client;
     this.path = path;
     this.one = (format === "int64" ? 1n : 1) as CounterNumber<Format>;

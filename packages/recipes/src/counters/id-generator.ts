@@ -1,14 +1,17 @@
 /** Gives out numbers, each of them only once. */
 
-import { type Client, CoordinationError } from "@rookery/client";
-import { abortable, limit, type WaitOptions } from "../support/waiting.ts";
-import type { AtomicValueOptions } from "./atomic-value.ts";
+import { type Client, CoordinationError, type OptionRules } from "@rookery/client";
+import { checkRecipe, OWN_PATH, POSITIVE_INTEGER } from "../support/checks.ts";
+import { abortable, about, limit, type WaitOptions } from "../support/waiting.ts";
+import { ATOMIC_RULES, type AtomicValueOptions } from "./atomic-value.ts";
 import { Counter } from "./counter.ts";
 
 export interface IdGeneratorOptions extends Omit<AtomicValueOptions<never>, "codec"> {
   /** How many ids are reserved at a time, a positive integer. Default 100. */
   readonly blockSize?: number | undefined;
 }
+
+const ID_RULES: OptionRules<IdGeneratorOptions> = { ...ATOMIC_RULES, blockSize: POSITIVE_INTEGER };
 
 /**
  * Ids that are unique among all processes that share the path. The first id is 1. A generator reserves ids in blocks, so that most ids need
@@ -26,9 +29,9 @@ export class IdGenerator {
   private reserved = 0n;
   private reserving: Promise<void> | undefined;
 
-  constructor(client: Client, path: string, { blockSize = 100, ...options }: IdGeneratorOptions = {}) {
-    if (!Number.isSafeInteger(blockSize) || blockSize < 1)
-      throw new CoordinationError("BAD_ARGUMENTS", `blockSize is ${String(blockSize)}: it must be a positive integer.`);
+  constructor(client: Client, path: string, given: IdGeneratorOptions = {}) {
+    checkRecipe("IdGenerator", client, path, given, ID_RULES, OWN_PATH);
+    const { blockSize = 100, ...options } = given;
     this.client = client;
     this.path = path;
     this.counter = new Counter(client, path, { ...options, format: "int64" });
@@ -36,7 +39,7 @@ export class IdGenerator {
   }
 
   next(options?: WaitOptions): Promise<bigint> {
-    return limit(`taking an id of ${this.path}`, options, async (signal) => {
+    return limit(about(this.client, "taking an id of", this.path), options, async (signal) => {
       while (this.given === this.reserved) await abortable(this.reserve(), signal);
       this.given++;
       return this.given;

@@ -4,14 +4,19 @@ import {
   type Acl,
   type Client,
   CoordinationError,
+  checkOptions,
   isCoordinationError,
+  type OptionRules,
+  rules,
   type Stat,
   type WatchEvent,
 } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
 import { persist, unwatch } from "../support/calls.ts";
+import { CODEC, checkCall, checkRecipe, OWN_PATH, SIGNAL_RULES } from "../support/checks.ts";
 import { type Codec, int32Codec } from "../support/codec.ts";
-import { limit, type WaitOptions } from "../support/waiting.ts";
+import { afterWrite, reportingProgress } from "../support/progress.ts";
+import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { AtomicValue, type Versioned } from "./atomic-value.ts";
 
 export interface SharedValueOptions<T> {
@@ -23,6 +28,9 @@ export interface SharedValueOptions<T> {
   /** The ACL of all znodes. Default: the client's. */
   readonly acl?: readonly Acl[] | undefined;
 }
+
+const COUNT_RULES = { initial: rules.any, marksPath: OWN_PATH, acl: rules.acl };
+const SHARED_RULES: OptionRules<SharedValueOptions<unknown>> = { ...COUNT_RULES, codec: rules.required(CODEC) };
 
 /**
  * A value that all processes see. A watch keeps it up to date.
@@ -53,6 +61,7 @@ export class SharedValue<T> implements AsyncDisposable {
   private following: Promise<void> = Promise.resolve();
 
   constructor(client: Client, path: string, options: SharedValueOptions<T>) {
+    checkRecipe(new.target.name, client, path, options, SHARED_RULES, OWN_PATH);
     const { codec, marksPath, acl } = options;
     this.client = client;
     this.path = path;
@@ -66,9 +75,9 @@ export class SharedValue<T> implements AsyncDisposable {
     if (this.state !== "new") throw badArgument(`The shared value ${this.path} was started before.`);
     this.state = "started";
     try {
-      await limit(`starting ${this.path}`, options, async (signal) => {
+      await limit(about(this.client, "starting", this.path), options, async (signal) => {
         await this.create(signal);
-        await this.look(signal);
+        await afterWrite(() => this.look(signal));
       });
     } catch (error) {
       this.state = "new";
@@ -94,9 +103,9 @@ export class SharedValue<T> implements AsyncDisposable {
   /** Sets the value, whatever it was. When this resolves, `current` shows the new value or a later one. */
   async set(value: T, options?: WaitOptions): Promise<void> {
     this.mustBeStarted();
-    await limit(`setting ${this.path}`, options, async (signal) => {
+    await limit(about(this.client, "setting", this.path), options, async (signal) => {
       await this.stored.set(value, { signal });
-      await this.look(signal);
+      await afterWrite(() => this.look(signal));
     });
   }
 
@@ -108,15 +117,20 @@ export class SharedValue<T> implements AsyncDisposable {
    */
   async trySet(value: T, version: number = this.current.version, options?: WaitOptions): Promise<boolean> {
     this.mustBeStarted();
-    return limit(`setting ${this.path}`, options, async (signal) => {
+    return limit(about(this.client, "setting", this.path), options, async (signal) => {
       const isSet = (await this.stored.trySet(value, version, { signal })) !== undefined;
-      await this.look(signal);
+      await reportingProgress(
+        () => Number(isSet),
+        () => this.look(signal),
+      );
       return isSet;
     });
   }
 
   /** The value as it is now, and then each change. Ends when this is closed; throws `ABORTED` when the signal is aborted. */
-  async *changes({ signal }: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<Versioned<T>, void, undefined> {
+  async *changes(options: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<Versioned<T>, void, undefined> {
+    checkCall("changes", options, SIGNAL_RULES);
+    const { signal } = options;
     const bell = new Bell();
     this.listeners.add(bell.ring);
     try {
@@ -216,6 +230,7 @@ export class SharedCount extends SharedValue<number> {
     path: string,
     options: Omit<SharedValueOptions<number>, "codec" | "initial"> & { readonly initial?: number | undefined } = {},
   ) {
+    checkOptions("SharedCount", options, COUNT_RULES);
     super(client, path, { ...options, initial: options.initial ?? 0, codec: int32Codec });
   }
 }

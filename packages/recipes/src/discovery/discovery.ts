@@ -1,16 +1,24 @@
 /** Finds services by name. A process that offers a service registers an instance, and a process that needs it follows the instances. */
 
 import { EventEmitter } from "node:events";
-import { type Client, CoordinationError, isCoordinationError } from "@rookery/client";
+import {
+  type Client,
+  CoordinationError,
+  checkArgument,
+  checkOptions,
+  isCoordinationError,
+  type OptionRules,
+  rules,
+} from "@rookery/client";
 import type { CachedNode, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
-import { positiveInteger } from "../support/checks.ts";
+import { CODEC, checkRecipe, NAME, POSITIVE_INTEGER, STRATEGY } from "../support/checks.ts";
 import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { tell, tellProblem } from "../support/tell.ts";
-import type { WaitOptions } from "../support/waiting.ts";
+import { checkWait, type WaitOptions } from "../support/waiting.ts";
 import { type InstanceCodec, jsonInstances, type ServiceInstance } from "./instance.ts";
 import { roundRobin, type Strategy } from "./strategies.ts";
 
@@ -37,6 +45,15 @@ export interface DiscoveryEvents {
 
 /** How many reads a query has under way at a time. */
 const READS = 32;
+
+const DISCOVERY_RULES: OptionRules<DiscoveryOptions<unknown>> = { codec: CODEC };
+const PROVIDER_RULES: OptionRules<ProviderOptions<unknown>> = {
+  strategy: STRATEGY,
+  filter: rules.function,
+  down: rules.object,
+  nowMs: rules.function,
+};
+const DOWN_RULES: OptionRules<DownPolicy> = { errors: rules.any, downMs: rules.any };
 
 /**
  * Registers instances and finds those of others.
@@ -68,6 +85,7 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
   private isClosed = false;
 
   constructor(client: Client, path: string, options: DiscoveryOptions<Payload> = {}) {
+    checkRecipe("ServiceDiscovery", client, path, options, DISCOVERY_RULES);
     this.client = client;
     this.path = path;
     this.codec = options.codec ?? (jsonInstances as InstanceCodec<Payload>);
@@ -85,6 +103,8 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
    * @throws CoordinationError `BAD_ARGUMENTS` if it is registered here already, `TIMEOUT`, `ABORTED`, `NO_AUTH` …
    */
   async register(instance: ServiceInstance<Payload>, options: WaitOptions = {}): Promise<void> {
+    checkArgument("instance", instance, rules.object);
+    checkWait("register", options);
     this.checkOpen();
     const { name, id, serviceType } = instance;
     const path = this.pathOf(name, id);
@@ -117,6 +137,8 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
    * @throws CoordinationError `BAD_ARGUMENTS` if it is not registered here.
    */
   async update(instance: ServiceInstance<Payload>, options: WaitOptions = {}): Promise<void> {
+    checkArgument("instance", instance, rules.object);
+    checkWait("update", options);
     const { name, id, serviceType } = instance;
     const entry = this.registered.get(this.pathOf(name, id));
     if (entry === undefined) throw new CoordinationError("BAD_ARGUMENTS", `${name} ${id} is not registered here.`);
@@ -131,7 +153,10 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
    * Resolves when the instance is gone. If the call is given up, the removal goes on in the background. Does nothing if the instance is not
    * registered here.
    */
-  async unregister({ name, id }: Pick<ServiceInstance, "name" | "id">, options: WaitOptions = {}): Promise<void> {
+  async unregister(instance: Pick<ServiceInstance, "name" | "id">, options: WaitOptions = {}): Promise<void> {
+    checkArgument("instance", instance, rules.object);
+    checkWait("unregister", options);
+    const { name, id } = instance;
     const path = this.pathOf(name, id);
     const entry = this.registered.get(path);
     this.registered.delete(path);
@@ -156,6 +181,7 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
 
   /** One instance as it is now; undefined if there is none. @throws the codec's error if it cannot read the instance. */
   async find(name: string, id: string, options: CallLimit = {}): Promise<ServiceInstance<Payload> | undefined> {
+    checkWait("find", options);
     try {
       return this.codec.decode((await this.client.get(this.pathOf(name, id), options)).data);
     } catch (error) {
@@ -185,6 +211,7 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
    * `TIMEOUT`. If the call is given up, the removal goes on in the background.
    */
   async close(options: WaitOptions = {}): Promise<void> {
+    checkWait("close", options);
     this.isClosed = true;
     const nodes = [...this.registered.values()].map(({ node }) => node.close(options));
     this.registered.clear();
@@ -201,14 +228,14 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
   }
 
   private pathOf(name: string, id?: string): string {
-    for (const part of [name, id ?? "x"])
-      if (part === "" || part.includes("/"))
-        throw new CoordinationError("BAD_ARGUMENTS", `${JSON.stringify(part)} must be a name without slashes.`);
+    checkArgument("name", name, NAME);
+    if (id !== undefined) checkArgument("id", id, NAME);
     const service = `${this.path === "/" ? "" : this.path}/${name}`;
     return id === undefined ? service : `${service}/${id}`;
   }
 
   private async childrenOf(path: string, options: CallLimit): Promise<string[]> {
+    checkWait(`reading ${path}`, options);
     try {
       return [...(await this.client.getChildren(path, options)).children].sort();
     } catch (error) {
@@ -353,6 +380,8 @@ export class ServiceProvider<Payload = unknown> implements AsyncDisposable {
 
   /** @internal */
   constructor(openCache: () => ServiceCache<Payload>, options: ProviderOptions<Payload>) {
+    checkOptions("provider", options, PROVIDER_RULES);
+    checkOptions("down", options.down, DOWN_RULES);
     const {
       strategy = roundRobin<Payload>(),
       filter = () => true,
@@ -360,9 +389,9 @@ export class ServiceProvider<Payload = unknown> implements AsyncDisposable {
       nowMs = () => performance.now(),
     } = options;
     const { errors = 2, downMs = 30_000 } = down;
-    positiveInteger("down.errors", errors);
-    positiveInteger("down.downMs", downMs);
     // Open the cache only after all options have been checked.
+    checkArgument("down.errors", errors, POSITIVE_INTEGER);
+    checkArgument("down.downMs", downMs, POSITIVE_INTEGER);
     this.cache = openCache();
     this.strategy = strategy;
     this.filter = filter;

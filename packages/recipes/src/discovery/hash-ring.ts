@@ -1,6 +1,8 @@
 /** Consistent hashing: when a node comes or goes, only the keys of that node move. */
+
 import { createHash } from "node:crypto";
-import { CoordinationError } from "@rookery/client";
+import { CoordinationError, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
+import { ITERABLE, POSITIVE_INTEGER } from "../support/checks.ts";
 
 export interface HashRingOptions<Node> {
   /** The id of a node. Two nodes with the same id count once. */
@@ -14,6 +16,12 @@ export interface HashRingOptions<Node> {
 const POINTS = 128;
 const POINTS_PER_DIGEST = 8;
 
+const RING_RULES: OptionRules<HashRingOptions<unknown>> = {
+  id: rules.required(rules.function),
+  weight: rules.function,
+  points: POSITIVE_INTEGER,
+};
+
 /**
  * Nodes on a ring of hashes. A key belongs to the next node behind the key's own hash. The points depend only on the ids and the weights,
  * so every process with the same nodes finds the same node for a key. The ring is immutable.
@@ -26,9 +34,10 @@ export class HashRing<Node> {
   private readonly hashes: Uint32Array;
   private readonly owners: readonly Node[];
 
-  constructor(nodes: Iterable<Node>, { id, weight = () => 1, points = POINTS }: HashRingOptions<Node>) {
-    if (!Number.isInteger(points) || points < 1)
-      throw new CoordinationError("BAD_ARGUMENTS", `points is ${points}: it must be a positive integer.`);
+  constructor(nodes: Iterable<Node>, options: HashRingOptions<Node>) {
+    checkArgument("nodes", nodes, ITERABLE);
+    checkOptions("HashRing", options, RING_RULES);
+    const { id, weight = () => 1, points = POINTS } = options;
     const byId = new Map<string, Node>();
     for (const node of nodes) byId.set(id(node), node);
     this.nodes = byId;

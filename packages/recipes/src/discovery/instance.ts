@@ -2,9 +2,11 @@
  * The description that a service gives of one of its instances. It is in the JSON of Curator's x-discovery, so that Java programs and this
  * package can read each other's instances.
  */
+
 import { randomUUID } from "node:crypto";
 import { networkInterfaces } from "node:os";
-import { CoordinationError } from "@rookery/client";
+import { CoordinationError, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
+import { NAME, NUMBER } from "../support/checks.ts";
 
 /**
  * - `DYNAMIC`: the instance goes with the session of the process that registered it.
@@ -52,23 +54,24 @@ export interface InstanceOptions<Payload = unknown> {
   readonly enabled?: boolean | undefined;
 }
 
+const INSTANCE_RULES: OptionRules<InstanceOptions> = {
+  name: rules.required(NAME),
+  id: NAME,
+  address: rules.string,
+  port: rules.integer(0, 65535),
+  sslPort: rules.integer(0, 65535),
+  payload: rules.any,
+  registrationTimeUTC: NUMBER,
+  serviceType: rules.oneOf(...TYPES),
+  uriSpec: rules.string,
+  enabled: rules.boolean,
+};
+
 /** Makes an instance that is checked and complete. @throws CoordinationError `BAD_ARGUMENTS` */
 export function serviceInstance<Payload = unknown>(options: InstanceOptions<Payload>): ServiceInstance<Payload> {
+  checkOptions("serviceInstance", options, INSTANCE_RULES);
   const { name, id = randomUUID(), address = localAddress(), port, sslPort, payload, uriSpec } = options;
   const { registrationTimeUTC = Date.now(), serviceType = "DYNAMIC", enabled = true } = options;
-  for (const [what, value] of [
-    ["name", name],
-    ["id", id],
-  ] as const)
-    if (typeof value !== "string" || value === "" || value.includes("/"))
-      throw bad(`${what} is ${JSON.stringify(value)}: it must be a name without slashes.`);
-  for (const [what, value] of [
-    ["port", port],
-    ["sslPort", sslPort],
-  ] as const)
-    if (value !== undefined && !(Number.isInteger(value) && value >= 0 && value <= 65535))
-      throw bad(`${what} is ${value}: it must be an integer from 0 to 65535.`);
-  if (!TYPES.includes(serviceType)) throw bad(`serviceType is ${serviceType}: it must be ${TYPES.join(", ")}.`);
   if (uriSpec !== undefined) partsOf(uriSpec);
   return { name, id, address, port, sslPort, payload, registrationTimeUTC, serviceType, uriSpec, enabled };
 }
@@ -192,6 +195,8 @@ function specOf(raw: unknown): string | undefined {
  * variables are empty. The result is empty if there is no `uriSpec`.
  */
 export function buildUri(instance: ServiceInstance, variables: Readonly<Record<string, string | number>> = {}): string {
+  checkArgument("instance", instance, rules.object);
+  checkArgument("variables", variables, rules.object);
   const known = new Map<string, unknown>([
     ["[", "{"],
     ["]", "}"],

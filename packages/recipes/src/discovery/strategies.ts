@@ -1,5 +1,7 @@
 /** Strategies, which choose among the instances that can be used. */
-import { CoordinationError } from "@rookery/client";
+
+import { CoordinationError, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
+import { POSITIVE_INTEGER, STRATEGY } from "../support/checks.ts";
 import { HashRing } from "./hash-ring.ts";
 import type { ServiceInstance } from "./instance.ts";
 
@@ -19,8 +21,11 @@ export interface Strategy<Payload = unknown> {
 
 export type Random = () => number;
 
+const HASH_RULES: OptionRules<ConsistentHashOptions<unknown>> = { weight: rules.function, points: POSITIVE_INTEGER };
+
 /** Chooses at random. All instances have the same chance. */
 export function random<Payload>(source: Random = Math.random): Strategy<Payload> {
+  checkArgument("source", source, rules.function);
   return { choose: (instances) => instances[Math.floor(source() * instances.length)] as ServiceInstance<Payload> };
 }
 
@@ -39,6 +44,7 @@ export function roundRobin<Payload>(): Strategy<Payload> {
 
 /** Chooses the same instance while that can be used, and then another one with `first`. */
 export function sticky<Payload>(first: Strategy<Payload> = random()): Strategy<Payload> {
+  checkArgument("first", first, STRATEGY);
   let ours: string | undefined;
   return {
     choose(instances, key) {
@@ -57,6 +63,7 @@ export function weighted<Payload>(
   weightOf: (instance: ServiceInstance<Payload>) => number,
   source: Random = Math.random,
 ): Strategy<Payload> {
+  checkArgument("weightOf", weightOf, rules.function);
   const even = random<Payload>(source);
   return {
     choose(instances, key) {
@@ -118,6 +125,7 @@ export interface ConsistentHashOptions<Payload> {
 
 /** Chooses the instance that the key belongs to on a {@link HashRing}. All providers that see the same instances choose the same one. */
 export function consistentHash<Payload>(options: ConsistentHashOptions<Payload> = {}): Strategy<Payload> {
+  checkOptions("consistentHash", options, HASH_RULES);
   let of: readonly ServiceInstance<Payload>[] | undefined;
   let ring: HashRing<ServiceInstance<Payload>> | undefined;
   return {

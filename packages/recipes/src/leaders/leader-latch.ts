@@ -1,16 +1,21 @@
 /** Leadership that is held until the latch is closed. */
 
 import { EventEmitter } from "node:events";
-import { type Client, CoordinationError } from "@rookery/client";
-import { badArgument, checkPath } from "../support/checks.ts";
+import { type Client, CoordinationError, type OptionRules, rules } from "@rookery/client";
+import { badArgument, checkCall, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import { cleanedUp } from "../support/cleaned-up.ts";
-import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
+import {
+  type CheckedContender,
+  CONTENDER_RULES,
+  type ContenderOptions,
+  contenderOptions,
+} from "../support/contender-options.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { limitTurn, Place, type Queue, waitForPredecessor } from "../support/place.ts";
 import { throwLater, warn } from "../support/tell.ts";
-import { aborted, follow, limit, type WaitOptions } from "../support/waiting.ts";
+import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 
 /**
@@ -34,6 +39,9 @@ export interface LeaderLatchEvents {
    */
   failed: [error: unknown];
 }
+
+const CLOSE_MODE = rules.oneOf("silent", "notify");
+const LATCH_RULES: OptionRules<LeaderLatchOptions> = { ...CONTENDER_RULES, closeMode: CLOSE_MODE };
 
 /**
  * Takes part in an election from `start` to `close`. The participant that has waited longest leads.
@@ -73,11 +81,12 @@ export class LeaderLatch implements AsyncDisposable {
   private change = new AbortController();
 
   constructor(client: Client, path: string, options: LeaderLatchOptions = {}) {
+    checkRecipe("LeaderLatch", client, path, options, LATCH_RULES);
     this.client = client;
-    this.path = checkPath(path);
+    this.path = path;
     this.options = contenderOptions(options);
     const { closeMode = "silent" } = options;
-    this.closeMode = closeModeOption(closeMode);
+    this.closeMode = closeMode;
     const { id, acl } = this.options;
     this.id = id;
     this.queue = { client, path, name: "latch-", id, acl, waitFor: waitForPredecessor, leftovers: this.leftovers };
@@ -98,8 +107,9 @@ export class LeaderLatch implements AsyncDisposable {
    *
    * @throws CoordinationError the error that kept it from the queue: `NO_AUTH`, `TIMEOUT` …; `CLOSED` if the latch was closed.
    */
-  start(options: WaitOptions = {}): Promise<void> {
-    if (this.closing.signal.aborted) return Promise.reject(this.closedError());
+  async start(options: WaitOptions = {}): Promise<void> {
+    checkWait("start", options);
+    if (this.closing.signal.aborted) throw this.closedError();
     this.started ??= this.begin(options);
     return this.started;
   }
@@ -110,7 +120,7 @@ export class LeaderLatch implements AsyncDisposable {
    * @throws CoordinationError `BAD_ARGUMENTS` before {@link start}; `TIMEOUT`, `ABORTED`; `CLOSED` if the latch or the client is closed.
    */
   awaitLeadership(options: WaitOptions = {}): Promise<Lease> {
-    return limitTurn(`waiting to lead ${this.path}`, this.queue, options, async (signal) => {
+    return limitTurn(about(this.client, "waiting to lead", this.path), this.queue, options, async (signal) => {
       for (;;) {
         signal.throwIfAborted();
         const { lease } = this;
@@ -129,7 +139,9 @@ export class LeaderLatch implements AsyncDisposable {
    *
    * @throws CoordinationError `ABORTED` if the signal is aborted; `CLOSED` if the client is closed …
    */
-  async *changes({ signal }: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<Lease | undefined, void, undefined> {
+  async *changes(options: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<Lease | undefined, void, undefined> {
+    checkCall("changes", options, SIGNAL_RULES);
+    const { signal } = options;
     let last: Lease | undefined;
     for (;;) {
       if (signal?.aborted === true)
@@ -160,9 +172,9 @@ export class LeaderLatch implements AsyncDisposable {
    * servers: the znode then goes with the session. With `timeoutMs` it fails with `TIMEOUT` instead.
    */
   async close(options: WaitOptions & { readonly mode?: CloseMode | undefined } = {}): Promise<void> {
-    const { mode = this.closeMode } = options;
-    closeModeOption(mode);
-    await cleanedUp(this.client, `closing ${this.path}`, options, this.end(mode));
+    checkCall("close", options, { ...WAIT_RULES, mode: CLOSE_MODE });
+    const { mode = this.closeMode, signal, timeoutMs } = options;
+    await cleanedUp(this.client, `closing ${this.path}`, { signal, timeoutMs }, this.end(mode));
   }
 
   private async end(mode: CloseMode): Promise<void> {
@@ -191,7 +203,7 @@ export class LeaderLatch implements AsyncDisposable {
   private async begin(options: WaitOptions): Promise<void> {
     const ended = new AbortController();
     try {
-      this.place = await limit(`starting ${this.path}`, options, async (signal) => {
+      this.place = await limit(about(this.client, "starting", this.path), options, async (signal) => {
         const unfollow = follow(ended, [signal, this.closing.signal]);
         try {
           return await Place.take(this.queue, ended.signal);
@@ -274,7 +286,3 @@ export class LeaderLatch implements AsyncDisposable {
 }
 
 /** @throws CoordinationError `BAD_ARGUMENTS` */
-function closeModeOption(mode: CloseMode): CloseMode {
-  if (mode === "silent" || mode === "notify") return mode;
-  throw badArgument(`closeMode is ${String(mode)}: it must be "silent" or "notify".`);
-}

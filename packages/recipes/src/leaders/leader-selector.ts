@@ -1,20 +1,35 @@
 /** Leadership as a function that runs while the leadership lasts. */
 
-import { type Client, CoordinationError, offAbort, onAbort } from "@rookery/client";
-import { badArgument, checkPath } from "../support/checks.ts";
+import {
+  type Client,
+  CoordinationError,
+  checkArgument,
+  type OptionRules,
+  offAbort,
+  onAbort,
+  rules,
+} from "@rookery/client";
+import { badArgument, checkRecipe } from "../support/checks.ts";
 import { cleanedUp, FOR_CERTAIN, whileConnected } from "../support/cleaned-up.ts";
-import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
+import {
+  type CheckedContender,
+  CONTENDER_RULES,
+  type ContenderOptions,
+  contenderOptions,
+} from "../support/contender-options.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { contend, type Queue, waitForPredecessor } from "../support/place.ts";
-import { follow, limit, type WaitOptions } from "../support/waiting.ts";
+import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 
 export interface LeaderSelectorOptions extends ContenderOptions {
   /** Whether to queue again, at the end, each time that leadership has ended. Default false. */
   readonly autoRequeue?: boolean | undefined;
 }
+
+const SELECTOR_RULES: OptionRules<LeaderSelectorOptions> = { ...CONTENDER_RULES, autoRequeue: rules.boolean };
 
 /**
  * Calls `lead` when it is this participant's turn to lead. Leadership ends when `lead` has returned.
@@ -53,14 +68,13 @@ export class LeaderSelector implements AsyncDisposable {
     lead: (lease: Lease) => Promise<void>,
     options: LeaderSelectorOptions = {},
   ) {
+    checkRecipe("LeaderSelector", client, path, options, SELECTOR_RULES);
+    checkArgument("lead", lead, { ...rules.function, must: "a function that takes a lease" });
     this.client = client;
-    this.path = checkPath(path);
-    if (typeof lead !== "function") throw badArgument("lead must be a function that takes a lease.");
+    this.path = path;
     this.lead = lead;
     this.options = contenderOptions(options);
     const { autoRequeue = false } = options;
-    if (typeof autoRequeue !== "boolean")
-      throw badArgument(`autoRequeue is ${String(autoRequeue)}: it must be true or false.`);
     this.autoRequeue = autoRequeue;
     const { id, acl } = this.options;
     this.id = id;
@@ -120,6 +134,7 @@ export class LeaderSelector implements AsyncDisposable {
    * if the servers do not answer. `lead` itself must not wait for this.
    */
   async close(options: WaitOptions = {}): Promise<void> {
+    checkWait("close", options);
     this.closing.abort(this.closedError());
     // The caller of `run` is told of its failure.
     const ended = (this.running ?? Promise.resolve()).catch(() => {});

@@ -7,5 +7,12 @@ export type { WaitOptions } from "../support/waiting.ts";
 export { type MultiLease, MultiLock } from "./multi-lock.ts";
 export { Mutex, type MutexOptions } from "./mutex.ts";
 export { type Lock, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";
-export { ReadLock, type ReadWriteContender, ReadWriteLock, type WriteLease, WriteLock } from "./read-write-lock.ts";
+export {
+  ReadLock,
+  type ReadWriteContender,
+  ReadWriteLock,
+  type ReadWriteLockOptions,
+  type WriteLease,
+  WriteLock,
+} from "./read-write-lock.ts";
 export { Semaphore, type SemaphoreCount, type SemaphoreOptions } from "./semaphore.ts";

@@ -1,10 +1,10 @@
 /** Several locks as one: all or none. */
 
-import { CoordinationError, isCoordinationError, type Zxid } from "@rookery/client";
-import { badArgument } from "../support/checks.ts";
+import { CoordinationError, checkArgument, isCoordinationError, rules, type Zxid } from "@rookery/client";
+import { badArgument, withMethods } from "../support/checks.ts";
 import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import type { Lease } from "../support/lease.ts";
-import { follow, limit, type WaitOptions } from "../support/waiting.ts";
+import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { during, type Lock } from "./queue-lock.ts";
 
 /** The leases of all locks of a {@link MultiLock}. */
@@ -16,6 +16,8 @@ export interface MultiLease extends Lease {
   /** Aborted as soon as one of the leases cannot be relied on. */
   readonly signal: AbortSignal;
 }
+
+const LOCK = withMethods("a lock, such as a Mutex", "acquire", "tryAcquire");
 
 /**
  * Holds several locks together, or none of them. It acquires them one after the other in the order of their paths, whatever order they were
@@ -37,6 +39,8 @@ export class MultiLock implements Lock {
 
   /** @throws CoordinationError `BAD_ARGUMENTS` if there are none, or two of them have the same path. */
   constructor(locks: readonly Lock[]) {
+    checkArgument("The locks of MultiLock", locks, rules.array);
+    for (const lock of locks) checkArgument("A lock of MultiLock", lock, LOCK);
     const [first] = locks;
     if (first === undefined) throw badArgument("Give at least one lock.");
     const paths = new Set(locks.map(({ path }) => path));
@@ -135,7 +139,8 @@ class AllLeases implements MultiLease {
   }
 
   /** Releases all leases. @throws AggregateError with all failures, after every release has been tried. */
-  release(options?: WaitOptions): Promise<void> {
+  async release(options?: WaitOptions): Promise<void> {
+    checkWait("release", options);
     this.released ??= this.releaseAll();
     return cleanedUp(undefined, `releasing ${this.path}`, options, this.released);
   }

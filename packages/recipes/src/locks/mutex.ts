@@ -1,17 +1,20 @@
 /** A lock with one holder at a time. */
 
-import { AsyncLocalStorage } from "node:async_hooks";
-import { type Client, CoordinationError, type Zxid } from "@rookery/client";
-import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
+import { type Client, type OptionRules, rules } from "@rookery/client";
+import { checkRecipe } from "../support/checks.ts";
+import { CONTENDER_RULES } from "../support/contender-options.ts";
 import type { LockLease } from "../support/hold.ts";
 import { contenders, type Place, waitForPredecessor } from "../support/place.ts";
-import { follow, limit, type WaitOptions } from "../support/waiting.ts";
-import { during, holdOf, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";
+import { about, limit, type WaitOptions } from "../support/waiting.ts";
+import { holdOf, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";
+import { Chains } from "./reentry.ts";
 
 export interface MutexOptions extends LockOptions {
   /** Whether code that runs inside `withLock` gets the lock again at once. Default false: such code would wait for itself for ever. */
   readonly reentrant?: boolean | undefined;
 }
+
+const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: rules.boolean };
 
 /**
  * A lock with one holder at a time, in the order of the requests.
@@ -40,40 +43,14 @@ export interface MutexOptions extends LockOptions {
  * only once: a container goes when it is empty. kazoo and Curator do not exclude each other, even with that pattern.
  */
 export class Mutex extends QueueLock {
-  private readonly chain: AsyncLocalStorage<Shared> | undefined;
-
   constructor(client: Client, path: string, options: MutexOptions = {}) {
-    super(client, path, "lock-", waitForPredecessor, options);
-    const { reentrant = false } = options;
-    if (typeof reentrant !== "boolean")
-      throw new CoordinationError("BAD_ARGUMENTS", `reentrant is ${String(reentrant)}: it must be true or false.`);
-    this.chain = reentrant ? new AsyncLocalStorage() : undefined;
-  }
-
-  override async acquire(options: WaitOptions = {}): Promise<LockLease> {
-    return this.held()?.again() ?? super.acquire(options);
-  }
-
-  override async tryAcquire(options: WaitOptions = {}): Promise<LockLease | undefined> {
-    return this.held()?.again() ?? super.tryAcquire(options);
-  }
-
-  override withLock<T>(act: (lease: LockLease) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    const { chain } = this;
-    if (chain === undefined) return super.withLock(act, options);
-    const held = this.held();
-    if (held !== undefined) return during(this.client, () => held.again(), act);
-    let shared: Shared;
-    const acquire = async () => {
-      shared = new Shared(this.client, await super.acquire(options));
-      return shared.share();
-    };
-    return during(this.client, acquire, (lease) => chain.run(shared, () => act(lease)));
+    checkRecipe("Mutex", client, path, options, MUTEX_RULES);
+    super(client, path, "lock-", waitForPredecessor, options, options.reentrant ? new Chains(client).any() : undefined);
   }
 
   /** Asks the present holder to let go, see {@link requestRevocation}. Resolves with false if nobody holds the lock. */
   requestRelease(options: WaitOptions = {}): Promise<boolean> {
-    return limit(`asking for ${this.path}`, options, async (signal) => {
+    return limit(about(this.client, "asking for", this.path), options, async (signal) => {
       for (;;) {
         const [holder] = await contenders(this.client, this.path, signal);
         if (holder === undefined) return false;
@@ -85,90 +62,5 @@ export class Mutex extends QueueLock {
   /** @internal */
   protected leaseOf(place: Place): LockLease | undefined {
     return holdOf(place, this.options);
-  }
-
-  /** The lease that this chain of calls holds, unless it has been released. */
-  private held(): Shared | undefined {
-    const shared = this.chain?.getStore();
-    return shared === undefined || shared.isOver ? undefined : shared;
-  }
-}
-
-/** A lease that several leases share. */
-class Shared {
-  private readonly client: Client;
-  private readonly lease: LockLease;
-  private count = 0;
-  isOver = false;
-
-  constructor(client: Client, lease: LockLease) {
-    this.client = client;
-    this.lease = lease;
-  }
-
-  /** Another lease on the lock while it is held. @throws The reason for which the lock was lost. */
-  again(): LockLease {
-    this.lease.signal.throwIfAborted();
-    return this.share();
-  }
-
-  share(): LockLease {
-    this.count++;
-    return new Share(this.client, this.lease, () => this.onRelease());
-  }
-
-  private async onRelease(): Promise<void> {
-    if (--this.count > 0) return;
-    this.isOver = true;
-    await this.lease.release(FOR_CERTAIN);
-  }
-}
-
-class Share implements LockLease {
-  private readonly client: Client;
-  private readonly lease: LockLease;
-  private readonly ended = new AbortController();
-  private readonly unfollow: () => void;
-  private readonly onRelease: () => Promise<void>;
-  private released: Promise<void> | undefined;
-
-  constructor(client: Client, lease: LockLease, onRelease: () => Promise<void>) {
-    this.client = client;
-    this.lease = lease;
-    this.onRelease = onRelease;
-    this.unfollow = follow(this.ended, [lease.signal]);
-  }
-
-  get path(): string {
-    return this.lease.path;
-  }
-
-  get token(): Zxid {
-    return this.lease.token;
-  }
-
-  get signal(): AbortSignal {
-    return this.ended.signal;
-  }
-
-  get revocation(): AbortSignal {
-    return this.lease.revocation;
-  }
-
-  release(options?: WaitOptions): Promise<void> {
-    if (this.released === undefined) {
-      this.released = this.onRelease();
-      this.unfollow();
-      this.ended.abort(new CoordinationError("ABORTED", `${this.path} was released`, { path: this.path }));
-    }
-    return cleanedUp(this.client, `releasing ${this.path}`, options, this.released);
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.release();
-  }
-
-  toJSON(): unknown {
-    return this.lease;
   }
 }

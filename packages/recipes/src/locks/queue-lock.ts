@@ -1,14 +1,15 @@
 /** What mutexes and both halves of a read-write lock have in common: a lease is a place in a queue whose turn has come. */
 
-import { type Client, isCoordinationError } from "@rookery/client";
+import { type Client, checkArgument, isCoordinationError, rules } from "@rookery/client";
 import { persist } from "../support/calls.ts";
-import { checkPath } from "../support/checks.ts";
+import { checkRecipe } from "../support/checks.ts";
 import { whileConnected } from "../support/cleaned-up.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
 import { Hold, type LockLease } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import { type Contender, contend, contenders, limitTurn, type Place, type Queue, REVOKE } from "../support/place.ts";
-import { limit, type WaitOptions } from "../support/waiting.ts";
+import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
+import type { Reentry } from "./reentry.ts";
 
 /** A lock with one holder, or with a limited number of holders: a mutex, half of a read-write lock, a semaphore, a {@link MultiLock}. */
 export interface Lock {
@@ -32,6 +33,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
   /** @internal */
   protected readonly options: CheckedContender;
   private readonly queue: Queue;
+  private readonly reentry: Reentry<L> | undefined;
 
   /** @internal */
   protected constructor(
@@ -40,9 +42,11 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     name: string,
     waitFor: Queue["waitFor"],
     options: ContenderOptions,
+    reentry: Reentry<L> | undefined,
   ) {
+    this.reentry = reentry;
     this.client = client;
-    this.path = checkPath(path);
+    this.path = path;
     this.options = contenderOptions(options);
     const { id, acl } = this.options;
     this.queue = { client, path, name, id, acl, waitFor };
@@ -54,15 +58,22 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
    *
    * @throws CoordinationError `TIMEOUT`, with the holder in its message; `ABORTED`; `CLOSED` if the client is closed; `NO_AUTH` …
    */
-  acquire(options: WaitOptions = {}): Promise<L> {
-    return limitTurn(`acquiring ${this.path}`, this.queue, options, async (signal) => {
+  async acquire(options: WaitOptions = {}): Promise<L> {
+    checkWait("acquire", options);
+    const again = this.reentry?.again();
+    if (again !== undefined) return again;
+    this.reentry?.checkMayWait();
+    return limitTurn(about(this.client, "acquiring", this.path), this.queue, options, async (signal) => {
       return (await contend(this.queue, signal, (place) => this.leaseOf(place))) as L;
     });
   }
 
   /** Waits for the servers, but not for other holders. Returns undefined if somebody else holds the lock, or was earlier. */
-  tryAcquire(options: WaitOptions = {}): Promise<L | undefined> {
-    return limit(`acquiring ${this.path}`, options, (signal) =>
+  async tryAcquire(options: WaitOptions = {}): Promise<L | undefined> {
+    checkWait("tryAcquire", options);
+    const again = this.reentry?.again();
+    if (again !== undefined) return again;
+    return limit(about(this.client, "acquiring", this.path), options, (signal) =>
       contend(
         this.queue,
         signal,
@@ -76,13 +87,25 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
    * Acquires the lock, calls `act` and releases the lock. Resolves or rejects as `act` does, whether or not the lease was lost meanwhile.
    * So pass `lease.signal` on to the work. If the servers do not answer the release, it goes on in the background.
    */
-  withLock<T>(act: (lease: L) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    return during(this.client, () => this.acquire(options), act);
+  async withLock<T>(act: (lease: L) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
+    checkArgument("The function of withLock", act, rules.function);
+    checkWait("withLock", options);
+    const { client, reentry } = this;
+    if (reentry === undefined) return during(client, () => this.acquire(options), act);
+    let run = (inner: () => T | Promise<T>) => inner();
+    const acquire = async () => {
+      const again = reentry.again();
+      if (again !== undefined) return again;
+      const entered = reentry.enter(await this.acquire(options));
+      run = entered.run;
+      return entered.lease;
+    };
+    return during(client, acquire, (lease) => run(() => act(lease)));
   }
 
   /** All holders and waiters, in order. */
   contenders(options: WaitOptions = {}): Promise<readonly Contender[]> {
-    return limit(`reading the contenders of ${this.path}`, options, (signal) =>
+    return limit(about(this.client, "reading the contenders of", this.path), options, (signal) =>
       contenders(this.client, this.path, signal),
     );
   }
@@ -101,6 +124,7 @@ export async function during<L extends Lease, T>(
   acquire: () => L | Promise<L>,
   act: (lease: L) => T | Promise<T>,
 ): Promise<T> {
+  checkArgument("The function of withLock", act, rules.function);
   let lease = await acquire();
   for (; lease.signal.aborted; lease = await acquire()) lease.release().catch(() => {});
   try {
@@ -123,8 +147,9 @@ export function holdOf(place: Place, { lossPolicy }: CheckedContender): LockLeas
  *
  * @returns False if it has gone already.
  */
-export function requestRevocation(client: Client, path: string, options: WaitOptions = {}): Promise<boolean> {
-  return limit(`asking for ${path}`, options, (signal) => ask(client, path, signal));
+export async function requestRevocation(client: Client, path: string, options: WaitOptions = {}): Promise<boolean> {
+  checkRecipe("requestRevocation", client, path, undefined, {});
+  return limit(about(client, "asking for", path), options, (signal) => ask(client, path, signal));
 }
 
 /** Asks again if the reply was lost: asking twice has no other effect than asking once. */

@@ -1,16 +1,33 @@
 /** Many readers or one writer. */
 
-import { type Client, CoordinationError, type CreateResult } from "@rookery/client";
+import {
+  type Client,
+  CoordinationError,
+  type CreateResult,
+  isCoordinationError,
+  type OptionRules,
+  rules,
+} from "@rookery/client";
 import { persist } from "../support/calls.ts";
+import { checkRecipe } from "../support/checks.ts";
+import { CONTENDER_RULES } from "../support/contender-options.ts";
 import { Hold, isSound, type LockLease } from "../support/hold.ts";
 import { type Contender, contenders, Place, type Queue, waitForPredecessor } from "../support/place.ts";
 import { deleteForCertain } from "../support/protected-create.ts";
-import { limit, type WaitOptions } from "../support/waiting.ts";
+import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { holdOf, type LockOptions, QueueLock } from "./queue-lock.ts";
+import { Chains } from "./reentry.ts";
 
 // Both have the same length, since Curator depends on that.
 const READ = "__READ__";
 const WRITE = "__WRIT__";
+
+export interface ReadWriteLockOptions extends LockOptions {
+  /** Whether code that runs inside `withLock` gets the lock again at once. Default false: such code may wait for itself for ever. */
+  readonly reentrant?: boolean | undefined;
+}
+
+const READ_WRITE_RULES: OptionRules<ReadWriteLockOptions> = { ...CONTENDER_RULES, reentrant: rules.boolean };
 
 export interface ReadWriteContender extends Contender {
   readonly kind: "read" | "write";
@@ -39,8 +56,11 @@ export interface WriteLease extends LockLease {
  *   writers are not starved. A writer wakes one writer, or the readers up to the next writer.
  * - **A connection breaks, the session expires:** as with a {@link Mutex}.
  * - **Tokens.** A reader's token may be equal to an earlier reader's, or lower. So a resource should compare only the tokens of writers.
- * - **Not re-entrant.** A writer needs no second lease in order to read. A writer that wants to go on as a reader uses
- *   {@link WriteLease.downgrade}. A reader cannot become a writer: two that tried would wait for each other.
+ * - **Downgrades.** A writer that wants to go on as a reader uses {@link WriteLease.downgrade}. A reader cannot become a writer: two that
+ *   tried would wait for each other.
+ * - **Re-entrant** with `reentrant: true`, for the chain of calls inside `withLock`, as a {@link Mutex} is. A writer gets write and read
+ *   leases at once, and the lock stays exclusive until the last of them is released. A reader gets read leases at once, even if a writer
+ *   waits. A reader that asks for the write lock fails with `BAD_ARGUMENTS`, and so does a downgrade while other leases of the chain are held.
  *
  * Layout: `<path>/_c_<uuid>-__READ__<digits>` and `<path>/_c_<uuid>-__WRIT__<digits>`, as in Curator's InterProcessReadWriteLock. A writer
  * that was downgraded keeps its digits. Other children that end in ten digits count as writers.
@@ -52,16 +72,18 @@ export class ReadWriteLock {
   readonly write: WriteLock;
   private readonly client: Client;
 
-  constructor(client: Client, path: string, options: LockOptions = {}) {
+  constructor(client: Client, path: string, options: ReadWriteLockOptions = {}) {
+    checkRecipe("ReadWriteLock", client, path, options, READ_WRITE_RULES);
+    const chains = options.reentrant ? new Chains(client) : undefined;
     this.client = client;
     this.path = path;
-    this.read = new ReadLock(client, path, options);
-    this.write = new WriteLock(client, path, options);
+    this.read = new ReadLock(client, path, options, chains);
+    this.write = new WriteLock(client, path, options, chains);
   }
 
   /** All holders and waiters, in order. */
   contenders(options: WaitOptions = {}): Promise<readonly ReadWriteContender[]> {
-    return limit(`reading the contenders of ${this.path}`, options, async (signal) => {
+    return limit(about(this.client, "reading the contenders of", this.path), options, async (signal) => {
       const found = await contenders(this.client, this.path, signal);
       return found.map((each) => ({ ...each, kind: isReader(each.path) ? ("read" as const) : ("write" as const) }));
     });
@@ -71,8 +93,8 @@ export class ReadWriteLock {
 /** Half of a {@link ReadWriteLock}. */
 export class ReadLock extends QueueLock {
   /** @internal */
-  constructor(client: Client, path: string, options: LockOptions) {
-    super(client, path, READ, waitForWriter, options);
+  constructor(client: Client, path: string, options: LockOptions, chains?: Chains) {
+    super(client, path, READ, waitForWriter, options, chains?.any());
   }
 
   /** @internal */
@@ -84,8 +106,8 @@ export class ReadLock extends QueueLock {
 /** Half of a {@link ReadWriteLock}. */
 export class WriteLock extends QueueLock<WriteLease> {
   /** @internal */
-  constructor(client: Client, path: string, options: LockOptions) {
-    super(client, path, WRITE, waitForPredecessor, options);
+  constructor(client: Client, path: string, options: LockOptions, chains?: Chains) {
+    super(client, path, WRITE, waitForPredecessor, options, chains?.exclusive());
   }
 
   /** @internal */
@@ -98,7 +120,8 @@ export class WriteLock extends QueueLock<WriteLease> {
 class WriteHold extends Hold implements WriteLease {
   private downgraded: Promise<LockLease> | undefined;
 
-  downgrade(options: WaitOptions = {}): Promise<LockLease> {
+  async downgrade(options: WaitOptions = {}): Promise<LockLease> {
+    checkWait("downgrade", options);
     this.downgraded ??= limit(`downgrading ${this.path}`, options, (signal) => this.becomeReader(signal));
     return this.downgraded;
   }
@@ -116,7 +139,8 @@ class WriteHold extends Hold implements WriteLease {
       return lease;
     } catch (error) {
       deleteForCertain(queue.client, readerPath(path)).catch(() => {});
-      throw error;
+      // A missing znode is only the consequence of the loss.
+      throw isCoordinationError(error, "NO_NODE") && place.signal.aborted ? place.signal.reason : error;
     } finally {
       place.leaveSoon();
     }

@@ -1,9 +1,22 @@
 /** A bounded number of holders at a time. */
 
-import { type Client, CoordinationError, type WatchableOptions } from "@rookery/client";
+import {
+  type Client,
+  CoordinationError,
+  checkArgument,
+  checkOptions,
+  type OptionRules,
+  rules,
+  type WatchableOptions,
+} from "@rookery/client";
 import { persist, unwatchAfter } from "../support/calls.ts";
-import { badArgument, checkPath } from "../support/checks.ts";
-import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
+import { checkRecipe, PATH } from "../support/checks.ts";
+import {
+  type CheckedContender,
+  CONTENDER_RULES,
+  type ContenderOptions,
+  contenderOptions,
+} from "../support/contender-options.ts";
 import { Hold, isSound, type LockLease } from "../support/hold.ts";
 import {
   type Contender,
@@ -17,7 +30,7 @@ import {
   type Queue,
   waitForPredecessor,
 } from "../support/place.ts";
-import { aborted, follow, limit, type WaitOptions } from "../support/waiting.ts";
+import { aborted, about, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { during, type Lock } from "./queue-lock.ts";
 
 export interface SemaphoreOptions extends ContenderOptions {
@@ -38,6 +51,12 @@ interface CheckedCount {
 }
 
 const INT32_MAX = 2 ** 31 - 1;
+
+const SEMAPHORE_RULES: OptionRules<SemaphoreOptions> = {
+  ...CONTENDER_RULES,
+  limit: rules.required(rules.either(rules.integer(1, INT32_MAX), { ...rules.object, must: "{ path, format }" })),
+};
+const COUNT_RULES: OptionRules<SemaphoreCount> = { path: rules.required(PATH), format: rules.oneOf("int32", "text") };
 
 /**
  * Gives out up to `limit` leases at a time, in the order of the requests.
@@ -65,8 +84,9 @@ export class Semaphore implements Lock {
   private readonly leases: Queue;
 
   constructor(client: Client, path: string, options: SemaphoreOptions) {
+    checkRecipe("Semaphore", client, path, options, SEMAPHORE_RULES);
     this.client = client;
-    this.path = checkPath(path);
+    this.path = path;
     this.options = contenderOptions(options);
     this.count = countOption(options.limit);
     const { id, acl } = this.options;
@@ -92,7 +112,7 @@ export class Semaphore implements Lock {
 
   /** Waits for `count` leases and gets all of them together. Each one is released by itself. */
   acquireMany(count: number, options: WaitOptions = {}): Promise<readonly LockLease[]> {
-    return limitTurn(`acquiring ${this.path}`, this.leases, options, async (signal) => {
+    return limitTurn(about(this.client, "acquiring", this.path), this.leases, options, async (signal) => {
       this.checkCount(count);
       return (await this.take(count, signal, true)) as readonly LockLease[];
     });
@@ -100,7 +120,7 @@ export class Semaphore implements Lock {
 
   /** Takes `count` leases. Returns undefined if not as many are free, or if somebody waits already. */
   tryAcquireMany(count: number, options: WaitOptions = {}): Promise<readonly LockLease[] | undefined> {
-    return limit(`acquiring ${this.path}`, options, (signal) => {
+    return limit(about(this.client, "acquiring", this.path), options, (signal) => {
       this.checkCount(count);
       return this.take(count, signal, false);
     });
@@ -113,7 +133,7 @@ export class Semaphore implements Lock {
 
   /** The holders of the leases, the oldest first. The last one may still be waiting for its turn. */
   holders(options: WaitOptions = {}): Promise<readonly Contender[]> {
-    return limit(`reading the holders of ${this.path}`, options, (signal) =>
+    return limit(about(this.client, "reading the holders of", this.path), options, (signal) =>
       contenders(this.client, this.leases.path, signal),
     );
   }
@@ -224,8 +244,7 @@ export class Semaphore implements Lock {
 
   private checkCount(count: number): void {
     const most = typeof this.count === "number" ? this.count : INT32_MAX;
-    if (!Number.isInteger(count) || count < 1 || count > most)
-      throw badArgument(`The number of leases is ${String(count)}: it must be an integer from 1 to ${most}.`);
+    checkArgument("The number of leases", count, rules.integer(1, most));
   }
 }
 
@@ -241,11 +260,7 @@ function digits(data: Buffer): number {
 
 /** @throws CoordinationError `BAD_ARGUMENTS` */
 function countOption(count: number | SemaphoreCount): number | CheckedCount {
-  if (typeof count === "number" && Number.isInteger(count) && count >= 1 && count <= INT32_MAX) return count;
-  if (typeof count !== "object" || count === null)
-    throw badArgument(`limit is ${String(count)}: it must be an integer from 1 to ${INT32_MAX}, or { path, format }.`);
-  const { path, format = "int32" } = count;
-  if (format !== "int32" && format !== "text")
-    throw badArgument(`The format of the limit is ${String(format)}: it must be "int32" or "text".`);
-  return { path: checkPath(path), format };
+  if (typeof count === "number") return count;
+  checkOptions("the limit of Semaphore", count, COUNT_RULES);
+  return { path: count.path, format: count.format ?? "int32" };
 }

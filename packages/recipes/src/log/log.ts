@@ -29,9 +29,14 @@ import {
   type Acl,
   type Client,
   CoordinationError,
+  checkArgument,
+  checkOptions,
   isCoordinationError,
+  type OptionRules,
   offAbort,
   onAbort,
+  type Rule,
+  rules,
   type Stat,
   TransactionError,
   type WatchListener,
@@ -39,10 +44,11 @@ import {
 } from "@rookery/client";
 import { Bell, pause } from "../support/bell.ts";
 import { ifThere, isInterruption, persist, unwatch } from "../support/calls.ts";
-import { badArgument, checkPath } from "../support/checks.ts";
+import { badArgument, CODEC, checkCall, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
+import { afterWrite } from "../support/progress.ts";
 import { deleteQuietly } from "../support/protected-create.ts";
 import { throwLater, warn } from "../support/tell.ts";
-import { follow, limit, type WaitOptions } from "../support/waiting.ts";
+import { about, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { LogFencedError, LogTruncatedError } from "./errors.ts";
 import {
   decodeHead,
@@ -174,6 +180,27 @@ const WRITER_INDEX = 1;
 /** The longest pause of a writer after others were faster, in milliseconds. */
 const CONFLICT_PAUSE_MS_MAX = 64;
 
+const LOG_RULES: OptionRules<LogOptions<unknown>> = {
+  codec: CODEC,
+  segmentEntries: rules.integer(1, SEGMENT_ENTRIES_MAX),
+  retention: rules.object,
+  entryBytesMax: rules.integer(1),
+  appendBytesMax: rules.integer(1),
+  waitingMax: rules.integer(1),
+  writer: rules.string,
+  acl: rules.acl,
+};
+const RETENTION_RULES: OptionRules<LogRetention> = {
+  entries: rules.integer(0),
+  ageMs: { ...rules.number(Number.MIN_VALUE), must: "a positive number" },
+  onError: rules.function,
+};
+const LEASE: Rule = { must: "a lease, or { token }", allows: (value) => typeof Object(value).token === "bigint" };
+const APPEND_RULES: OptionRules<AppendOptions> = { ...WAIT_RULES, lease: LEASE, sequence: rules.integer(0) };
+const BOUNDS_RULES = { ...WAIT_RULES, sync: rules.boolean };
+const READ_RULES: OptionRules<ReadOptions> = { ...BOUNDS_RULES, limit: rules.integer(1) };
+const TAIL_RULES: OptionRules<TailOptions> = { ...SIGNAL_RULES, readAhead: rules.integer(1, READ_AHEAD_MAX) };
+
 /**
  * A log. Any number of processes may append and read, and all objects of the same path are equals. The first append creates the log.
  * Reading a log that does not exist is like reading one without entries.
@@ -213,14 +240,16 @@ export class Log<T = unknown> {
 
   /** @throws CoordinationError `BAD_ARGUMENTS` */
   constructor(client: Client, path: string, options: LogOptions<T> = {}) {
+    checkRecipe("Log", client, path, options, LOG_RULES);
+    checkOptions("retention", options.retention, RETENTION_RULES, path);
     this.client = client;
-    this.layout = new Layout(checkPath(path));
+    this.layout = new Layout(path);
     this.codec = options.codec ?? (JSON_CODEC as LogCodec<T>);
-    this.segmentEntries = integer("segmentEntries", options.segmentEntries ?? SEGMENT_ENTRIES, 1, SEGMENT_ENTRIES_MAX);
-    this.retention = retentionOption(options.retention);
-    this.entryBytesMax = integer("entryBytesMax", options.entryBytesMax ?? ENTRY_BYTES_MAX, 1);
-    this.appendBytesMax = integer("appendBytesMax", options.appendBytesMax ?? APPEND_BYTES_MAX, 1);
-    this.waitingMax = integer("waitingMax", options.waitingMax ?? WAITING_MAX, 1);
+    this.segmentEntries = options.segmentEntries ?? SEGMENT_ENTRIES;
+    this.retention = options.retention;
+    this.entryBytesMax = options.entryBytesMax ?? ENTRY_BYTES_MAX;
+    this.appendBytesMax = options.appendBytesMax ?? APPEND_BYTES_MAX;
+    this.waitingMax = options.waitingMax ?? WAITING_MAX;
     this.writer = options.writer;
     this.acl = options.acl;
     if (this.writer !== undefined && !/^(?!\.{1,2}$)[^/\p{Cc}]+$/u.test(this.writer))
@@ -251,7 +280,9 @@ export class Log<T = unknown> {
    * @throws CoordinationError `REQUEST_TOO_LARGE` if together the entries are longer than `appendBytesMax`.
    */
   async appendAll(values: readonly T[], options: AppendOptions = {}): Promise<number> {
-    const { lease, sequence } = options;
+    checkArgument("values", values, rules.array);
+    checkCall("append", options, APPEND_RULES);
+    const { lease, sequence, timeoutMs } = options;
     if (values.length === 0) throw badArgument("There is nothing to append.");
     if (this.writer === undefined && sequence !== undefined)
       throw badArgument("sequence is for a log with the option writer.");
@@ -269,7 +300,7 @@ export class Log<T = unknown> {
     const given = new AbortController();
     const unfollow = follow(given, [lease?.signal, options.signal]);
     try {
-      return await limit(`appending to ${this.path}`, { ...options, signal: given.signal }, (signal) =>
+      return await limit(about(this.client, "appending to", this.path), { timeoutMs, signal: given.signal }, (signal) =>
         this.enqueue({ id, payloads, bytes, token: lease?.token, sequence }, signal),
       );
     } finally {
@@ -284,7 +315,8 @@ export class Log<T = unknown> {
    * @throws LogFencedError if a later holder has fenced the log already.
    */
   async fence(lease: Fencing, options: WaitOptions = {}): Promise<void> {
-    await limit(`fencing ${this.path}`, options, (signal) =>
+    checkArgument("lease", lease, LEASE);
+    await limit(about(this.client, "fencing", this.path), options, (signal) =>
       this.changeHead(signal, (head) => {
         if (head.fence > lease.token) throw new LogFencedError(this.path, lease.token, head.fence);
         return head.fence === lease.token ? undefined : { ...head, fence: lease.token };
@@ -299,7 +331,7 @@ export class Log<T = unknown> {
   async lastAppend(options: WaitOptions = {}): Promise<WriterState | undefined> {
     const { writer } = this;
     if (writer === undefined) throw badArgument("lastAppend is for a log with the option writer.");
-    return limit(`reading ${this.path}`, options, async (signal) => {
+    return limit(about(this.client, "reading", this.path), options, async (signal) => {
       const found = await persist(signal, async () => {
         await this.client.sync(this.layout.path, { signal });
         return this.readWriter(writer, signal);
@@ -314,25 +346,32 @@ export class Log<T = unknown> {
    */
   async truncateBefore(position: number, options: WaitOptions = {}): Promise<number> {
     if (!isCount(position)) throw badArgument(`The position is ${String(position)}: it must be an integer from 0.`);
-    return limit(`truncating ${this.path}`, options, (signal) => this.truncate(() => position, signal));
+    return limit(about(this.client, "truncating", this.path), options, (signal) =>
+      this.truncate(() => position, signal),
+    );
   }
 
   /** Truncates the log by the option `retention`, now. Resolves with the first position after that. */
   async applyRetention(options: WaitOptions = {}): Promise<number> {
-    return limit(`truncating ${this.path}`, options, (signal) => this.retain(signal));
+    return limit(about(this.client, "truncating", this.path), options, (signal) => this.retain(signal));
   }
 
   // ── Reading ────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Where the log begins and ends, as the server knows it. With `sync` the answer is no older than this call. */
   async bounds(options: WaitOptions & { readonly sync?: boolean | undefined } = {}): Promise<LogBounds> {
-    return limit(`reading ${this.path}`, options, async (signal) => {
-      const head = await persist(signal, async () => {
-        if (options.sync === true) await this.client.sync(this.path, { signal });
-        return this.readHead(signal);
-      });
-      return { first: head?.first ?? 0, next: head?.next ?? 0 };
-    });
+    checkCall("bounds", options, BOUNDS_RULES);
+    return limit(
+      about(this.client, "reading", this.path),
+      { signal: options.signal, timeoutMs: options.timeoutMs },
+      async (signal) => {
+        const head = await persist(signal, async () => {
+          if (options.sync === true) await this.client.sync(this.path, { signal });
+          return this.readHead(signal);
+        });
+        return { first: head?.first ?? 0, next: head?.next ?? 0 };
+      },
+    );
   }
 
   /**
@@ -342,13 +381,17 @@ export class Log<T = unknown> {
    */
   async read(from: LogStart, options: ReadOptions = {}): Promise<LogEntry<T>[]> {
     checkStart(from);
-    const most = integer("limit", options.limit ?? READ_LIMIT, 1);
-    return limit(`reading ${this.path}`, options, (signal) =>
-      persist(signal, async () => {
-        if (options.sync === true) await this.client.sync(this.path, { signal });
-        const head = await this.readHead(signal);
-        return head === undefined ? [] : this.readFrom(from, most, head, signal);
-      }),
+    checkCall("read", options, READ_RULES);
+    const most = options.limit ?? READ_LIMIT;
+    return limit(
+      about(this.client, "reading", this.path),
+      { signal: options.signal, timeoutMs: options.timeoutMs },
+      (signal) =>
+        persist(signal, async () => {
+          if (options.sync === true) await this.client.sync(this.path, { signal });
+          const head = await this.readHead(signal);
+          return head === undefined ? [] : this.readFrom(from, most, head, signal);
+        }),
     );
   }
 
@@ -361,7 +404,8 @@ export class Log<T = unknown> {
    */
   async *tail(from: LogStart, options: TailOptions = {}): AsyncGenerator<LogEntry<T>, void, undefined> {
     checkStart(from);
-    const readAhead = integer("readAhead", options.readAhead ?? READ_AHEAD, 1, READ_AHEAD_MAX);
+    checkCall("tail", options, TAIL_RULES);
+    const readAhead = options.readAhead ?? READ_AHEAD;
     const waiting = { signal: options.signal };
     const what = `following ${this.path}`;
     const bell = new Bell();
@@ -740,7 +784,7 @@ export class Log<T = unknown> {
       if (first > head.next) throw badArgument(`The position is ${first}, and the log ends before ${head.next}.`);
       return first <= head.first ? undefined : { ...head, first };
     });
-    await this.sweep(head, signal);
+    await afterWrite(() => this.sweep(head, signal));
     return head.first;
   }
 
@@ -893,17 +937,4 @@ const JSON_CODEC: LogCodec<unknown> = {
 function checkStart(from: LogStart): void {
   if (from !== "first" && from !== "next" && !isCount(from))
     throw badArgument(`The position is ${String(from)}: it must be an integer from 0, "first" or "next".`);
-}
-
-function retentionOption(retention: LogRetention | undefined): LogRetention | undefined {
-  if (retention?.entries !== undefined) integer("retention.entries", retention.entries, 0);
-  if (retention?.ageMs !== undefined && !(retention.ageMs > 0))
-    throw badArgument(`retention.ageMs is ${String(retention.ageMs)}: it must be a positive number.`);
-  return retention;
-}
-
-function integer(name: string, value: number, min: number, max = Number.MAX_SAFE_INTEGER): number {
-  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
-  const range = max === Number.MAX_SAFE_INTEGER ? `from ${min}` : `from ${min} to ${max}`;
-  throw badArgument(`${name} is ${String(value)}: it must be an integer ${range}.`);
 }

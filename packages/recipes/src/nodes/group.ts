@@ -1,12 +1,20 @@
 /** The members of a group. Each member is an ephemeral below one znode, and every process can follow who comes and goes. */
 
-import { type Client, CoordinationError, isCoordinationError } from "@rookery/client";
+import {
+  type Client,
+  CoordinationError,
+  checkArgument,
+  isCoordinationError,
+  type OptionRules,
+  rules,
+} from "@rookery/client";
 import type { CacheOptions, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
+import { checkRecipe, NAME, POSITIVE_INTEGER } from "../support/checks.ts";
 import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
-import { limit, type WaitOptions } from "../support/waiting.ts";
+import { checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { PersistentNode } from "./persistent-node.ts";
 
 export interface Member {
@@ -19,6 +27,8 @@ export interface Member {
 export type GroupChange =
   | { readonly type: "joined" | "left" | "changed"; readonly member: Member }
   | { readonly type: "resynchronized" };
+
+const MEMBER_RULES: OptionRules<GroupMemberOptions> = { data: rules.bytes };
 
 /**
  * Follows the members of a group, without being one of them.
@@ -39,6 +49,7 @@ export class Group implements AsyncDisposable {
   private readonly feed = new Feed<GroupChange>();
 
   constructor(client: Client, path: string, options: Pick<CacheOptions, "nodesMax" | "readsMax"> = {}) {
+    checkRecipe("Group", client, path, options, { nodesMax: POSITIVE_INTEGER, readsMax: POSITIVE_INTEGER });
     this.path = path;
     this.cache = new ChildrenCache(client, path, options);
     this.cache.events.on("change", (change) => {
@@ -102,8 +113,8 @@ export class GroupMember implements AsyncDisposable {
   private readonly node: PersistentNode;
 
   constructor(client: Client, path: string, id: string, options: GroupMemberOptions = {}) {
-    if (id === "" || id.includes("/"))
-      throw new CoordinationError("BAD_ARGUMENTS", `id is ${JSON.stringify(id)}: it must be a name without slashes.`);
+    checkRecipe("GroupMember", client, path, options, MEMBER_RULES);
+    checkArgument("id", id, NAME, path);
     this.id = id;
     this.node = new PersistentNode(client, path === "/" ? `/${id}` : `${path}/${id}`, { data: options.data });
     this.group = new Group(client, path);
@@ -128,6 +139,7 @@ export class GroupMember implements AsyncDisposable {
 
   /** Leaves the group. If the call is given up, the removal goes on in the background. */
   async close(options: WaitOptions = {}): Promise<void> {
+    checkWait("close", options);
     await Promise.all([this.group.close(), this.node.close(options)]);
   }
 
@@ -150,6 +162,8 @@ export class Party implements AsyncDisposable {
   private node: PersistentNode | undefined;
 
   constructor(client: Client, path: string, identifier = "") {
+    checkRecipe("Party", client, path, undefined, {});
+    checkArgument("identifier", identifier, rules.string, path);
     this.client = client;
     this.path = path;
     this.identifier = identifier;
@@ -162,6 +176,7 @@ export class Party implements AsyncDisposable {
 
   /** Resolves when the others can see this participant. It joins again after an expiry. If the call is given up, it has not joined. */
   async join(options: WaitOptions = {}): Promise<void> {
+    checkWait("join", options);
     if (this.node === undefined) {
       const name = `${crypto.randomUUID().replaceAll("-", "")}${PARTY}`;
       const path = this.path === "/" ? `/${name}` : `${this.path}/${name}`;
@@ -214,6 +229,7 @@ export class Party implements AsyncDisposable {
   }
 
   private async names(options: { readonly signal?: AbortSignal | undefined }): Promise<string[]> {
+    checkWait(`reading ${this.path}`, options);
     try {
       const { children } = await this.client.getChildren(this.path, options);
       return children.filter((name) => name.includes(PARTY));

@@ -6,9 +6,13 @@ import {
   type Client,
   CoordinationError,
   type CreateMode,
+  checkArgument,
   formatSessionId,
   isCoordinationError,
+  type OptionRules,
   ownBytes,
+  type Rule,
+  rules,
   type SessionId,
   type SessionState,
   type Stat,
@@ -17,13 +21,14 @@ import {
 } from "@rookery/client";
 import { pause } from "../support/bell.ts";
 import { cleanUp, ifThere, isInterruption } from "../support/calls.ts";
+import { checkCall, checkRecipe, PATH } from "../support/checks.ts";
 import { CLEAN_UP_MS, cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, Outlook } from "../support/deferred.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { isEphemeral } from "../support/owner.ts";
 import { deleteQuietly, protectedCreate } from "../support/protected-create.ts";
 import { tell, tellProblem } from "../support/tell.ts";
-import { type WaitOptions, within } from "../support/waiting.ts";
+import { about, checkWait, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 
 /**
  * - `ephemeral`: the znode goes with the session, and the next session creates it again.
@@ -71,6 +76,18 @@ const PAUSE_MS = 50;
 const PAUSE_MS_MAX = 5000;
 /** The longest pause after a broken connection, in milliseconds. */
 const INTERRUPTION_PAUSE_MS_MAX = 200;
+
+const NODE_RULES: OptionRules<PersistentNodeOptions> = {
+  data: rules.bytes,
+  mode: rules.oneOf("ephemeral", "persistent", "ttl"),
+  ttlMs: rules.integer(1, TTL_MS_MAX),
+  sequential: rules.boolean,
+  foreign: rules.oneOf("wait", "replace"),
+  acl: rules.acl,
+  parents: rules.oneOf(true, false, "container"),
+};
+/** The server adds digits to the path of a sequential znode, so it may end with a slash. */
+const PREFIX: Rule = { must: PATH.must, allows: (value) => typeof value === "string" && PATH.allows(`${value}0`) };
 
 /**
  * Keeps a znode with its data until `close`, which deletes it.
@@ -121,14 +138,9 @@ export class PersistentNode implements AsyncDisposable {
   private watched: string | undefined;
 
   constructor(client: Client, path: string, options: PersistentNodeOptions = {}) {
+    checkRecipe("PersistentNode", client, path, options, NODE_RULES, options?.sequential ? PREFIX : PATH);
     const { mode = "ephemeral", ttlMs, sequential = false, foreign = "wait", parents = "container" } = options;
-    if (!["ephemeral", "persistent", "ttl"].includes(mode))
-      throw bad(`mode is ${String(mode)}: it must be ephemeral, persistent or ttl.`, path);
-    if (!["wait", "replace"].includes(foreign))
-      throw bad(`foreign is ${String(foreign)}: it must be wait or replace.`, path);
     if ((mode === "ttl") !== (ttlMs !== undefined)) throw bad(`ttlMs goes with mode "ttl", and with no other.`, path);
-    if (ttlMs !== undefined && (!Number.isInteger(ttlMs) || ttlMs < 1 || ttlMs > TTL_MS_MAX))
-      throw bad(`ttlMs is ${ttlMs}: it must be an integer from 1 to ${TTL_MS_MAX}.`, path);
     if (sequential && mode !== "ephemeral") throw bad("sequential is for ephemerals.", path);
     this.client = client;
     this.path = path;
@@ -161,7 +173,7 @@ export class PersistentNode implements AsyncDisposable {
    *   `CLOSED`.
    */
   ready(options: WaitOptions = {}): Promise<void> {
-    return within(`creating ${this.path}`, options, this.firstly.promise);
+    return within(about(this.client, "creating", this.path), options, this.firstly.promise);
   }
 
   /**
@@ -170,14 +182,16 @@ export class PersistentNode implements AsyncDisposable {
    *
    * @throws CoordinationError `TIMEOUT`, `ABORTED`, `CLOSED`
    */
-  setData(data: Uint8Array | string, options: WaitOptions = {}): Promise<void> {
-    if (this.ended !== undefined) return Promise.reject(this.ended);
+  async setData(data: Uint8Array | string, options: WaitOptions = {}): Promise<void> {
+    checkArgument("data", data, rules.bytes, this.path);
+    checkWait("setData", options);
+    if (this.ended !== undefined) throw this.ended;
     this.bytes = ownBytes(data);
     this.wanted++;
     const done = new Deferred<void>();
     this.writers.push({ wanted: this.wanted, done });
     this.check();
-    return within(`setting ${this.path}`, options, done.promise);
+    return within(about(this.client, "setting", this.path), options, done.promise);
   }
 
   /**
@@ -186,7 +200,8 @@ export class PersistentNode implements AsyncDisposable {
    * If the servers do not answer for 3 seconds, an ephemeral is left to the end of the session, and one with a time to live to that. A
    * `persistent` znode would stay, so then this fails with `TIMEOUT`. `timeoutMs` sets another limit, and fails in each mode.
    */
-  close(options: WaitOptions & { readonly keep?: boolean | undefined } = {}): Promise<void> {
+  async close(options: WaitOptions & { readonly keep?: boolean | undefined } = {}): Promise<void> {
+    checkCall("close", options, { ...WAIT_RULES, keep: rules.boolean });
     const { keep = false } = options;
     this.ending ??= this.end(new CoordinationError("CLOSED", `${this.path} is not kept any more`), !keep).catch(
       (error) => {
@@ -197,7 +212,7 @@ export class PersistentNode implements AsyncDisposable {
     );
     const what = `closing ${this.path}`;
     const { signal, timeoutMs } = options;
-    if (this.mode !== "persistent" || keep) return cleanedUp(this.client, what, options, this.ending);
+    if (this.mode !== "persistent" || keep) return cleanedUp(this.client, what, { signal, timeoutMs }, this.ending);
     return within(what, { signal, timeoutMs: timeoutMs ?? CLEAN_UP_MS }, this.ending);
   }
 

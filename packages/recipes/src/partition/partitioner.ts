@@ -2,18 +2,26 @@
 
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
-import { type Client, CoordinationError, isCoordinationError, type SessionState } from "@rookery/client";
+import {
+  type Client,
+  CoordinationError,
+  checkArgument,
+  isCoordinationError,
+  type OptionRules,
+  rules,
+  type SessionState,
+} from "@rookery/client";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
 import { pause } from "../support/bell.ts";
 import { isInterruption } from "../support/calls.ts";
-import { positiveInteger } from "../support/checks.ts";
+import { checkCall, checkRecipe, ITERABLE, POSITIVE_INTEGER, SIGNAL_RULES } from "../support/checks.ts";
 import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { deleteForCertain, protectedCreate } from "../support/protected-create.ts";
-import { abortable, aborted, follow, type WaitOptions, within } from "../support/waiting.ts";
+import { abortable, aborted, about, checkWait, follow, type WaitOptions, within } from "../support/waiting.ts";
 
 /**
  * - `allocating`: the member waits until the members have settled and the items of its share are free. It owns nothing.
@@ -54,6 +62,12 @@ export interface Share {
 const LOCKS = 32;
 const MEMBER = /^[0-9a-f]{32}-(.*)$/s;
 const SEQUENCE = /\d{10}$/;
+
+const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
+  identifier: rules.string,
+  partition: rules.function,
+  settleMs: POSITIVE_INTEGER,
+};
 
 /**
  * Divides a set of items among all members that give the same path and items.
@@ -102,9 +116,10 @@ export class SetPartitioner implements AsyncDisposable {
   private freed = new Deferred<void>();
 
   constructor(client: Client, path: string, items: Iterable<string>, options: PartitionerOptions = {}) {
+    checkRecipe("SetPartitioner", client, path, options, PARTITIONER_RULES);
+    checkArgument("items", items, ITERABLE, path);
     const { settleMs = 1000, partition = everyNth } = options;
     const { identifier = `${hostname()}-${process.pid}-${randomUUID().slice(0, 8)}` } = options;
-    positiveInteger("settleMs", settleMs);
     checkName("identifier", identifier);
     this.items = Object.freeze([...new Set(items)].sort());
     for (const item of this.items) checkName("item", item);
@@ -133,12 +148,13 @@ export class SetPartitioner implements AsyncDisposable {
    *
    * @throws CoordinationError `TIMEOUT`, `ABORTED`, `CLOSED`; the error that the member failed with.
    */
-  acquired(options: WaitOptions = {}): Promise<Share> {
-    if (this.current === "acquired") return Promise.resolve(this.share as Share);
-    if (this.hasEnded) return Promise.reject(this.endError());
+  async acquired(options: WaitOptions = {}): Promise<Share> {
+    checkWait("acquired", options);
+    if (this.current === "acquired") return this.share as Share;
+    if (this.hasEnded) throw this.endError();
     const waiter = new Deferred<Share>();
     this.waiters.push(waiter);
-    return within(`partitioning ${this.path}`, options, waiter.promise).finally(() => {
+    return within(about(this.client, "partitioning", this.path), options, waiter.promise).finally(() => {
       this.waiters = this.waiters.filter((each) => each !== waiter);
     });
   }
@@ -148,6 +164,7 @@ export class SetPartitioner implements AsyncDisposable {
    * after 3 seconds without an answer of the servers. Does nothing if the member owns nothing.
    */
   async release(options: WaitOptions = {}): Promise<void> {
+    checkWait("release", options);
     if (this.current !== "acquired" && this.current !== "release") return;
     const { freed } = this;
     this.round.abort();
@@ -168,8 +185,11 @@ export class SetPartitioner implements AsyncDisposable {
    */
   async run(
     work: (items: readonly string[], signal: AbortSignal) => Promise<void>,
-    { signal }: { readonly signal?: AbortSignal | undefined } = {},
+    options: { readonly signal?: AbortSignal | undefined } = {},
   ): Promise<void> {
+    checkArgument("work", work, rules.function);
+    checkCall("run", options, SIGNAL_RULES);
+    const { signal } = options;
     while (this.current !== "closed") {
       let share: Share;
       try {
@@ -199,6 +219,7 @@ export class SetPartitioner implements AsyncDisposable {
    * answered for 3 seconds after the work: others take over when the session has ended.
    */
   async close(options: WaitOptions = {}): Promise<void> {
+    checkWait("close", options);
     if (!this.hasEnded) this.end("closed");
     await cleanedUp(this.client, `closing ${this.path}`, options, this.running, this.ended.promise);
   }

@@ -1,8 +1,10 @@
 /** A queue whose items cannot be taken before their time. */
 
-import type { Client } from "@rookery/client";
-import type { WaitOptions } from "../support/waiting.ts";
+import type { Client, OptionRules } from "@rookery/client";
+import { checkCall } from "../support/checks.ts";
+import { WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { BaseQueue, badArgument, type Putable, type QueueOptions } from "./base-queue.ts";
+import { DELAY_RULES, dueMsOf } from "./due-time.ts";
 import { DELAYS } from "./layout.ts";
 
 /** When an item may be taken: one of them. */
@@ -12,13 +14,12 @@ export type DelayOptions = WaitOptions &
     | { /** A date, or ms since 1970. */ readonly notBefore: Date | number; readonly delayMs?: undefined }
   );
 
-/** The latest time that fits into a znode's name. Curator reads the time as a positive long. */
-const TIME_MS_MAX = Number.MAX_SAFE_INTEGER;
+const DELAY_OPTION_RULES: OptionRules<DelayOptions> = { ...WAIT_RULES, ...DELAY_RULES };
 
 /**
  * A queue whose items each have a time before which they cannot be taken. After that, the items that were due first come first. `size`
  * counts items that are not due yet; `peek` does not see them. The clock of the process that takes an item decides, so keep the clocks
- * together. Everything else is as in {@link Queue}. Each look reads the names of all items, so keep the queue to some thousands.
+ * together. Everything else is as in {@link Queue}. `poll` and `take` list the queue again after each new item; `consume` does not.
  *
  * Layout: `<path>/queue-|<time, hexadecimal>|<digits>` with Curator's frame around the data, as in Curator's DistributedDelayQueue. Give
  * that one the same `lockPath` as the `locksPath` here. If a znode holds several items (Curator's `putMulti`), they are taken one by one,
@@ -35,19 +36,10 @@ export class DelayQueue<T = Buffer> extends BaseQueue<T> {
 
   /** Puts several items with one time in one transaction: all of them or none. Together they must fit into one request. */
   async offerAll(items: readonly Putable<T>[], options: DelayOptions): Promise<void> {
-    const time = this.timeOf(options).toString(16).toUpperCase().padStart(8, "0");
-    await this.put(`${DELAYS.prefix}|${time}|`, items, options);
-  }
-
-  private timeOf({ delayMs, notBefore }: DelayOptions): number {
-    if ((delayMs === undefined) === (notBefore === undefined))
-      throw badArgument("Give either delayMs or notBefore.", this.path);
-    const time = Math.ceil(delayMs === undefined ? Number(notBefore) : Date.now() + delayMs);
-    if (!(time >= 0 && time <= TIME_MS_MAX))
-      throw badArgument(
-        `${delayMs === undefined ? `notBefore is ${String(notBefore)}` : `delayMs is ${String(delayMs)}`}: no such time.`,
-        this.path,
-      );
-    return time;
+    checkCall("DelayQueue.offer", options, DELAY_OPTION_RULES);
+    const dueMs = dueMsOf(options ?? {}, this.path);
+    if (dueMs === undefined) throw badArgument("Give either delayMs or notBefore.", this.path);
+    const time = dueMs.toString(16).toUpperCase().padStart(8, "0");
+    await this.put(`${DELAYS.prefix}|${time}|`, items, options, DELAY_OPTION_RULES);
   }
 }

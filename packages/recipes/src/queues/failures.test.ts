@@ -8,6 +8,7 @@ import { type ConsumeOptions, DelayQueue, type ItemContext, PriorityQueue, Queue
 
 afterEach(() => {
   vi.restoreAllMocks();
+  vi.useRealTimers();
 });
 
 describe("an item whose handler throws", () => {
@@ -17,14 +18,18 @@ describe("an item whose handler throws", () => {
     const queue = new Queue(zk, "/queue");
     await queue.offer("bad");
     const stop = new AbortController();
-    const lost = server.loseNextReply({ opcode: OPCODE.delete });
-    server.refuseConnections(true);
-    const consuming = queue.consume(() => Promise.reject(new Error("no")), {
+    const lost = new Deferred<unknown>();
+    const fail = () => {
+      server.refuseConnections(true);
+      void server.loseNextReply({ opcode: OPCODE.multi }).then((reply) => lost.resolve(reply));
+      throw new Error("no");
+    };
+    const consuming = queue.consume(fail, {
       signal: stop.signal,
       failurePauseMs: 0,
       onFailure: () => "release",
     });
-    await lost;
+    await lost.promise;
     const { path } = await other.create("/queue-locks/qn-0000000000", "other", { mode: "ephemeral" });
     server.heal();
     await zk.sync("/").catch(() => zk.sync("/"));
@@ -84,7 +89,7 @@ describe("an item whose handler throws", () => {
     expect(await queue.size()).toBe(0);
   });
 
-  it("is free for others as soon as its consumer ends, and keeps its count", async () => {
+  it("keeps its count and its backoff when its consumer ends", async () => {
     const { client, children } = await worldOfTest();
     const zk = await client();
     const queue = new Queue(zk, "/queue", { codec: textCodec });
@@ -97,15 +102,18 @@ describe("an item whose handler throws", () => {
     await expect.poll(async () => (await zk.exists("/queue/qn-0000000000"))?.version).toBe(1);
     stop.abort();
     await consuming;
-    expect((await children("/queue-locks")).filter((name) => !name.endsWith("-mark"))).toEqual([]);
+    expect((await children("/queue-locks")).filter((name) => !name.endsWith("-mark"))).toEqual(["qn-0000000000.state"]);
+    expect([await queue.peek(), await queue.poll()]).toEqual([undefined, undefined]);
+    await queue.offer("good");
     const next = new AbortController();
-    const attempts: number[] = [];
-    const work = (_: string, { attempt }: ItemContext) => {
-      attempts.push(attempt);
-      next.abort();
+    const attempts: string[] = [];
+    const work = (item: string, { attempt }: ItemContext) => {
+      attempts.push(`${item} ${attempt}`);
+      if (item === "good") vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 60_001 });
+      else next.abort();
     };
     await queue.consume(work, next);
-    expect(attempts).toEqual([2]);
+    expect(attempts).toEqual(["good 1", "bad 2"]);
   });
 
   it.each(["queue", "priorities", "delays"])(

@@ -1,24 +1,63 @@
-/** The interface between a queue and its consumers. */
-import type { Acl, Client } from "@rookery/client";
-import type { Bell } from "../support/bell.ts";
-import type { Layout } from "./layout.ts";
+/** What the parts of a queue share: its paths, its format and its events. */
+import type { EventEmitter } from "node:events";
+import { type Acl, type Client, isCoordinationError, TransactionError } from "@rookery/client";
+import { persist } from "../support/calls.ts";
+import type { Codec } from "../support/codec.ts";
+import { type AnyTransaction, onceWriter } from "../support/once.ts";
+import type { QueueEvents } from "./consume-options.ts";
+import { jobIdPath, type Layout } from "./layout.ts";
 
-/** The names of the items that can be taken now, or how long it takes until there is one. */
-export interface Found {
-  readonly names: string[];
-  readonly dueInMs: number | undefined;
-}
-
-/** What a consumer needs of its queue. */
-export interface QueueHost<T> {
+export interface QueueHost<T = unknown> {
   readonly client: Client;
   readonly path: string;
   readonly locksPath: string;
-  /** The parent of the items that have failed for good. */
+  /** The parent of the dead letters. */
   readonly failedPath: string;
   readonly acl: readonly Acl[] | undefined;
   readonly layout: Layout;
-  find(bell: Bell | undefined, signal: AbortSignal | undefined): Promise<Found>;
-  unwatch(bell: Bell): void;
-  decode(payload: Buffer): T;
+  readonly codec: Codec<T>;
+  readonly events: EventEmitter<QueueEvents>;
+}
+
+/** Adds operations to a transaction. */
+export type Write = (transaction: AnyTransaction) => AnyTransaction;
+
+/** Commits exactly once, see `OnceWriter`. Creates the queue if the transaction needs it. */
+export async function commitOnce(host: QueueHost, write: Write, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    try {
+      return await onceWriter(host.client, host.locksPath, host.acl).commit(write, signal);
+    } catch (error) {
+      const { code, operation, path = "" } = error instanceof TransactionError ? error : ({} as TransactionError);
+      if (code !== "NO_NODE" || operation !== "create" || !path.startsWith(`${host.path}/`)) throw error;
+      await ensureQueue(host, signal, path.slice(0, path.lastIndexOf("/")));
+    }
+  }
+}
+
+/**
+ * The queue itself is persistent, since the digits ascend only for as long as it exists.
+ *
+ * @param below - A child of the queue that is needed, too.
+ */
+export async function ensureQueue({ client, path, acl }: QueueHost, signal: AbortSignal, below = path): Promise<void> {
+  for (const each of new Set([path, below]))
+    await persist(signal, async () => {
+      try {
+        await client.create(each, undefined, { acl, parents: each === path && "container", signal });
+      } catch (error) {
+        if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
+      }
+    });
+}
+
+/** The znode that reserves the id of this item, if it has an id. */
+export function idPathOf({ path, layout }: QueueHost, name: string): string | undefined {
+  const jobId = layout.jobId?.(name);
+  return jobId === undefined ? undefined : jobIdPath(path, jobId);
+}
+
+/** Whether a transaction failed because a znode is not as it was read. */
+export function isConflict(error: unknown): error is TransactionError {
+  return error instanceof TransactionError && isCoordinationError(error, "NO_NODE", "NODE_EXISTS", "BAD_VERSION");
 }

@@ -1,6 +1,7 @@
 /** A queue whose items can be removed while they wait. */
 
 import type { Client } from "@rookery/client";
+import { reportingProgress } from "../support/progress.ts";
 import { limit, type WaitOptions } from "../support/waiting.ts";
 import { BaseQueue, badArgument, type Putable, type QueueOptions } from "./base-queue.ts";
 import { IDS } from "./layout.ts";
@@ -31,8 +32,13 @@ export class IdQueue<T = Buffer> extends BaseQueue<T> {
     const prefix = this.prefixOf(id);
     return limit(`removing ${id} from ${this.path}`, options, async (signal) => {
       let count = 0;
-      for (const name of await this.names(signal))
-        if (name.slice(0, -10) === prefix && (await this.remove(name, signal))) count++;
+      const names = (await this.names(signal)).filter((name) => name.slice(0, -10) === prefix);
+      await reportingProgress(
+        () => count,
+        async () => {
+          for (const name of names) if (await this.taker.remove(name, signal)) count++;
+        },
+      );
       return count;
     });
   }

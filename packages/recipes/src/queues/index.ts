@@ -1,8 +1,18 @@
 /** Queues: in order, by priority, by time and by ids; taken from once, or worked off under locks at least once. */
-export { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
-export type { ConsumeOptions, FailureDecision, Handler, ItemContext } from "./consumer.ts";
+export { BaseQueue, type BulkOptions, type FailuresOptions, type Putable, type QueueOptions } from "./base-queue.ts";
+export type {
+  ConsumeOptions,
+  FailureDecision,
+  Handler,
+  ItemContext,
+  JobEvent,
+  QueueEvents,
+} from "./consume-options.ts";
+export type { QueueCounts } from "./counts.ts";
 export { type DelayOptions, DelayQueue } from "./delay-queue.ts";
 export type { FailedItem } from "./failed.ts";
 export { IdQueue } from "./id-queue.ts";
+export { type JobOptions, JobQueue, type ScheduleOptions } from "./job-queue.ts";
 export { type PriorityOptions, PriorityQueue } from "./priority-queue.ts";
 export { Queue } from "./queue.ts";
+export type { Schedule } from "./schedules.ts";

@@ -12,6 +12,8 @@ export interface Layout {
   readonly rank?: (name: string) => number;
   /** The time before which the item cannot be taken, in milliseconds since 1970. Undefined if items can be taken at once. */
   readonly due?: (name: string) => number;
+  /** The id that no other item of the queue may have at the same time. */
+  readonly jobId?: (name: string) => string | undefined;
   frame(payload: Uint8Array): Uint8Array;
   /** Several items may stand in one znode of Curator's. */
   unframe(data: Buffer): readonly Buffer[];
@@ -19,13 +21,9 @@ export interface Layout {
 
 const DIGITS = /[0-9]{10}$/;
 
-/** The items among `names`, in their order. */
-export function inOrder(layout: Layout, names: readonly string[]): string[] {
-  const items = names.filter((name) => DIGITS.test(name) && layout.isItem(name));
-  const { rank } = layout;
-  const digits = (name: string) => name.slice(-10);
-  const byDigits = (a: string, b: string) => (digits(a) < digits(b) ? -1 : 1);
-  return items.sort(rank === undefined ? byDigits : (a, b) => rank(a) - rank(b) || byDigits(a, b));
+/** Whether a child of the queue is one of its items. */
+export function isItem(layout: Layout, name: string): boolean {
+  return DIGITS.test(name) && layout.isItem(name);
 }
 
 /** The name with which an item's znode was created, before the server added the digits. */
@@ -50,6 +48,45 @@ export const PRIORITIES: Layout = {
   rank: (name) => Number(PRIORITY.exec(name)?.[1]),
   ...plain,
 };
+
+export const PRIORITY_DEFAULT = 100;
+export const PRIORITY_MAX = 999;
+
+const JOB = /^job-([0-9]{3})-([0-9]+)-(.*)-[0-9]{10}$/;
+
+/** `job-<priority>-<due time>-<id>-<digits>`. The items of {@link SIMPLE} and {@link PRIORITIES} are jobs, too. */
+export const JOBS: Layout = {
+  prefix: "job-",
+  isItem: (name) => JOB.test(name) || SIMPLE.isItem(name) || PRIORITIES.isItem(name),
+  rank: (name) => Number((JOB.exec(name) ?? PRIORITY.exec(name))?.[1] ?? PRIORITY_DEFAULT),
+  due: (name) => Number(JOB.exec(name)?.[2] ?? 0),
+  jobId: (name) => unescapeName(JOB.exec(name)?.[3] ?? "") || undefined,
+  ...plain,
+};
+
+/** What the name of a job begins with, before the server adds the digits. */
+export function jobPrefix(priority: number, dueMs: number, jobId: string | undefined): string {
+  return `${JOBS.prefix}${String(priority).padStart(3, "0")}-${dueMs}-${escapeName(jobId ?? "")}-`;
+}
+
+/** The znode that exists for as long as the queue at `path` has a job with this id. */
+export function jobIdPath(path: string, jobId: string): string {
+  return `${path}/ids/${escapeName(jobId)}`;
+}
+
+/** Turns any text into a valid name of a znode. */
+export function escapeName(text: string): string {
+  return encodeURIComponent(text).replaceAll(".", "%2E");
+}
+
+export function unescapeName(name: string): string {
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    // Another tool has named the znode.
+    return name;
+  }
+}
 
 const curator = {
   prefix: "queue-",

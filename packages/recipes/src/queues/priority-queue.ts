@@ -1,22 +1,21 @@
 /** A queue that gives the most urgent items first. */
 
-import type { Client } from "@rookery/client";
-import type { WaitOptions } from "../support/waiting.ts";
-import { BaseQueue, badArgument, type Putable, type QueueOptions } from "./base-queue.ts";
-import { PRIORITIES } from "./layout.ts";
+import { type Client, type OptionRules, rules } from "@rookery/client";
+import { checkCall } from "../support/checks.ts";
+import { WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
+import { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
+import { PRIORITIES, PRIORITY_DEFAULT, PRIORITY_MAX } from "./layout.ts";
 
 export interface PriorityOptions extends WaitOptions {
   /** An integer from 0, the most urgent, to 999. Default 100. */
   readonly priority?: number | undefined;
 }
 
-const PRIORITY_UNSET = 100;
-const PRIORITY_MAX = 999;
+const PRIORITY_RULES: OptionRules<PriorityOptions> = { ...WAIT_RULES, priority: rules.integer(0, PRIORITY_MAX) };
 
 /**
  * A queue that gives the items with the lowest priority number first. Items with the same priority come in the order in which they were
- * put. An urgent item overtakes all that wait, but not those that somebody is working on. Everything else is as in {@link Queue}. Each look
- * reads the names of all items, so keep the queue to some thousands.
+ * put. An urgent item overtakes all that wait, but not those that somebody is working on. Everything else is as in {@link Queue}.
  *
  * Layout: `<path>/entry-<priority, three digits>-<digits>`, as in kazoo's Queue. kazoo's LockingQueue takes turns with `consume` if it has
  * the path `/p`, and this queue has the path `/p/entries` and the `locksPath` `/p/taken`.
@@ -32,9 +31,8 @@ export class PriorityQueue<T = Buffer> extends BaseQueue<T> {
 
   /** Puts several items with one priority in one transaction: all of them or none. Together they must fit into one request. */
   async offerAll(items: readonly Putable<T>[], options: PriorityOptions = {}): Promise<void> {
-    const { priority = PRIORITY_UNSET } = options;
-    if (!Number.isInteger(priority) || priority < 0 || priority > PRIORITY_MAX)
-      throw badArgument(`priority is ${String(priority)}: it must be an integer from 0 to ${PRIORITY_MAX}.`, this.path);
-    await this.put(`${PRIORITIES.prefix}${String(priority).padStart(3, "0")}-`, items, options);
+    checkCall("PriorityQueue.offer", options, PRIORITY_RULES);
+    const { priority = PRIORITY_DEFAULT } = options;
+    await this.put(`${PRIORITIES.prefix}${String(priority).padStart(3, "0")}-`, items, options, PRIORITY_RULES);
   }
 }

@@ -93,10 +93,10 @@ describe("a queue", () => {
       await b.create(lock, undefined, { mode: "ephemeral" });
       return get(path, options);
     });
-    const getChildren = vi.spyOn(a, "getChildren");
+    const childPages = vi.spyOn(a, "childPages");
     const taking = textQueue(a).take();
     await vi.waitFor(() =>
-      expect(getChildren).toHaveBeenCalledWith("/q-locks", expect.objectContaining({ watch: expect.any(Function) })),
+      expect(childPages).toHaveBeenCalledWith("/q-locks", expect.objectContaining({ watch: expect.any(Function) })),
     );
     await b.delete(lock);
     expect(await taking).toBe("a");
@@ -293,7 +293,8 @@ describe("a consumer", () => {
     const seen: unknown[] = [];
     await queue.consume(
       async (item, { path, signal, token }) => {
-        seen.push(item, (await locks(client)).length, (await client.exists(path)) !== undefined, signal.aborted);
+        const held = (await locks(client)).filter((name) => !name.endsWith(".state"));
+        seen.push(item, held.length, (await client.exists(path)) !== undefined, signal.aborted);
         expect(token).toBeGreaterThan(0n);
         if (item === "c") stop.abort();
       },
@@ -377,10 +378,10 @@ describe("a consumer", () => {
           await server.dropConnections({ session: a.sessionId });
           await vi.waitFor(() => expect(a.state).toBe("suspended"));
           a.exists("/").catch(() => {});
-          tried = decision === "delete" ? vi.spyOn(a, "transaction") : vi.spyOn(a, "delete");
+          tried = vi.spyOn(a, "sync");
           throw new Error("bad");
         },
-        { onFailure: () => decision, failurePauseMs: 0, signal: stop.signal },
+        { onFailure: () => decision, failurePauseMs: 0, lossPolicy: "session", signal: stop.signal },
       );
       const ended = expect(done).resolves.toBeUndefined();
       await vi.waitFor(() => expect(tried).toHaveBeenCalled());

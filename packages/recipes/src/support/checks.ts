@@ -1,19 +1,69 @@
-/** Checks of arguments. A mistake fails at once, with an error that says what is allowed. */
-import { CoordinationError } from "@rookery/client";
+/** Validation of arguments and options by the client's rules. A mistake fails at once, with an error that says what is allowed. */
+import { CoordinationError, checkArgument, checkOptions, type Rule, rules } from "@rookery/client";
 
-/** @throws CoordinationError `BAD_ARGUMENTS` */
-export function checkPath(path: string): string {
-  if (typeof path !== "string" || !path.startsWith("/") || (path.endsWith("/") && path !== "/"))
-    throw badArgument(`The path is ${JSON.stringify(path)}: it must begin with a "/", and not end with one.`);
-  return path;
+export type RuleTable = Readonly<Record<string, Rule>>;
+
+const CLIENT = withMethods("a client, which `await connect(…)` returns", "getChildren", "transaction");
+
+/** A path that is not the root, since siblings are named after it. */
+export const OWN_PATH: Rule = {
+  must: "a path of its own, such as /app/name",
+  allows: (value) => typeof value === "string" && /^(?:\/[^/]+)+$/.test(value),
+};
+
+export const PATH: Rule = {
+  must: 'a path that begins with a "/", and does not end with one',
+  allows: (value) => value === "/" || OWN_PATH.allows(value),
+};
+
+export const NAME: Rule = {
+  must: "a name without slashes",
+  allows: (value) => typeof value === "string" && value !== "" && !value.includes("/"),
+};
+
+export const POSITIVE_INTEGER: Rule = { ...rules.integer(1), must: "a positive integer" };
+export const INFINITY: Rule = { must: "Infinity", allows: (value) => value === Number.POSITIVE_INFINITY };
+export const NUMBER: Rule = { must: "a number", allows: (value) => typeof value === "number" && !Number.isNaN(value) };
+export const CODEC: Rule = withMethods("a codec, with encode and decode", "encode", "decode");
+export const STRATEGY: Rule = withMethods("a strategy, such as strategies.roundRobin()", "choose");
+export const LOSS_POLICY: Rule = rules.oneOf("connection", "session");
+export const SIGNAL_RULES = { signal: rules.signal } as const;
+
+/** A string is iterable, too, but would be taken apart into its characters. */
+export const ITERABLE: Rule = {
+  must: "an array or another iterable",
+  allows: (value) => typeof value === "object" && value !== null && Symbol.iterator in value,
+};
+
+export function withMethods(must: string, ...names: readonly string[]): Rule {
+  return { must, allows: (value) => names.every((name) => typeof Object(value)[name] === "function") };
+}
+
+/** Validates what every constructor of a recipe is given. @throws CoordinationError `BAD_ARGUMENTS` */
+export function checkRecipe(
+  what: string,
+  client: unknown,
+  path: string,
+  options: unknown,
+  table: RuleTable,
+  pathRule: Rule = PATH,
+): void {
+  checkArgument(`The client of ${what}`, client, CLIENT);
+  checkArgument(`The path of ${what}`, path, pathRule, typeof path === "string" ? path : undefined);
+  checkOptions(what, options, table, path);
+}
+
+/**
+ * Validates the options of a call. An AbortController, a lease or a job's context may stand for `{ signal }`.
+ *
+ * @throws CoordinationError `BAD_ARGUMENTS`
+ */
+export function checkCall(what: string, options: unknown, table: RuleTable): void {
+  const { signal, abort, token } = Object(options);
+  const hasOnlySignal = signal !== undefined && (typeof abort === "function" || typeof token === "bigint");
+  checkOptions(what, hasOnlySignal ? { signal } : options, table);
 }
 
 export function badArgument(message: string): CoordinationError {
   return new CoordinationError("BAD_ARGUMENTS", message);
-}
-
-/** @throws CoordinationError `BAD_ARGUMENTS` */
-export function positiveInteger(name: string, value: number): void {
-  if (!Number.isSafeInteger(value) || value < 1)
-    throw badArgument(`${name} is ${String(value)}: it must be a positive integer.`);
 }

@@ -1,6 +1,6 @@
 /** Options that locks and elections share. */
-import type { Acl } from "@rookery/client";
-import { badArgument } from "./checks.ts";
+import { type Acl, type OptionRules, rules } from "@rookery/client";
+import { LOSS_POLICY } from "./checks.ts";
 import type { LossPolicy } from "./lease.ts";
 
 /** Options of a holder or contender and its znodes. */
@@ -19,10 +19,13 @@ export interface CheckedContender {
   readonly lossPolicy: LossPolicy;
 }
 
-/** @throws CoordinationError `BAD_ARGUMENTS` */
+export const CONTENDER_RULES: OptionRules<ContenderOptions> = {
+  id: rules.string,
+  acl: rules.acl,
+  lossPolicy: LOSS_POLICY,
+};
+
+/** Fills in the defaults. */
 export function contenderOptions({ id = "", acl, lossPolicy = "connection" }: ContenderOptions): CheckedContender {
-  if (typeof id !== "string") throw badArgument(`id is of type ${typeof id}: it must be a string.`);
-  if (lossPolicy !== "connection" && lossPolicy !== "session")
-    throw badArgument(`lossPolicy is ${String(lossPolicy)}: it must be "connection" or "session".`);
   return { id, acl, lossPolicy };
 }

@@ -1,6 +1,6 @@
 /** Tells changes to many readers. Each reader has an iterator of its own with a bounded buffer, and a mark where changes were dropped. */
-import { CoordinationError, offAbort, onAbort } from "@rookery/client";
-import { positiveInteger } from "./checks.ts";
+import { CoordinationError, type OptionRules, offAbort, onAbort } from "@rookery/client";
+import { checkCall, POSITIVE_INTEGER, SIGNAL_RULES } from "./checks.ts";
 import { warn } from "./tell.ts";
 
 export interface ChangesOptions {
@@ -20,6 +20,8 @@ export interface ResyncChange {
 const BUFFER_MAX = 1024;
 const RESYNC: ResyncChange = Object.freeze({ type: "resync" });
 
+const CHANGES_RULES: OptionRules<ChangesOptions> = { ...SIGNAL_RULES, bufferMax: POSITIVE_INTEGER };
+
 /**
  * The changes since this object was made, in order. Iterate over it once, and end the loop or call `return` when you are done. A state that
  * is read in the same turn in which this object is made is the one that the changes begin from.
@@ -35,8 +37,9 @@ export class Changes<T> implements AsyncIterableIterator<T | ResyncChange>, Asyn
   private failure: Error | undefined;
 
   /** @internal */
-  constructor({ bufferMax = BUFFER_MAX, signal }: ChangesOptions, onEnd: (ended: Changes<T>) => void) {
-    positiveInteger("bufferMax", bufferMax);
+  constructor(options: ChangesOptions, onEnd: (ended: Changes<T>) => void) {
+    checkCall("changes", options, CHANGES_RULES);
+    const { bufferMax = BUFFER_MAX, signal } = options;
     this.bufferMax = bufferMax;
     this.signal = signal;
     this.onEnd = onEnd;

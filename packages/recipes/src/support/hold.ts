@@ -3,7 +3,7 @@ import { type Client, CoordinationError, offAbort, onAbort, type SessionState, t
 import { cleanedUp } from "./cleaned-up.ts";
 import type { Lease, LossPolicy } from "./lease.ts";
 import type { Place } from "./place.ts";
-import type { WaitOptions } from "./waiting.ts";
+import { checkWait, type WaitOptions } from "./waiting.ts";
 
 /** A {@link Lease} whose holder others can ask to let go. */
 export interface LockLease extends Lease {
@@ -48,7 +48,8 @@ export class Hold implements LockLease {
     return this.place.revocation;
   }
 
-  release(options?: WaitOptions): Promise<void> {
+  async release(options?: WaitOptions): Promise<void> {
+    checkWait("release", options);
     return cleanedUp(this.place.queue.client, `releasing ${this.path}`, options, this.place.leave());
   }
 

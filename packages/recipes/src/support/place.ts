@@ -23,7 +23,7 @@ import {
 import { ifThere, persist, unwatchAfter } from "./calls.ts";
 import { Leftovers } from "./leftovers.ts";
 import { deleteForCertain, protectedCreate } from "./protected-create.ts";
-import { aborted, follow, limit, type WaitOptions } from "./waiting.ts";
+import { type About, aborted, follow, limit, type WaitOptions } from "./waiting.ts";
 
 export interface Queue {
   readonly client: Client;
@@ -277,7 +277,7 @@ const NAMING_MS = 250;
 
 /** Like {@link limit}, for a call that waits for a turn. A `TIMEOUT` names the first contender at `path`, if that can be found out soon. */
 export async function limitTurn<T>(
-  what: string,
+  what: About,
   { client, path }: Pick<Queue, "client" | "path">,
   options: WaitOptions,
   act: (signal: AbortSignal) => Promise<T>,

@@ -1,5 +1,6 @@
 import type { EventEmitter } from "node:events";
 import { isCoordinationError } from "@rookery/client";
+import { describeError, messageOf } from "./describe-error.ts";
 
 /** Calls every listener. An error in one of them stops neither the others nor the caller. */
 export function tell<Events extends Record<keyof Events, unknown[]>, Name extends keyof Events & string>(
@@ -38,13 +39,12 @@ const warnings = new Map<string, number>();
 export function warn(about: string, error: unknown): void {
   // The end of the client is no news to the program that has closed it.
   if (isCoordinationError(error, "CLOSED")) return;
-  const { message = String(error), stack } = (error ?? {}) as Partial<Error>;
-  const text = `${about}: ${message}`;
+  const text = `${about}: ${messageOf(error)}`;
   const now = performance.now();
   if (now - (warnings.get(text) ?? Number.NEGATIVE_INFINITY) < WARN_AGAIN_MS) return;
   if (warnings.size >= WARNINGS_MAX) warnings.clear();
   warnings.set(text, now);
-  const detail = stack === undefined ? {} : { detail: stack };
+  const detail = typeof error === "object" && error !== null ? { detail: describeError(error) } : {};
   process.emitWarning(text, { type: "CoordinationWarning", code: "ROOKERY_UNHEARD", ...detail });
 }
 

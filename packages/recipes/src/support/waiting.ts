@@ -1,6 +1,15 @@
 /** What all calls that wait have in common: a signal or a time limit ends them, with an error that says which. */
-import { CoordinationError, isCoordinationError, offAbort, onAbort } from "@rookery/client";
-import { badArgument } from "./checks.ts";
+import {
+  type Client,
+  CoordinationError,
+  isCoordinationError,
+  type OptionRules,
+  offAbort,
+  onAbort,
+  rules,
+} from "@rookery/client";
+import { checkCall, type RuleTable } from "./checks.ts";
+import { type WaitTrace, waits } from "./tracing.ts";
 
 /** Options of every method that waits. A call that is given up leaves nothing behind. */
 export interface WaitOptions {
@@ -16,20 +25,52 @@ export interface WaitOptions {
 /** The longest time that Node's timers can wait, in milliseconds. */
 export const TIMER_MS_MAX = 2 ** 31 - 1;
 
+export const WAIT_RULES: OptionRules<WaitOptions> = { signal: rules.signal, timeoutMs: rules.number(0, TIMER_MS_MAX) };
+
+/** A call of a recipe, for messages and for tracing. */
+export interface About extends WaitTrace {
+  readonly client: Client;
+  /** "acquiring /a". */
+  readonly text: string;
+}
+
+export function about(client: Client, operation: string, path: string, text = `${operation} ${path}`): About {
+  return { client, operation, path, text };
+}
+
+/** For a call that has an effect before it waits. @throws CoordinationError `BAD_ARGUMENTS` */
+export function checkWait(what: string, options: WaitOptions | undefined): void {
+  checkCall(what, options, WAIT_RULES);
+}
+
 /**
  * Runs `act` with a signal that is aborted when the caller's signal is, or when the time is over. The reason of the signal is the error
  * that `act` then fails with. If `act` returns a result all the same, that is returned. If `act` fails with another error, that is thrown.
  *
- * @param what - What is being done, for messages: "acquiring /a".
+ * @param what - What is being done, for messages: "acquiring /a". With an {@link About}, the call is traced.
+ * @param table - The options that the call takes.
  * @throws CoordinationError `ABORTED` with the signal's reason as `cause`, `TIMEOUT`; both with the outcome of the write that was under
- *   way. `BAD_ARGUMENTS` for a malformed option.
+ *   way. `BAD_ARGUMENTS` for an unknown or malformed option.
  */
-export async function limit<T>(
-  what: string,
-  { signal, timeoutMs }: WaitOptions = {},
+export function limit<T>(
+  what: string | About,
+  options: WaitOptions | undefined,
   act: (signal: AbortSignal) => Promise<T>,
+  table: RuleTable = WAIT_RULES,
 ): Promise<T> {
-  checkTimeout(timeoutMs);
+  if (typeof what === "string") return limited(what, options, act, table);
+  const { client, operation, path, text } = what;
+  return waits.trace(client, { operation, path }, () => limited(text, options, act, table));
+}
+
+async function limited<T>(
+  what: string,
+  options: WaitOptions | undefined,
+  act: (signal: AbortSignal) => Promise<T>,
+  table: RuleTable,
+): Promise<T> {
+  checkCall(what, options, table);
+  const { signal, timeoutMs } = options ?? {};
   const limits = new AbortController();
   const abort = () => limits.abort(new CoordinationError("ABORTED", `${what} was aborted`, { cause: signal?.reason }));
   const onTime = () => limits.abort(new CoordinationError("TIMEOUT", `${what} took longer than ${timeoutMs} ms`));
@@ -48,17 +89,10 @@ export async function limit<T>(
 }
 
 /** Waits for `promise` within the same limits. What the promise stands for goes on in any case. */
-export function within<T>(what: string, options: WaitOptions | undefined, promise: Promise<T>): Promise<T> {
+export function within<T>(what: string | About, options: WaitOptions | undefined, promise: Promise<T>): Promise<T> {
   // The limits may end the wait before anybody listens to the promise.
   promise.catch(() => {});
   return limit(what, options, (signal) => abortable(promise, signal));
-}
-
-/** @throws CoordinationError `BAD_ARGUMENTS` */
-function checkTimeout(timeoutMs: number | undefined): void {
-  if (timeoutMs === undefined) return;
-  if (typeof timeoutMs !== "number" || !(timeoutMs >= 0 && timeoutMs <= TIMER_MS_MAX))
-    throw badArgument(`timeoutMs is ${String(timeoutMs)}: it must be a number of ms from 0 to ${TIMER_MS_MAX}.`);
 }
 
 /** Returns `reason` if `error` is only a consequence of it, and otherwise `error`. */

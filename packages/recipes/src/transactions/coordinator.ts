@@ -1,11 +1,20 @@
 /** The side of a two-phase commit that begins transactions and decides them. */
 
 import { randomUUID } from "node:crypto";
-import { type Acl, type Client, CoordinationError, isCoordinationError } from "@rookery/client";
+import {
+  type Acl,
+  type Client,
+  CoordinationError,
+  checkArgument,
+  isCoordinationError,
+  type OptionRules,
+  rules,
+} from "@rookery/client";
 import { Bell } from "../support/bell.ts";
 import { ifThere, persist, unwatch } from "../support/calls.ts";
-import { badArgument } from "../support/checks.ts";
-import { limit, type WaitOptions } from "../support/waiting.ts";
+import { badArgument, checkCall, checkRecipe } from "../support/checks.ts";
+import { reportingProgress } from "../support/progress.ts";
+import { type About, about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionStatus } from "./ledger.ts";
 
 export interface CoordinatorOptions {
@@ -52,11 +61,19 @@ export interface Recovery {
 }
 
 const DECISION_TIMEOUT_MS = 30_000;
-const DECISION_TIMEOUT_MS_MAX = 0x7fff_ffff;
 const KEEP_MS = 60_000;
 const PARTICIPANTS_MAX = 100;
 /** How many transactions are looked at at a time. */
 const PARALLEL = 16;
+
+const COORDINATOR_RULES: OptionRules<CoordinatorOptions> = { acl: rules.acl, decisionTimeoutMs: rules.timeoutMs };
+const BEGIN_RULES: OptionRules<BeginOptions> = {
+  ...WAIT_RULES,
+  id: rules.string,
+  data: rules.bytes,
+  decisionTimeoutMs: rules.timeoutMs,
+};
+const RECOVER_RULES: OptionRules<RecoverOptions> = { ...WAIT_RULES, keepMs: rules.number(0) };
 
 /**
  * Begins transactions and sees them through:
@@ -80,8 +97,9 @@ export class TransactionCoordinator {
 
   /** @throws CoordinationError `BAD_ARGUMENTS` */
   constructor(client: Client, path: string, options: CoordinatorOptions = {}) {
+    checkRecipe("TransactionCoordinator", client, path, options, COORDINATOR_RULES);
     this.ledger = new Ledger(client, path, options.acl);
-    this.decisionTimeoutMs = checkTimeout(options.decisionTimeoutMs ?? DECISION_TIMEOUT_MS);
+    this.decisionTimeoutMs = options.decisionTimeoutMs ?? DECISION_TIMEOUT_MS;
   }
 
   get path(): string {
@@ -95,15 +113,20 @@ export class TransactionCoordinator {
    *   expired or the call was given up before the reply came. The transaction may have begun then, and may even be finished and forgotten.
    */
   async begin(participants: readonly string[], options: BeginOptions = {}): Promise<string> {
+    checkArgument("participants", participants, rules.array);
+    checkCall("begin", options, BEGIN_RULES);
     const { data, id = randomUUID() } = options;
-    const decisionTimeoutMs = checkTimeout(options.decisionTimeoutMs ?? this.decisionTimeoutMs);
+    const decisionTimeoutMs = options.decisionTimeoutMs ?? this.decisionTimeoutMs;
     checkName("id", id);
     for (const name of participants) checkName("A participant", name);
     if (participants.length === 0 || participants.length > PARTICIPANTS_MAX)
       throw badArgument(`There are ${participants.length} participants: there must be 1 to ${PARTICIPANTS_MAX}.`);
     if (new Set(participants).size < participants.length) throw badArgument("A participant is named twice.");
-    await limit(`beginning transaction ${id}`, options, (signal) =>
-      this.ledger.begin({ id, participants, data, decisionTimeoutMs }, signal),
+    await limit(
+      this.about("beginning", id),
+      options,
+      (signal) => this.ledger.begin({ id, participants, data, decisionTimeoutMs }, signal),
+      BEGIN_RULES,
     );
     return id;
   }
@@ -115,7 +138,7 @@ export class TransactionCoordinator {
    * @throws CoordinationError `NO_NODE` if the transaction is forgotten.
    */
   async decide(id: string, options: WaitOptions = {}): Promise<Decision> {
-    return limit(`deciding transaction ${id}`, options, async (signal) => {
+    return limit(this.about("deciding", id), options, async (signal) => {
       const startMs = Date.now();
       const record = await this.ledger.record(id, signal);
       const untilMs = startMs + record.decisionTimeoutMs;
@@ -125,7 +148,7 @@ export class TransactionCoordinator {
 
   /** Decides to abort, unless the transaction is decided already. Resolves with the decision, which may be to commit. */
   async abort(id: string, options: WaitOptions = {}): Promise<Decision> {
-    return limit(`aborting transaction ${id}`, options, async (signal) => {
+    return limit(this.about("aborting", id), options, async (signal) => {
       const record = await this.ledger.record(id, signal);
       // If all participants have voted to commit, the transaction is committed.
       return (await this.ledger.decide(record, true, signal)) as Decision;
@@ -140,21 +163,31 @@ export class TransactionCoordinator {
     participants: readonly string[],
     options: BeginOptions = {},
   ): Promise<{ readonly id: string; readonly decision: Decision }> {
-    return limit("running the transaction", options, async (signal) => {
-      const id = await this.begin(participants, { ...options, signal, timeoutMs: undefined });
-      try {
-        return { id, decision: await this.decide(id, { signal }) };
-      } catch (error) {
-        if (!isCoordinationError(error)) throw error;
-        throw new CoordinationError(error.code, error.message, { outcome: "unknown", path: error.path, cause: error });
-      }
-    });
+    return limit(
+      "running the transaction",
+      options,
+      async (signal) => {
+        const { id: given, data, decisionTimeoutMs } = options;
+        const id = await this.begin(participants, { id: given, data, decisionTimeoutMs, signal });
+        try {
+          return { id, decision: await this.decide(id, { signal }) };
+        } catch (error) {
+          if (!isCoordinationError(error)) throw error;
+          throw new CoordinationError(error.code, error.message, {
+            outcome: "unknown",
+            path: error.path,
+            cause: error,
+          });
+        }
+      },
+      BEGIN_RULES,
+    );
   }
 
   /** Waits until all participants have carried out the decision, and deletes the transaction. Resolves at once if that is done already. */
   async complete(id: string, options: WaitOptions = {}): Promise<void> {
     const { ledger } = this;
-    await limit(`completing transaction ${id}`, options, async (signal) => {
+    await limit(this.about("completing", id), options, async (signal) => {
       const bell = new Bell();
       try {
         for (;;) {
@@ -176,7 +209,7 @@ export class TransactionCoordinator {
 
   /** @throws CoordinationError `NO_NODE` if the transaction is forgotten. */
   async status(id: string, options: WaitOptions = {}): Promise<TransactionStatus> {
-    return limit(`reading transaction ${id}`, options, (signal) => this.ledger.status(id, signal));
+    return limit(this.about("reading", id), options, (signal) => this.ledger.status(id, signal));
   }
 
   /** All transactions that are not forgotten, in the order in which they began. */
@@ -195,34 +228,41 @@ export class TransactionCoordinator {
    * finished ones. Anybody may call this at any time.
    */
   async recover(options: RecoverOptions = {}): Promise<Recovery> {
-    const { keepMs = KEEP_MS } = options;
-    if (!(keepMs >= 0)) throw badArgument(`keepMs is ${String(keepMs)}: it must be a number from 0.`);
+    checkCall("recover", options, RECOVER_RULES);
+    const { keepMs = KEEP_MS, timeoutMs } = options;
     const { ledger } = this;
-    return limit(`recovering the transactions of ${this.path}`, options, async (signal) => {
-      const recovery: Record<keyof Recovery, string[]> = {
-        committed: [],
-        aborted: [],
-        forgotten: [],
-        undecided: [],
-        unfinished: [],
-      };
-      const nowMs = await ledger.nowMs(signal);
-      if (nowMs === undefined) return recovery;
-      for (const status of await this.readAll(signal)) {
-        const { id, participants, acknowledged, decidedMs } = status;
-        if (status.decision !== undefined) {
-          const isFinished = participants.every((name) => acknowledged.has(name));
-          const isKept = decidedMs !== undefined && decidedMs + keepMs > nowMs;
-          if (isFinished && !isKept) await ledger.forget(id, signal);
-          recovery[isFinished && !isKept ? "forgotten" : "unfinished"].push(id);
-          continue;
-        }
-        const isLate = status.createdMs + status.decisionTimeoutMs <= nowMs;
-        const decision = await ifThere(ledger.decide(status, isLate, signal));
-        recovery[decision === undefined ? "undecided" : decision === "commit" ? "committed" : "aborted"].push(id);
-      }
-      return recovery;
-    });
+    return limit(
+      `recovering the transactions of ${this.path}`,
+      { signal: options.signal, timeoutMs },
+      async (signal) => {
+        const recovery: Record<keyof Recovery, string[]> = {
+          committed: [],
+          aborted: [],
+          forgotten: [],
+          undecided: [],
+          unfinished: [],
+        };
+        const nowMs = await ledger.nowMs(signal);
+        if (nowMs === undefined) return recovery;
+        const changed = () => recovery.committed.length + recovery.aborted.length + recovery.forgotten.length;
+        await reportingProgress(changed, async () => {
+          for (const status of await this.readAll(signal)) {
+            const { id, participants, acknowledged, decidedMs } = status;
+            if (status.decision !== undefined) {
+              const isFinished = participants.every((name) => acknowledged.has(name));
+              const isKept = decidedMs !== undefined && decidedMs + keepMs > nowMs;
+              if (isFinished && !isKept) await ledger.forget(id, signal);
+              recovery[isFinished && !isKept ? "forgotten" : "unfinished"].push(id);
+              continue;
+            }
+            const isLate = status.createdMs + status.decisionTimeoutMs <= nowMs;
+            const decision = await ifThere(ledger.decide(status, isLate, signal));
+            recovery[decision === undefined ? "undecided" : decision === "commit" ? "committed" : "aborted"].push(id);
+          }
+        });
+        return recovery;
+      },
+    );
   }
 
   /**
@@ -232,12 +272,19 @@ export class TransactionCoordinator {
    * @throws CoordinationError `BAD_ARGUMENTS` if the transaction is not decided: `abort` it first.
    */
   async forget(id: string, options: WaitOptions = {}): Promise<void> {
-    await limit(`forgetting transaction ${id}`, options, async (signal) => {
+    await limit(this.about("forgetting", id), options, async (signal) => {
       await this.ledger.record(id, signal);
       if ((await this.ledger.decision(id, signal)) === undefined)
         throw badArgument(`Transaction ${id} is not decided: it must be before it can be forgotten.`);
       await this.ledger.forget(id, signal);
     });
+  }
+
+  /** @throws CoordinationError `BAD_ARGUMENTS` */
+  private about(verb: string, id: string): About {
+    checkName("id", id);
+    const { ledger } = this;
+    return about(ledger.client, `${verb} a transaction`, ledger.transaction(id), `${verb} transaction ${id}`);
   }
 
   private async readAll(signal: AbortSignal): Promise<TransactionStatus[]> {
@@ -250,11 +297,4 @@ export class TransactionCoordinator {
     }
     return all.sort((a, b) => (a.zxid < b.zxid ? -1 : 1));
   }
-}
-
-function checkTimeout(timeoutMs: number): number {
-  if (timeoutMs > 0 && timeoutMs <= DECISION_TIMEOUT_MS_MAX) return timeoutMs;
-  throw badArgument(
-    `decisionTimeoutMs is ${String(timeoutMs)}: it must be a positive number up to ${DECISION_TIMEOUT_MS_MAX}.`,
-  );
 }

@@ -35,7 +35,7 @@ import {
 } from "@rookery/client";
 import type { Bell } from "../support/bell.ts";
 import { ifThere, persist, unwatch } from "../support/calls.ts";
-import { badArgument, checkPath } from "../support/checks.ts";
+import { badArgument } from "../support/checks.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
 
 /** The outcome of a transaction, and also what a participant votes for. */
@@ -83,7 +83,7 @@ export class Ledger {
 
   constructor(client: Client, path: string, acl: readonly Acl[] | undefined) {
     this.client = client;
-    this.path = checkPath(path);
+    this.path = path;
     this.prefix = path === "/" ? "" : path;
     this.acl = acl;
   }

@@ -1,9 +1,17 @@
 /** The side of a two-phase commit that votes and carries out decisions. */
 
-import { type Acl, type Client, CoordinationError, isCoordinationError } from "@rookery/client";
+import {
+  type Acl,
+  type Client,
+  CoordinationError,
+  checkArgument,
+  isCoordinationError,
+  type OptionRules,
+  rules,
+} from "@rookery/client";
 import { Bell, pause } from "../support/bell.ts";
 import { ifThere, persist, unwatch } from "../support/calls.ts";
-import { badArgument } from "../support/checks.ts";
+import { badArgument, checkRecipe, withMethods } from "../support/checks.ts";
 import { throwLater, warn } from "../support/tell.ts";
 import { follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionRecord } from "./ledger.ts";
@@ -50,6 +58,13 @@ export interface ParticipantOptions {
 const RETRY_PAUSE_MS = 100;
 const RETRY_PAUSE_MS_MAX = 10_000;
 
+const PARTICIPANT_RULES: OptionRules<ParticipantOptions> = {
+  acl: rules.acl,
+  onError: rules.function,
+  retryPauseMsMax: { ...rules.number(Number.MIN_VALUE), must: "a positive number" },
+};
+const CALLBACKS = withMethods("an object with prepare, commit and rollback", "prepare", "commit", "rollback");
+
 /**
  * Takes part in the transactions that name it:
  *
@@ -84,6 +99,8 @@ export class TransactionParticipant implements AsyncDisposable {
     callbacks: TransactionCallbacks,
     options: ParticipantOptions = {},
   ) {
+    checkRecipe("TransactionParticipant", client, path, options, PARTICIPANT_RULES);
+    checkArgument("callbacks", callbacks, CALLBACKS, path);
     checkName("name", name);
     this.name = name;
     this.ledger = new Ledger(client, path, options.acl);
@@ -98,8 +115,6 @@ export class TransactionParticipant implements AsyncDisposable {
         throwLater(thrown);
       }
     };
-    if (!(this.retryPauseMsMax > 0))
-      throw badArgument(`retryPauseMsMax is ${options.retryPauseMsMax}: it must be positive.`);
   }
 
   /** Begins, also with what was left undone before. Resolves when the participant listens for transactions. Can be called once. */

@@ -1,0 +1,105 @@
+/** The names of a queue's items in the order in which they are to be taken. It changes item by item, and does no I/O. */
+import { isItem, type Layout } from "./layout.ts";
+
+interface Entry {
+  readonly name: string;
+  readonly rank: number;
+  /** The digits of the name, or more after {@link Backlog.moveBack}. */
+  readonly order: number;
+  readonly dueMs: number;
+  /** The end of its backoff, as far as it is known. */
+  notBeforeMs: number;
+}
+
+/** The first item that can be taken, or else how long it takes until one can. */
+export type Next = { readonly name: string } | { readonly name: undefined; readonly dueInMs: number | undefined };
+
+export class Backlog {
+  private readonly layout: Layout;
+  /** The first item is last, where it is cheap to remove. */
+  private entries: Entry[] = [];
+  private byName = new Map<string, Entry>();
+  private orderMax = 0;
+
+  constructor(layout: Layout) {
+    this.layout = layout;
+  }
+
+  get size(): number {
+    return this.entries.length;
+  }
+
+  has(name: string): boolean {
+    return this.byName.has(name);
+  }
+
+  /** Replaces the items with those among `children`. What is known of the items that stay is kept. */
+  reset(children: readonly string[]): void {
+    const names = children.filter((name) => this.has(name) || isItem(this.layout, name));
+    this.entries = names.map((name) => this.byName.get(name) ?? this.entryOf(name)).sort((a, b) => compare(b, a));
+    this.byName = new Map(this.entries.map((entry) => [entry.name, entry]));
+  }
+
+  /** Does nothing if the name is known, or is not that of an item. */
+  add(name: string): void {
+    if (!this.has(name) && isItem(this.layout, name)) this.insert(this.entryOf(name));
+  }
+
+  delete(name: string): void {
+    const entry = this.byName.get(name);
+    if (entry === undefined) return;
+    this.byName.delete(name);
+    this.entries.splice(this.indexOf(entry), 1);
+  }
+
+  postpone(name: string, notBeforeMs: number): void {
+    const entry = this.byName.get(name);
+    if (entry !== undefined) entry.notBeforeMs = notBeforeMs;
+  }
+
+  /** Puts an item behind the others of its rank, so that one that fails again and again does not starve them. */
+  moveBack(name: string): void {
+    const entry = this.byName.get(name);
+    if (entry === undefined) return;
+    this.delete(name);
+    this.insert({ ...entry, order: this.orderMax + 0.5 });
+  }
+
+  next(nowMs: number, isBusy: (name: string) => boolean): Next {
+    let soonest = Number.POSITIVE_INFINITY;
+    for (let at = this.entries.length - 1; at >= 0; at--) {
+      const { name, dueMs, notBeforeMs } = this.entries[at] as Entry;
+      const from = Math.max(dueMs, notBeforeMs);
+      if (from > nowMs) soonest = Math.min(soonest, from);
+      else if (!isBusy(name)) return { name };
+    }
+    return { name: undefined, dueInMs: Number.isFinite(soonest) ? soonest - nowMs : undefined };
+  }
+
+  private entryOf(name: string): Entry {
+    const { rank, due } = this.layout;
+    const order = Number(name.slice(-10));
+    this.orderMax = Math.max(this.orderMax, order);
+    return { name, rank: rank?.(name) ?? 0, order, dueMs: due?.(name) ?? 0, notBeforeMs: 0 };
+  }
+
+  private insert(entry: Entry): void {
+    this.entries.splice(this.indexOf(entry), 0, entry);
+    this.byName.set(entry.name, entry);
+  }
+
+  /** Where the entry is, or belongs. */
+  private indexOf(entry: Entry): number {
+    let [low, high] = [0, this.entries.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (compare(this.entries[middle] as Entry, entry) > 0) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
+
+function compare(a: Entry, b: Entry): number {
+  return a.rank - b.rank || a.order - b.order || Number(a.name > b.name) - Number(a.name < b.name);
+}

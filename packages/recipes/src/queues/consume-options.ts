@@ -1,0 +1,129 @@
+/** The public types of `consume`, and the validation of its options. */
+import { type OptionRules, rules, type Zxid } from "@rookery/client";
+import { checkCall, INFINITY, LOSS_POLICY, POSITIVE_INTEGER } from "../support/checks.ts";
+import type { LossPolicy } from "../support/lease.ts";
+
+/** What a handler can know of the item that it works on. */
+export interface ItemContext {
+  /** The path of the item's znode. */
+  readonly path: string;
+  /**
+   * Aborted when the lock cannot be relied on any more, or with `TIMEOUT` when `jobTimeoutMs` has passed. From then on, another consumer may
+   * work on the same item. If the handler finishes in spite of a lost lock, the item is deleted unless another consumer has begun.
+   */
+  readonly signal: AbortSignal;
+  /** A fencing token: the zxid that created the lock. A consumer that gets the same item later has a higher one. */
+  readonly token: Zxid;
+  /**
+   * 1 for the first attempt at this item. An attempt counts if it failed and the item was left in its place (`retry`). Interruptions and
+   * crashes do not count, and neither does an attempt that the ACL does not allow to write to the item.
+   */
+  readonly attempt: number;
+  /** The job's id in a {@link JobQueue}, if it has one. */
+  readonly jobId?: string;
+}
+
+export type Handler<T> = (item: T, context: ItemContext) => Promise<unknown> | unknown;
+
+/**
+ * - `retry` leaves the item in the queue, and nobody gets it for a backoff that doubles with each failure.
+ * - `fail` moves the item to the dead-letter queue, where {@link BaseQueue.failures} finds it.
+ * - `requeue` puts a new item at the end, whose attempts are counted anew.
+ * - `release` leaves the item where it is, for the next consumer at once.
+ * - `delete` removes the item, so that nobody gets it again.
+ */
+export type FailureDecision = "retry" | "fail" | "requeue" | "release" | "delete";
+
+export interface ConsumeOptions<T = unknown> {
+  /** Aborting it ends `consume`: no further item is begun. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * How many items are worked on at a time, a positive integer. With the default of 1 the items are worked off in order. A function can
+   * change the number while `consume` runs. It is asked before each item, and each second while all places are taken. With 0 no item is
+   * begun.
+   */
+  readonly concurrency?: number | (() => number) | undefined;
+  /**
+   * After so many failed attempts the decision is `fail` where it would have been `retry`. A positive integer. Default: no bound.
+   */
+  readonly attemptsMax?: number | undefined;
+  /**
+   * After so many crashes an item becomes a dead letter. A crash is a run whose consumer never reported its end, as when the process was
+   * killed. After a crash, the last run that this limit allows has the consumer to itself, so that no item is blamed for its neighbour.
+   * An integer from 1 to 100, or `Infinity`. Default 5.
+   */
+  readonly crashesMax?: number | undefined;
+  /**
+   * The time limit of a handler in milliseconds, or a function that gives it for each item. After that, `context.signal` is aborted and the
+   * attempt has failed with `TIMEOUT`. The consumer does not wait for a handler that ignores the signal. Default: no limit.
+   */
+  readonly jobTimeoutMs?: number | ((item: T) => number | undefined) | undefined;
+  /**
+   * Decides about an item whose handler has thrown, or that cannot be decoded. An error of this function ends `consume`. Default: `retry`.
+   * It is not called for an interruption. Without this function or a listener of `failed`, each error is shown as a warning of the process.
+   */
+  readonly onFailure?:
+    | ((error: unknown, context: ItemContext) => FailureDecision | Promise<FailureDecision>)
+    | undefined;
+  /**
+   * After a failure, one of the `concurrency` places stays taken for this long, in milliseconds, so that a bad item does not spin. This is
+   * also the backoff after an item's first `retry`. Default 1000.
+   */
+  readonly failurePauseMs?: number | undefined;
+  /** The longest backoff between two attempts, in milliseconds. It is stored with the item, and outlasts the consumer. Default 300_000. */
+  readonly failurePauseMsMax?: number | undefined;
+  /** When a lock counts as lost. Default `connection`. */
+  readonly lossPolicy?: LossPolicy | undefined;
+}
+
+/** The item that an event is about. */
+export type JobEvent = Pick<ItemContext, "path" | "attempt" | "jobId">;
+
+/** What the consumers of one queue object report. Each `started` is followed by `completed`, `failed` or `interrupted`, unless `consume` fails. */
+export interface QueueEvents {
+  /** A run begins. `crashes` earlier runs have not reported their end. */
+  started: [event: JobEvent & { readonly crashes: number }];
+  /** The handler has succeeded, and the item is deleted. */
+  completed: [event: JobEvent & { readonly durationMs: number }];
+  /** The handler has thrown or timed out, and the decision has been carried out. */
+  failed: [event: JobEvent & { readonly error: unknown; readonly decision: FailureDecision }];
+  /** The run has lost its lock, or ended with the `signal` of `consume`. No attempt is counted. */
+  interrupted: [event: JobEvent & { readonly error: unknown }];
+  /** The item has moved to `failedPath`, after failures or after crashes. */
+  deadLettered: [event: JobEvent & { readonly error: unknown; readonly deadLetterPath: string }];
+}
+
+/** How many runs an item's state lists, and so the highest limit of crashes. */
+export const RUNS_MAX = 100;
+
+const CONSUME_RULES: OptionRules<ConsumeOptions> = {
+  signal: rules.signal,
+  concurrency: rules.either(POSITIVE_INTEGER, rules.function),
+  attemptsMax: rules.either(POSITIVE_INTEGER, INFINITY),
+  crashesMax: rules.either(rules.integer(1, RUNS_MAX), INFINITY),
+  jobTimeoutMs: rules.either(rules.timeoutMs, rules.function),
+  onFailure: rules.function,
+  failurePauseMs: rules.number(0),
+  failurePauseMsMax: rules.number(0),
+  lossPolicy: LOSS_POLICY,
+};
+
+/** The options with their defaults. */
+export interface ConsumeSettings<T> extends ConsumeOptions<T> {
+  readonly concurrency: number | (() => number);
+  readonly attemptsMax: number;
+  readonly crashesMax: number;
+  readonly failurePauseMs: number;
+  readonly failurePauseMsMax: number;
+  readonly lossPolicy: LossPolicy;
+}
+
+/** @throws CoordinationError `BAD_ARGUMENTS` */
+export function consumeSettings<T>(given: ConsumeOptions<T>): ConsumeSettings<T> {
+  checkCall("consume", given, CONSUME_RULES);
+  const { signal, jobTimeoutMs, onFailure, concurrency = 1, lossPolicy = "connection" } = given;
+  const { attemptsMax = Number.POSITIVE_INFINITY, crashesMax = 5 } = given;
+  const { failurePauseMs = 1000, failurePauseMsMax = 300_000 } = given;
+  const limits = { attemptsMax, crashesMax, jobTimeoutMs, failurePauseMs, failurePauseMsMax };
+  return { signal, concurrency, onFailure, lossPolicy, ...limits };
+}

@@ -1,0 +1,140 @@
+/** Reads, restores and deletes the dead letters of a queue, in batches that leave room for the client's other calls. */
+import { CoordinationError, isCoordinationError, type Zxid } from "@rookery/client";
+import { ifThere, persist } from "../support/calls.ts";
+import { childrenAfter } from "../support/children.ts";
+import { reportingProgress } from "../support/progress.ts";
+import { type FailedItem, originalName, REASON, readReason } from "./failed.ts";
+import { commitOnce, idPathOf, isConflict, type QueueHost, type Write } from "./host.ts";
+import { prefixOf } from "./layout.ts";
+
+export type Selection<T> = ((failure: FailedItem<T>) => boolean) | undefined;
+
+/** A dead letter as it was read. */
+interface Letter<T> {
+  readonly failure: FailedItem<T>;
+  /** Its name in the queue. */
+  readonly name: string;
+  readonly data: Buffer;
+  readonly hasReason: boolean;
+  readonly czxid: Zxid;
+}
+
+/** How many dead letters are read at a time, and changed by one transaction. */
+const BATCH = 32;
+
+export class DeadLetters<T> {
+  private readonly host: QueueHost<T>;
+
+  constructor(host: QueueHost<T>) {
+    this.host = host;
+  }
+
+  /** The name of a dead letter of this queue. @throws CoordinationError `BAD_ARGUMENTS` */
+  nameOf(failure: Pick<FailedItem<T>, "path">): string {
+    const { failedPath, path: queue } = this.host;
+    const path = String(failure?.path);
+    const name = path.slice(failedPath.length + 1);
+    if (path.startsWith(`${failedPath}/`) && !name.includes("/") && originalName(name) !== undefined) return name;
+    throw new CoordinationError("BAD_ARGUMENTS", `${path} is no dead letter of ${queue}.`, { path });
+  }
+
+  async page(after: string, limit: number, signal: AbortSignal): Promise<FailedItem<T>[]> {
+    const page: FailedItem<T>[] = [];
+    for await (const batch of this.batches(after, Math.min(limit, BATCH), signal)) {
+      page.push(...batch.map(({ failure }) => failure));
+      if (page.length >= limit) break;
+    }
+    return page.slice(0, limit);
+  }
+
+  /** Returns false if the dead letter has gone, or if a job with its id is in the queue. */
+  async changeOne(change: "restore" | "delete", name: string, signal: AbortSignal): Promise<boolean> {
+    const letter = await this.read(name, signal);
+    return letter !== undefined && (await this.change(change, [letter], signal)) === 1;
+  }
+
+  /** Returns how many were changed. Later dead letters are left alone, or a restored job that fails again would keep this going. */
+  async changeAll(change: "restore" | "delete", where: Selection<T>, signal: AbortSignal): Promise<number> {
+    const { client, failedPath } = this.host;
+    const start = await persist(signal, () => client.exists(failedPath, { signal }));
+    if (start === undefined) return 0;
+    let count = 0;
+    return reportingProgress(
+      () => count,
+      async () => {
+        for await (const batch of this.batches("", BATCH, signal)) {
+          const chosen = batch.filter(({ czxid, failure }) => czxid <= start.pzxid && (where?.(failure) ?? true));
+          await this.change(change, chosen, signal, (changed) => {
+            count += changed;
+          });
+        }
+        return count;
+      },
+    );
+  }
+
+  /** Changes all in one transaction. If one of them conflicts or they are too large together, changes them one by one. */
+  private async change(
+    change: "restore" | "delete",
+    letters: readonly Letter<T>[],
+    signal: AbortSignal,
+    onChanged?: (count: number) => void,
+  ): Promise<number> {
+    if (letters.length === 0) return 0;
+    const writes = letters.map((letter) => this.writeOf(change, letter));
+    try {
+      await commitOnce(this.host, (transaction) => writes.reduce((all, write) => write(all), transaction), signal);
+      onChanged?.(letters.length);
+      return letters.length;
+    } catch (error) {
+      if (letters.length === 1 && isConflict(error)) return 0;
+      if (letters.length === 1 || !(isConflict(error) || isCoordinationError(error, "REQUEST_TOO_LARGE"))) throw error;
+    }
+    let count = 0;
+    for (const letter of letters) count += await this.change(change, [letter], signal, onChanged);
+    return count;
+  }
+
+  private writeOf(change: "restore" | "delete", { failure, name, data, hasReason }: Letter<T>): Write {
+    const { path, acl } = this.host;
+    const idPath = idPathOf(this.host, name);
+    return (transaction) => {
+      const deleted = (hasReason ? transaction.delete(`${failure.path}/${REASON}`) : transaction).delete(failure.path);
+      if (change === "delete") return deleted;
+      const reserved = idPath === undefined ? deleted : deleted.create(idPath, undefined, { acl });
+      return reserved.create(`${path}/${prefixOf(name)}`, data, { sequential: true, acl });
+    };
+  }
+
+  private async *batches(after: string, size: number, signal: AbortSignal): AsyncGenerator<Letter<T>[]> {
+    const read = async (names: readonly string[]) =>
+      (await Promise.all(names.map((name) => this.read(name, signal)))).filter((letter) => letter !== undefined);
+    const names: string[] = [];
+    for await (const name of childrenAfter(this.host.client, this.host.failedPath, after, signal))
+      if (originalName(name) !== undefined && names.push(name) === size) yield await read(names.splice(0));
+    yield await read(names);
+  }
+
+  private async read(letterName: string, signal: AbortSignal): Promise<Letter<T> | undefined> {
+    const { client, failedPath, layout } = this.host;
+    const path = `${failedPath}/${letterName}`;
+    const get = (at: string) => persist(signal, () => ifThere(client.get(at, { signal })));
+    const [found, reason] = await Promise.all([get(path), get(`${path}/${REASON}`)]);
+    if (found === undefined) return undefined;
+    const { data, stat } = found;
+    const name = originalName(letterName) as string;
+    const jobId = layout.jobId?.(name);
+    const failure = { path, item: this.decoded(data), ...readReason(reason?.data), failedMs: stat.ctimeMs };
+    const withId = jobId === undefined ? failure : { ...failure, jobId };
+    return { failure: withId, name, data, hasReason: reason !== undefined, czxid: stat.czxid };
+  }
+
+  private decoded(data: Buffer): T | undefined {
+    try {
+      const [payload] = this.host.layout.unframe(data);
+      return payload && this.host.codec.decode(payload);
+    } catch {
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * What consumers remember of an item between its runs: the znode `<locksPath>/<item>.state`, with JSON. It is no part of the item, whose
+ * format is Curator's or kazoo's. The failed attempts are counted by the version of the item's own znode.
+ *
+ * **Invariant**: a run is listed before its handler begins, and only its own consumer takes it off the list. So a listed run of an item that
+ * is not locked is a crash, or an interruption that its consumer has yet to report.
+ */
+import { isCoordinationError, type Stat } from "@rookery/client";
+import { ifThere, persist } from "../support/calls.ts";
+import { RUNS_MAX } from "./consume-options.ts";
+import type { QueueHost } from "./host.ts";
+
+export interface JobState {
+  /** The ids of the runs that have begun and not reported their end. */
+  readonly runs: readonly string[];
+  /** The end of the backoff, in milliseconds since 1970; 0 without one. */
+  readonly notBeforeMs: number;
+}
+
+export interface StoredState extends JobState {
+  /** −1 if the znode cannot be read. */
+  readonly version: number;
+  /** The znode is of an earlier item with the same name, or cannot be read. It must be replaced. */
+  readonly isVoid: boolean;
+}
+
+export const NO_STATE: JobState = { runs: [], notBeforeMs: 0 };
+const SUFFIX = ".state";
+
+export function statePath({ locksPath }: QueueHost, name: string): string {
+  return `${locksPath}/${name}${SUFFIX}`;
+}
+
+/** The item that a child of `locksPath` is the state of. */
+export function itemOfState(name: string): string | undefined {
+  return name.endsWith(SUFFIX) ? name.slice(0, -SUFFIX.length) : undefined;
+}
+
+export function encodeState({ runs, notBeforeMs }: JobState): string {
+  return JSON.stringify({ runs: runs.slice(-RUNS_MAX), notBeforeMs });
+}
+
+/** @param item - The item's Stat; undefined if it has gone. */
+export async function readState(
+  host: QueueHost,
+  name: string,
+  item: Stat | undefined,
+  signal: AbortSignal | undefined,
+): Promise<StoredState | undefined> {
+  try {
+    const found = await persist(signal, () => ifThere(host.client.get(statePath(host, name), { signal })));
+    if (found === undefined) return undefined;
+    // The digits of a queue that was deleted begin again.
+    const state = item !== undefined && item.czxid < found.stat.czxid ? decodeState(found.data) : undefined;
+    return { ...(state ?? NO_STATE), version: found.stat.version, isVoid: state === undefined };
+  } catch (error) {
+    if (isCoordinationError(error, "NO_AUTH")) return { ...NO_STATE, version: -1, isVoid: true };
+    throw error;
+  }
+}
+
+function decodeState(data: Buffer): JobState | undefined {
+  try {
+    const { runs, notBeforeMs } = JSON.parse(data.toString());
+    return Array.isArray(runs) && Number.isFinite(notBeforeMs) ? { runs: runs.map(String), notBeforeMs } : undefined;
+  } catch {
+    return undefined;
+  }
+}

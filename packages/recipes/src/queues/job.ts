@@ -1,0 +1,293 @@
+/** Gives a locked item to the handler, and decides what becomes of it. A run ends as a success, a failure or an interruption. */
+import {
+  CoordinationError,
+  type CoordinationErrorCode,
+  checkArgument,
+  isCoordinationError,
+  rules,
+  type SessionState,
+  type WatchEvent,
+} from "@rookery/client";
+import { pause } from "../support/bell.ts";
+import { ifThere, persist, unwatchAfter } from "../support/calls.ts";
+import { badArgument } from "../support/checks.ts";
+import { withCauses } from "../support/describe-error.ts";
+import { tell, warn } from "../support/tell.ts";
+import { jobs } from "../support/tracing.ts";
+import type { ConsumeSettings, FailureDecision, Handler, ItemContext, JobEvent } from "./consume-options.ts";
+import { failedName, REASON, reasonOf } from "./failed.ts";
+import type { QueueHost } from "./host.ts";
+import { prefixOf } from "./layout.ts";
+import type { Run } from "./run.ts";
+
+/** What a job needs of its consumer. */
+export interface Worker<T> {
+  readonly host: QueueHost<T>;
+  readonly handler: Handler<T>;
+  readonly settings: ConsumeSettings<T>;
+  /** Aborted when the consumer ends. */
+  readonly stop: AbortSignal;
+  onFailed(name: string): void;
+}
+
+/** An item as it was read. */
+interface Item {
+  readonly data: Buffer;
+  /** How often the znode was written: once for each attempt that failed. */
+  readonly version: number;
+}
+
+/** What is left to do on the servers when the program's own code has ended. */
+type Ending = () => Promise<void>;
+
+/** The session states that end every lock. */
+export const SESSION_ENDS: ReadonlyMap<SessionState, CoordinationErrorCode> = new Map([
+  ["expired", "SESSION_EXPIRED"],
+  ["auth-failed", "AUTH_FAILED"],
+  ["closed", "CLOSED"],
+] as const);
+
+export class Job<T> {
+  private readonly worker: Worker<T>;
+  private readonly host: QueueHost<T>;
+  private readonly run: Run;
+  /** The handler's signal. */
+  private readonly abort = new AbortController();
+  private timeout: CoordinationError | undefined;
+  private isHandling = true;
+  /** The last call that has set a watch on the lock. */
+  private watching: Promise<unknown> = Promise.resolve();
+
+  constructor(worker: Worker<T>, run: Run) {
+    this.worker = worker;
+    this.host = worker.host;
+    this.run = run;
+  }
+
+  /** Resolves when the handler and `onFailure` have ended. */
+  async handle(): Promise<Ending> {
+    const { run } = this;
+    const { client } = this.host;
+    let ending: Ending;
+    try {
+      this.onState(run.session === client.sessionId ? client.state : "expired");
+      const [item] = await Promise.all([this.read(), this.watchLock()]);
+      if (item === undefined || this.abort.signal.aborted) ending = () => run.release();
+      else if (run.crashes >= this.worker.settings.crashesMax) ending = () => this.giveUpOnCrashes(item);
+      else ending = await this.attempt(item);
+    } catch (error) {
+      // An item that could not be read before the end is needed no more.
+      const isStop = this.worker.stop.aborted && isCoordinationError(error, "ABORTED");
+      ending = () => (isStop || error === this.worker.stop.reason ? run.release() : Promise.reject(error));
+    }
+    this.isHandling = false;
+    return async () => {
+      try {
+        await ending();
+      } catch (error) {
+        // The session may outlive this consumer, and the item must not stay locked for so long.
+        await run.release();
+        throw error;
+      } finally {
+        unwatchAfter(this.watching, client, run.lockPath, this.onLockEvent);
+      }
+    };
+  }
+
+  onState(state: SessionState): void {
+    if (state === "connected") return;
+    this.run.doubt();
+    const ended = SESSION_ENDS.get(state);
+    if (ended !== undefined || this.worker.settings.lossPolicy === "connection")
+      this.lose(ended ?? "CONNECTION_LOSS", state);
+  }
+
+  private async attempt(item: Item): Promise<Ending> {
+    const { host, run } = this;
+    const event = this.eventOf(item);
+    const context = contextOf(event, this.abort.signal, run);
+    const startedAt = performance.now();
+    tell(host.events, "started", { ...event, crashes: run.crashes });
+    try {
+      const { path, attempt, jobId } = event;
+      await jobs.trace(host.client, { queue: host.path, path, attempt, jobId }, async () => {
+        for (const payload of host.layout.unframe(item.data)) await this.call(host.codec.decode(payload), context);
+      });
+    } catch (error) {
+      if (!this.isInterruption(error)) return this.decide(item, error, context);
+      return async () => {
+        await run.release();
+        tell(host.events, "interrupted", { ...event, error });
+      };
+    }
+    const durationMs = performance.now() - startedAt;
+    return async () => {
+      if (await run.remove()) tell(host.events, "completed", { ...event, durationMs });
+      else tell(host.events, "interrupted", { ...event, error: this.lossOf("NO_NODE", "another consumer took over") });
+    };
+  }
+
+  /** Calls the handler, and waits for it until its time is over. */
+  private async call(value: T, context: ItemContext): Promise<void> {
+    const { handler, settings } = this.worker;
+    const ms = typeof settings.jobTimeoutMs === "function" ? settings.jobTimeoutMs(value) : settings.jobTimeoutMs;
+    let timer: NodeJS.Timeout | undefined;
+    if (ms !== undefined) checkArgument("The result of jobTimeoutMs", ms, rules.timeoutMs);
+    try {
+      await new Promise((resolve, reject) => {
+        const onTime = () => {
+          const { path } = context;
+          this.timeout = new CoordinationError("TIMEOUT", `${path}: the job took longer than ${ms} ms`, { path });
+          reject(this.timeout);
+          this.abort.abort(this.timeout);
+        };
+        if (ms !== undefined) timer = setTimeout(onTime, ms);
+        Promise.resolve(handler(value, context)).then(resolve, reject);
+      });
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** Libraries wrap the reason of an abort in errors of their own. So after a lost lock, any error counts as its consequence. */
+  private isInterruption(error: unknown): boolean {
+    if (this.timeout !== undefined) return false;
+    const { signal } = this.worker.settings;
+    return this.abort.signal.aborted || (signal?.aborted === true && withCauses(error).includes(signal.reason));
+  }
+
+  // ── Failures ───────────────────────────────────────────────────────────────────────────────────────────────
+
+  private async decide(item: Item, error: unknown, context: ItemContext): Promise<Ending> {
+    const { host, settings, stop } = this.worker;
+    const { onFailure, attemptsMax, failurePauseMs } = settings;
+    const wanted = (await onFailure?.(error, context)) ?? "retry";
+    const decision = wanted === "retry" && context.attempt >= attemptsMax ? "fail" : wanted;
+    if (onFailure === undefined && host.events.listenerCount("failed") === 0)
+      warn(`${context.path}: attempt ${context.attempt} failed`, error);
+    return async () => {
+      this.worker.onFailed(this.run.name);
+      await this.carryOut(decision, item, error);
+      tell(host.events, "failed", { ...this.eventOf(item), error, decision });
+      await pause(failurePauseMs, stop).catch(() => {});
+    };
+  }
+
+  private carryOut(decision: FailureDecision, item: Item, error: unknown): Promise<unknown> {
+    const { run } = this;
+    const { path, acl } = this.host;
+    switch (decision) {
+      case "retry":
+        return this.retry(item);
+      case "fail":
+        return this.deadLetter(item, error, item.version + 1);
+      case "release":
+        return run.release();
+      case "delete":
+        return run.remove();
+      case "requeue":
+        return run.remove((all) => all.create(`${path}/${prefixOf(run.name)}`, item.data, { sequential: true, acl }), {
+          keepsId: true,
+        });
+      default:
+        throw badArgument(
+          `onFailure returned ${String(decision)}: it must be retry, fail, requeue, release or delete, or nothing.`,
+        );
+    }
+  }
+
+  /** Counts the attempt, and stores the end of the backoff. */
+  private async retry({ data, version }: Item): Promise<void> {
+    const { attemptsMax, failurePauseMs, failurePauseMsMax } = this.worker.settings;
+    await persist(undefined, async () => {
+      try {
+        await this.host.client.set(this.run.itemPath, data, { version });
+      } catch (error) {
+        // A consumer needs no right to write, unless it relies on the count.
+        if (isCoordinationError(error, "NO_AUTH") && attemptsMax === Number.POSITIVE_INFINITY) return;
+        // An earlier try was applied, or somebody took the item in spite of the lock.
+        if (!isCoordinationError(error, "BAD_VERSION", "NO_NODE")) throw error;
+      }
+    });
+    const ms = Math.min(failurePauseMs * 2 ** Math.min(version, 30), failurePauseMsMax);
+    await this.run.release(Math.min(Math.ceil(Date.now() + ms), Number.MAX_SAFE_INTEGER));
+  }
+
+  private async giveUpOnCrashes(item: Item): Promise<void> {
+    const { crashes, itemPath } = this.run;
+    const error = new Error(`${crashes} workers crashed or lost their sessions while they ran this job`);
+    error.stack = "";
+    if (this.host.events.listenerCount("deadLettered") === 0) warn(`${itemPath} is a dead letter`, error);
+    await this.deadLetter(item, error, item.version);
+  }
+
+  private async deadLetter(item: Item, error: unknown, attempts: number): Promise<void> {
+    const { run } = this;
+    const { client, failedPath, acl, events } = this.host;
+    const path = `${failedPath}/${failedName(run.name, run.token)}`;
+    const move = (reason: string) =>
+      run.remove((all) => all.create(path, item.data, { acl }).create(`${path}/${REASON}`, reason, { acl }));
+    const reason = reasonOf(error, attempts, run.crashes);
+    await persist(undefined, () => client.ensurePath(failedPath, { acl }));
+    try {
+      if (await move(reason)) tell(events, "deadLettered", { ...this.eventOf(item), error, deadLetterPath: path });
+    } catch (failure) {
+      if (!isCoordinationError(failure, "REQUEST_TOO_LARGE")) throw failure;
+      warn(`${run.itemPath} stays in its queue, since it does not fit into one request with its error`, failure);
+      await this.retry(item);
+    }
+  }
+
+  // ── The item and its lock ──────────────────────────────────────────────────────────────────────────────────
+
+  private async read(): Promise<Item | undefined> {
+    const signal = this.worker.stop;
+    const found = await persist(signal, () => ifThere(this.host.client.get(this.run.itemPath, { signal })));
+    return found && { data: found.data, version: found.stat.version };
+  }
+
+  /** Watches the lock, and makes sure that it is still this run's. */
+  private async watchLock(signal: AbortSignal | undefined = this.worker.stop): Promise<void> {
+    const { lockPath, token } = this.run;
+    const look = () => this.host.client.exists(lockPath, { watch: this.onLockEvent, signal });
+    const looking = persist(signal, look);
+    this.watching = looking;
+    if ((await looking)?.czxid !== token) this.lose("NO_NODE", "it was deleted");
+  }
+
+  private readonly onLockEvent = (event: WatchEvent): void => {
+    if (!this.isHandling || this.abort.signal.aborted) return;
+    if (event.type === "deleted") this.onLockDeleted();
+    // A handler goes on after its consumer was stopped, and so does the watch. If it fails, the client has ended, and `onState` says so.
+    else this.watchLock(this.abort.signal).catch(() => {});
+  };
+
+  /** A closing client hears of the deletion before its state changes. It refuses calls at once, which tells the two reasons apart. */
+  private onLockDeleted(): void {
+    this.run.doubt();
+    this.host.client.exists(this.run.lockPath).catch((error) => {
+      if (isCoordinationError(error, "CLOSED")) this.lose("CLOSED", "closed");
+    });
+    setTimeout(() => this.lose("NO_NODE", "it was deleted"), 0);
+  }
+
+  private lose(code: CoordinationErrorCode, why: string): void {
+    this.run.doubt();
+    if (this.isHandling) this.abort.abort(this.lossOf(code, why));
+  }
+
+  private lossOf(code: CoordinationErrorCode, why: string): CoordinationError {
+    const path = this.run.lockPath;
+    return new CoordinationError(code, `the lock ${path} cannot be relied on any more: ${why}`, { path });
+  }
+
+  private eventOf({ version }: Item): JobEvent {
+    const jobId = this.host.layout.jobId?.(this.run.name);
+    return { path: this.run.itemPath, attempt: version + 1, ...(jobId !== undefined && { jobId }) };
+  }
+}
+
+function contextOf(event: JobEvent, signal: AbortSignal, { token }: Run): ItemContext {
+  const context = { ...event, signal, token };
+  return Object.defineProperty(context, "toJSON", { value: () => ({ ...event, token: String(token) }) });
+}

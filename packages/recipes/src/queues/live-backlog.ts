@@ -1,0 +1,122 @@
+/**
+ * A consumer's view of its queue: the items, and which of them are locked. It lists the queue once, and then follows the events of two
+ * recursive watches, so that the cost of a job does not grow with the queue. The view is a hint: only the lock decides who gets an item.
+ */
+import type { NodeEvent, Watch, WatchEvent } from "@rookery/client";
+import { Bell } from "../support/bell.ts";
+import { persist } from "../support/calls.ts";
+import { allChildren } from "../support/children.ts";
+import { Backlog } from "./backlog.ts";
+import { ensureQueue, type QueueHost } from "./host.ts";
+import { itemOfState, statePath } from "./job-state.ts";
+
+/** An idle consumer lists the queue again after this many milliseconds. Servers send no events for znodes that it may not read. */
+const RELIST_MS = 60_000;
+/** How many states without an item are deleted after one listing. */
+const SWEEP_MAX = 200;
+
+export class LiveBacklog {
+  readonly items: Backlog;
+  /** Rings when another item may have become free. */
+  readonly bell = new Bell();
+  private readonly host: QueueHost;
+  /** The children of `locksPath`. */
+  private beside = new Set<string>();
+  private readonly watches: Watch[] = [];
+  private hasGap = true;
+  private listedAt = 0;
+  /** The events that have come since the listing began that is under way. */
+  private early: NodeEvent[] | undefined;
+
+  constructor(host: QueueHost) {
+    this.host = host;
+    this.items = new Backlog(host.layout);
+  }
+
+  async open(signal: AbortSignal): Promise<void> {
+    const { client, path, locksPath } = this.host;
+    const options = { recursive: true, onEvent: (event: WatchEvent) => this.onEvent(event), signal };
+    for (const each of [path, locksPath]) this.watches.push(await persist(signal, () => client.watch(each, options)));
+    if ((await persist(signal, () => client.exists(path, { signal }))) === undefined)
+      await ensureQueue(this.host, signal);
+  }
+
+  /** Does not wait for the servers. A watch that cannot be removed ends with the connection. */
+  close(): void {
+    for (const watch of this.watches) watch.close().catch(() => {});
+  }
+
+  isLocked(name: string): boolean {
+    return this.beside.has(name);
+  }
+
+  hasState(name: string): boolean {
+    return this.beside.has(statePath(this.host, name).slice(this.host.locksPath.length + 1));
+  }
+
+  /** The first item that is due and free. If there is none, this waits for a change and returns undefined. */
+  async next(isOwn: (name: string) => boolean, signal: AbortSignal): Promise<string | undefined> {
+    while (this.hasGap) {
+      // Behind a gap, a name may stand for another item.
+      this.items.reset([]);
+      await this.list(signal);
+    }
+    this.bell.silence();
+    const next = this.items.next(Date.now(), (name) => this.isLocked(name) || isOwn(name));
+    if (next.name !== undefined) return next.name;
+    const relistInMs = this.listedAt + RELIST_MS - performance.now();
+    if (relistInMs <= 0) await this.list(signal);
+    else await this.bell.wait(signal, Math.min(next.dueInMs ?? relistInMs, relistInMs));
+    return undefined;
+  }
+
+  private async list(signal: AbortSignal): Promise<void> {
+    const { client, path, locksPath } = this.host;
+    const early: NodeEvent[] = [];
+    this.hasGap = false;
+    this.early = early;
+    // An item is older than its state. In this order, a state that is listed without its item has outlived it.
+    const beside = await allChildren(client, locksPath, signal);
+    this.items.reset(await allChildren(client, path, signal));
+    this.beside = new Set(beside);
+    this.early = undefined;
+    for (const event of early) this.apply(event);
+    this.listedAt = performance.now();
+    await this.sweep(beside, signal);
+  }
+
+  /** Deletes the states of items that were taken by a program that knows no states. What fails is left to the next listing. */
+  private async sweep(listed: readonly string[], signal: AbortSignal): Promise<void> {
+    const { client, locksPath } = this.host;
+    const orphans = listed.filter((name) => {
+      const item = itemOfState(name);
+      return item !== undefined && this.beside.has(name) && !this.items.has(item) && !this.isLocked(item);
+    });
+    for (const name of orphans.slice(0, SWEEP_MAX))
+      if (!this.hasGap) await client.delete(`${locksPath}/${name}`, { signal }).catch(() => {});
+  }
+
+  private onEvent(event: WatchEvent): void {
+    if (event.type === "gap") {
+      this.hasGap = true;
+      this.bell.ring();
+    } else if (this.early === undefined) this.apply(event);
+    else this.early.push(event);
+  }
+
+  private apply({ type, path }: NodeEvent): void {
+    if (type !== "created" && type !== "deleted") return;
+    const at = path.lastIndexOf("/");
+    const [parent, name] = [path.slice(0, at), path.slice(at + 1)];
+    if (parent === this.host.path) {
+      if (type === "deleted") this.items.delete(name);
+      else this.items.add(name);
+    } else if (parent === this.host.locksPath) {
+      if (type === "created") this.beside.add(name);
+      else this.beside.delete(name);
+      // Deleting a state ends the backoff.
+      if (type === "deleted") this.items.postpone(itemOfState(name) ?? "", 0);
+    }
+    this.bell.ring();
+  }
+}

@@ -1,0 +1,218 @@
+/**
+ * Takes items one by one, for `peek`, `poll` and `take`. No watch outlasts a call, so the names of the last listing are kept. The queue's
+ * Stat shows whether they still hold, and the queue is listed again only if they cannot be brought up to date more cheaply.
+ */
+import type { Stat } from "@rookery/client";
+import type { Bell } from "../support/bell.ts";
+import { ifThere, persist } from "../support/calls.ts";
+import { watchedChildren } from "../support/children.ts";
+import { creationsBelow } from "../support/same-node.ts";
+import { Backlog } from "./backlog.ts";
+import { commitOnce, ensureQueue, idPathOf, isConflict, type QueueHost } from "./host.ts";
+import { readState, type StoredState, statePath } from "./job-state.ts";
+import { frameAll, prefixOf } from "./layout.ts";
+
+export interface Taken<T> {
+  readonly item: { readonly value: T } | undefined;
+  /** Without an item: how long it takes until one is due. */
+  readonly dueInMs?: number | undefined;
+}
+
+/** An item as it was read. */
+interface Found {
+  readonly name: string;
+  readonly data: Buffer;
+  readonly version: number;
+  readonly state: StoredState | undefined;
+}
+
+/** How many reads may be spent to save one listing. */
+const READS_MAX = 64;
+
+export class Taker<T> {
+  private readonly host: QueueHost<T>;
+  private readonly items: Backlog;
+  private locked: ReadonlySet<string> = new Set();
+  /** The queue's Stat from before `items` were last brought up to date. Undefined if they must be listed. */
+  private known: Stat | undefined;
+  /** What the names of the items begin with: one for each priority in use. */
+  private prefixes: readonly string[] = [];
+
+  constructor(host: QueueHost<T>) {
+    this.host = host;
+    this.items = new Backlog(host.layout);
+  }
+
+  async peek(signal: AbortSignal): Promise<T | undefined> {
+    const { layout, codec } = this.host;
+    await this.list(undefined, signal);
+    for (;;) {
+      const { name } = this.items.next(Date.now(), (each) => this.locked.has(each));
+      if (name === undefined) return undefined;
+      const found = await this.readIfDue(name, signal);
+      const [payload] = found === undefined ? [] : layout.unframe(found.data);
+      if (payload !== undefined) return codec.decode(payload);
+      if (found !== undefined) this.items.delete(name);
+    }
+  }
+
+  /** @param bell - Rings when there may be an item, if none was taken. */
+  async take(bell: Bell | undefined, signal: AbortSignal): Promise<Taken<T>> {
+    try {
+      if (bell === undefined && (await this.update(signal))) {
+        const { item } = await this.takeFirst(signal);
+        if (item !== undefined) return { item };
+      }
+      for (;;) {
+        bell?.silence();
+        await this.list(bell, signal);
+        const { hasLost, ...taken } = await this.takeFirst(signal);
+        // An item that somebody else was faster with may come back: it is only locked, or a rest of it is left. So look again.
+        if (taken.item !== undefined || !hasLost) return taken;
+      }
+    } catch (error) {
+      // The item was not taken and still has its place at the front.
+      this.known = undefined;
+      throw error;
+    }
+  }
+
+  /** Deletes an item that nobody is working on. Returns false if somebody is, or if the item has gone. */
+  async remove(name: string, signal: AbortSignal): Promise<boolean> {
+    const found = await this.read(name, signal);
+    return found !== undefined && this.replace(found, undefined, signal);
+  }
+
+  /** The names of the queue's children. With a bell, it rings at their next change. */
+  async children(bell: Bell | undefined, signal: AbortSignal): Promise<readonly string[]> {
+    const { client, path } = this.host;
+    for (;;) {
+      const found = await watchedChildren(client, path, bell?.ring, signal);
+      if (found !== undefined || bell === undefined) return found ?? [];
+      // A watch for children needs their parent.
+      await ensureQueue(this.host, signal);
+    }
+  }
+
+  /** `hasLost` is true if somebody else was faster with at least one item. */
+  private async takeFirst(signal: AbortSignal): Promise<Taken<T> & { readonly hasLost: boolean }> {
+    const { layout, codec } = this.host;
+    let hasLost = false;
+    for (;;) {
+      const next = this.items.next(Date.now(), (each) => this.locked.has(each));
+      if (next.name === undefined) return { item: undefined, dueInMs: next.dueInMs, hasLost };
+      // Calls that run at the same time go for different items.
+      this.items.delete(next.name);
+      const found = await this.readIfDue(next.name, signal);
+      if (found === undefined) continue;
+      const [payload, ...rest] = layout.unframe(found.data);
+      const item = payload === undefined ? undefined : { value: codec.decode(payload) };
+      const isDone = await this.replace(found, rest.length === 0 ? undefined : frameAll(rest), signal);
+      // If the znode held several items, the rest of them is next.
+      if (rest.length > 0) this.items.add(found.name);
+      if (isDone && item !== undefined) return { item, hasLost };
+      if (isDone) continue;
+      hasLost = true;
+      this.items.add(found.name);
+      this.locked = new Set([...this.locked, found.name]);
+    }
+  }
+
+  private async list(bell: Bell | undefined, signal: AbortSignal): Promise<void> {
+    const [stat, children, locked] = await Promise.all([
+      this.stat(this.host.path, signal),
+      this.children(bell, signal),
+      this.locks(undefined, signal),
+    ]);
+    // The digits of a queue that was deleted begin again.
+    if (stat?.czxid !== this.known?.czxid) this.items.reset([]);
+    this.items.reset(children);
+    this.locked = locked;
+    this.known = stat;
+    this.prefixes = this.host.layout.rank === undefined ? [] : [...new Set(children.map(prefixOf))];
+    // An item may be set free again.
+    if (bell !== undefined && children.some((name) => locked.has(name))) this.locked = await this.locks(bell, signal);
+  }
+
+  /** Brings the names up to date without a listing. Returns false if it cannot. */
+  private async update(signal: AbortSignal): Promise<boolean> {
+    const { known, prefixes, items } = this;
+    const { path, layout } = this.host;
+    if (known === undefined || items.size === 0) return false;
+    // If items come in order, those that were seen first stay the first.
+    if (layout.rank === undefined) return true;
+    const [stat, locked] = await Promise.all([this.stat(path, signal), this.locks(undefined, signal)]);
+    const [from, to] = [creationsBelow(known), stat && creationsBelow(stat)];
+    if (stat?.czxid !== known.czxid || from === undefined || to === undefined) return false;
+    // Each item that others have taken costs a read, too.
+    if ((to - from) * prefixes.length + items.size + to - from - stat.numChildren > READS_MAX) return false;
+    // The digits of the new items are known, and their priorities are probably in use already.
+    const digits = Array.from({ length: to - from }, (_, at) => String(from + at).padStart(10, "0"));
+    const guesses = digits.flatMap((each) => prefixes.map((prefix) => `${prefix}${each}`));
+    const stats = await Promise.all(guesses.map((name) => this.stat(`${path}/${name}`, signal)));
+    const added = guesses.filter((_, at) => stats[at] !== undefined);
+    if (added.length < digits.length) return false;
+    for (const name of added) items.add(name);
+    this.known = stat;
+    this.locked = locked;
+    return true;
+  }
+
+  /** Undefined if the item has gone or is in its backoff. The backlog then knows that, too. */
+  private async readIfDue(name: string, signal: AbortSignal): Promise<Found | undefined> {
+    const found = await this.read(name, signal);
+    const notBeforeMs = found?.state?.notBeforeMs ?? 0;
+    if (found === undefined) this.items.delete(name);
+    if (notBeforeMs <= Date.now()) return found;
+    this.items.add(name);
+    this.items.postpone(name, notBeforeMs);
+    return undefined;
+  }
+
+  private async read(name: string, signal: AbortSignal): Promise<Found | undefined> {
+    const { client, path } = this.host;
+    const [item, hasState] = await Promise.all([
+      persist(signal, () => ifThere(client.get(`${path}/${name}`, { signal }))),
+      this.stat(statePath(this.host, name), signal),
+    ]);
+    if (item === undefined) return undefined;
+    const state = hasState && (await readState(this.host, name, item.stat, signal));
+    return { name, data: item.data, version: item.stat.version, state };
+  }
+
+  /** Deletes an item, or leaves the rest of it. Returns false if somebody works on it, or was faster. */
+  private async replace(found: Found, rest: Uint8Array | undefined, signal: AbortSignal): Promise<boolean> {
+    const { host } = this;
+    const { name, version, state } = found;
+    const [item, lock, idPath] = [`${host.path}/${name}`, `${host.locksPath}/${name}`, idPathOf(host, name)];
+    const hasId = idPath !== undefined && (await this.stat(idPath, signal)) !== undefined;
+    try {
+      await commitOnce(
+        host,
+        (transaction) => {
+          // The lock is created and deleted in one transaction. Creating it fails if a consumer holds the lock.
+          let all = transaction
+            .create(lock, undefined, { mode: "ephemeral", acl: host.acl })
+            .delete(lock) as typeof transaction;
+          if (state !== undefined) all = all.delete(statePath(host, name), { version: state.version });
+          if (hasId) all = all.delete(idPath);
+          return rest === undefined ? all.delete(item, { version }) : all.set(item, rest, { version });
+        },
+        signal,
+      );
+      return true;
+    } catch (error) {
+      if (isConflict(error)) return false;
+      throw error;
+    }
+  }
+
+  private async locks(bell: Bell | undefined, signal: AbortSignal): Promise<ReadonlySet<string>> {
+    const { client, locksPath } = this.host;
+    return new Set(await watchedChildren(client, locksPath, bell?.ring, signal));
+  }
+
+  private stat(path: string, signal: AbortSignal): Promise<Stat | undefined> {
+    return persist(signal, () => this.host.client.exists(path, { signal }));
+  }
+}

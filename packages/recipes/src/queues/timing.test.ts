@@ -1,0 +1,18 @@
+import { expect, it } from "vitest";
+import { nextTime } from "./timing.ts";
+
+const at = (text: string) => Date.parse(`2030-${text}Z`);
+
+it("an interval keeps its rhythm, however late it is fired", () => {
+  expect([1000, 1099, 1350].map((nowMs) => nextTime({ everyMs: 100 }, 1000, nowMs))).toEqual([1100, 1100, 1400]);
+});
+
+it("a daily time fires once on the day on which its hour repeats", () => {
+  const timing = { cron: "30 2 * * *", timeZone: "Europe/Paris" };
+  expect(nextTime(timing, at("10-27T00:30"), at("10-27T00:30"))).toBe(at("10-28T01:30"));
+});
+
+it("the next time is in the future, also within the hour that repeats", () => {
+  const nowMs = at("10-27T01:10");
+  expect(nextTime({ cron: "*/15 * * * *", timeZone: "Europe/Paris" }, nowMs, nowMs)).toBeGreaterThan(nowMs);
+});

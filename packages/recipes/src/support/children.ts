@@ -1,0 +1,52 @@
+/** Listings of znodes that may have very many children. They come in pages from Rookery, and in one reply from ZooKeeper. */
+import { type Client, isCoordinationError, type WatchListener } from "@rookery/client";
+import { ifThere, persist } from "./calls.ts";
+
+const PAGE_SIZE = 4000;
+
+/** The names of all children; none if there is no such znode. Children that come or go meanwhile may be missing. */
+export async function allChildren(client: Client, path: string, signal: AbortSignal): Promise<readonly string[]> {
+  return (await watchedChildren(client, path, undefined, signal)) ?? [];
+}
+
+/** Like {@link allChildren}, with a watch from the first page on. Undefined if there is no such znode: then no watch is set. */
+export function watchedChildren(
+  client: Client,
+  path: string,
+  watch: WatchListener | undefined,
+  signal: AbortSignal,
+): Promise<readonly string[] | undefined> {
+  const list = async () => {
+    const pages: (readonly string[])[] = [];
+    for await (const page of client.childPages(path, { watch, pageSize: PAGE_SIZE, signal })) pages.push(page.children);
+    return pages.flat();
+  };
+  return persist(signal, () => ifThere(list()));
+}
+
+/** The names of the children behind `after`, in ascending order. After a broken connection it goes on where it was. */
+export async function* childrenAfter(
+  client: Client,
+  path: string,
+  after: string,
+  signal: AbortSignal,
+): AsyncGenerator<string, void, undefined> {
+  let last = after;
+  let names: AsyncGenerator<string, void, undefined> | undefined;
+  const next = async () => {
+    names ??= client.listChildren(path, { after: last, signal });
+    try {
+      return (await names.next()).value;
+    } catch (error) {
+      names = undefined;
+      if (isCoordinationError(error, "NO_NODE")) return undefined;
+      throw error;
+    }
+  };
+  for (;;) {
+    const name = await persist(signal, next);
+    if (name === undefined) return;
+    last = name;
+    yield name;
+  }
+}

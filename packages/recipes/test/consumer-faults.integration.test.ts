@@ -1,0 +1,99 @@
+/** `consume`, with a fault at every step. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Client } from "@rookery/client";
+import { FAULTS, type Run } from "@rookery/testkit/fault-injection";
+import { expect } from "vitest";
+import { type ItemContext, Queue, textCodec } from "../src/index.ts";
+import { follow } from "../src/support/waiting.ts";
+import { below, dataBelow, ensurePaths, faultCases } from "./fault-cases.ts";
+
+const survives = faultCases();
+const ITEM = "/q/qn-0000000000";
+const LOCK = "/q-locks/qn-0000000000";
+/** `consume` has no timeout. */
+const faults = FAULTS.filter((fault) => fault !== "timeout");
+const ownFaults = { "lock-deleted": ({ observer }: Run<Client>) => observer.delete(LOCK).catch(() => {}) };
+
+async function prepare({ observer }: Run<Client>): Promise<void> {
+  await ensurePaths(observer, "/q", "/q-locks", "/q-failed");
+  await observer.create("/q/qn-", "job", { sequential: true });
+}
+
+function stopOf({ limits }: Run<Client>): AbortController {
+  const stop = new AbortController();
+  follow(stop, [limits.signal]);
+  return stop;
+}
+
+/** Consumes a job that honours its signal, and has no fault of its own. */
+async function consumeHealthy(run: Run<Client>) {
+  const { client } = run;
+  const stop = stopOf(run);
+  const seen = { done: 0, failures: 0, unnoticed: 0 };
+  const work = async (_: string, { signal, token }: ItemContext) => {
+    const lock = await client.exists(LOCK).catch(() => undefined);
+    // Timers that the events before this reply have set fire first.
+    await sleep(1);
+    signal.throwIfAborted();
+    if (lock?.czxid !== token) seen.unnoticed++;
+    seen.done++;
+    stop.abort();
+  };
+  const onFailure = () => {
+    seen.failures++;
+    stop.abort();
+    return "retry" as const;
+  };
+  await new Queue(client, "/q", { codec: textCodec }).consume(work, { signal: stop.signal, attemptsMax: 1, onFailure });
+  return seen;
+}
+
+survives("a healthy job is done, uses up no attempt, and is counted as no crash", {
+  prepare,
+  faults,
+  inGate: ["lost-reply", "expiry"],
+  act: consumeHealthy,
+  async check({ tree, injected }, { told }) {
+    const { done, failures } = (told as PromiseFulfilledResult<{ done: number; failures: number }>).value;
+    expect({ failures, deadLetters: below(await tree(), "/q-failed") }).toEqual({ failures: 0, deadLetters: [] });
+    if (!injected.includes("abort")) expect(done).toBe(1);
+    await expect.poll(async () => below(await tree(), "/q-locks")).toEqual([]);
+    expect((await tree()).get(ITEM)?.version).toBe(done === 1 ? undefined : 0);
+  },
+});
+
+survives("a job whose lock was deleted is told so at once, and is done in the end", {
+  prepare,
+  faults: [],
+  inGate: [],
+  ownFaults,
+  act: consumeHealthy,
+  check(_, { told, atEnd }) {
+    expect(told).toMatchObject({ value: { unnoticed: 0, done: 1, failures: 0 } });
+    expect([...below(atEnd, "/q"), ...below(atEnd, "/q-locks"), ...below(atEnd, "/q-failed")]).toEqual([]);
+  },
+});
+
+survives("a job that always fails is tried attemptsMax times, and becomes one dead letter", {
+  prepare,
+  faults: faults.filter((fault) => fault !== "abort"),
+  inGate: [],
+  ownFaults,
+  async act(run) {
+    const stop = stopOf(run);
+    const attempts: number[] = [];
+    const onFailure = (_: unknown, { attempt }: ItemContext) => {
+      attempts.push(attempt);
+      if (attempt === 2) stop.abort();
+      return "retry" as const;
+    };
+    const options = { signal: stop.signal, attemptsMax: 2, failurePauseMs: 0, onFailure };
+    await new Queue(run.client, "/q").consume(() => Promise.reject("no"), options);
+    return attempts;
+  },
+  async check({ tree }, { told }) {
+    expect(told).toMatchObject({ value: [1, 2] });
+    await expect.poll(async () => dataBelow(await tree(), "/q-failed")).toEqual(["job", '{"error":"no","attempts":2}']);
+    expect([...below(await tree(), "/q"), ...below(await tree(), "/q-locks")]).toEqual([]);
+  },
+});

@@ -1,0 +1,416 @@
+/** Each recipe, with a fault at every step. The harness itself checks that `not-applied` is true; each case checks what a result claims. */
+import type { Client } from "@rookery/client";
+import { type Ending, FAULTS, type Run, type Tree } from "@rookery/testkit/fault-injection";
+import { describe, expect } from "vitest";
+import * as recipes from "../src/index.ts";
+import { Deferred } from "../src/support/deferred.ts";
+import { below, dataBelow, ensurePaths, faultCases } from "./fault-cases.ts";
+
+const survives = faultCases();
+const text = { codec: recipes.textCodec };
+
+/** A check of the tree for the case that the call has succeeded. */
+function onSuccess<Result>(check: (tree: Tree, result: Result) => void) {
+  return (_: Run<Client>, { told, atEnd }: Ending<Result, unknown>) => {
+    if (told.status === "fulfilled") check(atEnd, told.value);
+  };
+}
+
+function ephemerals(tree: Tree): string[] {
+  return below(tree, "/r").filter((path) => {
+    const owner = tree.get(path)?.owner ?? 0n;
+    return owner !== 0n && BigInt.asUintN(64, owner) !== 1n << 63n;
+  });
+}
+
+/** For a recipe that holds ephemerals below /r. They are removed in the background when it gives up, and at its release. */
+function holds<Held>(
+  name: string,
+  take: (run: Run<Client>) => Promise<Held>,
+  claims: (held: Held, tree: Tree, session: bigint) => void,
+  release: (held: Held) => Promise<unknown>,
+): void {
+  survives(name, {
+    prepare: ({ observer }) => ensurePaths(observer, "/r"),
+    act: take,
+    mayChange: (path) => path.startsWith("/r/"),
+    async check({ tree }, { told, atEnd, sessionAtEnd }) {
+      if (told.status === "fulfilled") {
+        claims(told.value, atEnd, sessionAtEnd);
+        await release(told.value);
+      }
+      await expect.poll(async () => ephemerals(await tree())).toEqual([]);
+    },
+  });
+}
+
+/** An old session's ephemeral holds up its own client until the servers end it, which the harness does only after the call. */
+function waitsInLine(run: Run<Client>): Run<Client>["limits"] {
+  const stop = new AbortController();
+  run.limits.signal.addEventListener("abort", () => stop.abort());
+  run.client.events.on("state", (state) => {
+    if (state === "expired" && run.injected.includes("client-expiry")) stop.abort();
+  });
+  return { ...run.limits, signal: stop.signal };
+}
+
+function isHeld(lease: recipes.Lease, tree: Tree, session: bigint): void {
+  if (!lease.signal.aborted) expect(tree.get(lease.path)?.owner).toBe(session);
+}
+
+/** Closes a recipe whose start has failed, as `await using` would. */
+async function started<Recipe extends AsyncDisposable>(recipe: Recipe, start: (recipe: Recipe) => Promise<unknown>) {
+  try {
+    await start(recipe);
+    return recipe;
+  } catch (error) {
+    void recipe[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+const release = (lease: recipes.Lease) => lease.release();
+const dispose = async (recipe: AsyncDisposable) => recipe[Symbol.asyncDispose]();
+
+describe("locks and elections", () => {
+  holds("Mutex", (run) => new recipes.Mutex(run.client, "/r").acquire(waitsInLine(run)), isHeld, release);
+
+  holds(
+    "ReadWriteLock, with a downgrade",
+    async (run) => {
+      const limits = waitsInLine(run);
+      const lease = await new recipes.ReadWriteLock(run.client, "/r").write.acquire(limits);
+      return lease.downgrade(limits).finally(() => void lease.release());
+    },
+    isHeld,
+    release,
+  );
+
+  holds(
+    "Semaphore",
+    (run) => new recipes.Semaphore(run.client, "/r", { limit: 1 }).acquire(waitsInLine(run)),
+    isHeld,
+    release,
+  );
+
+  holds(
+    "MultiLock",
+    (run) =>
+      new recipes.MultiLock(["/r", "/r/b"].map((path) => new recipes.Mutex(run.client, path))).acquire(
+        waitsInLine(run),
+      ),
+    ({ leases }, tree, session) => {
+      for (const lease of leases) isHeld(lease, tree, session);
+    },
+    release,
+  );
+
+  holds(
+    "LeaderLatch",
+    (run) => {
+      const limits = waitsInLine(run);
+      return started(new recipes.LeaderLatch(run.client, "/r"), async (latch) => {
+        await latch.start(limits);
+        await latch.awaitLeadership(limits);
+      });
+    },
+    ({ lease }, tree, session) => lease && isHeld(lease, tree, session),
+    dispose,
+  );
+
+  holds(
+    "LeaderSelector",
+    async (run) => {
+      const terms: Parameters<typeof isHeld>[] = [];
+      const lead = async (lease: recipes.Lease) => {
+        const [tree, session] = [await run.tree(), run.client.sessionId];
+        if (!lease.signal.aborted)
+          terms.push([{ ...lease, path: lease.path, signal: new AbortController().signal }, tree, session]);
+      };
+      await new recipes.LeaderSelector(run.client, "/r", lead).run(waitsInLine(run));
+      return terms;
+    },
+    (terms) => {
+      for (const term of terms) isHeld(...term);
+    },
+    async () => {},
+  );
+});
+
+describe("members", () => {
+  const hasOwn = (path: string) => (_: unknown, tree: Tree, session: bigint) =>
+    expect(tree.get(path)?.owner).toBe(session);
+
+  holds(
+    "PersistentNode",
+    (run) => started(new recipes.PersistentNode(run.client, "/r/node"), (node) => node.ready(waitsInLine(run))),
+    hasOwn("/r/node"),
+    dispose,
+  );
+
+  holds(
+    "GroupMember",
+    (run) => started(new recipes.GroupMember(run.client, "/r", "a"), (member) => member.ready(waitsInLine(run))),
+    (member) => expect([...member.group.members().keys()]).toEqual(["a"]),
+    dispose,
+  );
+
+  holds(
+    "Party",
+    (run) => started(new recipes.Party(run.client, "/r", "a"), (party) => party.join(waitsInLine(run))),
+    (_, tree) => expect(dataBelow(tree, "/r")).toEqual(["a"]),
+    dispose,
+  );
+
+  holds(
+    "ServiceDiscovery",
+    (run) =>
+      started(new recipes.ServiceDiscovery(run.client, "/r"), (discovery) =>
+        discovery.register(recipes.serviceInstance({ name: "mail", id: "1", address: "a" }), run.limits),
+      ),
+    hasOwn("/r/mail/1"),
+    dispose,
+  );
+
+  holds(
+    "SetPartitioner",
+    (run) =>
+      started(new recipes.SetPartitioner(run.client, "/r", ["a"], { settleMs: 1 }), async (partitioner) =>
+        expect((await partitioner.acquired(waitsInLine(run))).items).toEqual(["a"]),
+      ),
+    (_, tree) => expect(ephemerals(tree)).toHaveLength(2),
+    dispose,
+  );
+
+  holds(
+    "DoubleBarrier",
+    async (run) => {
+      const barrier = new recipes.DoubleBarrier(run.client, "/r", 1);
+      await barrier.enter(waitsInLine(run));
+      return barrier;
+    },
+    (_, tree) => expect(tree.has("/r/ready")).toBe(true),
+    (barrier) => barrier.leave(),
+  );
+});
+
+describe("values", () => {
+  survives("Barrier.set", {
+    act: ({ client, limits }) => new recipes.Barrier(client, "/b").set(limits),
+    check: onSuccess((tree) => expect(tree.has("/b")).toBe(true)),
+  });
+
+  survives("Barrier.remove", {
+    prepare: ({ observer }) => ensurePaths(observer, "/b"),
+    act: ({ client, limits }) => new recipes.Barrier(client, "/b").remove(limits),
+    check: onSuccess((tree) => expect(tree.has("/b")).toBe(false)),
+  });
+
+  const prepareValue = async ({ observer }: Run<Client>) => {
+    await ensurePaths(observer, "/v-marks");
+    await observer.create("/v", "1");
+  };
+
+  survives("Counter", {
+    prepare: prepareValue,
+    act: ({ client, limits }) => new recipes.Counter(client, "/v").increment(limits),
+    async check({ tree }, { told }) {
+      const { data } = (await tree()).get("/v") ?? {};
+      expect(told.status === "fulfilled" ? [String(told.value)] : ["1", "2"]).toContain(data);
+      expect(["1", "2"]).toContain(data);
+    },
+  });
+
+  survives("AtomicValue.compareAndSet", {
+    prepare: prepareValue,
+    act: ({ client, limits }) => new recipes.AtomicValue(client, "/v", text).compareAndSet("1", "2", limits),
+    check: onSuccess((tree, isSet) => expect([isSet, tree.get("/v")?.data]).toEqual([true, "2"])),
+  });
+
+  survives("IdGenerator", {
+    act: ({ client, limits }) => new recipes.IdGenerator(client, "/v", { blockSize: 1 }).next(limits),
+    // A block that nobody gets is a gap, which ids may have.
+    mayChange: (path) => path.startsWith("/v"),
+    check: onSuccess((tree, id: bigint) =>
+      expect(Buffer.from(tree.get("/v")?.data ?? "", "latin1").readBigInt64BE()).toBe(id),
+    ),
+  });
+
+  survives("SharedCount.start", {
+    act: ({ client, limits }) => new recipes.SharedCount(client, "/v", { initial: 7 }).start(limits),
+    check: onSuccess((tree, count: recipes.SharedCount) => expect([count.value, tree.has("/v")]).toEqual([7, true])),
+  });
+
+  survives("SharedValue.set", {
+    async prepare(run) {
+      await prepareValue(run);
+      return new recipes.SharedValue(run.client, "/v", { initial: "", ...text }).start();
+    },
+    act: ({ limits }, shared) => shared.set("2", limits).then(() => shared.value),
+    check: onSuccess((tree, value) =>
+      expect([value, tree.get("/v")?.data, tree.get("/v")?.version]).toEqual(["2", "2", 1]),
+    ),
+  });
+
+  survives("Config.set", {
+    async prepare({ client, observer }) {
+      await ensurePaths(observer, "/c");
+      const config = new recipes.Config(client, "/c", { schema: { size: recipes.setting.number({ default: 1 }) } });
+      await config.ready();
+      return config;
+    },
+    act: ({ limits }, config) => config.set("size", 2, limits).then(() => config.values.size),
+    check: onSuccess((tree, size) => expect([size, tree.get("/c/size")?.data]).toEqual([2, "2"])),
+  });
+
+  survives("TreeCache", {
+    prepare: ({ observer }) => ensurePaths(observer, "/t/a"),
+    async act({ client, limits }) {
+      const cache = await started(new recipes.TreeCache(client, "/t"), (each) => each.ready(limits));
+      return [...cache.snapshot().keys()].sort();
+    },
+    check: onSuccess((_, paths) => expect(paths).toEqual(["/t", "/t/a"])),
+  });
+
+  survives("Log.append", {
+    prepare: ({ observer }) => new recipes.Log(observer, "/l", text).append("first"),
+    act: ({ client, limits }) => new recipes.Log(client, "/l", text).append("second", limits),
+    async check({ observer }, { told }) {
+      const values = (await new recipes.Log(observer, "/l", text).read(0, { sync: true })).map(({ value }) => value);
+      if (told.status === "fulfilled") expect([told.value, values]).toEqual([1, ["first", "second"]]);
+      else expect(values.length).toBeLessThanOrEqual(2);
+    },
+  });
+
+  survives("Log.truncateBefore", {
+    prepare: ({ observer }) => new recipes.Log(observer, "/l", text).appendAll(["a", "b"]),
+    act: ({ client, limits }) => new recipes.Log(client, "/l", text).truncateBefore(1, limits),
+    async check({ observer }, { told }) {
+      if (told.status === "fulfilled")
+        expect(await new recipes.Log(observer, "/l").bounds()).toEqual({ first: 1, next: 2 });
+    },
+  });
+
+  survives("TransactionCoordinator.abort", {
+    prepare: ({ observer }) => new recipes.TransactionCoordinator(observer, "/x").begin(["a"]),
+    act: ({ client, limits }, id) => new recipes.TransactionCoordinator(client, "/x").abort(id, limits),
+    async check({ observer }, { told, prepared }) {
+      const { decision } = await new recipes.TransactionCoordinator(observer, "/x").status(prepared);
+      if (told.status === "fulfilled") expect([told.value, decision]).toEqual(["abort", "abort"]);
+    },
+  });
+
+  survives("TransactionCoordinator.begin", {
+    prepare: ({ observer }) => new recipes.TransactionCoordinator(observer, "/x").begin(["a"]),
+    act: ({ client, limits }) => new recipes.TransactionCoordinator(client, "/x").begin(["a"], limits),
+    check: onSuccess((tree, id) => expect(tree.has(`/x/transactions/${id}`)).toBe(true)),
+  });
+
+  survives("TransactionCoordinator.forget", {
+    async prepare({ observer }) {
+      const coordinator = new recipes.TransactionCoordinator(observer, "/x");
+      const id = await coordinator.begin(["a"]);
+      await coordinator.abort(id);
+      return id;
+    },
+    act: ({ client, limits }, id) => new recipes.TransactionCoordinator(client, "/x").forget(id, limits),
+    check: onSuccess((tree) => expect(below(tree, "/x/transactions")).toEqual([])),
+  });
+
+  survives("TransactionParticipant", {
+    inGate: ["lost-reply"],
+    faults: FAULTS.filter((fault) => fault !== "abort" && fault !== "timeout"),
+    prepare: ({ observer }) => new recipes.TransactionCoordinator(observer, "/x").begin(["a"]),
+    async act({ client, observer }, id) {
+      const calls = new Set<string>();
+      const note = (call: string) => () => void calls.add(call);
+      const callbacks = { prepare: note("prepare"), commit: note("commit"), rollback: note("rollback") };
+      await using participant = new recipes.TransactionParticipant(client, "/x", "a", callbacks);
+      await participant.start();
+      const coordinator = new recipes.TransactionCoordinator(observer, "/x");
+      calls.add(await coordinator.decide(id));
+      await coordinator.complete(id);
+      return [...calls];
+    },
+    check: (_, { told }) => expect(told).toMatchObject({ value: ["prepare", "commit"] }),
+  });
+});
+
+describe("queues", () => {
+  const prepare = ({ observer }: Run<Client>) => ensurePaths(observer, "/q/ids", "/q-locks", "/q-failed");
+  const jobs = (tree: Tree) => below(tree, "/q").filter((path) => /\d{10}$/.test(path));
+
+  survives("Queue.offerAll", {
+    prepare,
+    act: ({ client, limits }) => new recipes.Queue(client, "/q").offerAll(["a", "b"], limits),
+    async check({ tree }, { told }) {
+      expect(told.status === "fulfilled" ? [2] : [0, 2]).toContain(jobs(await tree()).length);
+    },
+  });
+
+  survives("PriorityQueue.take", {
+    async prepare(run) {
+      await prepare(run);
+      await new recipes.PriorityQueue(run.observer, "/q").offerAll(["a", "b"]);
+    },
+    act: ({ client, limits }) => new recipes.PriorityQueue(client, "/q", text).take(limits),
+    check: onSuccess((tree, item) =>
+      expect([item, ...jobs(tree).map((path) => tree.get(path)?.data)]).toEqual(["a", "b"]),
+    ),
+  });
+
+  survives("IdQueue.removeId", {
+    async prepare(run) {
+      await prepare(run);
+      await new recipes.IdQueue(run.observer, "/q").offerAll(["a", "b"], "id");
+    },
+    act: ({ client, limits }) => new recipes.IdQueue(client, "/q").removeId("id", limits),
+    check: onSuccess((tree, count) => expect([count, jobs(tree)]).toEqual([2, []])),
+  });
+
+  survives("JobQueue.add, with an id", {
+    prepare,
+    act: ({ client, limits }) => new recipes.JobQueue(client, "/q").add("a", { jobId: "id", ...limits }),
+    check(_, { told, atEnd }) {
+      expect(jobs(atEnd)).toHaveLength(atEnd.has("/q/ids/id") ? 1 : 0);
+      if (told.status === "fulfilled") expect([told.value, jobs(atEnd).length]).toEqual([true, 1]);
+    },
+  });
+
+  survives("restoreAll", {
+    async prepare(run) {
+      await prepare(run);
+      for (const at of [1, 2]) await run.observer.ensurePath(`/q-failed/qn-000000000${at}-a/reason`);
+    },
+    act: ({ client, limits }) => new recipes.Queue(client, "/q").restoreAll(limits),
+    check(_, { told, atEnd }) {
+      expect(jobs(atEnd).length + below(atEnd, "/q-failed").length / 2).toBe(2);
+      if (told.status === "fulfilled") expect([told.value, jobs(atEnd).length]).toEqual([2, 2]);
+    },
+  });
+
+  survives("a schedule fires once for two consumers", {
+    faults: ["disconnect", "lost-reply", "expiry"],
+    inGate: ["lost-reply"],
+    async prepare(run) {
+      await prepare(run);
+      await new recipes.JobQueue(run.observer, "/q").schedule("s", "job", { everyMs: 1e12 });
+      const schedule = JSON.parse((await run.observer.get("/q/schedules/s")).data.toString());
+      await run.observer.set("/q/schedules/s", JSON.stringify({ ...schedule, nextMs: Date.now() }));
+    },
+    async act({ client, observer }) {
+      const stop = new AbortController();
+      const options = { signal: stop.signal, concurrency: () => 0 };
+      const fired = new Deferred<void>();
+      await observer.exists("/q/schedules/s", { watch: () => fired.resolve() });
+      const first = new recipes.JobQueue(client, "/q").consume(() => {}, options);
+      await fired.promise;
+      const second = new recipes.JobQueue(observer, "/q").consume(() => {}, options);
+      // The first consumer recovers from its fault meanwhile.
+      for (let calls = 0; calls < 4; calls++) await client.sync("/").catch(() => {});
+      stop.abort();
+      await Promise.all([first, second]);
+    },
+    check: async ({ tree }) => expect(jobs(await tree())).toHaveLength(1),
+  });
+});
