@@ -16,6 +16,21 @@ export {
 export { type ConfigurationInForce, Membership } from "./membership.ts";
 export type { LearnerFlow, LearnerLink, Progress } from "./progress.ts";
 export { type QuorumSystem, quorumSystemOf } from "./quorum.ts";
+export {
+  REPLICA_TABLES,
+  type ReplicaClock,
+  ReplicaError,
+  type ReplicaInstallation,
+  type ReplicaMessage,
+  type ReplicaOptions,
+  type ReplicaSnapshot,
+  type ReplicaStorage,
+  type Row,
+  type Rows,
+  type SnapshotAnswer,
+  type SnapshotPart,
+} from "./replica/ports.ts";
+export { Replica } from "./replica/replica.ts";
 export { NO_DISK } from "./roster.ts";
 export {
   type AckEpoch,
