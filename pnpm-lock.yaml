@@ -269,9 +269,18 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@rookery/consensus':
+        specifier: workspace:^
+        version: link:../../packages/consensus
       '@rookery/recipes':
         specifier: workspace:^
         version: link:../../packages/recipes
+      '@rookery/storage':
+        specifier: workspace:^
+        version: link:../../packages/storage
+      '@rookery/storage-lmdb':
+        specifier: workspace:^
+        version: link:../../packages/storage-lmdb
     devDependencies:
       '@rookery/server':
         specifier: workspace:^
@@ -482,6 +491,9 @@ importers:
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
+      '@rookery/storage':
+        specifier: workspace:^
+        version: link:../storage
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit

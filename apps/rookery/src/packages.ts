@@ -1,4 +1,5 @@
 /** Loads packages and files that people name in their configuration. */
+import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { isAbsolute, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -13,8 +14,7 @@ export async function loadPackage(what: string, name: string): Promise<Readonly<
   try {
     return await import(isPath ? pathToFileURL(resolve(name)).href : name).catch((error: unknown) => {
       if (isPath || !isMissing(error, name)) throw error;
-      const here = createRequire(join(process.cwd(), "package.json"));
-      return import(pathToFileURL(here.resolve(name)).href);
+      return import(fromWorkingDirectory(name));
     });
   } catch (error) {
     if (isMissing(error, name)) {
@@ -22,6 +22,22 @@ export async function loadPackage(what: string, name: string): Promise<Readonly<
       throw new Error(`the ${what} ${name} is not there: ${remedy}`);
     }
     throw new Error(`the ${what} ${name} cannot be loaded: ${(error as Error).message}`);
+  }
+}
+
+/** The URL of a package as a program in the working directory finds it. */
+function fromWorkingDirectory(name: string): string {
+  try {
+    return pathToFileURL(createRequire(join(process.cwd(), "package.json")).resolve(name)).href;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ERR_PACKAGE_PATH_NOT_EXPORTED") throw error;
+    // The package may have only an `import` export. Node resolves those relative to a module alone, and that of --eval is in this directory.
+    const program = "try { console.log(import.meta.resolve(process.argv[1])) } catch {}";
+    const args = ["--input-type=module", "--eval", program, "--", name];
+    const env = { ...process.env, NODE_OPTIONS: "" };
+    const url = execFileSync(process.execPath, args, { encoding: "utf8", env, timeout: 60_000 }).trim();
+    if (url === "") throw error;
+    return url;
   }
 }
 

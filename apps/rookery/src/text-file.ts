@@ -35,9 +35,9 @@ export function decodeText(bytes: Uint8Array): TextFile {
 const UTF8_LETTERS =
   /[\xc2-\xdf][\x80-\xbf]|\xe0[\xa0-\xbf][\x80-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]{2}|\xed[\x80-\x9f][\x80-\xbf]|\xf0[\x90-\xbf][\x80-\xbf]{2}|[\xf1-\xf3][\x80-\xbf]{3}|\xf4[\x80-\x8f][\x80-\xbf]{2}/g;
 
-type Order = "little" | "big";
+export type Order = "little" | "big";
 
-function utf16Order(bytes: Uint8Array): Order | undefined {
+export function utf16Order(bytes: Uint8Array): Order | undefined {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return "little";
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return "big";
   // Latin letters, which most of a configuration is, have a zero as their high byte.

@@ -1,6 +1,14 @@
 /** What client and server share beside the protocol. It is not part of the public interface and may change at any time. */
 export { Fifo } from "./fifo.ts";
-export { commonRules, missingOption, optionsProblem, type Rule, unknownName, valueProblem } from "./option-rules.ts";
+export {
+  commonRules,
+  missingOption,
+  optionsProblem,
+  type Rule,
+  suggestion,
+  unknownName,
+  valueProblem,
+} from "./option-rules.ts";
 export { readSetData, type SetDataTransaction } from "./peer/set-data-reader.ts";
 export { type SetData, writeSetData } from "./peer/transaction-writer.ts";
 export { closest } from "./spelling.ts";

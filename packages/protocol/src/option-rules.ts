@@ -86,13 +86,18 @@ export function valueProblem(name: string, value: unknown, { must, allows }: Rul
 
 /** @param kind - Completes the sentence "NAME is not …". */
 export function unknownName(name: string, kind: string, known: readonly string[]): string {
+  return `${name} is not ${kind}.${suggestion(name, known)} There are: ${known.join(", ")}.`;
+}
+
+/** A sentence with a space in front, or nothing if no known name is similar. */
+export function suggestion(name: string, known: readonly string[]): string {
   const lower = name.toLowerCase();
   // Units come last in a name, and are often left out or added: `timeout` for `timeoutMs`.
   const sharesStart = (other: string) =>
     Math.min(other.length, name.length) >= 3 &&
     (other.toLowerCase().startsWith(lower) || lower.startsWith(other.toLowerCase()));
   const meant = closest(name, known, 1) ?? known.find(sharesStart);
-  return `${name} is not ${kind}.${meant === undefined ? "" : ` Did you mean ${meant}?`} There are: ${known.join(", ")}.`;
+  return meant === undefined ? "" : ` Did you mean ${meant}?`;
 }
 
 function offered(rules: Rules): readonly string[] {

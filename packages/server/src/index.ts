@@ -57,3 +57,4 @@ export {
   type TlsVersion,
 } from "./secure/tls-options.ts";
 export { type OwnPeers, type RunningServer, startServer } from "./server.ts";
+export type { StartEnsemble, StartMember, StartOptions } from "./start-options.ts";

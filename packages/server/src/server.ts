@@ -25,6 +25,7 @@ import { answerWord } from "./report/words.ts";
 import { RUNTIME } from "./runtime.ts";
 import { PeerLogin } from "./sasl/peer-login.ts";
 import { TlsIdentity } from "./secure/tls-identity.ts";
+import { checkedOptions, type StartOptions } from "./start-options.ts";
 
 export interface RunningServer extends AsyncDisposable {
   /** Where clients connect. If the option was 0, this has the port that the system chose. */
@@ -67,14 +68,22 @@ export interface OwnPeers extends PeerNetwork {
 /**
  * Recovers the data, listens, and serves. From now on the engine belongs to the server and is closed with it, also when this call rejects.
  * It rejects with the system's error if the port cannot be had, and with a `StorageError` if the engine's content cannot be used.
+ * An unknown or malformed option is a `TypeError`.
  */
 export async function startServer(
   engine: StorageEngine,
-  options: Partial<ServerOptions> = {},
+  options: StartOptions = {},
   logger: Logger = SILENT,
   { audit, peers }: { readonly audit?: AuditLog | undefined; readonly peers?: OwnPeers | undefined } = {},
 ): Promise<RunningServer> {
-  return startServerOn(RUNTIME, engine, options, logger, { audit, peers });
+  let checked: Partial<ServerOptions>;
+  try {
+    checked = checkedOptions(options);
+  } catch (error) {
+    await engine.close();
+    throw error;
+  }
+  return startServerOn(RUNTIME, engine, checked, logger, { audit, peers });
 }
 
 /** {@link startServer} with another clock. */

@@ -26,9 +26,11 @@ export interface MediumSubject {
   readonly module: URL | undefined;
   /** Options for Node, to import the module. */
   readonly execArgv?: readonly string[];
+  /** Corrupts the stored value `text`. Only a medium whose files do not hold values as they were written needs it. */
+  readonly damage?: (folder: string, text: string) => Promise<void>;
 }
 
-export function mediumSuite({ name, open, lock, module, execArgv = [] }: MediumSubject): void {
+export function mediumSuite({ name, open, lock, module, execArgv = [], damage }: MediumSubject): void {
   const openEngine = async (folder: string): Promise<StorageEngine> =>
     engineOn(await open(folder, ["t"]), { tables: ["t"], drawNonce: () => 1 });
   if (module !== undefined) killSuite({ name, module, execArgv, open: openEngine });
@@ -59,6 +61,7 @@ export function mediumSuite({ name, open, lock, module, execArgv = [] }: MediumS
   storageEngineSuite({
     name,
     supports: { durability: true, lock },
+    ...(damage === undefined ? {} : { damage }),
     async open({ folder, tables, identity }) {
       const medium = new FaultyMedium(await open(folder, tables));
       let nonce = 0;

@@ -156,5 +156,21 @@ describe("cp", () => {
     expect(await refused(text.replace('"data":""', '"data":5'))).toMatch(/line 3: data must be text/);
     expect(await refused(text.replace('"count":10', '"count":8'))).toContain("it is damaged");
     expect(await refused("[1, 2]")).toContain('no list "znodes"');
+    expect(await refused(text.replace('"data":""', '"acls":[]'))).toMatch(/line 3: acls is not .* Did you mean acl\?/);
+    expect(await refused(text.replace('"root"', '"acl":[],"root"'))).toContain("acl is not a key of a tree file");
+    expect(await refused(text.replace('"data":""', '"data":{"base64":"p@ss"}'))).toContain("data must be text");
+    expect(await refused(text + text)).toContain("there is text after the end of the tree");
+  });
+
+  it.each([0, 2])("reads a file in UTF-16 and refuses one in Windows-1252, with an indent of %i", async (indent) => {
+    await using heard = openShell(here.connectString);
+    const inLines = '{"format":"rookery-tree","znodes":[\r\n{"path":"/","data":"Köln"}\r\n]}';
+    const text = indent === 0 ? inLines : JSON.stringify(JSON.parse(inLines), undefined, indent);
+    writeFileSync(file, text, "latin1");
+    expect(await heard.says(`cp ${file} /encoded${indent}`)).toMatch(/line \d is neither UTF-8 nor UTF-16/);
+    expect(await session.exists(`/encoded${indent}`)).toBeUndefined();
+    writeFileSync(file, `\ufeff${text}`, "utf16le");
+    await heard.says(`cp ${file} /encoded${indent}`);
+    expect(`${(await session.get(`/encoded${indent}`)).data}`).toBe("Köln");
   });
 });

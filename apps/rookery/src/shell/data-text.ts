@@ -16,7 +16,9 @@ export function dataOfJson(value: unknown): Buffer | null | undefined {
   if (value === null) return null;
   if (typeof value === "string") return Buffer.from(value);
   const base64 = (value as { readonly base64?: unknown } | undefined)?.base64;
-  return typeof base64 === "string" ? Buffer.from(base64, "base64") : undefined;
+  if (typeof base64 !== "string" || Object.keys(value as object).length > 1) return undefined;
+  // Node would drop other characters, and everything behind padding.
+  return /^[\w+/-]*={0,2}$/.test(base64.replace(/\s/g, "")) ? Buffer.from(base64, "base64") : undefined;
 }
 
 const TEXT = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });

@@ -1,7 +1,7 @@
 /** `rookery shell`: one command, commands from standard input, or a person at a terminal. */
-import { createInterface } from "node:readline";
 import type { ConnectOptions } from "@rookery/client";
 import picocolors from "picocolors";
+import { textLines } from "../text-lines.ts";
 import { connectOptionsOf } from "./client-configuration.ts";
 import { COMMANDS } from "./commands/index.ts";
 import { failureOf } from "./failure.ts";
@@ -66,10 +66,10 @@ export async function shell(words: readonly string[]): Promise<number> {
 }
 
 async function runLines(running: Shell, output: Output): Promise<void> {
-  const lines = createInterface({ input: process.stdin, crlfDelay: Number.POSITIVE_INFINITY });
-  for await (const line of lines) {
+  for await (const { text, number, isLatin1 } of textLines(process.stdin)) {
     if (output.unread.signal.aborted) return;
-    await running.execute(line);
+    if (isLatin1) output.error(`Line ${number} is not UTF-8, and is read as ISO-8859-1. Save the script as UTF-8.`);
+    await running.execute(text);
     if (running.isOver) return;
   }
 }

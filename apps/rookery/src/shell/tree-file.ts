@@ -9,8 +9,10 @@
  */
 import { createReadStream, existsSync } from "node:fs";
 import { open, readFile, rename, rm, stat } from "node:fs/promises";
-import { createInterface } from "node:readline";
 import { OPEN_ACL } from "@rookery/client";
+import { unknownName } from "@rookery/protocol/internal";
+import { decodeText } from "../text-file.ts";
+import { textLines } from "../text-lines.ts";
 import { aclEntryOf, aclText } from "./acl-text.ts";
 import { dataJson, dataOfJson } from "./data-text.ts";
 import { Failure } from "./failure.ts";
@@ -23,6 +25,8 @@ const VERSION = 1;
 /** The largest file that is read as a whole, since it does not have one znode per line. */
 const WHOLE_BYTES_MAX = 256 * 1024 * 1024;
 const BUFFERED_CHARACTERS = 256 * 1024;
+const FILE_KEYS = ["format", "version", "root", "znodes", "count", "comment", "$schema"];
+const ZNODE_KEYS = ["path", "data", "acl", "sequence", "mode", "ttlMs", "quota", "comment"];
 
 interface ZnodeJson {
   readonly path?: unknown;
@@ -110,27 +114,29 @@ export async function* entriesOfFile(path: string): Entries {
       hint: path.startsWith("/") ? `What ends in .json is a file: write zk:${path} for the znode.` : undefined,
     });
   const input = path === "-" ? process.stdin : createReadStream(path);
-  const lines = createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY });
   let number = 0;
   let count = 0;
   let isEnded = false;
   let before: string | undefined;
-  for await (const raw of lines) {
-    const line = raw.replace(/^\ufeff/, "").trim();
-    if (++number === 1) {
+  for await (const { text, isLatin1 } of textLines(input)) {
+    const line = text.trim();
+    number++;
+    if (isLatin1) throw notUtf8(path, number);
+    if (isEnded && line !== "") throw new Failure(`${path}, line ${number}: there is text after the end of the tree`);
+    if (number === 1) {
       const isInLines = line.endsWith("[") && line.includes(`"${FORMAT}"`);
       if (!isInLines) {
-        lines.close();
         yield* entriesOfWhole(path);
         return;
       }
-      checkVersion(parse(`${line}]}`, path, number));
+      checkDocument(parse(`${line}]}`, path, number), `${path}, line ${number}`);
     } else if (line.startsWith("]")) {
       const end = parse(`{"znodes":[${line}`, path, number) as { readonly count?: unknown };
+      checkDocument(end, `${path}, line ${number}`);
       if (end.count !== undefined && end.count !== count)
         throw new Failure(`${path} says that it has ${end.count} znodes, and has ${count}: it is damaged`);
       isEnded = true;
-    } else if (line !== "" && !isEnded) {
+    } else if (line !== "") {
       const entry = entryOf(parse(line.replace(/,$/, ""), path, number) as ZnodeJson, `${path}, line ${number}`);
       if (before !== undefined && comparePaths(before, entry.path) >= 0)
         throw new Failure(`${path}, line ${number}: ${entry.path} must stand before ${before}`, {
@@ -152,10 +158,11 @@ async function* entriesOfWhole(path: string): Entries {
     throw new Failure(
       `${path} has ${size} bytes and is not one znode a line, as \`cp\` writes it: it is too large for that`,
     );
-  const text = (await readFile(path, "utf8")).replace(/^\ufeff/, "");
+  const { text, latin1Lines = [] } = decodeText(await readFile(path));
+  if (latin1Lines[0] !== undefined) throw notUtf8(path, latin1Lines[0]);
   const document = parse(text, path, undefined) as { readonly znodes?: unknown; readonly version?: unknown };
   if (!Array.isArray(document.znodes)) throw new Failure(`${path} has no list "znodes": it is no file of \`cp\``);
-  checkVersion(document);
+  checkDocument(document, path);
   const entries = document.znodes.map((each: ZnodeJson, at) => entryOf(each, `${path}, znode ${at + 1}`));
   entries.sort((a, b) => comparePaths(a.path, b.path));
   for (const [at, entry] of entries.entries()) {
@@ -175,13 +182,31 @@ function parse(text: string, path: string, line: number | undefined): object {
   throw new Failure(`${where} is not an object`);
 }
 
-function checkVersion(document: { readonly version?: unknown }): void {
-  const { version = VERSION } = document;
-  if (version !== VERSION) throw new Failure(`The file's version is ${version}; this shell reads version ${VERSION}`);
+/** The code page of such a file cannot be told, and a wrong guess would store wrong data. */
+function notUtf8(path: string, line: number): Failure {
+  return new Failure(`${path}, line ${line} is neither UTF-8 nor UTF-16`, {
+    hint: 'Save the file as UTF-8. Write other bytes as {"base64":"…"}.',
+  });
 }
 
-function entryOf({ path, data = "", acl, sequence, mode, ttlMs, quota }: ZnodeJson, where: string): Entry {
+/** A misspelt key would have no effect: without its `acl`, a znode is open to everybody. */
+function checkKeys(value: object, known: readonly string[], kind: string, where: string): void {
+  const unknown = Object.keys(value).find((key) => !known.includes(key));
+  if (unknown !== undefined) throw new Failure(`${where}: ${unknownName(unknown, `a key of ${kind}`, known)}`);
+}
+
+function checkDocument(document: object, where: string): void {
+  const { version = VERSION, format = FORMAT } = document as { readonly version?: unknown; readonly format?: unknown };
+  if (format !== FORMAT) throw new Failure(`${where}: format is ${JSON.stringify(format)}, and must be "${FORMAT}"`);
+  if (version !== VERSION) throw new Failure(`The file's version is ${version}; this shell reads version ${VERSION}`);
+  checkKeys(document, FILE_KEYS, "a tree file", where);
+}
+
+function entryOf(znode: ZnodeJson, where: string): Entry {
   const refuse = (what: string) => new Failure(`${where}: ${what}`);
+  if (typeof znode !== "object" || znode === null) throw refuse('a znode must be an object such as {"path":"/a"}');
+  checkKeys(znode, ZNODE_KEYS, "a znode", where);
+  const { path, data = "", acl, sequence, mode, ttlMs, quota } = znode;
   if (typeof path !== "string" || !/^\/$|^(\/[^/]+)+$/.test(path)) throw refuse('path must be a path such as "/a/b"');
   const bytes = dataOfJson(data);
   if (bytes === undefined) throw refuse('data must be text, null or {"base64":"…"}');
@@ -190,7 +215,10 @@ function entryOf({ path, data = "", acl, sequence, mode, ttlMs, quota }: ZnodeJs
   if (sequence !== undefined && !(Number.isInteger(sequence) && (sequence as number) >= 0))
     throw refuse("sequence must be a whole number");
   if (mode !== undefined && mode !== "container" && mode !== "ttl") throw refuse('mode must be "container" or "ttl"');
-  if ((mode === "ttl") !== (ttlMs !== undefined) || (ttlMs !== undefined && !(Number(ttlMs) > 0)))
+  if (
+    (mode === "ttl") !== (ttlMs !== undefined) ||
+    (ttlMs !== undefined && !(Number.isInteger(ttlMs) && Number(ttlMs) > 0))
+  )
     throw refuse('ttlMs, above 0, belongs to mode "ttl"');
   if (quota !== undefined && !isQuota(quota))
     throw refuse(`quota must have whole numbers for one or more of ${QUOTA_FIELDS.join(", ")}`);

@@ -2,6 +2,7 @@
  * The options that a test can give its server. They are the server's own options, with defaults for short lives, and are checked by hand.
  */
 import { digestId } from "@rookery/protocol/client";
+import { suggestion } from "@rookery/protocol/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { type Logger, SILENT } from "../logger.ts";
 import { DEFAULT_OPTIONS, type ServerOptions } from "../options.ts";
@@ -134,9 +135,8 @@ function definedOf(asker: string, options: TestServerOptions): TestServerOptions
 function checkServerOption(asker: string, name: string, value: unknown): void {
   if (!Object.hasOwn(DEFAULT_OPTIONS, name)) {
     const known = Object.keys(DEFAULT_OPTIONS).filter((key) => !FIXED.has(key));
-    throw new TypeError(
-      `${asker}: there is no option ${name}. There are port, superPassword, logger, openEngine, ${known.join(", ")}`,
-    );
+    const all = ["port", "superPassword", "logger", "openEngine", ...known];
+    throw new TypeError(`${asker}: there is no option ${name}.${suggestion(name, all)} There are ${all.join(", ")}`);
   }
   if (FIXED.has(name)) throw new TypeError(`${asker}: ${name} is not for tests to choose`);
   if (name === "fourLetterWords" && value === "*") return;

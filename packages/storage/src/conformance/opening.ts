@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { Meta } from "../engine.ts";
 import { GENESIS, type LogEntry } from "../log.ts";
+import { corruptFiles } from "./corruption.ts";
 import { append, bytes, entriesAfter, plain, position, put, type Stand, TABLES, text, UNBOUNDED } from "./stand.ts";
 
 export function openingCases(stand: Stand): void {
@@ -30,13 +31,14 @@ export function openingCases(stand: Stand): void {
   });
 
   describe.runIf(supports.durability)("reopening", () => {
-    it.runIf(damage !== undefined)("never shows a record that the medium has changed", async () => {
+    it("never shows a record that the medium has changed", async ({ skip }) => {
       const first = await openHere();
       const entries = await append(first, 2);
       const key = Buffer.from("key");
       await first.state.commit([{ table: 0, key, value: Buffer.from("limit=00000007") }], entries[1] as LogEntry);
       await first.close();
-      await damage?.(stand.folder, "limit=00000007");
+      if (damage !== undefined) await damage(stand.folder, "limit=00000007");
+      else if (!(await corruptFiles(stand.folder, "limit=00000007"))) skip("this engine has no files to corrupt");
       let shown: Uint8Array | undefined;
       let applied = 0;
       try {

@@ -40,7 +40,8 @@ export interface Subject {
   open(options: OpenOptions): Promise<StorageEngine>;
   /**
    * Flips a bit in each place where the medium holds this text in the state of a closed engine. Only for engines whose state
-   * survives a reopen. Without this function, the suite skips the case about damaged records.
+   * survives a reopen. By default the suite does so in the files of the folder. An engine that compresses or encrypts values, or
+   * keeps them elsewhere, needs this function.
    */
   readonly damage?: (folder: string, text: string) => Promise<void>;
   /** Without this function, the suite skips the cases about failures. */

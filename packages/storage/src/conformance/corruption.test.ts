@@ -1,0 +1,15 @@
+import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { expect, it } from "vitest";
+import { corruptFiles } from "./corruption.ts";
+
+it("corrupts every copy of a value, and fails where files hide it", async () => {
+  const directory = await testDirectory();
+  expect(await corruptFiles(directory, "limit")).toBe(false);
+  await mkdir(join(directory, "state"));
+  await writeFile(join(directory, "state", "data"), "a limit, a limit");
+  expect(await corruptFiles(directory, "limit")).toBe(true);
+  expect(await readFile(join(directory, "state", "data"), "utf8")).toBe("a himit, a himit");
+  await expect(corruptFiles(directory, "limit")).rejects.toThrow("give the suite a function damage");
+});

@@ -1,0 +1,27 @@
+/** Corrupts a record of an engine whose format the suite does not know. */
+import { readdir, readFile, stat, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+
+/**
+ * Flips a bit wherever a file below the directory holds the text. Resolves with false if there is no file, as for an engine in memory.
+ * @throws Error if there are files and none holds the text, since the case would then pass without testing anything.
+ */
+export async function corruptFiles(directory: string, text: string): Promise<boolean> {
+  let files = 0;
+  let places = 0;
+  for (const name of await readdir(directory, { recursive: true })) {
+    const path = join(directory, name);
+    if (!(await stat(path)).isFile()) continue;
+    files++;
+    const bytes = await readFile(path);
+    if (!bytes.includes(text)) continue;
+    for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1), places++)
+      bytes.writeUInt8(bytes.readUInt8(at) ^ 4, at);
+    await writeFile(path, bytes);
+  }
+  if (files > 0 && places === 0)
+    throw new Error(
+      "no file of this engine holds a value as it was written: give the suite a function damage(folder, text)",
+    );
+  return files > 0;
+}
