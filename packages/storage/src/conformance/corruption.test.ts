@@ -1,11 +1,12 @@
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { testDirectory } from "@rookery/testkit/vitest";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { corruptFiles } from "./corruption.ts";
 
 it("corrupts every copy of a value, and fails where files hide it", async () => {
-  const directory = await testDirectory();
+  const directory = await mkdtemp(join(tmpdir(), "rookery-corruption-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
   expect(await corruptFiles(directory, "limit")).toBe(false);
   await mkdir(join(directory, "state"));
   await writeFile(join(directory, "state", "data"), "a limit, a limit");
