@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# The built client and recipes on Node, Bun and Deno. See ../README.md. Arguments name the runtimes: runtimes/run.sh bun.
+source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+case ${1:-} in
+  -h | --help)
+    echo "Usage: tools/interop/runtimes/run.sh [node] [bun] [deno]. Run pnpm build first."
+    exit 0
+    ;;
+esac
+[ $# -gt 0 ] || set -- node bun deno
+bun_version=1.5.0
+deno_version=2.9.6
+
+work=$cache/runtimes
+mkdir -p "$work"
+echo '{ "private": true, "type": "module" }' >"$work/package.json"
+# The binaries are in each package's dependency for this platform, so no install script needs to run.
+download npm install --prefix "$work" --no-audit --no-fund --no-save --ignore-scripts "bun@$bun_version" "deno@$deno_version"
+
+# The programs of the first release call the whole interface of both packages. platform.ts has what depends most on the runtime.
+released=$repo/tools/compat/releases/5f04ab2/programs
+(cd "$repo/tools/stage" && pnpm exec esbuild "$released/client.ts" "$released/recipes.ts" "$interop/runtimes/platform.ts" \
+  --bundle --packages=external --platform=node --format=esm --target=node20 --entry-names='[name]' --outdir="$work" --log-level=warning)
+
+export DENO_NO_UPDATE_CHECK=1 DENO_DIR=$work/deno-cache DO_NOT_TRACK=1
+status=0
+for runtime in "$@"; do
+  case $runtime in
+    node) command=(node) ;;
+    bun) command=("$(find "$work/node_modules/@oven" -type f -name bun -print -quit)" --no-install) ;;
+    deno) command=("$(find "$work/node_modules/@deno" -type f -name deno -print -quit)" run --allow-all --no-config --no-lock --node-modules-dir=manual) ;;
+    *)
+      echo "$runtime is not a runtime: there are node, bun and deno" >&2
+      exit 2
+      ;;
+  esac
+  for program in client recipes platform; do
+    # platform.js must end by itself, which shows that unref works.
+    if (cd "$work" && timeout 600 "${command[@]}" "$program.js" "$(free_ports 1)"); then
+      echo "ok: $program on $runtime"
+    else
+      echo "FAILED: $program on $runtime"
+      status=1
+    fi
+  done
+done
+exit "$status"
