@@ -15,7 +15,11 @@ work=$cache/runtimes
 mkdir -p "$work"
 echo '{ "private": true, "type": "module" }' >"$work/package.json"
 # The binaries are in each package's dependency for this platform, so no install script needs to run.
-download npm install --prefix "$work" --no-audit --no-fund --no-save --ignore-scripts "bun@$bun_version" "deno@$deno_version"
+if [ ! -e "$work/installed-$bun_version-$deno_version" ]; then
+  rm -rf "$work/node_modules" "$work"/installed-*
+  download npm install --prefix "$work" --no-audit --no-fund --no-save --ignore-scripts "bun@$bun_version" "deno@$deno_version"
+  touch "$work/installed-$bun_version-$deno_version"
+fi
 
 # The programs of the first release call the whole interface of both packages. platform.ts has what depends most on the runtime.
 released=$repo/tools/compat/releases/5f04ab2/programs
