@@ -103,7 +103,7 @@ const MEMBER_RULES: Readonly<Record<keyof EnsembleMember, Rule>> = {
   clientPort: PORT,
   secureClientHost: string,
   secureClientPort: PORT,
-  weight: integer(0),
+  weight: rules.number(0),
   group: NUMBER,
 };
 
