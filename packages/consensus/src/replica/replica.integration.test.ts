@@ -40,7 +40,7 @@ class World {
       openMemoryEngine({
         tables: REPLICA_TABLES,
         sid,
-        schedule: (flush) => clock.after(chance.below(4), () => flush.complete()),
+        schedule: (flush) => clock.after(chance.below(10), () => flush.complete()),
       });
     this.engines.set(sid, storage);
     const replica = await Replica.open({
@@ -125,20 +125,18 @@ it.each(SEEDS)("keeps every acknowledged command once, and no read is stale (see
   const world = new World(chance);
   const acknowledged = new Map<string, number>();
   const refused: string[] = [];
-  let newest = 0;
   const expectable = (error: unknown) => error instanceof ReplicaError || world.failures.push(error);
   const use = (replica: Replica<number>, name: string) => {
     replica.propose(Buffer.from(name)).then(
       (count) => {
         acknowledged.set(name, count);
-        newest = Math.max(newest, count);
+        for (const each of world.replicas.values())
+          each
+            .read(COUNT)
+            .then((bytes) => numberOf(bytes) >= count || world.failures.push(`stale after ${name}`), expectable);
       },
       (error: ReplicaError) => expectable(error) && error.code !== "UNKNOWN" && refused.push(name),
     );
-    const least = newest;
-    replica
-      .read(COUNT)
-      .then((bytes) => numberOf(bytes) >= least || world.failures.push(`${name} is stale`), expectable);
   };
   await world.heal();
   await world.run(1000);

@@ -68,7 +68,10 @@ describe("a test server", () => {
   });
 
   it.each<[Record<string, unknown>, RegExp]>([
-    [{ tickTime: 100 }, /startTestServer: there is no option tickTime\. There are port, .*tickTimeMs/],
+    [
+      { tickTime: 100 },
+      /startTestServer: there is no option tickTime\. Did you mean tickTimeMs\? There are port, .*tickTimeMs/,
+    ],
     [{ clientPort: 2181 }, /clientPort is not for tests to choose/],
     [{ port: "2181" }, /port is "2181", and should be a whole number from 0 to 65535/],
     [{ tickTimeMs: 0 }, /tickTimeMs is 0, and should be a whole number from 10/],

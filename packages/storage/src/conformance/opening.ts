@@ -47,8 +47,9 @@ export function openingCases(stand: Stand): void {
         shown = second.state.get(0, key);
       } catch (error) {
         expect(error).toMatchObject({ name: "StorageError", code: "CORRUPT" });
+        return;
       }
-      // The engine either refuses to open, or goes back to a state from before the record and replays the log.
+      // An engine that refuses neither to open nor to read goes back to a state from before the record and replays the log.
       expect([shown, applied]).toEqual([undefined, 0]);
     });
 
