@@ -11,6 +11,11 @@ export class Fifo<T> {
     return this.items[this.head];
   }
 
+  /** The item that has so many before it. */
+  at(offset: number): T | undefined {
+    return this.items[this.head + offset];
+  }
+
   push(item: T): void {
     this.items.push(item);
   }

@@ -69,6 +69,7 @@ export const history: fc.Arbitrary<{ prev: Position; entries: readonly Entry[] }
 const forward = fc
   .record({
     first: safe,
+    acceptsAnyOrder: fc.boolean(),
     identities: fc.array(bytes, { minLength: 1, maxLength: 4 }),
     requests: fc.array(
       fc.record({
@@ -82,17 +83,19 @@ const forward = fc
       { maxLength: 8 },
     ),
   })
-  .map(({ first, identities, requests }) => ({
+  .map(({ first, identities, requests, acceptsAnyOrder }) => ({
     type: "forward" as const,
+    acceptsAnyOrder,
     first,
     identities,
     requests: requests.map((request) => ({ ...request, identity: request.identity % identities.length })),
   }));
 
 const forwardReply = fc
-  .record({ first: safe, indexes: fc.array(safe, { maxLength: 20 }), code: int32 })
-  .map(({ first, indexes, code }) => ({
+  .record({ first: safe, indexes: fc.array(safe, { maxLength: 20 }), code: int32, mayOvertake: fc.boolean() })
+  .map(({ first, indexes, code, mayOvertake }) => ({
     type: "forwardReply" as const,
+    mayOvertake,
     first,
     indexes,
     codes: indexes.filter((index) => index === 0).map((_, i) => (code + i) | 0),
@@ -161,7 +164,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
     sessionLow: uint32,
     timeoutMs: uint32,
   }),
-  revalidateReply: fc.record({ type: is("revalidateReply"), id: safe, valid: fc.boolean() }),
+  revalidateReply: fc.record({ type: is("revalidateReply"), id: safe, valid: fc.boolean(), index: safe }),
   hail: fc.record({
     type: is("hail"),
     nonce: positive,

@@ -326,6 +326,7 @@ export function readSnapshotOffer(input: ProtoReader): Of<"snapshotOffer"> {
 export function readForward(input: ProtoReader): Of<"forward"> {
   let first = 0;
   let identityMax = -1;
+  let acceptsAnyOrder = false;
   const requests: ForwardedRequest[] = [];
   const identities: Uint8Array[] = [];
   for (let tag = input.tag(); tag !== 0; tag = input.tag()) {
@@ -344,12 +345,15 @@ export function readForward(input: ProtoReader): Of<"forward"> {
         bounded(identities, LIST_LENGTH_MAX);
         identities.push(input.view());
         break;
+      case 0x20:
+        acceptsAnyOrder = input.bool();
+        break;
       default:
         input.skip(tag);
     }
   }
   if (identityMax >= identities.length) fail(`identity ${identityMax} of ${identities.length}`);
-  return { type: "forward", first, requests, identities };
+  return { type: "forward", first, requests, identities, acceptsAnyOrder };
 }
 
 function readRequest(input: ProtoReader): ForwardedRequest {
@@ -391,6 +395,7 @@ function readRequest(input: ProtoReader): ForwardedRequest {
 export function readForwardReply(input: ProtoReader): Of<"forwardReply"> {
   let first = 0;
   let refused = 0;
+  let mayOvertake = false;
   const indexes: number[] = [];
   const codes: number[] = [];
   for (let tag = input.tag(); tag !== 0; tag = input.tag()) {
@@ -418,12 +423,15 @@ export function readForwardReply(input: ProtoReader): Of<"forwardReply"> {
         input.leave(outer);
         break;
       }
+      case 0x20:
+        mayOvertake = input.bool();
+        break;
       default:
         input.skip(tag);
     }
   }
   if (codes.length !== refused) fail(`${codes.length} codes for ${refused} refused requests`);
-  return { type: "forwardReply", first, indexes, codes };
+  return { type: "forwardReply", first, indexes, codes, mayOvertake };
 }
 
 function readPosition(input: ProtoReader): Position {

@@ -154,8 +154,12 @@ export function writeHeartbeat(message: Of<"heartbeat">): void {
   bytesHead(0, 3);
 }
 
-export function writeForward({ first, requests, identities }: Of<"forward">): void {
+export function writeForward({ first, requests, identities, acceptsAnyOrder }: Of<"forward">): void {
   begin();
+  if (acceptsAnyOrder === true) {
+    bool(true);
+    tag(4, VARINT);
+  }
   for (let i = identities.length - 1; i >= 0; i--) {
     bytes(identities[i] as Uint8Array, 3);
   }
@@ -176,13 +180,18 @@ export function writeForward({ first, requests, identities }: Of<"forward">): vo
   bytesHead(0, 4);
 }
 
-export function writeForwardReply({ first, indexes, codes }: Of<"forwardReply">): void {
+export function writeForwardReply({ first, indexes, codes, mayOvertake }: Of<"forwardReply">): void {
   begin();
+  if (mayOvertake === true) {
+    bool(true);
+    tag(4, VARINT);
+  }
   if (codes.length > 0) {
+    const before = written();
     for (let i = codes.length - 1; i >= 0; i--) {
       sint32(codes[i] as number);
     }
-    bytesHead(0, 3);
+    bytesHead(before, 3);
   }
   if (indexes.length > 0) {
     const before = written();

@@ -22,6 +22,8 @@ export type ServerMessage =
       readonly requests: readonly ForwardedRequest[];
       /** Lists of identities as the sender encodes them. Each list is here once. */
       readonly identities: readonly Uint8Array[];
+      /** The sender understands `mayOvertake`. Releases up to 1.0 neither send nor read this, and get their answers in order. */
+      readonly acceptsAnyOrder?: boolean;
     }
   | {
       readonly type: "forwardReply";
@@ -30,6 +32,8 @@ export type ServerMessage =
       readonly indexes: readonly number[];
       /** The error codes of the refused requests, in order. */
       readonly codes: readonly number[];
+      /** Unanswered requests before `first` are still queued. Without this, they are lost. */
+      readonly mayOvertake?: boolean;
     }
   | {
       readonly type: "revalidate";
@@ -38,7 +42,13 @@ export type ServerMessage =
       readonly sessionLow: number;
       readonly timeoutMs: number;
     }
-  | { readonly type: "revalidateReply"; readonly id: number; readonly valid: boolean }
+  | {
+      readonly type: "revalidateReply";
+      readonly id: number;
+      readonly valid: boolean;
+      /** The session has no log entry after this index. Releases up to 1.0 neither send nor read it; 0 means unknown. */
+      readonly index?: number;
+    }
   /** The sessions that were heard since the last such message, as eight bytes each, big-endian. */
   | { readonly type: "touch"; readonly sessions: Uint8Array };
 

@@ -379,11 +379,17 @@ function referenceOf(message: WireMessage): peer.Envelope.$Shape {
           first: n(message.first),
           requests: [...message.requests],
           identities: [...message.identities],
+          acceptsAnyOrder: message.acceptsAnyOrder === true,
         },
       };
     case "forwardReply":
       return {
-        forwardReply: { first: n(message.first), indexes: message.indexes.map(n), codes: [...message.codes] },
+        forwardReply: {
+          first: n(message.first),
+          indexes: message.indexes.map(n),
+          codes: [...message.codes],
+          mayOvertake: message.mayOvertake === true,
+        },
       };
     default:
       throw new Error(`${message.type} is not written by hand`);

@@ -186,7 +186,13 @@ function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envel
       return { revalidate: { id: longOfNumber(id), sessionHigh, sessionLow, timeoutMs } };
     }
     case "revalidateReply":
-      return { revalidateReply: { id: longOfNumber(message.id), valid: message.valid } };
+      return {
+        revalidateReply: {
+          id: longOfNumber(message.id),
+          valid: message.valid,
+          index: longOfNumber(message.index ?? 0),
+        },
+      };
     case "hail": {
       const founders = message.founders.map(({ sid, nonce }) => ({ sid, nonce: longOfNumber(nonce) }));
       const [nonce, configHash] = [longOfNumber(message.nonce), longOfNumber(message.configHash)];
@@ -316,8 +322,8 @@ function messageOf(
       return { type: "revalidate", id: safeOf(id), sessionHigh, sessionLow, timeoutMs };
     }
     case 11: {
-      const { id, valid } = peer.RevalidateReply.decode(bytes);
-      return { type: "revalidateReply", id: safeOf(id), valid };
+      const { id, valid, index } = peer.RevalidateReply.decode(bytes);
+      return { type: "revalidateReply", id: safeOf(id), valid, index: safeOf(index) };
     }
     case 12: {
       const { position, rows, count, checksum, done } = peer.SnapshotChunk.decode(bytes);

@@ -1,6 +1,9 @@
 /**
  * Leads a client from its connect request to an open session, which is new or was brought along. **Invariant**: only the leader says that a
  * session is gone. It says so once a quorum has confirmed that it leads, and once everything is applied that its log held then.
+ *
+ * **Invariant**: when the first request of a resumed session is read, each write of its earlier connections has been applied here or will
+ * never take effect.
  */
 import { timingSafeEqual } from "node:crypto";
 import { JuteReader, OpCode, ProtocolError, sessionPassword } from "@rookery/protocol/client";
@@ -136,9 +139,7 @@ export class Handshakes {
       return;
     }
     this.sessions.all.set(session.id, session);
-    client.state = "opening";
-    client.session = session;
-    session.client = client;
+    this.attach(client, session, "opening");
     this.writes.command(proposalOf(client, session, 0, OpCode.createSession, this.base.turn.nowMs), session);
   }
 
@@ -164,7 +165,7 @@ export class Handshakes {
       known.timeoutMs = timeoutMs;
       known.heardMs = this.base.turn.nowMs;
       this.sessions.localClock.add(known);
-      this.admit(client, known, timeoutMs);
+      this.resume(client, known, timeoutMs, 0);
     } else if (this.role.leading !== undefined) {
       this.resumeHere(client, id, timeoutMs, this.role.leading);
     } else if (this.role.forwarding !== undefined) {
@@ -177,14 +178,14 @@ export class Handshakes {
   private resumeHere(client: Client, id: bigint, timeoutMs: number, leading: Leading): void {
     const known = this.sessions.all.get(id);
     if (!this.base.turn.overslept && known?.tree !== undefined && leading.revalidate(this.base.sid, id, timeoutMs)) {
-      this.admit(client, known, timeoutMs);
+      this.resume(client, known, timeoutMs, 0);
       return;
     }
     client.state = "opening";
     this.whenDecided(leading, id, (decided) => {
       const session = this.sessions.all.get(id);
       const valid = decided ? leading.revalidate(this.base.sid, id, timeoutMs) : undefined;
-      this.reopen(client, valid, session, timeoutMs);
+      this.reopen(client, valid, session, timeoutMs, 0);
     });
   }
 
@@ -193,15 +194,17 @@ export class Handshakes {
     const { replication } = this;
     const { id: question, sessionHigh, sessionLow, timeoutMs } = message;
     const id = (BigInt(sessionHigh | 0) << 32n) | BigInt(sessionLow >>> 0);
+    const answer = (valid: boolean) => {
+      const index = this.sessions.all.get(id)?.lastIndex ?? 0;
+      replication.send(from, { type: "revalidateReply", id: question, valid, index });
+    };
     if (!this.base.turn.overslept && leading.revalidate(from, id, timeoutMs)) {
-      replication.send(from, { type: "revalidateReply", id: question, valid: true });
+      answer(true);
       return;
     }
     this.whenDecided(leading, id, (decided) => {
       // If nothing was decided, the server that asked gets no answer. It gives up after a while.
-      if (!decided) return;
-      const valid = leading.revalidate(from, id, timeoutMs);
-      replication.send(from, { type: "revalidateReply", id: question, valid });
+      if (decided) answer(leading.revalidate(from, id, timeoutMs));
     });
   }
 
@@ -228,9 +231,9 @@ export class Handshakes {
   private askLeader(client: Client, id: bigint, timeoutMs: number, forwarding: Forwarding): void {
     const asked = new ServerSession(id, timeoutMs, this.base.turn.nowMs);
     client.state = "opening";
-    forwarding.revalidate(asked, timeoutMs, (valid) => {
+    forwarding.revalidate(asked, timeoutMs, (valid, index) => {
       // The entry that creates the session may still be on its way to this server.
-      this.reopen(client, valid, this.sessions.all.get(id) ?? asked, timeoutMs);
+      this.reopen(client, valid, this.sessions.all.get(id) ?? asked, timeoutMs, index);
     });
   }
 
@@ -240,6 +243,7 @@ export class Handshakes {
     valid: boolean | undefined,
     session: ServerSession | undefined,
     timeoutMs: number,
+    index: number,
   ): void {
     if (client.state === "closed") return;
     if (valid === undefined) {
@@ -254,8 +258,35 @@ export class Handshakes {
     if (session.client !== undefined) this.connections.drop(session.client, "the session moved to another connection");
     session.timeoutMs = timeoutMs;
     session.heardMs = this.base.turn.nowMs;
-    this.admit(client, session, timeoutMs);
-    client.transport.resume();
+    if (this.resume(client, session, timeoutMs, index)) client.transport.resume();
+  }
+
+  /**
+   * Grants the session, and reads the client's requests once the session's earlier writes are applied here. The leader has voided those
+   * that it had not proposed. A leader of release 1.0 has not, and no leader is asked about a local session, so a follower also awaits the
+   * answers to what it has forwarded.
+   * @param index - The session's last log entry, if the leader has named it.
+   * @returns Whether requests may come at once. If not, the transport is resumed later.
+   */
+  private resume(client: Client, session: ServerSession, timeoutMs: number, index: number): boolean {
+    // mutation: resume-behind-writes
+    if (session.undecided === 0 && this.base.tree.applied.index >= Math.max(index, session.lastIndex)) {
+      this.admit(client, session, timeoutMs);
+      return true;
+    }
+    // From now on the connection is closed if the session ends or moves.
+    this.attach(client, session, "opening");
+    this.connectResponse(client, timeoutMs, session.id);
+    const whenApplied = () =>
+      this.syncs.whenApplied(Math.max(index, session.lastIndex), () => {
+        if (client.state === "closed") return;
+        client.state = "open";
+        session.heardMs = this.base.turn.nowMs;
+        client.transport.resume();
+      });
+    if (this.role.forwarding === undefined) whenApplied();
+    else this.role.forwarding.whenAnswered(session, whenApplied);
+    return false;
   }
 
   private expired(client: Client): void {
@@ -264,13 +295,13 @@ export class Handshakes {
   }
 
   admit(client: Client, session: ServerSession, timeoutMs: number): void {
-    this.attach(client, session);
+    this.attach(client, session, "open");
     this.connectResponse(client, timeoutMs, session.id);
   }
 
-  private attach(client: Client, session: ServerSession): void {
+  private attach(client: Client, session: ServerSession, state: ClientState): void {
     client.session = session;
-    client.state = "open";
+    client.state = state;
     session.client = client;
   }
 

@@ -89,8 +89,18 @@ export class RoleChanges {
 
   private lead(): void {
     const { base, role, replication, membership, formats, connections, sessions } = this;
-    const { proposed } = this.inFlight;
-    role.leading = new Leading(base, replication, membership, formats, connections, proposed, sessions.all, role);
+    const { inFlight, writes } = this;
+    role.leading = new Leading(
+      base,
+      replication,
+      membership,
+      formats,
+      connections,
+      inFlight,
+      sessions.all,
+      role,
+      writes,
+    );
     role.sinceMs = base.runtime.wallMs();
   }
 
@@ -124,12 +134,12 @@ export class RoleChanges {
     switch (message.type) {
       case "forward":
         if (this.base.isStopping) break;
-        if (leading !== undefined) leading.forwarded(from, message.first, message.requests, message.identities);
+        if (leading !== undefined) leading.forwarded(from, message);
         else this.early.hold(from, message);
         break;
       case "forwardReply":
         if (forwarding?.leader !== from) break;
-        if (forwarding.replied(message.first, message.indexes, message.codes, this.refused)) break;
+        if (forwarding.replied(message, this.refused)) break;
         // Answers of the leader were lost, so this member will never know what became of the requests.
         this.leave();
         this.follow(from);
@@ -139,7 +149,7 @@ export class RoleChanges {
         else this.early.hold(from, message);
         break;
       case "revalidateReply":
-        if (forwarding?.leader === from) forwarding.revalidated(message.id, message.valid);
+        if (forwarding?.leader === from) forwarding.revalidated(message.id, message.valid, message.index ?? 0);
         break;
       case "touch":
         leading?.touched(from, message.sessions);

@@ -93,6 +93,8 @@ export class Sessions {
   forgetUncreated(): void {
     for (const session of [...this.all.values()]) {
       session.inFlight = 0;
+      session.lastIndex = 0;
+      session.undecided = 0;
       session.closing = false;
       if (session.tree !== undefined) continue;
       if (session.upgrading) this.undecided.add(session.id);

@@ -112,14 +112,19 @@ export class Writes {
   /** The leader refuses a request of this server's client. The client's connection is then of no more use (specification §2.5). */
   refused(proposal: Proposal, code: number): void {
     const { client, session } = proposal;
-    this.throttle?.ended(proposal);
-    this.audit?.refused(proposal);
+    this.discarded(proposal);
     if (session !== undefined) session.closing = false;
     if (client !== undefined && client.state !== "closed")
       this.connections.drop(
         client,
         code === ErrorCode.SESSIONMOVED ? "the session moved to another server" : "the session is gone",
       );
+  }
+
+  /** The write will never be proposed. */
+  discarded(proposal: Proposal): void {
+    this.throttle?.ended(proposal);
+    this.audit?.refused(proposal);
   }
 
   /** This member will never know what becomes of the writes that are on their way. */

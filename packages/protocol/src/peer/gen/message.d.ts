@@ -2648,6 +2648,9 @@ export namespace peer {
         /** Forward identities. */
         identities: Uint8Array[];
 
+        /** Forward acceptsAnyOrder. */
+        acceptsAnyOrder: boolean;
+
         /**
          * Creates a new Forward instance using the specified properties.
          * @param [properties] Properties to set
@@ -2689,6 +2692,9 @@ export namespace peer {
             /** Forward identities */
             identities?: (Uint8Array[]|null);
 
+            /** Forward acceptsAnyOrder */
+            acceptsAnyOrder?: (boolean|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
@@ -2724,6 +2730,9 @@ export namespace peer {
 
         /** ForwardReply codes. */
         codes: number[];
+
+        /** ForwardReply mayOvertake. */
+        mayOvertake: boolean;
 
         /**
          * Creates a new ForwardReply instance using the specified properties.
@@ -2765,6 +2774,9 @@ export namespace peer {
 
             /** ForwardReply codes */
             codes?: (number[]|null);
+
+            /** ForwardReply mayOvertake */
+            mayOvertake?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -2882,6 +2894,9 @@ export namespace peer {
         /** RevalidateReply valid. */
         valid: boolean;
 
+        /** RevalidateReply index. */
+        index: Long;
+
         /**
          * Creates a new RevalidateReply instance using the specified properties.
          * @param [properties] Properties to set
@@ -2919,6 +2934,9 @@ export namespace peer {
 
             /** RevalidateReply valid */
             valid?: (boolean|null);
+
+            /** RevalidateReply index */
+            index?: (Long|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -3770,6 +3770,7 @@ export const peer = $root.peer = (() => {
         Forward.prototype.first = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Forward.prototype.requests = $util.emptyArray;
         Forward.prototype.identities = $util.emptyArray;
+        Forward.prototype.acceptsAnyOrder = false;
 
         Forward.create = function(properties) {
             return new Forward(properties);
@@ -3790,6 +3791,8 @@ export const peer = $root.peer = (() => {
             if (message.identities != null && message.identities.length)
                 for (let i = 0; i < message.identities.length; ++i)
                     writer.uint32(26).bytes(message.identities[i]);
+            if (message.acceptsAnyOrder != null && $Object.hasOwnProperty.call(message, "acceptsAnyOrder") && message.acceptsAnyOrder !== false)
+                writer.uint32(32).bool(message.acceptsAnyOrder);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -3848,6 +3851,15 @@ export const peer = $root.peer = (() => {
                         message.identities.push(reader.bytes());
                         continue;
                     }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.acceptsAnyOrder = value;
+                        else
+                            delete message.acceptsAnyOrder;
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -3882,6 +3894,7 @@ export const peer = $root.peer = (() => {
         ForwardReply.prototype.first = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         ForwardReply.prototype.indexes = $util.emptyArray;
         ForwardReply.prototype.codes = $util.emptyArray;
+        ForwardReply.prototype.mayOvertake = false;
 
         ForwardReply.create = function(properties) {
             return new ForwardReply(properties);
@@ -3900,6 +3913,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(18).uint64s(message.indexes);
             if (message.codes != null && message.codes.length)
                 writer.uint32(26).sint32s(message.codes);
+            if (message.mayOvertake != null && $Object.hasOwnProperty.call(message, "mayOvertake") && message.mayOvertake !== false)
+                writer.uint32(32).bool(message.mayOvertake);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -3968,6 +3983,15 @@ export const peer = $root.peer = (() => {
                         if (!(message.codes && message.codes.length))
                             message.codes = [];
                         message.codes.push(reader.sint32());
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.mayOvertake = value;
+                        else
+                            delete message.mayOvertake;
                         continue;
                     }
                 }
@@ -4123,6 +4147,7 @@ export const peer = $root.peer = (() => {
 
         RevalidateReply.prototype.id = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         RevalidateReply.prototype.valid = false;
+        RevalidateReply.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
         RevalidateReply.create = function(properties) {
             return new RevalidateReply(properties);
@@ -4139,6 +4164,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(8).uint64(message.id);
             if (message.valid != null && $Object.hasOwnProperty.call(message, "valid") && message.valid !== false)
                 writer.uint32(16).bool(message.valid);
+            if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                writer.uint32(24).uint64(message.index);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4188,6 +4215,15 @@ export const peer = $root.peer = (() => {
                             message.valid = value;
                         else
                             delete message.valid;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.index = value;
+                        else
+                            delete message.index;
                         continue;
                     }
                 }

@@ -10,7 +10,7 @@ export interface Bounds {
   readonly allHeldBytesMax: number;
   /**
    * How many bytes of requests may wait until the leader gives them a log index. Above that, clients with requests on their way are not
-   * read, and the leader is sent no more.
+   * read, and a follower sends the leader no more.
    */
   readonly forwardedBytesMax: number;
   /** How many messages of followers wait for a leader that is not ready. Above that, the followers begin anew. */
@@ -23,7 +23,13 @@ export interface Bounds {
    */
   readonly undecidedMax: number;
   readonly undecidedBytesMax: number;
-  /** How many held and forwarded requests the leader decides in one turn. It decides fewer if they take long. */
+  /**
+   * The cost (`roles/work.ts`) that one session, and all together, may have proposed and not applied. Above that, their next requests wait
+   * in the leader's scheduler, where others can overtake them. In the log they cannot.
+   */
+  readonly sessionCostMax: number;
+  readonly allCostMax: number;
+  /** How many queued and forwarded requests the leader decides in one turn. It decides fewer if they take long. */
   readonly decidedMax: number;
   /**
    * How many znodes may have changed since the last state commit. At `dirtyCommit` a commit starts. Above `dirtyMax` nothing is applied
@@ -47,6 +53,8 @@ export const DEFAULT_BOUNDS: Bounds = {
   uncommittedBytesMax: 48 << 20,
   undecidedMax: 3000,
   undecidedBytesMax: 60 << 20,
+  sessionCostMax: 4096,
+  allCostMax: 16_384,
   decidedMax: 4096,
   dirtyCommit: 4096,
   dirtyMax: 65_536,

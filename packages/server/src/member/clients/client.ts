@@ -16,7 +16,7 @@ import type { Stats } from "../base/stats.ts";
 /** A write on its way through the log. The member that answers the client has one, and so has the leader that proposed the write. */
 export interface Proposal {
   readonly isWrite: true;
-  /** The index of the write's log entry; 0 until the leader has given it one. */
+  /** The index of the write's log entry; 0 until the leader has given it one, and −1 if the leader has refused to. */
   index: number;
   /** What the leader decided. On other members it is undefined until the entry is applied. */
   transaction: Transaction | undefined;
@@ -72,6 +72,12 @@ export class ServerSession implements Timed {
   gone = false;
   /** How many of the session's proposals are not applied yet. */
   inFlight = 0;
+  /** The log index of the session's newest write that this member has proposed or forwarded in its present role. */
+  lastIndex = 0;
+  /** On a follower: how many of the session's forwarded requests the leader has not answered. */
+  undecided = 0;
+  /** On the leader: goes up when the session reconnects or expires. Requests that arrived in an earlier generation are void. */
+  generation = 0;
   /** What the tree knows of the session; undefined until its creation has been applied. */
   tree: TreeSession | undefined;
   /** On the leader: the server by which the client last came. Only that server may write for the session. 0 while it is unknown. */

@@ -47,7 +47,7 @@ export class AutoJoin {
     // mutation: notice-removal
     this.noteRemoval(options.ensemble.sid);
     if (leading !== undefined) {
-      this.removeAbsent(leading);
+      leading.reserve("autoLeave", () => this.removeAbsent(leading));
       return;
     }
     this.awaySince.clear();

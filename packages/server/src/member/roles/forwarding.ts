@@ -20,8 +20,10 @@ const BATCH_BYTES_MAX = 1 << 20;
 /** How long an answer to a question is awaited, in milliseconds. After that, the client will ask anew. */
 const ANSWER_MS = 2000;
 
-/** Gets whether a session lives, or undefined if the leader does not say. */
-type Answer = (valid: boolean | undefined) => void;
+/** Gets whether a session lives, or undefined if the leader does not say, and an index after which the session has no log entry. */
+type Answer = (valid: boolean | undefined, index: number) => void;
+
+type ForwardReply = Extract<PeerMessage, { type: "forwardReply" }>;
 
 /** Gets a request that the leader does not take, and the code that says why. */
 type Refused = (proposal: Proposal, code: number) => void;
@@ -40,9 +42,12 @@ export class Forwarding {
   private first: number;
   private answered: number;
   private question: number;
-  /** The bytes of each request that has no log index yet. */
+  /** The requests from number `answered` on, and the bytes of each. Some of them may have been answered out of order. */
+  private readonly waiting = new Fifo<Proposal>();
   private readonly waitingSizes = new Fifo<number>();
-  /** The part of them that was sent. */
+  /** What to call when the leader has answered all requests of a session. */
+  private readonly settling = new Map<ServerSession, () => void>();
+  /** The bytes of the requests that were sent and have no answer. */
   private sentBytes = 0;
   /** Messages that wait until the leader has answered more of what was sent, each with the bytes of its requests. */
   private readonly held = new Fifo<{ readonly message: PeerMessage; readonly bytes: number }>();
@@ -79,8 +84,10 @@ export class Forwarding {
     const { xid, opcode } = proposal;
     this.requests.push({ sessionHigh: session.high, sessionLow: session.low, xid, opcode, identity, body });
     this.bytes += body.length;
-    this.inFlight.forwarded.push(proposal);
+    if (proposal.session !== undefined) proposal.session.undecided++;
+    this.waiting.push(proposal);
     this.waitingSizes.push(body.length);
+    this.inFlight.undecided++;
     this.inFlight.forwardedBytes += body.length;
   }
 
@@ -92,7 +99,7 @@ export class Forwarding {
     this.requests = [];
     this.identities = [];
     this.bytes = 0;
-    this.say({ type: "forward", first, requests, identities }, bytes);
+    this.say({ type: "forward", first, requests, identities, acceptsAnyOrder: true }, bytes);
   }
 
   /**
@@ -130,31 +137,48 @@ export class Forwarding {
     return { request: this.first + this.requests.length, question: this.question };
   }
 
-  /**
-   * The leader has given the requests their log indexes, in order. Returns false when answers before these are missing, because those are
-   * lost.
-   */
-  replied(first: number, indexes: readonly number[], codes: readonly number[], refused: Refused): boolean {
-    // The answer is to requests from an earlier time as a follower. Their clients are gone.
-    if (first < this.answered) return true;
-    if (first > this.answered || indexes.length > this.inFlight.forwarded.length) return false;
-    this.answered += indexes.length;
+  /** The leader has given these requests their log indexes. Returns false if earlier requests or their answers are lost. */
+  replied({ first, indexes, codes, mayOvertake }: ForwardReply, refused: Refused): boolean {
+    const { waiting, waitingSizes, inFlight } = this;
+    if (first > this.answered && mayOvertake !== true) return false;
+    let offset = first - this.answered - 1;
     let refusals = 0;
     for (const index of indexes) {
-      const proposal = this.inFlight.forwarded.shift() as Proposal;
-      const bytes = this.waitingSizes.shift() as number;
-      this.inFlight.forwardedBytes -= bytes;
+      const code = index > 0 ? 0 : (codes[refusals++] ?? 0);
+      // The answer is to a request from an earlier time as a follower. Its client is gone.
+      if (++offset < 0) continue;
+      const proposal = waiting.at(offset);
+      if (proposal?.index !== 0) return false;
+      const bytes = waitingSizes.at(offset) as number;
+      inFlight.undecided--;
+      inFlight.forwardedBytes -= bytes;
       this.sentBytes -= bytes;
-      if (index > 0) {
-        proposal.index = index;
-        this.inFlight.proposed.push(proposal);
-      } else {
-        refused(proposal, codes[refusals++] ?? 0);
-      }
+      proposal.index = index > 0 ? index : -1;
+      if (index > 0) inFlight.proposed.push(proposal);
+      else refused(proposal, code);
+      if (proposal.session !== undefined) this.noteAnswer(proposal.session, index);
+    }
+    for (; waiting.length > 0 && waiting.peek()?.index !== 0; this.answered++) {
+      waiting.shift();
+      waitingSizes.shift();
     }
     // mutation: send-held-writes
     this.sayHeld();
     return true;
+  }
+
+  private noteAnswer(session: ServerSession, index: number): void {
+    if (index > 0) session.lastIndex = index;
+    if (--session.undecided > 0 || this.settling.size === 0) return;
+    const then = this.settling.get(session);
+    this.settling.delete(session);
+    then?.();
+  }
+
+  /** Calls back when the leader has answered every request that the session has sent from here. A later call replaces this one. */
+  whenAnswered(session: ServerSession, then: () => void): void {
+    if (session.undecided === 0) then();
+    else this.settling.set(session, then);
   }
 
   /** Asks whether the session lives. If so, this member may write for it from now on. `done` is not called if the leader goes. */
@@ -166,10 +190,10 @@ export class Forwarding {
     this.say({ type: "revalidate", id, sessionHigh: session.high, sessionLow: session.low, timeoutMs }, 0);
   }
 
-  revalidated(id: number, valid: boolean): void {
+  revalidated(id: number, valid: boolean, index: number): void {
     const question = this.questions.get(id);
     this.questions.delete(id);
-    question?.done(valid);
+    question?.done(valid, index);
   }
 
   /** Gives up questions that were asked too long ago. */
@@ -177,7 +201,7 @@ export class Forwarding {
     for (const [id, { done, askedMs }] of this.questions) {
       if (this.base.turn.nowMs - askedMs < ANSWER_MS) return;
       this.questions.delete(id);
-      done(undefined);
+      done(undefined, 0);
     }
   }
 

@@ -1,6 +1,9 @@
 /**
  * The work that only the leader does. It decides requests, both those of its own clients and those that other members forward, and proposes
  * the results. It owns the expiry of sessions, and decides which server may write for each session (§12 of the consensus design).
+ *
+ * **Invariant**: whatever cannot be decided at once waits in one scheduler. A request that is not proposed when its session reconnects or
+ * expires is never proposed.
  */
 import {
   ErrorCode,
@@ -10,7 +13,6 @@ import {
   JuteReader as Reader,
   type ReconfigRequest,
 } from "@rookery/protocol/client";
-import { Fifo } from "@rookery/protocol/internal";
 import type { ForwardedRequest } from "@rookery/protocol/peer";
 import { encodeTransaction, type Identity, KIND, Preparer, type Requester, type Transaction } from "@rookery/tree";
 import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
@@ -18,29 +20,29 @@ import { configText } from "../../ensemble/ensemble-text.ts";
 import type { Base } from "../base/base.ts";
 import { IdentityReader } from "../base/identities.ts";
 import type { Timer } from "../base/ports.ts";
+import { Scheduler } from "../base/scheduler.ts";
 import { SessionClock } from "../base/session-clock.ts";
 import { BUDGET } from "../base/turn.ts";
 import { type Client, type Proposal, proposalOf, ServerSession } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
+import type { InFlight } from "../clients/in-flight.ts";
 import type { Formats } from "../state/formats.ts";
 import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
+import { type Forward, ForwardReplies } from "./forward-replies.ts";
 import { Reconfiguring, requestIn } from "./reconfiguring.ts";
 import { makesRoom } from "./room-making.ts";
-
-/** Requests of a forwarded batch that are not decided yet. */
-interface HeldBatch {
-  readonly from: number;
-  readonly first: number;
-  readonly requests: readonly ForwardedRequest[];
-  readonly identities: readonly Uint8Array[];
-}
-
-interface HeldWrite {
-  readonly proposal: Proposal;
-  readonly frame: Buffer;
-  readonly client: Client | undefined;
-}
+import {
+  bytesOfWork,
+  costOf,
+  estimateOf,
+  type ForwardedWork,
+  flowOfServer,
+  flowOfSession,
+  type OwnWork,
+  sessionOfWork,
+  type Work,
+} from "./work.ts";
 
 /** How many nodes are proposed for deletion at a time, and the pause between, in milliseconds. The pauses let clients' writes go first. */
 const COLLECT_AT_ONCE = 100;
@@ -66,16 +68,19 @@ export class Leading {
   private readonly appliedMin: number;
   private readonly input: JuteReader = new Reader();
   private readonly identityReader = new IdentityReader();
-  /** Requests that came while nothing could be proposed: while an epoch was opened in place, or too much was uncommitted. */
-  private readonly heldWrites = new Fifo<HeldWrite>();
-  private readonly heldBatches = new Fifo<HeldBatch>();
-  /** The rest of a batch whose first requests have been decided. */
-  private partial: HeldBatch | undefined;
+  private readonly scheduler: Scheduler<Work>;
+  private readonly replies: ForwardReplies;
+  /** The names of the chores that wait in the scheduler. */
+  private readonly chores = new Set<string>();
+  /** The cost of the last proposal. */
+  private cost = 1;
   /** The session of the last request from each server. Pipelined requests of a session come in a row, so this saves most look-ups. */
   private readonly lastOf = new Map<number, ServerSession>();
   private timers: Timer[];
   private collecting: string[] = [];
-  /** How many held and forwarded requests were decided in the turn that began at `decidedMs`. */
+  /** How many deletions of containers and TTL nodes wait in the scheduler. */
+  private collectsQueued = 0;
+  /** How many queued and forwarded requests were decided in the turn that began at `decidedMs`. */
   private decided = 0;
   private decidedMs = 0;
   /** {@link resume} will be called in the next turn. */
@@ -89,9 +94,10 @@ export class Leading {
     private readonly membership: Membership,
     private readonly formats: Formats,
     private readonly connections: Connections,
-    private readonly inFlight: Fifo<Proposal>,
+    private readonly inFlight: InFlight,
     private readonly sessions: Map<bigint, ServerSession>,
     private readonly role: { readonly isBehind: boolean },
+    private readonly writes: { discarded(proposal: Proposal): void },
   ) {
     const { tree, options, runtime, stats, turn, checkMs } = base;
     const config = { ...options, closesInBulk: true, inFlight: () => this.transactionsInFlight() };
@@ -104,6 +110,8 @@ export class Leading {
       );
     });
     this.reconfiguring = new Reconfiguring(base, replication, membership);
+    this.scheduler = new Scheduler({ flowMax: base.bounds.sessionCostMax, allMax: base.bounds.allCostMax });
+    this.replies = new ForwardReplies((to, message) => replication.sendAhead(to, message));
     this.appliedMin = replication.core.last.index;
     this.clock = new SessionClock(options.tickTimeMs, checkMs, turn.nowMs);
     // Every session gets its full timeout from now. While there was no leader, nobody could hear the clients.
@@ -111,6 +119,7 @@ export class Leading {
       session.owner = 0;
       session.closing = false;
       session.heardMs = turn.nowMs;
+      session.lastIndex = this.appliedMin;
       if (session.tree !== undefined) this.clock.add(session);
     }
     this.timers = [
@@ -130,20 +139,65 @@ export class Leading {
 
   /** Takes a request from a client of this member. The proposal gets its index now, or as soon as the log can take it. */
   write(client: Client, proposal: Proposal, buffer: Buffer, start: number, end: number): void {
-    const mayDecide = this.mayDecide(end - start);
-    if (mayDecide && this.decide(proposal, client, buffer, start, end)) return;
-    this.heldWrites.push({ proposal, frame: buffer.subarray(start, end), client });
-    if (mayDecide) this.resumeLater();
+    const flow = flowOfSession(client.sessionHigh, client.sessionLow);
+    const isNext = this.scheduler.admits(flow) && this.hasRoom(end - start);
+    if (isNext && this.decide(proposal, client, buffer, start, end)) {
+      this.scheduler.occupy(flow, this.takeCost(), proposal.index);
+      return;
+    }
+    this.scheduler.push(flow, this.queued(proposal, buffer.subarray(start, end)));
+    if (isNext) this.continueLater();
   }
 
-  /** Takes a request of the member itself: to create or to close a session. */
+  /** Takes a client's request to create or to close a session. */
   command(proposal: Proposal): void {
+    const session = proposal.session as ServerSession;
+    const flow = flowOfSession(session.high, session.low);
     // Many sessions may end in one pass, and each close looks at all ephemerals of its session.
-    const ephemerals = proposal.session?.tree?.ephemerals.size ?? 0;
+    const ephemerals = session.tree?.ephemerals.size ?? 0;
     const isLong = ephemerals > LONG_EPHEMERALS || (ephemerals > 0 && this.base.turn.isSpent(BUDGET.backlog));
-    if (!isLong && this.canPropose()) this.decideCommand(proposal, 0);
-    else this.heldWrites.push({ proposal, frame: NO_FRAME, client: undefined });
-    if (isLong) this.resumeLater();
+    if (!isLong && this.scheduler.admits(flow) && this.hasRoom(1)) {
+      this.decideCommand(proposal, 0);
+      this.scheduler.occupy(flow, this.takeCost(), proposal.index);
+      return;
+    }
+    const work = this.queued(proposal, NO_FRAME);
+    if (this.isReserved(proposal.opcode, session.high, session.low)) this.scheduler.pushReserved(work);
+    else this.scheduler.push(flow, work);
+    this.resumeLater();
+  }
+
+  /** Whether a request is the server's own work. With local sessions, a creation is an upgrade, and keeps its place among the writes. */
+  private isReserved(opcode: number, sessionHigh: number, sessionLow: number): boolean {
+    if (opcode === OpCode.createSession) return this.base.options.ensemble?.localSessions !== true;
+    return opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0;
+  }
+
+  private queued(proposal: Proposal, frame: Buffer): OwnWork {
+    this.inFlight.undecided++;
+    this.inFlight.forwardedBytes += frame.length;
+    return { kind: "own", cost: estimateOf(proposal.opcode, frame.length), proposal, frame };
+  }
+
+  private dequeued({ proposal, frame }: OwnWork): void {
+    this.inFlight.undecided--;
+    this.inFlight.forwardedBytes -= frame.length;
+    if (proposal.index === 0) this.writes.discarded(proposal);
+  }
+
+  /** Runs work of the server itself as soon as an entry can be proposed, in the reserved share. One chore of each name waits at a time. */
+  reserve(name: string, run: () => void): void {
+    if (this.chores.has(name)) return;
+    this.chores.add(name);
+    this.pushChore(() => {
+      this.chores.delete(name);
+      run();
+    });
+    this.resume();
+  }
+
+  private pushChore(run: () => void): void {
+    this.scheduler.pushReserved({ kind: "chore", cost: 1, run });
   }
 
   private decide(proposal: Proposal, client: Client, buffer: Buffer, start: number, end: number): boolean {
@@ -152,7 +206,7 @@ export class Leading {
   }
 
   /**
-   * Returns false if the request takes more steps. It stays the first of all requests then, and comes here again with the same `key`.
+   * Returns false if the request takes more steps. It must stay the first of all requests then, and comes here again with the same `key`.
    * @param bytes - The length of the request in `input`.
    */
   private decideRequest(key: object, proposal: Proposal, who: Requester, bytes: number): boolean {
@@ -199,10 +253,10 @@ export class Leading {
     return makes ? ErrorCode.OK : ErrorCode.SYSTEMERROR;
   }
 
-  /** Changes who belongs without a client. Returns the code of an error if that cannot be now. */
+  /** Changes who belongs without a client. Returns the code of an error if that cannot be now. Call it from {@link reserve}. */
   changeMembers(change: Partial<Pick<ReconfigRequest, "joiningServers" | "leavingServers">>): number {
     const { turn, runtime } = this.base;
-    if (!this.canPropose()) return ErrorCode.RECONFIGINPROGRESS;
+    if (!this.hasRoom(1)) return ErrorCode.RECONFIGINPROGRESS;
     const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, turn.nowMs);
     const request = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n, ...change };
     const nobody = { sessionHigh: 0, sessionLow: 0 };
@@ -231,8 +285,7 @@ export class Leading {
         ? this.creation(session, timeoutMs === 0 ? session.timeoutMs : timeoutMs, proposal.xid)
         : this.close(session, proposal.xid);
     this.propose(transaction, proposal, 1);
-    if (transaction.change.type === "closeSession" && transaction.change.paths.length > LONG_EPHEMERALS)
-      this.mayBeLate();
+    if (transaction.change.type === "closeSession" && transaction.change.paths.length > 0) this.mayBeLate();
   }
 
   private creation(session: ServerSession, timeoutMs: number, xid: number): Transaction {
@@ -257,48 +310,47 @@ export class Leading {
   }
 
   private *transactionsInFlight(): IterableIterator<Transaction> {
-    for (const { transaction } of this.inFlight) if (transaction !== undefined) yield transaction;
+    for (const { transaction } of this.inFlight.proposed) if (transaction !== undefined) yield transaction;
   }
 
-  /** @param asked - The number of bytes that {@link mayDecide} was asked for. The transaction may be longer than its request. */
+  /** @param asked - The number of bytes that {@link hasRoom} was asked for. The transaction may be longer than its request. */
   private propose(transaction: Transaction, proposal: Proposal, asked: number): void {
     const payload = encodeTransaction(transaction);
     const proposed = this.replication.propose(payload, asked, this.base.turn.clockMs);
-    // {@link mayDecide} has said yes. The preparer has speculated on the index of this transaction, so it cannot be put off now.
+    // {@link hasRoom} has said yes. The preparer has speculated on the index of this transaction, so it cannot be put off now.
     if (proposed === undefined) throw new Error("a proposal was refused that could be made a moment ago");
     proposal.index = proposed.index;
     proposal.transaction = transaction;
+    this.cost = costOf(transaction, payload.length);
     this.base.stats.proposed(payload.length, this.base.turn.nowMs);
     this.begun(proposal);
   }
 
   /** The proposal is on its way, and has its index. */
   private begun(proposal: Proposal): void {
-    if (proposal.session !== undefined) proposal.session.inFlight++;
-    this.inFlight.push(proposal);
+    const { session } = proposal;
+    if (session !== undefined) {
+      session.inFlight++;
+      session.lastIndex = proposal.index;
+    }
+    this.inFlight.proposed.push(proposal);
   }
 
-  /** Whether a command of the member itself can be decided now. */
-  private canPropose(): boolean {
-    return this.mayDecide(1);
+  /** The cost of the work that has just been done. Work that has proposed nothing costs one unit. */
+  private takeCost(): number {
+    const { cost } = this;
+    this.cost = 1;
+    return cost;
   }
 
-  /** Whether a request of so many bytes can be decided now. If not, the caller holds the request, and {@link resume} lets it go on. */
-  private mayDecide(bytes: number): boolean {
-    return this.heldWrites.length === 0 && this.nextBatch === undefined && this.hasRoom(bytes);
-  }
-
-  private get nextBatch(): HeldBatch | undefined {
-    return this.partial ?? this.heldBatches.peek();
-  }
-
+  /** Whether the log can take a request of so many bytes now. If not, {@link resume} is called when it may. */
   private hasRoom(bytes: number): boolean {
     const { tree, options, bounds } = this.base;
     const { replication, inFlight } = this;
     if (!this.preparer.ready || tree.applied.index < this.appliedMin || this.reconfiguring.isUnderWay) return false;
     // `globalOutstandingLimit` is for this member's own clients. Requests that other members forward come on top; those members bound them.
     if (replication.uncommittedBytes > bounds.undecidedBytesMax) return false;
-    if (inFlight.length >= bounds.undecidedMax + options.globalOutstandingLimit) return false;
+    if (inFlight.proposed.length >= bounds.undecidedMax + options.globalOutstandingLimit) return false;
     // A request without a body becomes an entry too, which is proposed as one of at least a byte.
     // mutation: empty-request-bytes
     const asked = Math.max(1, bytes);
@@ -308,32 +360,43 @@ export class Leading {
     return room === "yes" || (room === "never" && replication.canPropose);
   }
 
-  /** Lets held requests go on. Called when something was applied, when the log has room, and when the epoch is open again. */
+  /** Decides what waits. Called when something was applied, when the log has room, and when the epoch is open again. */
   resume(): void {
-    // mutation: finish-forwarded-batch
-    while (this.isWithinBatch) if (!this.takeNextBatch()) return;
-    for (let next = this.heldWrites.peek(); next !== undefined; next = this.heldWrites.peek()) {
-      const { proposal, frame, client } = next;
-      if (!this.hasRoom(frame.length) || this.isTurnSpent()) return;
-      if (client === undefined) this.decideCommand(proposal, 0);
-      else if (client.state !== "closed" && !this.decide(proposal, client, frame, 0, frame.length)) continue;
-      this.heldWrites.shift();
+    const { scheduler } = this;
+    // mutation: release-window
+    scheduler.release(this.base.tree.applied.index);
+    for (let work = scheduler.peek(); work !== undefined; work = scheduler.peek()) {
+      // A close may name a megabyte of ephemerals, so each request is checked for room.
+      if (!this.hasRoom(bytesOfWork(work)) || this.isTurnSpent()) break;
+      scheduler.begin();
+      if (this.perform(work)) scheduler.finish(this.takeCost(), this.replication.nextIndex - 1);
     }
-    while (this.takeNextBatch());
+    this.replies.flush();
   }
 
-  /** Whether a forwarded request is decided in part. Any other request would take that part back. */
-  private get isWithinBatch(): boolean {
-    return this.preparer.isPreparing(this.partial?.requests[0]);
-  }
-
-  private takeNextBatch(): boolean {
-    const next = this.nextBatch;
-    if (next === undefined || this.resumesNext || !this.hasRoom(next.requests[0]?.body.length ?? 1)) return false;
-    if (this.partial === undefined) this.heldBatches.shift();
-    this.partial = undefined;
-    this.takeBatch(next);
+  /** Returns false if the work takes more steps. */
+  private perform(work: Work): boolean {
+    if (work.kind === "chore") {
+      work.run();
+    } else if (work.kind === "own") {
+      const { proposal, frame } = work;
+      const { client } = proposal;
+      if (client === undefined || frame === NO_FRAME) this.decideCommand(proposal, 0);
+      else if (client.state !== "closed" && !this.decide(proposal, client, frame, 0, frame.length)) return false;
+      this.dequeued(work);
+    } else {
+      const outcome = isVoid(work) ? ErrorCode.SESSIONMOVED : this.take(work.from, work.request, work.identities);
+      if (outcome === undefined) return false;
+      this.replies.add(work.from, work.number, outcome);
+    }
     return true;
+  }
+
+  /** The request that was just queued is decided in part. Any other would take that part back, so it stays the first. */
+  private continueLater(): void {
+    // mutation: finish-forwarded-batch
+    this.scheduler.begin();
+    this.resumeLater();
   }
 
   /** Whether the requests that are left must wait for the next turn. {@link resume} is called then. */
@@ -362,15 +425,37 @@ export class Leading {
 
   // ── Requests of other members' clients ─────────────────────────────────────────────────────────────────────
 
-  forwarded(
-    from: number,
-    first: number,
-    requests: readonly ForwardedRequest[],
-    identities: readonly Uint8Array[],
-  ): void {
-    const batch = { from, first, requests, identities };
-    if (this.canPropose()) this.takeBatch(batch);
-    else this.heldBatches.push(batch);
+  forwarded(from: number, batch: Forward): void {
+    const { scheduler, replies } = this;
+    const { acceptsAnyOrder = false } = batch;
+    if (!replies.received(from, batch)) this.discardFrom(from);
+    const decoded = batch.identities.map((bytes) => this.identityReader.decode(bytes) ?? NOBODY);
+    let number = batch.first - 1;
+    for (const request of batch.requests) {
+      number++;
+      const { sessionHigh, sessionLow, opcode, body } = request;
+      const identities = decoded[request.identity] ?? NOBODY;
+      const session = this.sessionOf(from, sessionHigh, sessionLow);
+      if (session?.owner === from || session?.owner === 0) session.heardMs = this.base.turn.nowMs;
+      const flow = acceptsAnyOrder ? flowOfSession(sessionHigh, sessionLow) : flowOfServer(from);
+      const isNext = scheduler.admits(flow) && this.hasRoom(body.length) && !this.isTurnSpent();
+      const outcome = isNext ? this.take(from, request, identities) : undefined;
+      if (outcome !== undefined) {
+        scheduler.occupy(flow, this.takeCost(), outcome);
+        replies.add(from, number, outcome);
+        continue;
+      }
+      const cost = estimateOf(opcode, body.length);
+      const generation = session?.generation ?? 0;
+      const work = { kind: "forwarded", cost, from, number, request, identities, session, generation } as const;
+      if (acceptsAnyOrder && this.isReserved(opcode, sessionHigh, sessionLow)) {
+        scheduler.pushReserved(work);
+        // The reserved share is open while the sessions' windows are full.
+        this.resumeLater();
+      } else scheduler.push(flow, work);
+      if (isNext) this.continueLater();
+    }
+    replies.flush();
   }
 
   /**
@@ -381,32 +466,13 @@ export class Leading {
     const nowMs = this.base.runtime.monotonicMs();
     for (const session of this.sessions.values())
       if (session.owner === sid) session.heardMs = Math.max(session.heardMs, nowMs);
-    const kept = [...this.heldBatches].filter(({ from }) => from !== sid);
-    this.heldBatches.clear();
     this.lastOf.delete(sid);
-    if (this.partial?.from === sid) this.partial = undefined;
-    for (const batch of kept) this.heldBatches.push(batch);
+    this.replies.forget(sid);
+    this.discardFrom(sid);
   }
 
-  private takeBatch(batch: HeldBatch): void {
-    const { from, first, requests, identities } = batch;
-    const decoded = identities.map((bytes) => this.identityReader.decode(bytes) ?? NOBODY);
-    const indexes: number[] = [];
-    const codes: number[] = [];
-    for (let request = requests[0]; request !== undefined; request = requests[indexes.length]) {
-      // A close may name a megabyte of ephemerals, so each request is checked for room.
-      if (!this.hasRoom(request.body.length) || this.isTurnSpent()) break;
-      const outcome = this.take(from, request, decoded[request.identity] ?? NOBODY);
-      if (outcome === undefined) continue;
-      if (outcome > 0) indexes.push(outcome);
-      else {
-        indexes.push(0);
-        codes.push(outcome);
-      }
-    }
-    const { length } = indexes;
-    if (length < requests.length) this.partial = { ...batch, first: first + length, requests: requests.slice(length) };
-    if (length > 0) this.replication.sendAhead(from, { type: "forwardReply", first, indexes, codes });
+  private discardFrom(sid: number): void {
+    if (this.scheduler.remove((work) => work.kind === "forwarded" && work.from === sid).length > 0) this.resumeLater();
   }
 
   /** Finds the session of a forwarded request. */
@@ -444,7 +510,6 @@ export class Leading {
       if (session.closing) return ErrorCode.SESSIONEXPIRED;
       if (session.owner === 0) session.owner = from;
       if (session.owner !== from) return ErrorCode.SESSIONMOVED;
-      session.heardMs = this.base.turn.nowMs;
     }
     const proposal = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
     if (opcode === OpCode.closeSession) {
@@ -475,7 +540,23 @@ export class Leading {
     session.owner = from;
     session.heardMs = this.base.turn.nowMs;
     this.retime(session, timeoutMs);
+    // mutation: void-on-reconnect
+    this.voidRequests(session);
     return true;
+  }
+
+  /** Refuses the session's requests that wait. Those of a server that needs its answers in order are refused in their turn. */
+  private voidRequests(session: ServerSession): void {
+    session.generation++;
+    const flow = flowOfSession(session.high, session.low);
+    const removed = this.scheduler.remove((work) => sessionOfWork(work) === session, flow);
+    if (removed.length === 0) return;
+    for (const work of removed) {
+      if (work.kind === "own") this.dequeued(work);
+      else if (work.kind === "forwarded") this.replies.add(work.from, work.number, ErrorCode.SESSIONMOVED);
+    }
+    this.replies.flush();
+    this.resumeLater();
   }
 
   /** Sets the session's timeout from now on. */
@@ -500,26 +581,32 @@ export class Leading {
     // A leader that is behind refuses clients, and may be their only server. The session clock treats that time as a pause.
     // mutation: pause-expiry
     if (this.role.isBehind) return;
-    // A session stays while the log has no room for its close. The next check looks at it again.
     this.connections.hearStalled();
-    if (this.base.engine.space === "none" || !this.canPropose()) {
+    // A session stays while the disk has no room for its close. The next check looks at it again.
+    if (this.base.engine.space === "none") {
       this.clock.pass(this.base.turn.nowMs);
       return;
     }
-    const expired = this.clock.expire(this.base.turn.nowMs, EXPIRED_AT_ONCE);
-    if (expired.length === EXPIRED_AT_ONCE) this.base.turn.runNext(this.expireMore);
-    for (const session of expired) {
-      if (session.closing) continue;
-      // mutation: expiry-waits-for-follower
-      if (this.mayBeHeard(session)) {
-        this.clock.add(session);
-        continue;
-      }
-      this.base.stats.metrics.stale_sessions_expired++;
-      this.base.logger.info({ session: session.id.toString(16), timeoutMs: session.timeoutMs }, "session expired");
-      session.closing = true;
-      this.command(proposalOf(undefined, session, 0, OpCode.closeSession, this.base.turn.nowMs));
+    const due = this.clock.expire(this.base.turn.nowMs, EXPIRED_AT_ONCE);
+    if (due.length === EXPIRED_AT_ONCE) this.base.turn.runNext(this.expireMore);
+    for (const session of due) this.pushChore(() => this.expireIfSilent(session));
+    if (due.length > 0) this.resume();
+  }
+
+  /** The session may have been heard while this waited for its turn. */
+  private expireIfSilent(session: ServerSession): void {
+    const { turn, stats, logger, engine } = this.base;
+    if (session.closing || session.gone) return;
+    // mutation: expiry-waits-for-follower
+    const isHeard = this.mayBeHeard(session) || this.clock.dueOf(session) > turn.nowMs;
+    if (isHeard || this.role.isBehind || engine.space === "none") {
+      this.retime(session, session.timeoutMs);
+      return;
     }
+    stats.metrics.stale_sessions_expired++;
+    logger.info({ session: session.id.toString(16), timeoutMs: session.timeoutMs }, "session expired");
+    this.voidRequests(session);
+    this.decideCommand(proposalOf(undefined, session, 0, OpCode.closeSession, turn.nowMs), 0);
   }
 
   private readonly expireMore = () => {
@@ -564,28 +651,37 @@ export class Leading {
   private collectSome(): void {
     if (this.collecting.length === 0 || this.base.engine.space === "none") return;
     this.base.turn.begin();
-    for (let left = COLLECT_AT_ONCE; left > 0 && this.canPropose(); left--) {
+    for (; this.collectsQueued < COLLECT_AT_ONCE; this.collectsQueued++) {
       const path = this.collecting.pop();
       if (path === undefined) break;
-      const { nextIndex } = this.replication;
-      const transaction = this.preparer.prepareCollect(path, nextIndex, this.base.runtime.wallMs());
-      if (transaction === undefined) continue;
-      if (this.base.tree.find(path)?.kind === KIND.ttl) this.base.stats.metrics.ttl_node_deleted_count++;
-      this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.deleteContainer, this.base.turn.nowMs), 1);
+      this.pushChore(() => this.collectOne(path));
     }
+    this.resume();
     this.base.turn.end();
+  }
+
+  private collectOne(path: string): void {
+    this.collectsQueued--;
+    const transaction = this.preparer.prepareCollect(path, this.replication.nextIndex, this.base.runtime.wallMs());
+    if (transaction === undefined) return;
+    if (this.base.tree.find(path)?.kind === KIND.ttl) this.base.stats.metrics.ttl_node_deleted_count++;
+    this.propose(transaction, proposalOf(undefined, undefined, 0, OpCode.deleteContainer, this.base.turn.nowMs), 1);
   }
 
   /** Writes to the log which format the ensemble may use, if that has changed. */
   tellFormat(): void {
+    this.base.turn.run(() => this.reserve("format", () => this.proposeFormat()));
+  }
+
+  private proposeFormat(): void {
     const timeMs = this.base.runtime.wallMs();
     const change = this.formats.due(timeMs);
-    if (change === undefined || this.isTellingFormat || this.base.engine.space !== "ok" || !this.canPropose()) return;
-    this.base.turn.run(() => this.proposeOwn(change, timeMs));
+    if (change !== undefined && !this.isTellingFormat && this.base.engine.space === "ok")
+      this.proposeOwn(change, timeMs);
   }
 
   private get isTellingFormat(): boolean {
-    for (const { transaction } of this.inFlight) if (transaction?.change.type === "format") return true;
+    for (const { transaction } of this.inFlight.proposed) if (transaction?.change.type === "format") return true;
     return false;
   }
 
@@ -594,10 +690,14 @@ export class Leading {
    * leader does so once: a change of the ensemble writes its members by itself, and what a super user writes stays until the next leader.
    */
   tellConfiguration(): void {
+    if (!this.hasTold) this.reserve("configuration", () => this.proposeConfiguration());
+  }
+
+  private proposeConfiguration(): void {
     const { ensemble, version } = this.membership;
-    if (this.hasTold || ensemble === undefined || this.replication.core.configurations.length > 1) return;
-    if (!this.canPropose()) return;
+    if (this.replication.core.configurations.length > 1) return;
     this.hasTold = true;
+    if (ensemble === undefined) return;
     const data = Buffer.from(configText(ensemble.members, version), "utf8");
     const node = this.base.tree.find(CONFIG_PATH);
     if (node === undefined || node.data()?.equals(data) === true) return;
@@ -610,6 +710,12 @@ export class Leading {
     const proposal = proposalOf(undefined, undefined, 0, OpCode.setData, this.base.turn.nowMs);
     this.propose({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change }, proposal, 1);
   }
+}
+
+/** Whether the request's session has reconnected or expired since the request arrived. */
+function isVoid({ session, generation }: ForwardedWork): boolean {
+  // mutation: void-in-order
+  return session !== undefined && session.generation !== generation;
 }
 
 function idOf(high: number, low: number): bigint {

@@ -1,0 +1,74 @@
+/** What waits in the leader's scheduler, to which flow it belongs, and what it costs. The unit of cost is one small write. */
+import { KeeperOpCode, OpCode } from "@rookery/protocol/client";
+import type { ForwardedRequest } from "@rookery/protocol/peer";
+import type { Identity, Transaction } from "@rookery/tree";
+import type { Proposal, ServerSession } from "../clients/client.ts";
+
+/** A request of one of the leader's own clients. The creation and the end of a session have an empty frame. */
+export interface OwnWork {
+  readonly kind: "own";
+  readonly cost: number;
+  readonly proposal: Proposal;
+  readonly frame: Buffer;
+}
+
+export interface ForwardedWork {
+  readonly kind: "forwarded";
+  readonly cost: number;
+  readonly from: number;
+  readonly number: number;
+  readonly request: ForwardedRequest;
+  readonly identities: readonly Identity[];
+  /** The session and its generation when the request arrived. Undefined if the leader did not know the session then. */
+  readonly session: ServerSession | undefined;
+  readonly generation: number;
+}
+
+/** Work of the server itself. It may propose one entry. */
+export interface Chore {
+  readonly kind: "chore";
+  readonly cost: number;
+  readonly run: () => void;
+}
+
+export type Work = OwnWork | ForwardedWork | Chore;
+
+export function sessionOfWork(work: Work): ServerSession | undefined {
+  if (work.kind === "chore") return undefined;
+  return work.kind === "own" ? work.proposal.session : work.session;
+}
+
+/** How many bytes the log must have room for. */
+export function bytesOfWork(work: Work): number {
+  if (work.kind === "chore") return 1;
+  return work.kind === "own" ? work.frame.length : work.request.body.length;
+}
+
+/** The flow of a session: a small integer, which a Map finds faster than a bigint. Sessions that collide only share their capacity. */
+export function flowOfSession(high: number, low: number): number {
+  return (low + Math.imul(high, 0x9e37_79b1)) & 0x3fff_ffff;
+}
+
+/** The flow of all requests of a server that needs its answers in order. */
+export function flowOfServer(sid: number): number {
+  return -sid;
+}
+
+/** So many bytes cost as much as one operation. */
+const BYTES_PER_UNIT_BITS = 10;
+/** The length of a short operation in a multi. */
+const BYTES_PER_OPERATION_BITS = 5;
+/** A request waits until every busy session has had its estimated cost. This bounds that wait; the rest is charged afterwards. */
+const ESTIMATE_MAX = 256;
+
+export function estimateOf(opcode: number, bytes: number): number {
+  if (opcode === KeeperOpCode.removeRecursive) return ESTIMATE_MAX;
+  const isMulti = opcode === OpCode.multi || opcode === KeeperOpCode.multi;
+  return Math.min(ESTIMATE_MAX, 1 + (bytes >>> (isMulti ? BYTES_PER_OPERATION_BITS : BYTES_PER_UNIT_BITS)));
+}
+
+export function costOf({ change }: Transaction, payloadBytes: number): number {
+  const cost = 1 + (payloadBytes >>> BYTES_PER_UNIT_BITS);
+  if (change.type === "multi") return cost + change.operations.length;
+  return change.type === "closeSession" ? cost + change.paths.length : cost;
+}
