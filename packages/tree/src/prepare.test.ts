@@ -166,20 +166,21 @@ describe("create", () => {
     expect(codeOf({ op: "create", path: "/t/n/c" }, made, SUPER)).toBe(-110);
   });
 
-  it("goes on from 2147483647 with -2147483648, as the name says", () => {
+  it("refuses sequential children once the numbers are used up, and still takes others", () => {
     const made = member();
     const parent = made.tree.find("/t/n");
     if (parent === undefined) throw new Error("no parent");
     parent.storedCversion = 2_147_483_646;
-    const names = [0, 1, 2, 3].map(() => made.propose({ op: "create", path: "/t/n/s", flags: 2 }, requester(1n)));
+    const asked = [2, 2, 0, 3].map((flags) => made.propose({ op: "create", path: "/t/n/s", flags }, requester(1n)));
     while (made.inFlight.length > 0) made.applyNext();
-    expect(names.map(({ transaction: { change } }) => change.type === "create" && change.path)).toEqual([
+    const refused = { type: "failure", code: -8 };
+    expect(asked.map(({ transaction: { change } }) => (change.type === "create" ? change.path : change))).toEqual([
       "/t/n/s2147483646",
-      "/t/n/s2147483647",
-      "/t/n/s-2147483648",
-      "/t/n/s-2147483647",
+      refused,
+      "/t/n/s",
+      refused,
     ]);
-    expect(made.stat("/t/n").cversion).toBe((2 * -2_147_483_646 - 5) | 0);
+    expect(made.stat("/t/n").cversion).toBe((2 * -2_147_483_648 - 3) | 0);
   });
 });
 

@@ -55,7 +55,15 @@ export interface PrepareConfig extends AuthConfig {
   readonly closesInBulk?: boolean;
   /** The transactions that are proposed and not applied. Without them, a recursive remove fails where one of them creates a child. */
   readonly inFlight?: () => Iterable<Transaction>;
+  /** Called for each sequential create, with the parent's counter. From {@link SEQUENCE_END} on, the create is refused. */
+  readonly onSequence?: (parent: string, counter: number, who: Requester) => void;
 }
+
+/**
+ * The first sequence number that is not given out. After it the counter turns negative, and such names sort before all others, so several
+ * clients would hold one lock. ZooKeeper's counter sticks at this number, so an imported parent may have used it already.
+ */
+export const SEQUENCE_END = 0x7fff_ffff;
 
 /** The operations that change or check one znode, alone or in a multi. */
 type Single = Exclude<OpCodeOf<"write">, typeof OpCode.multi | typeof OpCode.reconfig> | OpCodeWithin<"multi">;
@@ -302,6 +310,11 @@ export class Preparer {
       flags === CreateFlag.EPHEMERAL_SEQUENTIAL ||
       flags === CreateFlag.PERSISTENT_SEQUENTIAL_WITH_TTL;
     if (sequential && opcode === KeeperOpCode.createIfNotExists) return ErrorCode.BADARGUMENTS;
+    if (sequential) {
+      const counter = above.cversion >>> 0;
+      this.config.onSequence?.(parent.path, counter, who);
+      if (counter >= SEQUENCE_END) return ErrorCode.BADARGUMENTS;
+    }
     const full = sequential ? path + sequenceSuffix(above.cversion) : path;
     const held = this.tree.peek(full);
     if (held !== undefined && this.seen(held).exists) return ErrorCode.NODEEXISTS;

@@ -8,6 +8,8 @@ export const HELP: Readonly<Record<string, string>> = {
   avg_latency: "From a request to its reply, in milliseconds, since the start or the last reset.",
   behind_ms: "How long this server's data has been behind what the leader had committed, in milliseconds.",
   connection_drop_probability: "Share of new connections that the connection throttle refuses by chance.",
+  max_sequence_counter:
+    "On the leader: the highest sequence counter of the parents in use. At 2147483647, sequential creates are refused.",
   disk_low: "1 while writes are refused for want of room on the disk.",
   ephemerals_count: "Ephemeral znodes.",
   fit: "1 while the disk takes writes in time and the data follows the leader's.",

@@ -116,6 +116,7 @@ function gauges(report: Report): Record<string, number> {
     format: member.formats.inUse,
     behind_ms: Math.round(member.role.fitness.behindMs),
     flushing_ms: Math.round(member.role.fitness.flushingMs),
+    max_sequence_counter: member.role.leading?.sequences.highest ?? 0,
     watch_memory_bytes: tree.watches.bytes,
     ...roomOf(member.base.engine.sizes().freeBytes),
   };

@@ -337,6 +337,7 @@ describe("four-letter words of a server in use", () => {
         "zk_flushing_ms",
         "zk_format",
         "zk_leads",
+        "zk_max_sequence_counter",
         "zk_serving",
         "zk_slow_flush_count",
       ],

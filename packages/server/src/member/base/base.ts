@@ -61,7 +61,11 @@ export class Base {
     this.logger = logger;
     this.peers = peers;
     this.turn = new Turn(runtime);
-    this.longWork = new LongWork(this.turn, (error) => this.fail(error));
+    this.longWork = new LongWork(
+      this.turn,
+      (error) => this.fail(error),
+      () => this.tree.isHeld,
+    );
     this.startedMs = runtime.wallMs();
     this.checkMs = Math.max(5, Math.min(250, options.tickTimeMs / 8));
     this.tree = this.openTree();

@@ -9,8 +9,8 @@ export interface Bounds {
   /** How many bytes of such requests all clients together may have. Above that, no client with a waiting request is read. */
   readonly allHeldBytesMax: number;
   /**
-   * How many bytes of requests may wait until the leader gives them a log index. Above that, clients with requests on their way are not
-   * read, and a follower sends the leader no more.
+   * How many bytes of requests may wait until the leader gives them a log index. Above that, a follower sends the leader no more. Above
+   * half of it, clients with requests on their way are not read, so that the others' requests still get through.
    */
   readonly forwardedBytesMax: number;
   /** How many messages of followers wait for a leader that is not ready. Above that, the followers begin anew. */

@@ -3,12 +3,18 @@
  * everything else has its turn in between. **Invariant**: while a transaction is being applied, no other long work goes on.
  */
 import { Fifo } from "@rookery/protocol/internal";
+import { Scheduler } from "./scheduler.ts";
 import { BUDGET, type Turn } from "./turn.ts";
 
-/** The tasks of a lane are done one after another. The lane `apply` goes before the others, which take turns. */
+/**
+ * The lane `apply` goes before the others, which take turns. The tasks of `apply` and `keep` are done one after another. Reads begin in
+ * the order of a {@link Scheduler}, so a short one overtakes long ones, and a few of them take turns.
+ */
 export type Lane = "apply" | "keep" | "read";
 
 interface Task {
+  /** The estimated number of steps. */
+  readonly cost: number;
   readonly steps: Iterator<undefined, unknown>;
   readonly done: (result: never) => void;
   /** Whether somebody still waits for the result. If not, the task is given up between two steps. */
@@ -20,7 +26,19 @@ interface Task {
 // mutation: slice-steps
 const SLICE_STEPS = 16;
 
+/**
+ * How many reads may be under way, each with a snapshot and its part of an answer. As many again may be under way if they are short, so
+ * that those never wait for the end of a very long one.
+ */
+export const READS_MAX = 4;
+const SHORT_STEPS = 32;
+/** The steps that are assumed for a read whose length is unknown. */
+export const UNKNOWN_STEPS = 64;
+
 export class LongWork {
+  /** The reads that have not begun. Each is a flow of its own, since a connection has one at a time. */
+  private readonly waitingReads = new Scheduler<Task>();
+  private reads = 0;
   private readonly lanes: { readonly [lane in Lane]: Fifo<Task> } = {
     apply: new Fifo(),
     keep: new Fifo(),
@@ -29,9 +47,11 @@ export class LongWork {
   private isDue = false;
   private stopped = false;
 
+  /** @param isHeld - Whether the read that ran last keeps everything from being applied. Then no other read gets a turn. */
   constructor(
     private readonly turn: Turn,
     private readonly fail: (error: Error) => void,
+    private readonly isHeld: () => boolean = () => false,
   ) {}
 
   /**
@@ -46,12 +66,21 @@ export class LongWork {
     isWanted: () => boolean = always,
     lost: (error: Error) => void = ignore,
   ): void {
+    this.add(lane, { cost: UNKNOWN_STEPS, steps, done, isWanted, lost });
+  }
+
+  /** Like {@link start}, for a read that is estimated at so many steps. */
+  read<T>(cost: number, steps: Iterator<undefined, T>, done: (result: T) => void, isWanted: () => boolean): void {
+    this.add("read", { cost, steps, done, isWanted, lost: ignore });
+  }
+
+  private add(lane: Lane, task: Task): void {
     if (this.stopped) {
-      steps.return?.();
-      lost(new Error(ENDED));
+      giveUp(task);
       return;
     }
-    this.lanes[lane].push({ steps, done, isWanted, lost });
+    if (lane === "read") this.waitingReads.push(this.reads++, task);
+    else this.lanes[lane].push(task);
     this.schedule();
   }
 
@@ -64,7 +93,7 @@ export class LongWork {
   hurry(lane: Lane, steps: Iterator<undefined, unknown>): void {
     const tasks = this.lanes[lane];
     if (tasks.peek()?.steps === steps) return;
-    for (const task of tasks.drain()) {
+    for (const task of [...tasks.drain(), ...this.waitingReads.remove((waiting) => waiting.steps === steps)]) {
       if (task.steps === steps) tasks.unshift(task);
       else tasks.push(task);
     }
@@ -80,11 +109,9 @@ export class LongWork {
   stop(): void {
     this.stopped = true;
     for (const lane of Object.values(this.lanes)) {
-      for (let task = lane.shift(); task !== undefined; task = lane.shift()) {
-        task.steps.return?.();
-        task.lost(new Error(ENDED));
-      }
+      for (let task = lane.shift(); task !== undefined; task = lane.shift()) giveUp(task);
     }
+    for (const task of this.waitingReads.remove(always)) giveUp(task);
   }
 
   private schedule(): void {
@@ -101,10 +128,27 @@ export class LongWork {
       this.slice(apply, SLICE_STEPS);
     } else {
       this.slice(keep, SLICE_STEPS);
-      this.slice(read, SLICE_STEPS);
+      this.sliceRead();
     }
-    if (apply.length + keep.length + read.length > 0) this.schedule();
+    if (apply.length + keep.length + read.length > 0 || this.waitingReads.peek() !== undefined) this.schedule();
   };
+
+  private sliceRead(): void {
+    const { waitingReads } = this;
+    const { read } = this.lanes;
+    for (let next = waitingReads.peek(); next !== undefined; next = waitingReads.peek()) {
+      if (read.length >= (next.cost <= SHORT_STEPS ? 2 * READS_MAX : READS_MAX)) break;
+      waitingReads.begin();
+      waitingReads.finish(next.cost);
+      read.push(next);
+    }
+    const task = read.peek();
+    this.slice(read, SLICE_STEPS);
+    // mutation: one-read-holds
+    if (task === undefined || read.peek() !== task || this.isHeld()) return;
+    read.shift();
+    read.push(task);
+  }
 
   private slice(lane: Fifo<Task>, stepsMax: number): void {
     const task = lane.peek();
@@ -132,6 +176,11 @@ export class LongWork {
       task.lost(error as Error);
     }
   }
+}
+
+function giveUp({ steps, lost }: Task): void {
+  steps.return?.();
+  lost(new Error(ENDED));
 }
 
 const ENDED = "the member ended before this work did";

@@ -76,7 +76,7 @@ export class ServerSession implements Timed {
   lastIndex = 0;
   /** On a follower: how many of the session's forwarded requests the leader has not answered. */
   undecided = 0;
-  /** On the leader: goes up when the session reconnects or expires. Requests that arrived in an earlier generation are void. */
+  /** On the leader: goes up when the session is created, reconnects or expires. Requests that arrived in an earlier generation are void. */
   generation = 0;
   /** What the tree knows of the session; undefined until its creation has been applied. */
   tree: TreeSession | undefined;

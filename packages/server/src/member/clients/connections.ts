@@ -269,7 +269,7 @@ export class Connections {
     const { options, bounds } = this.base;
     return (
       this.inFlight.count >= options.globalOutstandingLimit ||
-      this.inFlight.forwardedBytes > bounds.forwardedBytesMax ||
+      2 * this.inFlight.forwardedBytes > bounds.forwardedBytesMax ||
       this.replication.uncommittedBytes > bounds.uncommittedBytesMax
     );
   }

@@ -31,6 +31,7 @@ import {
 } from "@rookery/tree";
 import type { Base } from "../base/base.ts";
 import { pathIn } from "../base/insight.ts";
+import { stepsOfRead } from "../base/read-cost.ts";
 import { BUDGET } from "../base/turn.ts";
 import type { Client, Held, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
@@ -215,8 +216,8 @@ export class Replies {
       ? answerKeeperInTurns(opcode, record, tree, client, options, this.connections.pieceBytesLeft)
       : answerInTurns(opcode, record, tree, client, options);
     client.longRead = steps;
-    longWork.start(
-      "read",
+    longWork.read(
+      stepsOfRead(opcode, frame, tree),
       steps,
       (answer) => {
         client.longRead = undefined;

@@ -32,6 +32,7 @@ import type { Replication } from "../state/replication.ts";
 import { type Forward, ForwardReplies } from "./forward-replies.ts";
 import { Reconfiguring, requestIn } from "./reconfiguring.ts";
 import { makesRoom } from "./room-making.ts";
+import { Sequences } from "./sequences.ts";
 import {
   bytesOfWork,
   costOf,
@@ -59,6 +60,7 @@ const FORMAT_LOOK_MS = 60_000;
 
 export class Leading {
   readonly clock: SessionClock<ServerSession>;
+  readonly sequences: Sequences;
   private readonly preparer: Preparer;
   private readonly reconfiguring: Reconfiguring;
   /**
@@ -100,7 +102,9 @@ export class Leading {
     private readonly writes: { discarded(proposal: Proposal): void },
   ) {
     const { tree, options, runtime, stats, turn, checkMs } = base;
-    const config = { ...options, closesInBulk: true, inFlight: () => this.transactionsInFlight() };
+    this.sequences = new Sequences(base);
+    const onSequence = this.sequences.note;
+    const config = { ...options, closesInBulk: true, onSequence, inFlight: () => this.transactionsInFlight() };
     this.preparer = new Preparer(tree, config, (path, what, limit, hard) => {
       if (hard) stats.quotaRefused(path);
       base.refusals.warn(
@@ -117,6 +121,7 @@ export class Leading {
     // Every session gets its full timeout from now. While there was no leader, nobody could hear the clients.
     for (const session of sessions.values()) {
       session.owner = 0;
+      session.generation = 0;
       session.closing = false;
       session.heardMs = turn.nowMs;
       session.lastIndex = this.appliedMin;
@@ -436,7 +441,7 @@ export class Leading {
       const { sessionHigh, sessionLow, opcode, body } = request;
       const identities = decoded[request.identity] ?? NOBODY;
       const session = this.sessionOf(from, sessionHigh, sessionLow);
-      if (session?.owner === from || session?.owner === 0) session.heardMs = this.base.turn.nowMs;
+      if (session?.owner === from) session.heardMs = this.base.turn.nowMs;
       const flow = acceptsAnyOrder ? flowOfSession(sessionHigh, sessionLow) : flowOfServer(from);
       const isNext = scheduler.admits(flow) && this.hasRoom(body.length) && !this.isTurnSpent();
       const outcome = isNext ? this.take(from, request, identities) : undefined;
@@ -498,6 +503,7 @@ export class Leading {
       const timeoutMs = Buffer.from(body.buffer, body.byteOffset, 4).readInt32BE(0);
       session = this.remember(idOf(sessionHigh, sessionLow), timeoutMs);
       session.owner = from;
+      session.generation++;
       const creation = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
       this.decideCommand(creation, timeoutMs);
       return creation.index;
@@ -508,8 +514,8 @@ export class Leading {
         return ErrorCode.SESSIONEXPIRED;
     } else {
       if (session.closing) return ErrorCode.SESSIONEXPIRED;
-      if (session.owner === 0) session.owner = from;
-      if (session.owner !== from) return ErrorCode.SESSIONMOVED;
+      // In generation 0, the request is from a connection that is older than this leader. Later requests may have been answered elsewhere.
+      if (session.generation === 0 || session.owner !== from) return ErrorCode.SESSIONMOVED;
     }
     const proposal = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
     if (opcode === OpCode.closeSession) {

@@ -64,7 +64,7 @@ describe("beside a client that floods the leader", () => {
   });
 
   it("the leader stops reading the flood when too many bytes of it wait", async () => {
-    const bounds = { sessionCostMax: 20, forwardedBytesMax: 3 * multi(0).length };
+    const bounds = { sessionCostMax: 20, forwardedBytesMax: 6 * multi(0).length };
     const { cluster, sids, stall, release, flood } = await start({ ports: { bounds } });
     const noisy = await cluster.open(sids.leader);
     stall();
@@ -186,6 +186,22 @@ describe("a session that reconnects", () => {
     cluster.release(sids.follower, sids.leader);
     await cluster.settle();
     expect(await cluster.ask(resumed, requests.sync(2), LIST)).toEqual(["2: ok", "1: zookeeper"]);
+  });
+
+  it("has such a write refused by the next leader, too, which does not know where the session is", async () => {
+    const { cluster, sids } = await start();
+    const old = await cluster.open(sids.follower);
+    const held: PeerMessage[] = [];
+    cluster.network.pass = (message) => (message.type === "forward" ? void held.push(message) : message);
+    await cluster.ask(old, requests.create(1, "/late"));
+    cluster.network.pass = (message) => message;
+    expect(await cluster.ask(await cluster.open(sids.other, { session: old }), LIST)).toEqual(["1: zookeeper"]);
+    await cluster.stop(sids.leader);
+    await cluster.untilAllServe();
+    const [from = 0] = cluster.followers;
+    for (const message of held) cluster.member(cluster.leader).roleChanges.onPeerMessage(from, message);
+    await cluster.settle();
+    expect(await cluster.ask(await cluster.open(cluster.leader), LIST)).toEqual(["1: zookeeper"]);
   });
 
   it.each([

@@ -1,0 +1,55 @@
+/** Watches the counters from which sequential znodes get their numbers. A counter has 31 bits, and only a new parent starts again at 0. */
+import { type Requester, SEQUENCE_END, sessionIdOf } from "@rookery/tree";
+import type { Base } from "../base/base.ts";
+
+/** Half of the numbers. At 1,000 creates per second, the rest lasts twelve days. */
+const WARNING_FROM = 2 ** 30;
+/** How often one parent is warned of, in milliseconds, and how many parents are in that time. */
+const WARNING_REPEAT_MS = 3_600_000;
+const WARNED_MAX = 64;
+
+export class Sequences {
+  /** The parent with the highest counter. */
+  private parent = "";
+  private counter = 0;
+  private readonly warned = new Set<string>();
+  private warnedSinceMs = 0;
+
+  constructor(private readonly base: Base) {}
+
+  /** The highest counter of the parents that were asked for a sequential child under this leader. */
+  get highest(): number {
+    // The parent may have been deleted since. Then the next create of any parent takes its place.
+    if (this.counter > 0) this.counter = (this.base.tree.find(this.parent)?.storedCversion ?? 0) >>> 0;
+    return this.counter;
+  }
+
+  readonly note = (parent: string, counter: number, who: Requester): void => {
+    if (counter > this.counter) {
+      this.parent = parent;
+      this.counter = counter;
+    }
+    if (counter < WARNING_FROM) return;
+    if (counter < SEQUENCE_END) {
+      this.warn(parent, counter);
+      return;
+    }
+    this.base.refusals.tell(
+      "sequenceNumbers",
+      { path: parent, session: sessionIdOf(who).toString(16) },
+      "a sequential create was refused: its parent has no sequence numbers left. Delete the parent and create it again",
+    );
+  };
+
+  private warn(path: string, counter: number): void {
+    const { turn, logger } = this.base;
+    if (turn.nowMs - this.warnedSinceMs >= WARNING_REPEAT_MS) this.warned.clear();
+    if (this.warned.has(path) || this.warned.size >= WARNED_MAX) return;
+    if (this.warned.size === 0) this.warnedSinceMs = turn.nowMs;
+    this.warned.add(path);
+    logger.warn(
+      { path, counter, left: SEQUENCE_END - counter },
+      "a parent has used more than half of its sequence numbers. Delete it and create it again before they run out",
+    );
+  }
+}
