@@ -28,5 +28,6 @@ describe("the fixed seeds", () => {
     expect(kinds).toEqual(expect.arrayContaining(["reconfigure", "empty", "alone"]));
     expect(plans.map(({ appendsMax }) => appendsMax)).toContain(3);
     expect(plans.map(({ voters }) => voters)).toContain(1);
+    expect(plans.some(({ overload }) => overload !== undefined)).toBe(true);
   });
 });

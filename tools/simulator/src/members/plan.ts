@@ -3,6 +3,7 @@ import type { Limits } from "@rookery/consensus";
 import type { Bounds } from "@rookery/server/internal";
 import { type Rates, type Stream, stream } from "@rookery/stage";
 import type { Lane } from "@rookery/storage";
+import { type OverloadPlan, withOverload } from "./overload.ts";
 
 /** Member 0 stands for the member that leads at that moment. */
 export type MemberFault = { readonly atMs: number } & (
@@ -50,6 +51,8 @@ export interface MembersPlan {
   readonly replaces?: boolean;
   /** Until this time, the members hear that their peers know only format 3, so votes go by id. Undefined: they never do. */
   readonly upgradeAtMs?: number;
+  /** Clients flood the ensemble, during the other faults and after them. */
+  readonly overload?: OverloadPlan;
   readonly tickMs: number;
   readonly electionMs: number;
   /** Messages between members pass through the codec. */
@@ -103,6 +106,11 @@ const STILL_SEEDS = 1000;
  *   added.
  */
 export function membersPlanOf(seed: number, edges = true): MembersPlan {
+  const plan = unloadedPlanOf(seed, edges);
+  return edges ? withOverload(plan) : plan;
+}
+
+function unloadedPlanOf(seed: number, edges: boolean): MembersPlan {
   const still = stillPlanOf(seed, edges);
   if (!edges || seed <= STILL_SEEDS) return still;
   const plan = { ...still, limits: withLongEpochs(still.limits), appendsMax: seed % 2 === 1 ? 3 : 1 };

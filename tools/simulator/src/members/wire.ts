@@ -89,6 +89,11 @@ export class Wire implements Transport {
 
   // ── The member's end ───────────────────────────────────────────────────────────────────────────────────────
 
+  /** How many requests have arrived that the member has yet to read. */
+  get unread(): number {
+    return this.memberClosed ? 0 : this.held.length;
+  }
+
   write(bytes: Buffer): boolean {
     if (!this.memberClosed) this.toClient(() => this.received(bytes));
     return false;

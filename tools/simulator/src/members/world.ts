@@ -16,8 +16,10 @@ import { type Observer, type Operation, REGISTERS, SimulatedClient } from "./cli
 import { judge } from "./linearizability.ts";
 import { hex } from "./model.ts";
 import { askForMembers } from "./operator.ts";
+import { Overload, type OverloadHost, overloadOptionsOf } from "./overload.ts";
 import { type MemberFault, type MembersPlan, membersPlanOf } from "./plan.ts";
 import { type Host, Process } from "./process.ts";
+import { SessionOrder } from "./session-order.ts";
 import { Wire } from "./wire.ts";
 
 export interface MembersOptions {
@@ -65,6 +67,8 @@ class World implements Host {
   private readonly chance: Stream;
   private readonly backlogs = new Map<number, { life: number; calls: (() => void)[] }>();
   private readonly wires = new Map<number, { readonly wire: Wire; readonly process: Process }>();
+  private readonly order = new SessionOrder();
+  private readonly overload: Overload | undefined;
   private events = 0;
   private wireIds = 0;
   /** True when a member or its disk was touched, so that promises may have work. */
@@ -96,6 +100,7 @@ class World implements Host {
     // notices that.
     this.checker = new Checker({ graceUs: 1000 * (tickMs / 2 + 1.5 * electionMs) + 50_000 });
     this.processes = Array.from({ length: count }, (_, at) => new Process(at + 1, this));
+    this.overload = plan.overload && new Overload(this.overloadHost(), plan, plan.overload);
   }
 
   async run(): Promise<MembersResult> {
@@ -245,6 +250,7 @@ class World implements Host {
     return {
       ...DEFAULT_OPTIONS,
       ...{ replaceDisks: replaces === true },
+      ...overloadOptionsOf(this.plan, sid),
       tickTimeMs: tickMs,
       containerCheckIntervalMs: 5000,
       globalOutstandingLimit: this.plan.outstandingLimit,
@@ -271,9 +277,11 @@ class World implements Host {
     const { checker } = this;
     const { replication } = member;
     checker.onState(sid, member);
+    this.overload?.onOpened(member);
     const apply = member.applying.apply.bind(member.applying);
     member.applying.apply = (entry) => {
       checker.onApply(sid, member.base.tree.applied.index, entry);
+      this.order.onApply(entry);
       this.hash.add(sid, entry.index, entry.epoch, entry.counter);
       apply(entry);
       checker.onState(sid, member);
@@ -347,6 +355,7 @@ class World implements Host {
     this.say(0, () => JSON.stringify({ ...plan, faults: plan.faults.length }));
     for (const process of this.processes) this.after(this.chance.below(50_000), () => process.start());
     for (let number = 1; number <= plan.clients; number++) this.addClient(number, plan.pipeline, plan.thinkUs);
+    this.overload?.start();
     for (const fault of plan.faults) {
       this.after(fault.atMs * 1000, () => {
         if (!this.quiet && (this.now >= this.delicateUntil || isHarmless(fault))) this.strike(fault);
@@ -369,12 +378,33 @@ class World implements Host {
     });
   }
 
-  private addClient(number: number, pipeline: number, thinkUs: number, reads = number % 4 === 2): void {
+  private addClient(number: number, pipeline: number, thinkUs: number, reads = number % 4 === 2): SimulatedClient {
     const { seed, sessionTicks, tickMs } = this.plan;
     const timeoutMs = sessionTicks * tickMs;
     const client = new SimulatedClient({ seed, number, pipeline, thinkUs, timeoutMs, reads }, this.observer);
     this.clients.push(client);
     client.start();
+    return client;
+  }
+
+  private overloadHost(): OverloadHost {
+    const world = this;
+    return {
+      get now() {
+        return world.now;
+      },
+      model: this.checker.model,
+      clients: this.clients,
+      after: (us, call) => this.after(us, call),
+      unread: ({ number }) => this.wires.get(number)?.wire.unread ?? 0,
+      addClient: () => this.addClient(this.clients.length + 1, 2, 20_000, false),
+      open: (end) => {
+        const process = this.chance.one(this.processes);
+        const wire = new Wire(this, process, 0, ++this.wireIds, 300, this.plan.seed, end);
+        this.wires.set(WATCHER, { wire, process });
+        return wire;
+      },
+    };
   }
 
   private strike(fault: MemberFault): void {
@@ -641,6 +671,7 @@ class World implements Host {
         world.say(0, () => `${told(operation)} = ${operation.code} at ${zxidText(operation)}`);
         world.hash.add(operation.client, operation.xid, operation.zxid, operation.code);
         world.checker.onReturned(client, operation);
+        world.order.onReturned(operation);
         world.checkAge(client, operation);
       },
       onTouched: (session, sentUs) => world.checker.onTouched(session, sentUs),
@@ -748,7 +779,8 @@ class World implements Host {
         return;
       }
       if (this.now < untilUs) this.after(20_000, look);
-      else this.finishOperations();
+      else if (this.overload === undefined) this.finishOperations();
+      else this.overload.finish(() => this.finishOperations());
     };
     look();
   }
@@ -871,6 +903,8 @@ class World implements Host {
   }
 }
 
+/** The number under which the watcher's connection is kept. Clients count from 1. */
+const WATCHER = 0;
 /** How many ticks a state may be behind. */
 const SYNC_LIMIT = 5;
 /** The last format in which votes go by server id. */

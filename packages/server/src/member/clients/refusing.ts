@@ -31,6 +31,7 @@ export class Refusing {
   read(client: Client, xid: number, opcode: number): void {
     const { stats, tree } = this.base;
     stats.metrics.throttled_ops++;
+    // mutation: close-on-lost-watches
     if (isSetWatches(opcode)) {
       this.connections.drop(client, "its watches cannot be restored");
     } else if (opcode === KeeperOpCode.multiRead) {

@@ -1,0 +1,144 @@
+/**
+ * Overload as a fault: clients that keep more multis in flight than the ensemble can commit, and lose their connections meanwhile. After
+ * the other faults have ended, the flood goes on. Sessions must then expire and begin in time.
+ */
+import type { Member } from "@rookery/server/internal";
+import { type Stream, stream } from "@rookery/stage";
+import { Violation } from "../violation.ts";
+import type { SimulatedClient } from "./client.ts";
+import { hex } from "./model.ts";
+import type { MembersPlan } from "./plan.ts";
+import { TIGHT_WATCH_BYTES, Watcher, type WatcherHost } from "./watcher.ts";
+
+export interface OverloadPlan {
+  /** How many clients flood, how many requests each keeps in flight, and how many operations a multi has. */
+  readonly floods: number;
+  readonly pipeline: number;
+  readonly operations: number;
+  /** This follower needs its answers in order, as one of release 1.0 does. 0: none does. */
+  readonly inOrder: number;
+}
+
+export interface OverloadHost extends WatcherHost {
+  readonly now: number;
+  readonly clients: readonly SimulatedClient[];
+  addClient(): SimulatedClient;
+  /** How many requests of the client wait in its connection. */
+  unread(client: SimulatedClient): number;
+}
+
+/** How often a flood is topped up, in microseconds, and the chance that it loses its connection instead. */
+const TOP_UP_US = 5000;
+const SEVERING = 0.02;
+
+/** One seed in ten has overload. The others keep their plans, since tests and mutations name them. */
+export function withOverload(plan: MembersPlan): MembersPlan {
+  if (plan.seed < 2000 || plan.seed % 10 !== 8) return plan;
+  const chance = stream(plan.seed, "overload plan");
+  const overload = {
+    floods: chance.between(2, 4),
+    pipeline: chance.one([8, 24]),
+    operations: chance.one([2, 6]),
+    inOrder: chance.happens(0.3) ? chance.between(1, plan.voters) : 0,
+  };
+  // Either the scheduler's windows or the log's room is what the floods fill.
+  const hasWindows = chance.happens(0.5);
+  return {
+    ...plan,
+    overload,
+    faultsMs: Math.min(plan.faultsMs, 6000),
+    disk: { leastUs: 2000, meanUs: 8000 },
+    limits: hasWindows ? plan.limits : { ...plan.limits, uncommittedEntries: 2 },
+    bounds: hasWindows ? { ...plan.bounds, sessionCostMax: chance.one([1, 8]), allCostMax: 12 } : plan.bounds,
+  };
+}
+
+/** The servers with an even id cannot restore the watcher's watches. */
+export function overloadOptionsOf({ overload }: MembersPlan, sid: number): { readonly watchBytesMax?: number } {
+  return overload !== undefined && sid % 2 === 0 ? { watchBytesMax: TIGHT_WATCH_BYTES } : {};
+}
+
+export class Overload {
+  private readonly chance: Stream;
+  private readonly watcher: Watcher;
+  private floods: SimulatedClient[] = [];
+
+  constructor(
+    private readonly host: OverloadHost,
+    private readonly plan: MembersPlan,
+    private readonly overload: OverloadPlan,
+  ) {
+    this.chance = stream(plan.seed, "overload");
+    this.watcher = new Watcher(host, stream(plan.seed, "watcher"), plan.sessionTicks * plan.tickMs);
+  }
+
+  start(): void {
+    this.floods = Array.from({ length: this.overload.floods + 1 }, () => this.host.addClient());
+    for (const flood of this.floods) flood.quiet = true;
+    this.watcher.start();
+    this.topUp();
+  }
+
+  onOpened({ roleChanges }: Member): void {
+    const onPeerMessage = roleChanges.onPeerMessage.bind(roleChanges);
+    roleChanges.onPeerMessage = (from, message) => {
+      const isInOrder = from === this.overload.inOrder && message.type === "forward";
+      onPeerMessage(from, isInOrder ? { ...message, acceptsAnyOrder: false } : message);
+    };
+  }
+
+  /** Must be called when the ensemble is healthy. Calls back when the floods have ended. */
+  finish(then: () => void): void {
+    const { host, plan } = this;
+    // One flood dies with its backlog, and so does an ordinary client.
+    const dead = [this.floods.pop(), host.clients.find(({ state }) => state === "connected")];
+    const sessions = dead.map((client) => client?.session ?? 0n);
+    for (const client of dead) client?.crash(this.chance.happens(0.5));
+    const newcomer = host.addClient();
+    // A tick for the session clock, half a tick for a follower's report, and the rest for the log.
+    const boundMs = (plan.sessionTicks + 2) * plan.tickMs + 1000;
+    let deadline = host.now + 1000 * boundMs;
+    let unread = 0;
+    let hasSession = false;
+    const look = (): void => {
+      // A member cannot tell when a request was sent, so the timeout counts from the last one that it has read.
+      const left = dead.reduce((sum, client) => sum + (client === undefined ? 0 : host.unread(client)), 0);
+      if (left < unread) deadline = host.now + 1000 * boundMs;
+      unread = left;
+      const living = sessions.filter((session) => host.model.sessions.has(session));
+      hasSession ||= newcomer.session !== 0n;
+      if (living.length === 0 && hasSession) {
+        this.floods = [];
+        this.watcher.stop();
+        then();
+      } else if (host.now < deadline) host.after(10_000, look);
+      else if (living.length > 0)
+        throw new Violation("expiry", `${living.map(hex).join(" and ")} outlived its last request by ${boundMs} ms`);
+      else throw new Violation("starvation", `client ${newcomer.number} has no session after ${boundMs} ms`);
+    };
+    look();
+  }
+
+  private topUp(): void {
+    const { chance, overload } = this;
+    for (const flood of this.floods) {
+      if (flood.state !== "connected") continue;
+      if (chance.happens(SEVERING)) {
+        flood.sever(false);
+        continue;
+      }
+      // This is how a lock looks for a znode whose create has lost its reply.
+      if (flood.outstanding.length === 0) {
+        if (chance.happens(0.5)) flood.ask({ type: "sync", path: "/" });
+        flood.ask({ type: "getChildren", path: "/", watch: false });
+      }
+      const path = `/f${flood.number}`;
+      for (let left = overload.pipeline - flood.outstanding.length; left > 0; left--) {
+        const set = { type: "setData", path, data: `${left}`, version: -1 } as const;
+        if (chance.happens(0.1)) flood.ask({ type: "create", path, data: "0", flags: 0 });
+        else flood.ask({ type: "multi", operations: Array.from({ length: overload.operations }, () => set) });
+      }
+    }
+    if (this.floods.length > 0) this.host.after(TOP_UP_US, () => this.topUp());
+  }
+}
