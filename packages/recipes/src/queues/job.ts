@@ -12,11 +12,12 @@ import { pause } from "../support/bell.ts";
 import { ifThere, persist, unwatchAfter } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { withCauses } from "../support/describe-error.ts";
+import { deleteForCertain } from "../support/protected-create.ts";
 import { tell, warn } from "../support/tell.ts";
 import { jobs } from "../support/tracing.ts";
 import type { ConsumeSettings, FailureDecision, Handler, ItemContext, JobEvent } from "./consume-options.ts";
 import { failedName, REASON, reasonOf } from "./failed.ts";
-import type { QueueHost } from "./host.ts";
+import type { QueueHost, Write } from "./host.ts";
 import { prefixOf } from "./layout.ts";
 import type { Run } from "./run.ts";
 
@@ -55,6 +56,7 @@ export class Job<T> {
   private readonly abort = new AbortController();
   private timeout: CoordinationError | undefined;
   private isHandling = true;
+  private wasDisconnected = false;
   /** The last call that has set a watch on the lock. */
   private watching: Promise<unknown> = Promise.resolve();
 
@@ -96,6 +98,7 @@ export class Job<T> {
 
   onState(state: SessionState): void {
     if (state === "connected") return;
+    this.wasDisconnected = true;
     this.run.doubt();
     const ended = SESSION_ENDS.get(state);
     if (ended !== undefined || this.worker.settings.lossPolicy === "connection")
@@ -153,7 +156,11 @@ export class Job<T> {
   private isInterruption(error: unknown): boolean {
     if (this.timeout !== undefined) return false;
     const { signal } = this.worker.settings;
-    return this.abort.signal.aborted || (signal?.aborted === true && withCauses(error).includes(signal.reason));
+    if (this.abort.signal.aborted) return true;
+    const isStop = (cause: unknown) => signal?.aborted === true && cause === signal.reason;
+    // With the policy `session` the lock outlasts a broken connection, but the handler's own calls do not.
+    const isBreak = (cause: unknown) => this.wasDisconnected && isCoordinationError(cause, "CONNECTION_LOSS");
+    return withCauses(error).some((cause) => isStop(cause) || isBreak(cause));
   }
 
   // ── Failures ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -225,17 +232,29 @@ export class Job<T> {
     const { run } = this;
     const { client, failedPath, acl, events } = this.host;
     const path = `${failedPath}/${failedName(run.name, run.token)}`;
-    const move = (reason: string) =>
-      run.remove((all) => all.create(path, item.data, { acl }).create(`${path}/${REASON}`, reason, { acl }));
-    const reason = reasonOf(error, attempts, run.crashes);
+    const withItem: Write = (all) => all.create(path, item.data, { acl });
+    const withReason: Write = (all) => all.create(`${path}/${REASON}`, reasonOf(error, attempts, run.crashes), { acl });
     await persist(undefined, () => client.ensurePath(failedPath, { acl }));
+    let isMoved: boolean;
     try {
-      if (await move(reason)) tell(events, "deadLettered", { ...this.eventOf(item), error, deadLetterPath: path });
+      isMoved = await orIfTooLarge(
+        run.remove((all) => withReason(withItem(all))),
+        async () => {
+          // The item is copied first. A crash in between leaves it in both places, never in neither.
+          await persist(undefined, () => withItem(client.transaction()).commit()).catch((failure) => {
+            if (!isCoordinationError(failure, "NODE_EXISTS")) throw failure;
+          });
+          const isRemoved = await run.remove(withReason);
+          if (!isRemoved) await deleteForCertain(client, path);
+          return isRemoved;
+        },
+      );
     } catch (failure) {
       if (!isCoordinationError(failure, "REQUEST_TOO_LARGE")) throw failure;
-      warn(`${run.itemPath} stays in its queue, since it does not fit into one request with its error`, failure);
-      await this.retry(item);
+      warn(`${run.itemPath} stays in its queue, since it does not fit into one request`, failure);
+      return this.retry(item);
     }
+    if (isMoved) tell(events, "deadLettered", { ...this.eventOf(item), error, deadLetterPath: path });
   }
 
   // ── The item and its lock ──────────────────────────────────────────────────────────────────────────────────
@@ -285,6 +304,10 @@ export class Job<T> {
     const jobId = this.host.layout.jobId?.(this.run.name);
     return { path: this.run.itemPath, attempt: version + 1, ...(jobId !== undefined && { jobId }) };
   }
+}
+
+function orIfTooLarge<R>(first: Promise<R>, second: () => Promise<R>): Promise<R> {
+  return first.catch((error) => (isCoordinationError(error, "REQUEST_TOO_LARGE") ? second() : Promise.reject(error)));
 }
 
 function contextOf(event: JobEvent, signal: AbortSignal, { token }: Run): ItemContext {

@@ -1,7 +1,7 @@
 /** Interruptions, crashes, time limits, events and counts. */
 import type { Client } from "@rookery/client";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { untilAborted, type World, worldOfTest } from "../../test/world.ts";
+import { OPCODE, untilAborted, type World, worldOfTest } from "../../test/world.ts";
 import { textCodec } from "../support/codec.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type BaseQueue, type ConsumeOptions, type ItemContext, JobQueue, PriorityQueue, Queue } from "./index.ts";
@@ -58,6 +58,22 @@ describe("an interruption", () => {
     await queue.consume(work, { signal: stop.signal, attemptsMax: 1 });
     expect(events).toEqual(["started 1", "interrupted 1"]);
     expect(await queue.counts()).toEqual({ waiting: 1, delayed: 0, active: 0, retrying: 0, failed: 0 });
+  });
+
+  it("of the handler's own call uses up no attempt, although the lock outlasts it", async () => {
+    const { client, server } = await worldOfTest();
+    const zk = await client();
+    const queue = new Queue(zk, "/q", text);
+    const events = eventsOf(queue);
+    await queue.offer("job");
+    const stop = new AbortController();
+    const work = async () => {
+      stop.abort();
+      void server.loseNextReply({ opcode: OPCODE.setData });
+      await zk.set("/q", "");
+    };
+    await queue.consume(work, { signal: stop.signal, attemptsMax: 1, lossPolicy: "session" });
+    expect(events).toEqual(["started 1", "interrupted 1"]);
   });
 
   it("is no crash once it is reported, although another consumer has taken over", async () => {
@@ -247,6 +263,16 @@ describe("dead letters", () => {
     await all.commit();
     return { zk, queue: new Queue(zk, "/q", text) };
   }
+
+  it("keep an item that does not fit into one request together with its error", async () => {
+    const queue = new Queue(await (await worldOfTest()).client({ requestBytesMax: 10_000 }), "/q", text);
+    const [item, error] = ["i".repeat(9000), "e".repeat(3000)];
+    await queue.offer(item);
+    const stop = new AbortController();
+    queue.events.once("failed", () => stop.abort());
+    await queue.consume(() => Promise.reject(error), { signal: stop.signal, attemptsMax: 1 });
+    expect([await queue.size(), await queue.failures()]).toMatchObject([0, [{ item, error }]]);
+  });
 
   it("come page by page, and with a bounded number of calls under way", async () => {
     const { zk, queue } = await withDeadLetters(150);

@@ -2,7 +2,7 @@
  * A consumer's view of its queue: the items, and which of them are locked. It lists the queue once, and then follows the events of two
  * recursive watches, so that the cost of a job does not grow with the queue. The view is a hint: only the lock decides who gets an item.
  */
-import type { NodeEvent, Watch, WatchEvent } from "@rookery/client";
+import type { NodeEvent, Watch, WatchEvent, Zxid } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
 import { persist } from "../support/calls.ts";
 import { allChildren } from "../support/children.ts";
@@ -25,6 +25,8 @@ export class LiveBacklog {
   private readonly watches: Watch[] = [];
   private hasGap = true;
   private listedAt = 0;
+  /** Of the queue, at the last listing. */
+  private czxid: Zxid | undefined;
   /** The events that have come since the listing began that is under way. */
   private early: NodeEvent[] | undefined;
 
@@ -56,11 +58,7 @@ export class LiveBacklog {
 
   /** The first item that is due and free. If there is none, this waits for a change and returns undefined. */
   async next(isOwn: (name: string) => boolean, signal: AbortSignal): Promise<string | undefined> {
-    while (this.hasGap) {
-      // Behind a gap, a name may stand for another item.
-      this.items.reset([]);
-      await this.list(signal);
-    }
+    while (this.hasGap) await this.list(signal);
     this.bell.silence();
     const next = this.items.next(Date.now(), (name) => this.isLocked(name) || isOwn(name));
     if (next.name !== undefined) return next.name;
@@ -75,6 +73,10 @@ export class LiveBacklog {
     const early: NodeEvent[] = [];
     this.hasGap = false;
     this.early = early;
+    // The digits of a queue that was deleted begin again, so a name may stand for another item.
+    const czxid = (await persist(signal, () => client.exists(path, { signal })))?.czxid;
+    if (czxid !== this.czxid) this.items.reset([]);
+    this.czxid = czxid;
     // An item is older than its state. In this order, a state that is listed without its item has outlived it.
     const beside = await allChildren(client, locksPath, signal);
     this.items.reset(await allChildren(client, path, signal));
