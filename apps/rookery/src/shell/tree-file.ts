@@ -198,7 +198,8 @@ function checkKeys(value: object, known: readonly string[], kind: string, where:
 function checkDocument(document: object, where: string): void {
   const { version = VERSION, format = FORMAT } = document as { readonly version?: unknown; readonly format?: unknown };
   if (format !== FORMAT) throw new Failure(`${where}: format is ${JSON.stringify(format)}, and must be "${FORMAT}"`);
-  if (version !== VERSION) throw new Failure(`The file's version is ${version}; this shell reads version ${VERSION}`);
+  if (version !== VERSION)
+    throw new Failure(`The file's version is ${JSON.stringify(version)}; this shell reads version ${VERSION}`);
   checkKeys(document, FILE_KEYS, "a tree file", where);
 }
 
