@@ -1,14 +1,16 @@
 /** The options that each call takes. */
 import type { ListOptions } from "./child-pages.ts";
-import type { CloseOptions, EnsureOptions, ReconfigureOptions } from "./client.ts";
-import type { TransactionCreateOptions } from "./transaction.ts";
 import type {
   CallOptions,
+  CloseOptions,
   CreateOptions,
   DeleteOptions,
+  EnsureOptions,
   GetOptions,
   ProtectOptions,
+  ReconfigureOptions,
   SetOptions,
+  TransactionCreateOptions,
   VersionOptions,
   WatchableOptions,
   WatchOptions,

@@ -63,15 +63,18 @@ import type {
   CallOptions,
   ChildrenResult,
   ClientStats,
+  CloseOptions,
   CreateOptions,
   CreateResult,
   DeleteOptions,
+  EnsureOptions,
   GapEvent,
   GetOptions,
   GetResult,
   GzipOptions,
   Identity,
   NodeEvent,
+  ReconfigureOptions,
   SessionCredentials,
   SessionState,
   SetOptions,
@@ -84,32 +87,6 @@ import type {
 import { checkArgument, checkCall, rules } from "./validation.ts";
 import { callListener, relativeTo, Watch } from "./watch.ts";
 import type { OneShotKind, PersistentKind, Watcher, WatchKind } from "./watches.ts";
-
-/** A change of the ensemble's members, as in ZooKeeper's `reconfig`: `joining` and `leaving`, or the complete list in `members`. */
-export interface ReconfigureOptions extends CallOptions {
-  /** `server.N=host:port:port[:role];clientPort`, separated by commas. */
-  readonly joining?: string | undefined;
-  /** Ids of the servers that leave, separated by commas. */
-  readonly leaving?: string | undefined;
-  /** All members, in place of `joining` and `leaving`. */
-  readonly members?: string | undefined;
-  /** The zxid of a configuration. The change fails unless that configuration is in force. Default: any. */
-  readonly fromConfig?: Zxid | undefined;
-}
-
-export interface EnsureOptions extends CallOptions {
-  /** Creates containers instead of persistent znodes. The server deletes a container when it becomes empty. Default false. */
-  readonly container?: boolean | undefined;
-  readonly acl?: readonly Acl[] | undefined;
-}
-
-export interface CloseOptions {
-  /**
-   * How long to wait for the server's answer, in milliseconds. Default 5000, less the time for which the server has been silent already, and
-   * 500 at least.
-   */
-  readonly timeoutMs?: number | undefined;
-}
 
 const NO_DATA = new Uint8Array();
 const TTL_MS_MAX = 0xff_ffff_ffff;

@@ -22,11 +22,8 @@ export { ownBytes } from "./bytes.ts";
 export type { ListOptions } from "./child-pages.ts";
 export {
   Client,
-  type CloseOptions,
   connect,
   createClient,
-  type EnsureOptions,
-  type ReconfigureOptions,
 } from "./client.ts";
 export type { CallMessage, CallTrace, ConnectionMessage, StateMessage } from "./diagnostics.ts";
 export {
@@ -45,19 +42,19 @@ export { type TraceContext, type Tracer, tracer } from "./tracing.ts";
 export {
   ReadBatch,
   Transaction,
-  type TransactionCreateOptions,
   TransactionError,
-  type TransactionVersionOptions,
 } from "./transaction.ts";
 export type {
   AclResult,
   CallOptions,
   ChildrenResult,
   ClientStats,
+  CloseOptions,
   CreateMode,
   CreateOptions,
   CreateResult,
   DeleteOptions,
+  EnsureOptions,
   GapEvent,
   GetOptions,
   GetResult,
@@ -65,11 +62,14 @@ export type {
   Identity,
   NodeEvent,
   ProtectOptions,
+  ReconfigureOptions,
   RetryPolicy,
   SessionCredentials,
   SessionState,
   SetOptions,
   Stat,
+  TransactionCreateOptions,
+  TransactionVersionOptions,
   VersionOptions,
   WatchableOptions,
   WatchEvent,

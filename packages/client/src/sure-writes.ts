@@ -1,18 +1,27 @@
 /** A set that is safe to repeat, and a delete that is carried through. They are Curator's `idempotent()` and `guaranteed()`. */
 import { offAbort, onAbort } from "./aborts.ts";
-import type { Client } from "./client.ts";
 import type { Environment } from "./environment.ts";
 import { afterEarlierWrite, CoordinationError, isCoordinationError } from "./errors.ts";
 import { PASSING } from "./protected-create.ts";
 import { repeat } from "./repeat.ts";
 import { retry } from "./retry.ts";
-import type { CallOptions, Stat } from "./types.ts";
+import type { CallOptions, GetResult, Stat, VersionOptions } from "./types.ts";
+
+/** What this needs of a client. */
+export interface Writer {
+  readonly sessionId: bigint;
+  set(path: string, data: Uint8Array | null, options: VersionOptions): Promise<Stat>;
+  delete(path: string, options: VersionOptions): Promise<void>;
+  get(path: string, options: CallOptions): Promise<GetResult>;
+  exists(path: string): Promise<Stat | undefined>;
+  sync(path: string): Promise<void>;
+}
 
 const UNTIL_DONE = { retries: Number.POSITIVE_INFINITY, pauseMsMax: 1000 };
 
 /** With a version, it succeeds also if the znode has the next version and this data. */
 export function setIdempotent(
-  client: Client,
+  client: Writer,
   path: string,
   data: Uint8Array | null,
   version: number,
@@ -35,7 +44,7 @@ export function setIdempotent(
 
 /** The limits end the caller's wait. The delete goes on until it is done or the client is closed. */
 export function deleteGuaranteed(
-  client: Client,
+  client: Writer,
   path: string,
   version: number,
   { signal, timeoutMs }: CallOptions,
@@ -61,7 +70,7 @@ export function deleteGuaranteed(
 }
 
 /** Each attempt looks at the znode first, so that it spares one that somebody has created under the same name meanwhile. */
-async function deleteUntilGone(client: Client, path: string, version: number): Promise<void> {
+async function deleteUntilGone(client: Writer, path: string, version: number): Promise<void> {
   const session = client.sessionId;
   let meant: bigint | undefined;
   let isUncertain = false;

@@ -18,7 +18,8 @@ import type {
   GetResult,
   GzipOptions,
   Stat,
-  VersionOptions,
+  TransactionCreateOptions,
+  TransactionVersionOptions,
 } from "./types.ts";
 import { checkCall } from "./validation.ts";
 
@@ -51,9 +52,6 @@ export interface TransactionHost {
   decompress(result: GetResult, path: string): GetResult;
   call<T>(request: Request<T>, options: CallOptions | undefined): Promise<T>;
 }
-
-export type TransactionCreateOptions = Pick<CreateOptions, "mode" | "sequential" | "ttlMs" | "acl" | "gzip">;
-export type TransactionVersionOptions = Pick<VersionOptions, "version">;
 
 /**
  * Collects operations; `commit` sends them. The results have the order of the operations:

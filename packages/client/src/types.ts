@@ -144,6 +144,35 @@ export interface Identity {
   readonly id: string;
 }
 
+/** A change of the ensemble's members, as in ZooKeeper's `reconfig`: `joining` and `leaving`, or the complete list in `members`. */
+export interface ReconfigureOptions extends CallOptions {
+  /** `server.N=host:port:port[:role];clientPort`, separated by commas. */
+  readonly joining?: string | undefined;
+  /** Ids of the servers that leave, separated by commas. */
+  readonly leaving?: string | undefined;
+  /** All members, in place of `joining` and `leaving`. */
+  readonly members?: string | undefined;
+  /** The zxid of a configuration. The change fails unless that configuration is in force. Default: any. */
+  readonly fromConfig?: Zxid | undefined;
+}
+
+export interface EnsureOptions extends CallOptions {
+  /** Creates containers instead of persistent znodes. The server deletes a container when it becomes empty. Default false. */
+  readonly container?: boolean | undefined;
+  readonly acl?: readonly Acl[] | undefined;
+}
+
+export interface CloseOptions {
+  /**
+   * How long to wait for the server's answer, in milliseconds. Default 5000, less the time for which the server has been silent already, and
+   * 500 at least.
+   */
+  readonly timeoutMs?: number | undefined;
+}
+
+export type TransactionCreateOptions = Pick<CreateOptions, "mode" | "sequential" | "ttlMs" | "acl" | "gzip">;
+export type TransactionVersionOptions = Pick<VersionOptions, "version">;
+
 // ── Watches ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** Something happened to a znode. */
