@@ -25,7 +25,8 @@ export { Check, checked, type Part, type Restored, restore, type Until, type Ver
 export { ENCRYPTED, type EncryptionKeys, encryptedStore } from "./store/encrypted.ts";
 export { localFolder } from "./store/local-folder.ts";
 export type { ObjectStore, StoredObject } from "./store/object-store.ts";
-export { type S3Credentials, type S3Options, s3Bucket } from "./store/s3.ts";
+export { s3Bucket } from "./store/s3.ts";
+export type { S3Credentials, S3Options } from "./store/s3-options.ts";
 export { takeFull, takeIncrement } from "./take.ts";
 export { digestAround, digestBehind, digestOfContents } from "./zookeeper/digest.ts";
 export {

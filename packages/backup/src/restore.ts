@@ -10,15 +10,17 @@ import {
 } from "@rookery/storage";
 import { decodeTransaction, MEMBERS_KEY, TABLE } from "@rookery/tree";
 import { BackupError } from "./backup-error.ts";
-import { type Block, type End, type Head, readBlocks } from "./format.ts";
+import { BLOCK_BYTES, type Block, type End, type Head, readBlocks } from "./format.ts";
 import { beginLife, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./new-life.ts";
-import { follows, positionOf, zxidOf, zxidText } from "./positions.ts";
+import { follows, isAfter, positionOf, zxidOf, zxidText } from "./positions.ts";
 import { replay } from "./replay.ts";
 
 /** One file of a backup. */
 export interface Part {
   readonly name: string;
   open(): AsyncIterable<Uint8Array>;
+  /** Set for a full backup whose last entries are known never to have been committed. Only those that an increment follows are restored. */
+  readonly hasDiscardedTail?: boolean;
 }
 
 /** The last moment to restore: every transaction up to this zxid, or up to this time on the servers' clocks. */
@@ -55,6 +57,7 @@ export async function restore(
     if (tail.isReached) break;
     await naming(part, () => restoreIncrement(part, tail));
   }
+  if (first.hasDiscardedTail !== true) await tail.finish(first.name);
   const { last } = engine.log;
   await replay(engine, last.index);
   await useNewestFormat(engine);
@@ -64,7 +67,7 @@ export async function restore(
 
 async function restoreIncrement({ name, open }: Part, tail: Tail): Promise<void> {
   for await (const block of readBlocks(open(), name)) {
-    if (block.type === "head") tail.begin(block.head, name);
+    if (block.type === "head") await tail.begin(block.head, name);
     else if (block.type === "entries") await tail.append(block.entries, name);
     if (tail.isReached) return;
   }
@@ -88,11 +91,12 @@ class Tail {
   readonly until: Until;
   /**
    * The full backup of a stopped server has its whole log. The end of that may never have been committed, and then the servers went on without
-   * it. So an increment is right about entries above this index, and a full backup is not.
+   * it. So its entries wait here, and count only where no increment has others.
    */
-  #certain = 0;
+  #held: LogEntry[] = [];
+  /** Up to when the full backup is complete, with those entries. */
+  #heldUntilMs = 0;
   #untilMs = 0;
-  #isIncrement = false;
   readonly #onProgress: (bytes: number) => void;
 
   constructor(engine: StorageEngine, until: Until, onProgress: (bytes: number) => void) {
@@ -110,54 +114,64 @@ class Tail {
     );
   }
 
-  see({ takenMs, untilMs = takenMs }: Head): void {
-    this.#untilMs = Math.max(this.#untilMs, untilMs);
+  beginFull({ takenMs, untilMs = takenMs }: Head): void {
+    this.#heldUntilMs = untilMs;
+  }
+
+  hold(entries: readonly LogEntry[]): void {
+    for (const entry of entries) this.#held.push(entry);
   }
 
   /** Begins an increment. It may begin before the end of what is there: then both hold the same entries. */
-  begin(head: Head, name: string): void {
-    const { kind, position } = head;
-    const { last } = this.#engine.log;
-    this.see(head);
+  async begin({ kind, position, takenMs, untilMs = takenMs }: Head, name: string): Promise<void> {
     if (kind === "full") {
       throw new BackupError("GAP", `${name} is a full backup: give one, and then the increments that follow it.`);
     }
-    if (position.index < last.index || (position.index === last.index && position.chain === last.chain)) {
-      if (this.#isIncrement) this.#certain = last.index;
-      this.#isIncrement = true;
-      return;
-    }
+    this.#untilMs = Math.max(this.#untilMs, untilMs);
+    const { last } = this.#engine.log;
+    if (position.index < last.index || (position.index === last.index && position.chain === last.chain)) return;
+    const at = this.#held.findIndex(({ index, chain }) => index === position.index && chain === position.chain);
+    if (at >= 0 && position.index > last.index) return this.append(this.#held.splice(0, at + 1), name);
+    const end = this.#held.at(-1) ?? last;
+    const before = isAfter(end, last) ? end : last;
     throw new BackupError(
       "GAP",
-      `${name} begins behind ${zxidText(position)} (entry ${position.index}), and what is before it ends at ${zxidText(last)} ` +
-        `(entry ${last.index}). Give every increment since the full backup, in order.`,
+      `${name} begins behind ${zxidText(position)} (entry ${position.index}), and what is before it ends at ${zxidText(before)} ` +
+        `(entry ${before.index}). Give every increment since the full backup, in order.`,
     );
+  }
+
+  /** Appends what the full backup has beyond all increments, unless those went on without it. */
+  async finish(name: string): Promise<void> {
+    if (this.isReached) return;
+    const { last } = this.#engine.log;
+    const next = this.#held.find(({ index }) => index > last.index);
+    if (next !== undefined && !follows(last, next)) return;
+    await this.append(this.#held, name);
+    this.#untilMs = Math.max(this.#untilMs, this.#heldUntilMs);
   }
 
   async append(entries: readonly LogEntry[], name: string): Promise<void> {
     const { log } = this.#engine;
-    const wanted: LogEntry[] = [];
+    let wanted: LogEntry[] = [];
+    let bytes = 0;
     let last: LogPosition = log.last;
     for (const entry of entries) {
-      if (entry.index <= last.index) {
-        if (entry.index <= this.#certain || entry.index < log.firstIndex || (await this.#holds(entry))) continue;
-        await log.truncate(entry.index - 1);
-        last = log.last;
-      }
+      if (entry.index <= last.index) continue;
+      if (!follows(last, entry)) throw new BackupError("GAP", `${name} does not continue what is before it.`);
       this.isReached ||= this.#isBehind(entry);
       if (this.isReached) break;
-      if (!follows(last, entry)) throw new BackupError("GAP", `${name} does not continue what is before it.`);
       last = entry;
       wanted.push(entry);
+      this.count++;
+      bytes += entry.payload.length;
       this.#onProgress(entry.payload.length);
+      if (bytes < BLOCK_BYTES) continue;
+      await log.append(wanted, last.index);
+      wanted = [];
+      bytes = 0;
     }
     if (wanted.length > 0) await log.append(wanted, last.index);
-    this.count += wanted.length;
-  }
-
-  async #holds({ index, chain }: LogPosition): Promise<boolean> {
-    const [own] = await this.#engine.log.read(index, { entriesMax: 1, bytesMax: 1 });
-    return own?.chain === chain;
   }
 
   #isBehind(entry: LogEntry): boolean {
@@ -185,7 +199,7 @@ async function restoreFull(
     for await (const block of readBlocks(open(), name)) {
       if (block.type === "head") {
         checkBegins(block.head, tail.until, name);
-        tail.see(block.head);
+        tail.beginFull(block.head);
         installation = await engine.install(block.head.position);
       } else if (block.type === "rows") {
         // The restored data may be for other servers, whose settings say who belongs.
@@ -193,7 +207,7 @@ async function restoreFull(
         rows += block.rows.length;
       } else {
         await finish();
-        if (block.type === "entries") await tail.append(block.entries, name);
+        if (block.type === "entries") tail.hold(block.entries);
       }
     }
     return rows;

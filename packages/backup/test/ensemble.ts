@@ -64,20 +64,7 @@ export class Ensemble {
   async write(path: string, data: string, timeMs: number): Promise<void> {
     const version = this.#versions.get(path);
     this.#versions.set(path, (version ?? -1) + 1);
-    const bytes = Buffer.from(data);
-    const change: Change =
-      version === undefined
-        ? {
-            type: "create",
-            path,
-            data: bytes,
-            acl: new Uint8Array(0),
-            kind: KIND.persistent,
-            ttlMs: 0,
-            parentCversion: 0,
-            withStat: false,
-          }
-        : { type: "setData", path, data: bytes, version: version + 1 };
+    const change = changeOf(path, data, version);
     await this.#commit(TRANSACTION, encodeTransaction({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change }));
     const seen = new Map(this.moments.at(-1)?.seen);
     this.moments.push({ timeMs, seen: seen.set(path, data) });
@@ -108,11 +95,26 @@ export class Ensemble {
     const { engine } = this.servers[server] as Server;
     await this.#bringUp(server);
     const { index, epoch, counter, chain } = engine.log.last;
-    const change: Change = { type: "setData", path, data: Buffer.from(data), version: 1 };
+    const change = changeOf(path, data, this.#versions.get(path));
     const payload = encodeTransaction({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change });
     const entry = { index: index + 1, epoch, counter: counter + 1, kind: TRANSACTION, payload };
     await engine.log.append([{ ...entry, chain: chainOf(chain, entry) }], index);
     return engine;
+  }
+
+  /**
+   * The leader logs writes that nobody else gets, and stops. Returns what `rookery backup` gets from its data directory. Set `inTouch` when it
+   * comes back: it then discards them.
+   */
+  async crashWithTail(server: number, count: number, timeMs: number): Promise<(nowMs: number) => Source> {
+    const crashed = this.servers[server] as Server;
+    const { engine } = crashed;
+    for (let at = 0; at < count; at++) {
+      await this.writeAlone(server, `/never-${at}`, "never acknowledged", timeMs);
+      crashed.inTouch = false;
+    }
+    return (nowMs) => async (after) =>
+      after === undefined ? takeFull(engine, nowMs, true, false) : takeIncrement(engine, after, nowMs, false);
   }
 
   async #commit(kind: number, payload: Uint8Array): Promise<void> {
@@ -131,12 +133,21 @@ export class Ensemble {
   async #bringUp(server: number): Promise<void> {
     const { engine, inTouch } = this.servers[server] as Server;
     if (!inTouch) return;
+    if (engine.log.last.index > engine.state.applied.index) await engine.log.truncate(engine.state.applied.index);
     const { index } = engine.log.last;
     const first = this.#entries[0]?.index ?? index + 1;
     const missing = this.#entries.slice(index + 1 - first);
     if (missing.length > 0) await engine.log.append(missing, missing.at(-1)?.index ?? index);
     await replay(engine, engine.log.last.index);
   }
+}
+
+/** @param version - Undefined if the znode does not exist yet. */
+function changeOf(path: string, text: string, version: number | undefined): Change {
+  const data = Buffer.from(text);
+  if (version !== undefined) return { type: "setData", path, data, version: version + 1 };
+  const acl = new Uint8Array(0);
+  return { type: "create", path, data, acl, kind: KIND.persistent, ttlMs: 0, parentCversion: 0, withStat: false };
 }
 
 export async function seenIn(engine: MemoryEngine): Promise<Seen> {

@@ -15,6 +15,7 @@ trap 'exit 130' INT TERM
 export AWS_ACCESS_KEY_ID=places AWS_SECRET_ACCESS_KEY=of-this-run AWS_REGION=us-east-1 BUCKET=backups
 # Nothing of whoever runs this.
 export AWS_CONFIG_FILE=$folder/no-settings AWS_SHARED_CREDENTIALS_FILE=$folder/no-settings
+export AWS_EC2_METADATA_DISABLED=true
 unset AWS_PROFILE AWS_SESSION_TOKEN AWS_ENDPOINT_URL_S3
 cat >"$folder/identities.json" <<JSON
 { "identities": [{ "name": "places", "actions": ["Admin"],
@@ -77,5 +78,11 @@ serve earlier "$((port + 2))"
 full=$(s3 "$AWS_ENDPOINT_URL/$BUCKET?list-type=2" | grep -o 'rookery/[^<]*full[^<]*age' | head -n 1)
 s3 "$AWS_ENDPOINT_URL/$BUCKET/$full" | age --decrypt --identity key | gunzip >plain
 grep -q '^ROOKBAK1' plain
+age --armor --recipient "$recipient" plain >armored.backup.age
+rookery verify armored.backup.age --identity key
+for prefix in ./dotted two//slashes; do
+  rookery backup "s3://$BUCKET/$prefix/" --data-dir origin
+  rookery verify "s3://$BUCKET/$prefix/"
+done
 grep -F "$AWS_SECRET_ACCESS_KEY" said && { echo "FAILED: the secret key is in the output"; exit 1; }
 echo "each moment is there, for whoever has the key"

@@ -2,8 +2,9 @@
 import type { LogPosition } from "@rookery/storage";
 import { BackupError } from "../backup-error.ts";
 import type { Head } from "../format.ts";
+import { isAfter } from "../positions.ts";
 import type { Added, AddOptions, BackupFolder } from "./backup-folder.ts";
-import { type Catalog, timeText } from "./catalog.ts";
+import { type Catalog, type History, timeText } from "./catalog.ts";
 import { type Backup, isOwnName } from "./facts.ts";
 
 /**
@@ -14,6 +15,10 @@ export type Source = (after: LogPosition | undefined) => Promise<AsyncIterable<U
 
 export interface RunOptions extends Pick<AddOptions, "compress" | "signal" | "onProgress"> {
   readonly incremental?: boolean;
+  /** With `incremental`: a full backup is taken instead if the newest one is at least this old. All writers of a folder share that one. */
+  readonly fullEveryMs?: number | undefined;
+  /** The time now, for `fullEveryMs`. Default: the system's. */
+  readonly nowMs?: number | undefined;
   /** How many full backups stay. Undefined keeps all. */
   readonly keep?: number | undefined;
 }
@@ -29,13 +34,16 @@ export interface Run extends Added {
 }
 
 export async function backUp(folder: BackupFolder, source: Source, options: RunOptions = {}): Promise<Run> {
-  const { incremental = false, keep, ...rest } = options;
+  const { incremental = false, keep, fullEveryMs, nowMs = Date.now(), ...rest } = options;
   const before = await folder.catalog();
   const how: AddOptions = { ...rest, onHead: incremental ? (head) => mustAdd(head, before, folder) : undefined };
   let whyFull: string | undefined;
   let added: Added | undefined;
   if (incremental) {
-    const found = await addIncrement(folder, source, before, how);
+    const isDue = (history: History) =>
+      fullEveryMs !== undefined && !history.fulls.some(({ untilMs }) => Math.abs(nowMs - untilMs) < fullEveryMs);
+    const histories = before.histories.filter((history) => !isDue(history));
+    const found = await addIncrement(folder, source, histories, how);
     if (found instanceof BackupError) whyFull = found.message;
     else added = found;
   }
@@ -53,14 +61,25 @@ export async function backUp(folder: BackupFolder, source: Source, options: RunO
     const between = await addBehind(folder, source, hole, { ...how, clusterId });
     if (!(between instanceof BackupError)) ({ catalog } = await folder.catalogWith(backup, between.backup));
   }
-  const removed =
-    keep === undefined
-      ? []
-      : catalog.surplus(keep, clusterId, ({ name }) => isOwnName(name)).filter(({ name }) => name !== backup.name);
-  // Full backups stand first. If this ends halfway, the increments that are left lead nowhere, and no range has a hole.
-  for (const one of removed) await folder.remove(one);
+  const removed = keep === undefined ? [] : await prune(folder, keep, backup);
   const { verified } = added;
   return { backup, verified, whyFull, removed, ...progressOf(before, catalog, { backup, verified }) };
+}
+
+/** Removes what `keep` full backups leave over. Only listed files count: a restore would find no others. */
+async function prune(folder: BackupFolder, keep: number, added: Backup): Promise<readonly Backup[]> {
+  const surplus = (await folder.catalog())
+    .surplus(keep, added.clusterId, ({ name }) => isOwnName(name))
+    .filter(({ name }) => name !== added.name);
+  try {
+    // Full backups stand first. If this ends halfway, the increments that are left lead nowhere, and no range has a hole.
+    for (const one of surplus) await folder.remove(one);
+  } catch (cause) {
+    if (!(cause instanceof BackupError)) throw cause;
+    const message = `The backup ${added.name} was written, but older ones could not be removed. ${cause.message}`;
+    throw new BackupError(cause.code, message, { cause });
+  }
+  return surplus;
 }
 
 /**
@@ -69,7 +88,7 @@ export async function backUp(folder: BackupFolder, source: Source, options: RunO
  */
 function mustAdd({ clusterId, end, takenMs, untilMs = takenMs }: Head, before: Catalog, folder: BackupFolder): void {
   const newest = before.history(clusterId)?.newest();
-  if (untilMs >= takenMs || end === undefined || newest === undefined || newest.to.index <= end.index) return;
+  if (untilMs >= takenMs || end === undefined || newest === undefined || !isAfter(newest.to, end)) return;
   throw new BackupError(
     "OUT_OF_RANGE",
     `No leader confirms what this server has, whose last change is of ${timeText(untilMs)}. ${folder.store.name} has newer data already, so ` +
@@ -81,12 +100,12 @@ function mustAdd({ clusterId, end, takenMs, untilMs = takenMs }: Head, before: C
 async function addIncrement(
   folder: BackupFolder,
   source: Source,
-  catalog: Catalog,
+  histories: readonly History[],
   how: AddOptions,
 ): Promise<Added | BackupError | undefined> {
   let why: BackupError | undefined;
   // The newest history is that of this server, unless several ensembles share the folder.
-  for (const history of [...catalog.histories].reverse()) {
+  for (const history of [...histories].reverse()) {
     for (const base of history.bases()) {
       const added = await addBehind(folder, source, base, { ...how, clusterId: history.clusterId });
       if (!(added instanceof BackupError)) return added;
@@ -115,6 +134,6 @@ function progressOf(before: Catalog, after: Catalog, { backup, verified }: Added
   const isCurrent = backup.untilMs >= verified.takenMs;
   const earlier = before.history(backup.clusterId)?.newest();
   const now = after.history(backup.clusterId)?.newest();
-  const isNewest = now !== undefined && now.to.index >= backup.to.index;
-  return { isCurrent, isLonger: isNewest && (isCurrent || now.to.index > (earlier?.to.index ?? -1)) };
+  const isNewest = now !== undefined && !isAfter(backup.to, now.to);
+  return { isCurrent, isLonger: isNewest && (isCurrent || earlier === undefined || isAfter(now.to, earlier.to)) };
 }

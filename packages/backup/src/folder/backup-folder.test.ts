@@ -54,6 +54,21 @@ describe("a run into a folder", () => {
     expect(await restored({ timeMs: at(1.5) })).toEqual({ "/orders": "first" });
   });
 
+  it("takes a full backup whenever one is due, once for all servers", async () => {
+    const { ensemble, write, folder, at } = await stand();
+    const fulls: number[] = [];
+    for (let minute = 0; minute <= 100; minute += 10) {
+      await write(`${minute}`, minute);
+      for (const server of [0, 1]) {
+        const options = { incremental: true, fullEveryMs: 30 * MINUTE, nowMs: at(minute), keep: 2 };
+        const { backup } = await backUp(folder, ensemble.sourceAt(server, at(minute)), options);
+        if (backup.kind === "full") fulls.push(minute);
+      }
+    }
+    expect(fulls).toEqual([0, 30, 60, 90]);
+    expect((await folder.catalog()).ranges()).toMatchObject([{ sinceMs: at(60), untilMs: at(100) }]);
+  });
+
   it("leaves no hole between the last increment and a full backup", async () => {
     const { write, run, restored, at, folder } = await stand();
     await write("first", 0);

@@ -3,13 +3,14 @@
  * removed. The rules know histories, positions and times. Names and the order of files mean nothing to them.
  *
  * Several writers fill a folder without knowing of each other. So backups may overlap: two backups of one ensemble hold the same entries in
- * the same positions. A restore sees by the chain of the entries that this holds.
+ * the same positions. A restore sees by the chain of the entries that this holds. The one exception is the tail of a full backup (`tails.ts`).
  */
 import type { LogPosition } from "@rookery/storage";
 import { BackupError } from "../backup-error.ts";
-import { zxidOf, zxidText } from "../positions.ts";
+import { isAfter, zxidOf, zxidText } from "../positions.ts";
 import type { Until } from "../restore.ts";
 import type { Backup } from "./facts.ts";
+import { hasTail, isDiscarded, mayHold } from "./tails.ts";
 
 /** Clocks of servers differ by less than this. Within it, positions say which backup is newer. */
 const CLOCKS_DIFFER_MS = 60_000;
@@ -31,6 +32,9 @@ interface Reach {
   /** The last increment, if it is empty. It shows that nothing came up to its moment. */
   readonly quiet: Backup | undefined;
   readonly to: LogPosition;
+  /** The last position that is known to be committed. It is before `to` if that is the end of the full backup's tail. */
+  readonly committed: LogPosition;
+  /** 0 if it has no point in time for certain. */
   readonly untilMs: number;
   /** Like `untilMs`. But if that came from a clock that ran ahead, it is the last moment that is certain. */
   readonly certainMs: number;
@@ -40,9 +44,12 @@ export class Catalog {
   /** The ensembles, the one with the newest backup last. */
   readonly histories: readonly History[];
   readonly #backups: readonly Backup[];
+  readonly #unusable: readonly Backup[];
 
-  constructor(backups: readonly Backup[]) {
+  /** @param unusable - Backups that cannot be read. Their positions still show which tails were discarded. */
+  constructor(backups: readonly Backup[], unusable: readonly Backup[] = []) {
     this.#backups = backups;
+    this.#unusable = unusable;
     const byId = new Map<string, Backup[]>();
     let id: string | undefined;
     let own: Backup[] = [];
@@ -55,7 +62,7 @@ export class Catalog {
       }
       own.push(backup);
     }
-    this.histories = [...byId].map(([id, own]) => new History(id, own)).sort((a, b) => a.untilMs - b.untilMs);
+    this.histories = [...byId].map(([id, own]) => new History(id, own, unusable)).sort((a, b) => a.untilMs - b.untilMs);
   }
 
   /** Whether this is the catalog of the same backups, in the same order. */
@@ -92,7 +99,9 @@ export class Catalog {
     const rivals = histories.filter((one) => one !== newest && !one.endedBefore(newest));
     if (rivals.length > 0) throw ambiguous([...rivals, newest]);
     const reach = newest.newest();
-    const lost = newest.backups.find((one) => isNewer(one, reach) || one.to.index > (reach as Reach).to.index);
+    const lost = [...newest.backups, ...(reach === undefined ? this.#unusable : [])].find(
+      (one) => !newest.isSuperseded(one) && (isNewer(one, reach) || one.to.index > (reach as Reach).to.index),
+    );
     if (reach !== undefined && lost === undefined) return reach.path;
     if (reach !== undefined && lost?.kind === "full")
       throw new BackupError(
@@ -135,7 +144,7 @@ export class Catalog {
     const line = this.histories.filter((one) => one === own || one.endedBefore(own));
     const kept = new Set(
       line
-        .flatMap(({ fulls }) => fulls)
+        .flatMap((history) => history.fulls.filter((full) => !history.hasDiscardedTail(full)))
         .filter(mayGo)
         .sort(newestFirst)
         // A server without a leader gives the same again and again.
@@ -143,6 +152,11 @@ export class Catalog {
         .slice(0, keep),
     );
     if (kept.size < keep) return [];
+    // Times do not always show which has the newest data. And the state of a deposed leader may be all that leads over a gap.
+    const oldest = Math.min(...own.fulls.filter((full) => kept.has(full)).map(({ from }) => from.index));
+    const newest = own.newest()?.path[0];
+    for (const full of own.fulls)
+      if (full === newest || (own.hasDiscardedTail(full) && full.from.index > oldest)) kept.add(full);
     return line.flatMap(({ fulls, increments }) => {
       const needed = fulls.filter((full) => kept.has(full));
       const isNeeded = ({ to, untilMs }: Backup) =>
@@ -164,12 +178,16 @@ export class History {
   readonly firstMs: number;
   readonly untilMs: number;
   readonly #reaches = new Map<Backup, Reach>();
+  readonly #discarded: ReadonlySet<Backup>;
 
-  constructor(clusterId: string, backups: readonly Backup[]) {
+  /** @param unusable - See {@link Catalog}. */
+  constructor(clusterId: string, backups: readonly Backup[], unusable: readonly Backup[] = []) {
     this.clusterId = clusterId;
     this.backups = backups;
     this.fulls = backups.filter(({ kind }) => kind === "full").sort(newestFirst);
     this.increments = backups.filter(({ kind }) => kind === "increment").sort((a, b) => a.from.index - b.from.index);
+    const lost = unusable.filter((one) => one.clusterId === clusterId);
+    this.#discarded = new Set(this.fulls.filter((full) => isDiscarded(full, backups) || isDiscarded(full, lost)));
     let firstMs = Number.POSITIVE_INFINITY;
     let untilMs = 0;
     for (const backup of backups) {
@@ -184,13 +202,30 @@ export class History {
     return this.untilMs < firstMs;
   }
 
+  /** Whether this is the full backup of a server that had entries which its ensemble discarded later, as a deposed leader has. */
+  hasDiscardedTail(full: Backup): boolean {
+    return this.#discarded.has(full);
+  }
+
+  /** Whether a backup ends in a tail, and another shows that the ensemble went on in a later epoch. That one has what was committed of it. */
+  isSuperseded(backup: Backup): boolean {
+    if (backup.kind !== "full" || !hasTail(backup)) return false;
+    const { from, to, sinceMs } = backup;
+    const wentOn = (one: Backup) =>
+      one.to.epoch > to.epoch && one.to.index > from.index && one.untilMs >= sinceMs - CLOCKS_DIFFER_MS;
+    return this.#discarded.has(backup) || this.backups.some(wentOn);
+  }
+
   /** How far one can go. Undefined without a full backup. */
   newest(): Reach | undefined {
     let newest: Reach | undefined;
+    let latestMs = 0;
     for (const full of this.fulls) {
       // What leads from an older full backup to a newer one also leads on from that.
-      if (full.untilMs < (this.fulls[0] as Backup).untilMs - CLOCKS_DIFFER_MS) break;
+      if (full.untilMs < latestMs - CLOCKS_DIFFER_MS) break;
       const reach = this.#reachOf(full);
+      if (!this.isSuperseded(full)) latestMs = Math.max(latestMs, full.untilMs);
+      else if (reach.to.epoch <= full.to.epoch) continue;
       if (newest === undefined || isNewer(reach, newest)) newest = reach;
     }
     return newest;
@@ -210,7 +245,7 @@ export class History {
     if (newest === undefined) return [];
     const hole = this.holeBefore(newest.path[0] as Backup);
     const { from } = newest.path[0] as Backup;
-    const bases = [...(hole === undefined ? [] : [hole]), newest.to, from];
+    const bases = [...(hole === undefined ? [] : [hole]), newest.to, newest.committed, from];
     return bases.filter(
       (one, at) => bases.findIndex(({ index, chain }) => index === one.index && chain === one.chain) === at,
     );
@@ -218,9 +253,11 @@ export class History {
 
   /** Where the increments before a full backup end, if they do not lead up to it. Undefined if there is no hole, or no increment. */
   holeBefore(full: Backup): LogPosition | undefined {
-    const before = this.fulls.find((one) => one.from.index < full.from.index);
+    // A deposed leader's backup that nothing follows says nothing about the increments.
+    const isDeadEnd = (one: Backup) => this.isSuperseded(one) && this.#reachOf(one).path.length === 1;
+    const before = this.fulls.find((one) => one.from.index < full.from.index && !isDeadEnd(one));
     if (before === undefined) return undefined;
-    const { path, to, untilMs } = this.#reachOf(before);
+    const { path, committed: to, untilMs } = this.#reachOf(before);
     const hasIncrements = path.length > 1 || untilMs > before.untilMs;
     return hasIncrements && to.index < full.from.index ? to : undefined;
   }
@@ -230,6 +267,7 @@ export class History {
     const ranges: Range[] = [];
     for (const full of [...this.fulls].sort((a, b) => a.sinceMs - b.sinceMs)) {
       const { to, certainMs: untilMs } = this.#reachOf(full);
+      if (untilMs < full.sinceMs) continue;
       const last = ranges.at(-1);
       if (last === undefined || full.sinceMs > last.untilMs)
         ranges.push({ clusterId, sinceMs: full.sinceMs, untilMs, from: full.from, to });
@@ -239,8 +277,15 @@ export class History {
   }
 
   /** Undefined if this ensemble's backups do not have the moment. */
-  pathTo({ zxid, timeMs }: Until): readonly Backup[] | undefined {
-    for (const full of this.fulls) {
+  pathTo(until: Until): readonly Backup[] | undefined {
+    const endsInTail = (full: Backup) => hasTail(full) && this.#reachOf(full).to !== this.#reachOf(full).committed;
+    // A tail may never have been committed, so it is the last resort.
+    const certain = this.fulls.filter((full) => !endsInTail(full));
+    return this.#pathTo(until, certain) ?? this.#pathTo(until, this.fulls.filter(endsInTail));
+  }
+
+  #pathTo({ zxid, timeMs }: Until, fulls: readonly Backup[]): readonly Backup[] | undefined {
+    for (const full of fulls) {
       if (zxid !== undefined && zxidOf(full.from) > zxid) continue;
       if (timeMs !== undefined && full.sinceMs > timeMs) continue;
       const { path, quiet, to, certainMs } = this.#reachOf(full);
@@ -261,7 +306,8 @@ export class History {
     const { increments } = this;
     const path = [full];
     let quiet: Backup | undefined;
-    let { to, untilMs } = full;
+    let to = full.from;
+    let untilMs = hasTail(full) ? 0 : full.untilMs;
     let open: Backup[] = [];
     for (let next = 0; ; ) {
       for (; next < increments.length && (increments[next] as Backup).from.index <= to.index; next++)
@@ -275,12 +321,24 @@ export class History {
         if (best === undefined || leadsBetter(one, best, index)) best = one;
         return true;
       });
-      if (best === undefined) return { path, quiet, to, untilMs, certainMs: this.#certainMs(path, to, untilMs) };
+      if (best === undefined) {
+        // An increment that begins within the tail shows that the tail was committed up to there.
+        const within = isAfter(full.to, to)
+          ? increments.slice(next).find(({ from }) => mayHold(full, from))
+          : undefined;
+        if (within === undefined) break;
+        to = within.from;
+        continue;
+      }
       if (best.to.index > index) path.push(best);
       else quiet = best;
       to = best.to;
       untilMs = Math.max(untilMs, best.untilMs);
     }
+    const committed = to;
+    if (isAfter(full.to, to) && !this.#discarded.has(full)) to = full.to;
+    if (to.chain === full.to.chain) untilMs = Math.max(untilMs, full.untilMs);
+    return { path, quiet, to, committed, untilMs, certainMs: this.#certainMs(path, to, untilMs) };
   }
 
   /** Entries that are missing here, and are older than the moment up to which nothing should be missing, give a wrong clock away. */
@@ -307,19 +365,19 @@ function leadsBetter(one: Backup, other: Backup, index: number): boolean {
 type Newness = Pick<Backup, "to" | "untilMs">;
 
 /**
- * Whether `one` has newer data. Usually that is the one that ends at a later entry. But a server whose disk was put back to an earlier day
+ * Whether `one` has newer data. Usually that is the one whose log is more recent. But a server whose disk was put back to an earlier day
  * begins to count from there again.
  */
 function isNewer(one: Newness, other: Newness | undefined): boolean {
   if (other === undefined) return true;
   const laterMs = one.untilMs - other.untilMs;
   return Math.abs(laterMs) > CLOCKS_DIFFER_MS
-    ? laterMs > 0 && one.to.index !== other.to.index
-    : one.to.index > other.to.index;
+    ? laterMs > 0 && (one.to.index !== other.to.index || one.to.epoch !== other.to.epoch)
+    : isAfter(one.to, other.to);
 }
 
 function newestFirst(one: Newness, other: Newness): number {
-  return other.untilMs - one.untilMs || other.to.index - one.to.index;
+  return other.untilMs - one.untilMs || other.to.epoch - one.to.epoch || other.to.index - one.to.index;
 }
 
 /** Whether two full backups hold the same state, and show it for the same moments. */

@@ -1,10 +1,13 @@
 /** Restores from a folder. Where files overlap, one that is damaged or gone does no harm. */
 import { BackupError } from "../backup-error.ts";
-import { zxidOf } from "../positions.ts";
+import { isAfter, zxidOf } from "../positions.ts";
 import type { Part, Restored, Until } from "../restore.ts";
 import type { BackupFolder, Unusable } from "./backup-folder.ts";
-import { Catalog, timeText } from "./catalog.ts";
+import { Catalog, type History, timeText } from "./catalog.ts";
 import { type Backup, factsIn, zxidIn } from "./facts.ts";
+
+/** Where the newest data of a folder ends. */
+type End = Pick<Backup, "clusterId" | "to" | "untilMs">;
 
 /** How many files may turn out to be of no use. */
 const ATTEMPTS = 20;
@@ -22,20 +25,26 @@ export async function restoreFolder<T = Restored>(
 ): Promise<T> {
   const unusable = new Map<string, BackupError>();
   const isNewest = until.timeMs === undefined && until.zxid === undefined;
-  let wanted: Backup | undefined;
+  let wanted: End | undefined;
   for (;;) {
     const { backups, unusable: unread } = await folder.contents();
     const usable = backups.filter((one) => !unusable.has(folder.part(one).name));
+    const lost = [
+      ...backups.filter((one) => unusable.has(folder.part(one).name)),
+      ...unread.flatMap(({ name }) => factsIn(name, 0) ?? []),
+    ];
     let parts: readonly Part[];
     try {
-      const plan = new Catalog(usable).plan(until, clusterId);
-      const last = plan.at(-1) as Backup;
+      const catalog = new Catalog(usable, lost);
+      const plan = catalog.plan(until, clusterId);
+      const history = catalog.history((plan[0] as Backup).clusterId) as History;
+      const last: End = { ...(history.newest() ?? (plan.at(-1) as Backup)), clusterId: history.clusterId };
       wanted ??= last;
       // Without the file that cannot be used, what was the newest data may be gone.
-      if (isNewest && (last.clusterId !== wanted.clusterId || last.to.index < wanted.to.index)) throw onlyOlder(last);
+      if (isNewest && (last.clusterId !== wanted.clusterId || isAfter(wanted.to, last.to))) throw onlyOlder(last);
       const newer = isNewest ? unread.find((one) => isNewer(one, last, clusterId)) : undefined;
       if (newer !== undefined) throw new BackupError("DAMAGED", `${newer.error.message} ${onlyOlder(last).message}`);
-      parts = plan.map((one) => folder.part(one));
+      parts = plan.map((one) => ({ ...folder.part(one), hasDiscardedTail: history.hasDiscardedTail(one) }));
     } catch (error) {
       const [first] = unusable.values();
       if (first === undefined || !(error instanceof BackupError)) throw error;
@@ -51,14 +60,14 @@ export async function restoreFolder<T = Restored>(
 }
 
 /** Whether a file that cannot be read had newer data than `last`, as far as its name tells. */
-function isNewer({ name }: Unusable, last: Backup, wantedId: string | undefined): boolean {
+function isNewer({ name }: Unusable, last: End, wantedId: string | undefined): boolean {
   const facts = factsIn(name, 0);
   if (facts === undefined) return (zxidIn(name) ?? 0n) > zxidOf(last.to);
-  if (facts.clusterId === last.clusterId) return facts.to.index > last.to.index;
+  if (facts.clusterId === last.clusterId) return isAfter(facts.to, last.to);
   return wantedId === undefined && facts.untilMs > last.untilMs;
 }
 
-function onlyOlder({ clusterId, untilMs }: Backup): BackupError {
+function onlyOlder({ clusterId, untilMs }: End): BackupError {
   return new BackupError(
     "GAP",
     `Nothing else here has its data. The newest state that can be restored is that of ${timeText(untilMs)}, of ensemble ${clusterId}: ` +

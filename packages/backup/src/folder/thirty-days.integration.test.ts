@@ -1,18 +1,25 @@
-/** The manual's crontab on two servers for thirty days, with all that happens in a month. Each night a moment is restored, and compared. */
+/**
+ * The manual's crontab on two servers for thirty days, with all that happens in a month: crashes, deposed leaders, a full disk, and every
+ * fault of a bucket. Each night a moment is restored, and compared.
+ */
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { describe, expect, it } from "vitest";
 import { clockAt, Ensemble, newDisk, type Seen, seenIn } from "../../test/ensemble.ts";
+import { FakeS3 } from "../../test/fake-s3.ts";
+import { FAULTS, type Fault, injecting } from "../../test/s3-faults.ts";
+import { BackupError } from "../backup-error.ts";
 import { restore, type Until } from "../restore.ts";
 import { memoryStore } from "../store/memory-store.ts";
 import type { ObjectStore } from "../store/object-store.ts";
-import { backUp, type RunOptions } from "./back-up.ts";
+import { backUp, type RunOptions, type Source } from "./back-up.ts";
 import { BackupFolder } from "./backup-folder.ts";
 import { restoreFolder } from "./restore-folder.ts";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
 const BEGIN = Date.UTC(2026, 0, 1);
+const FULL_DISK_DAYS = [6, 20];
 const PAGE = new URL("../../../../apps/docs/pages/backup.md", import.meta.url);
 
 interface Job {
@@ -117,9 +124,35 @@ describe("the manual's crontab", () => {
       const lives = [{ ensemble, sinceMs: BEGIN }];
       const failures = new Map<string, number>();
 
+      const faultsHit = new Set<string>();
+      let faultCount = 0;
+      let deposals = 0;
+      /** The data directory of a leader that has crashed, until it comes back. */
+      let crashed: { readonly server: number; readonly backMs: number; sourceAt(nowMs: number): Source } | undefined;
+
+      /** A run that reaches the same objects as a bucket, which has the next fault. */
+      const runInBucket = async (source: Source, options: RunOptions) => {
+        const fault = FAULTS[faultCount++ % FAULTS.length] as Fault;
+        // Only a run with --keep deletes.
+        const hits = fault.hits.filter((one) => one !== "delete");
+        const operation = hits[dice(hits.length)] as (typeof hits)[0];
+        const s3 = new FakeS3(objects);
+        s3.intercept = injecting(fault, operation, () => faultsHit.add(fault.name));
+        const isMultipart = ["uploads", "create", "part", "complete"].includes(operation);
+        const partBytes = isMultipart ? 150 : 100_000;
+        const folder = new BackupFolder(s3.open({ partBytes, listedAtOnce: 10_000 }));
+        const before = [...objects.keys()];
+        const running = backUp(folder, source, options);
+        if (fault.lasts !== "fatal") return expect((await running).isLonger, fault.name).toBe(true);
+        await expect(running, fault.name).rejects.toBeInstanceOf(BackupError);
+        expect(before.filter((name) => !objects.has(name))).toEqual([]);
+      };
+
       const run = async (server: number, nowMs: number, day: number, options: RunOptions) => {
+        const source =
+          crashed?.server === server ? crashed.sourceAt(nowMs + server) : ensemble.sourceAt(server, nowMs + server);
         const store = memoryStore(objects);
-        const isFull = day === 6 || day === 20;
+        const isFull = FULL_DISK_DAYS.includes(day);
         const isKilled = dice(12) === 0;
         const folder = isFull
           ? new BackupFolder(fullDisk(store))
@@ -127,7 +160,7 @@ describe("the manual's crontab", () => {
             ? new BackupFolder(killedAt(store, dice(6)))
             : folders[server];
         try {
-          const done = await backUp(folder as BackupFolder, ensemble.sourceAt(server, nowMs + server), options);
+          const done = await backUp(folder as BackupFolder, source, options);
           expect(done.isCurrent).toBe(ensemble.servers[server]?.inTouch);
           if (done.isCurrent) expect(done.isLonger).toBe(true);
         } catch (error) {
@@ -164,8 +197,27 @@ describe("the manual's crontab", () => {
         if (dice(300) === 0) await ensemble.elect(1 + dice(2));
         // One server has no connection for half a day.
         const away = ensemble.servers[1];
-        if (away !== undefined) away.inTouch = !(day % 10 === 8 && hour < 12);
+        if (crashed !== undefined && nowMs >= crashed.backMs) crashed = undefined;
+        for (const [at, server] of ensemble.servers.entries()) server.inTouch = crashed?.server !== at;
+        if (away !== undefined && day % 10 === 8 && hour < 12) away.inTouch = false;
         const due = jobs.filter((job) => job.isDue(date));
+        // Every other night the leader crashes just before the full backups, with writes that nobody else has.
+        if (day % 2 === 1 && due.some(({ options }) => !options.incremental)) {
+          const server = dice(2);
+          const sourceAt = await ensemble.crashWithTail(server, 1 + dice(40), nowMs - 3000);
+          crashed = { server, sourceAt, backMs: nowMs + (1 + dice(12)) * 10 * MINUTE };
+          for (let count = 1 + dice(2); count > 0; count--) await ensemble.elect(2 - server);
+          await ensemble.write("/n0", `after ${minute}`, nowMs - dice(3000));
+          await backUp(reader, sourceAt(nowMs), { keep: 14 });
+          await backUp(reader, ensemble.sourceAt(1 - server, nowMs), { incremental: dice(2) === 0 });
+          for (const until of [{}, { timeMs: nowMs }]) expect(await restored(until)).toEqual(ensemble.seenAt(nowMs));
+          deposals++;
+        }
+        // Three times a day, the folder is a bucket that fails.
+        if (minute % 480 === 180 && !FULL_DISK_DAYS.includes(day)) {
+          const source = ensemble.sourceAt(crashed?.server === 0 ? 1 : 0, nowMs);
+          for (const { options } of due.slice(0, 1)) await runInBucket(source, options);
+        }
         await Promise.all([0, 1].flatMap((server) => due.map(({ options }) => run(server, nowMs, day, options))));
         if (minute % 720 === 0) await ensemble.trim(1000);
 
@@ -205,7 +257,13 @@ describe("the manual's crontab", () => {
       expect(newest?.untilMs).toBeGreaterThan(end - 11 * MINUTE);
       expect(await restored({})).toEqual(ensemble.seenAt(end));
       const fulls = [...objects.keys()].filter((name) => name.includes("-full."));
-      expect(fulls.length).toBeLessThanOrEqual(14 + 2);
+      // Those of deposed leaders do not count.
+      const [history] = (await reader.catalog()).histories.slice(-1);
+      const deposed = history?.fulls.filter((full) => history.hasDiscardedTail(full)) ?? [];
+      expect(fulls.length - deposed.length).toBeLessThanOrEqual(14 + 2);
+      expect(Math.min(...deposed.map(({ untilMs }) => untilMs))).toBeGreaterThan(end - 14 * DAY);
+      expect(deposals).toBe(15);
+      expect([...faultsHit].sort()).toEqual([...new Set(FAULTS.map(({ name }) => name))].sort());
       expect([...failures.keys()].sort()).toEqual(["killed", "no space left on device"]);
     },
   );

@@ -1,5 +1,5 @@
 import { testDirectory } from "@rookery/testkit/vitest";
-import { generateX25519Identity, identityToRecipient } from "age-encryption";
+import { armor, generateX25519Identity, identityToRecipient } from "age-encryption";
 import { beforeEach, describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/world.ts";
 import { encryptedStore } from "./encrypted.ts";
@@ -62,6 +62,22 @@ describe("an encrypted place for backups", { timeout: 60_000 }, () => {
       await expect(bytesOf(reader.read(`${at}.age`))).rejects.toMatchObject({ code: "DAMAGED" });
     }
     await expect(bytesOf(reader.read("none.age"))).rejects.toMatchObject({ code: "MISSING" });
+  });
+
+  it("reads armored files, with either line ending, and finds damage in them", async () => {
+    const { identity, recipient } = await newKey();
+    const plain = localFolder(folder);
+    await encryptedStore(plain, { recipients: [recipient] }).write("a", pieces(TEXT));
+    const text = armor.encode(await bytesOf(plain.read("a.age")));
+    let count = 0;
+    const read = async (armored: string) => {
+      await plain.write(`${++count}.age`, pieces(Buffer.from(armored)));
+      return bytesOf(encryptedStore(plain, { identities: [identity] }).read(`${count}.age`));
+    };
+    for (const intact of [text, `\n ${text.replaceAll("\n", "\r\n")}\n`])
+      expect((await read(intact)).equals(TEXT)).toBe(true);
+    for (const corrupt of [text.slice(0, -10), `${text}more`, `${text.slice(0, 5000)}!${text.slice(5001)}`])
+      await expect(read(corrupt)).rejects.toMatchObject({ code: "DAMAGED" });
   });
 
   it("leaves nothing behind when the source of the bytes fails", async () => {

@@ -4,6 +4,7 @@
  */
 import type { Decrypter, Encrypter } from "age-encryption";
 import { BackupError } from "../backup-error.ts";
+import { unarmored } from "./armor.ts";
 import type { ObjectStore } from "./object-store.ts";
 
 export interface EncryptionKeys {
@@ -78,7 +79,7 @@ async function* decrypted(
     }
   })();
   try {
-    for await (const piece of await decrypter.decrypt(streamOf(bytes))) {
+    for await (const piece of await decrypter.decrypt(streamOf(unarmored(bytes)))) {
       if (piece.length > skip) yield piece.subarray(skip);
       skip = Math.max(0, skip - piece.length);
     }

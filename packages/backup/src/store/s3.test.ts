@@ -4,9 +4,12 @@ import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/world.ts";
 import type { ObjectStore } from "./object-store.ts";
-import { type S3Options, s3Bucket } from "./s3.ts";
+import { s3Bucket } from "./s3.ts";
+import type { S3Options } from "./s3-options.ts";
 
 type Answer = (asked: IncomingMessage, answer: ServerResponse, body: Buffer) => void;
+
+const COMPLETED = "<CompleteMultipartUploadResult></CompleteMultipartUploadResult>";
 
 let server: Server | undefined;
 
@@ -28,7 +31,7 @@ async function bucket(
   await new Promise<void>((resolve) => server?.listen(0, "127.0.0.1", resolve));
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const credentials = () => ({ accessKeyId: "the-key", secretAccessKey: "the-secret" });
-  return { store: s3Bucket({ bucket: "b", prefix: "at/", endpoint, credentials, ...more }), asked };
+  return { store: s3Bucket({ bucket: "b", prefix: "at/", endpoint, credentials, retryDelayMs: 0, ...more }), asked };
 }
 
 async function* one(text: string): AsyncGenerator<Buffer, void> {
@@ -58,6 +61,7 @@ describe("a bucket of S3", { timeout: 30_000 }, () => {
     const { store, asked } = await bucket(({ method, headers, socket }, answer) => {
       if (method === "HEAD")
         answer.writeHead(writer === undefined ? 404 : 200, { "x-amz-meta-writer": writer ?? "" }).end();
+      else if (method === "GET") answer.end("text");
       else if (tries++ === 0) answer.writeHead(503).end(error("SlowDown", ""));
       else if (writer !== undefined) answer.writeHead(412).end(error("PreconditionFailed", ""));
       else {
@@ -67,7 +71,7 @@ describe("a bucket of S3", { timeout: 30_000 }, () => {
       }
     });
     await store.write("a b+c", one("text"));
-    expect(asked).toEqual(["HEAD", "PUT", "PUT", "PUT", "HEAD"].map((method) => `${method} /b/at/a%20b%2Bc`));
+    expect(asked).toEqual(["HEAD", "PUT", "PUT", "PUT", "HEAD", "GET"].map((method) => `${method} /b/at/a%20b%2Bc`));
   });
 
   it("goes on where a connection ended in the middle of an object", async () => {
@@ -86,23 +90,27 @@ describe("a bucket of S3", { timeout: 30_000 }, () => {
     const now = Date.now();
     const time = (agoMs: number) => new Date(now - agoMs).toISOString();
     const uploads = { "rookery-dead": 90, "rookery-slow": 90, "rookery-young": 5, film: 90, "rookery-x/film": 90 };
-    const { store, asked } = await bucket(({ method, url = "" }, answer, body) => {
-      const xml = (text: string) => answer.end(text);
-      if (method === "HEAD") answer.writeHead(404).end();
-      else if (method === "GET" && url.includes("uploads")) {
-        const listed = Object.entries(uploads).map(
-          ([id, minutes]) =>
-            `<Upload><Key>at/${id}</Key><UploadId>${id}</UploadId><Initiated>${time(minutes * 60_000)}</Initiated></Upload>`,
-        );
-        xml(`<ListMultipartUploadsResult>${listed.join("")}</ListMultipartUploadsResult>`);
-      } else if (method === "GET") {
-        const minutes = url.includes("slow") ? 1 : 80;
-        xml(`<ListPartsResult><Part><LastModified>${time(minutes * 60_000)}</LastModified></Part></ListPartsResult>`);
-      } else if (method === "DELETE") answer.writeHead(204).end();
-      else if (url.includes("uploads")) xml("<R><UploadId>own</UploadId></R>");
-      else answer.writeHead(200, { etag: `"${body.length}"` }).end();
-    });
-    await store.write("a", one("x".repeat(40 << 20)));
+    const { store, asked } = await bucket(
+      ({ method, url = "" }, answer, body) => {
+        const xml = (text: string) => answer.end(text);
+        if (method === "HEAD") answer.writeHead(404).end();
+        else if (method === "GET" && url.includes("uploads")) {
+          const listed = Object.entries(uploads).map(
+            ([id, minutes]) =>
+              `<Upload><Key>at/${id}</Key><UploadId>${id}</UploadId><Initiated>${time(minutes * 60_000)}</Initiated></Upload>`,
+          );
+          xml(`<ListMultipartUploadsResult>${listed.join("")}</ListMultipartUploadsResult>`);
+        } else if (method === "GET" && !url.includes("?")) answer.end("two parts");
+        else if (method === "GET") {
+          const minutes = url.includes("slow") ? 1 : 80;
+          xml(`<ListPartsResult><Part><LastModified>${time(minutes * 60_000)}</LastModified></Part></ListPartsResult>`);
+        } else if (method === "DELETE") answer.writeHead(204).end();
+        else if (url.includes("uploads")) xml("<R><UploadId>own</UploadId></R>");
+        else answer.writeHead(200, { etag: `"${body.length}"` }).end(COMPLETED);
+      },
+      { partBytes: 4 },
+    );
+    await store.write("a", one("two parts"));
     expect(asked.filter((line) => line.startsWith("DELETE"))).toEqual([
       "DELETE /b/at/rookery-dead?uploadId=rookery-dead",
     ]);
@@ -110,15 +118,19 @@ describe("a bucket of S3", { timeout: 30_000 }, () => {
 
   it("takes a large object from somebody who may not list unfinished uploads", async () => {
     const { store, asked } = await bucket(
-      ({ method }, answer) => {
-        if (method === "GET") answer.writeHead(403).end(error("AccessDenied", ""));
+      ({ method, url = "" }, answer) => {
+        if (method === "GET" && !url.includes("?")) answer.end("two parts");
+        else if (method === "GET") answer.writeHead(403).end(error("AccessDenied", ""));
         else if (method === "HEAD") answer.writeHead(404).end();
-        else answer.end("<R><UploadId>own</UploadId></R>");
+        else
+          answer
+            .writeHead(200, { etag: "1" })
+            .end(url.includes("uploads") ? "<R><UploadId>own</UploadId></R>" : COMPLETED);
       },
       { partBytes: 4 },
     );
     await store.write("a", one("two parts"));
-    expect(asked.at(-1)).toBe("POST /b/at/a?uploadId=own");
+    expect(asked.slice(-2)).toEqual(["POST /b/at/a?uploadId=own", "GET /b/at/a"]);
   });
 
   it("asks again when a listing breaks off", async () => {

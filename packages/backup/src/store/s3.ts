@@ -1,50 +1,19 @@
 /**
- * Keeps objects in a bucket of Amazon S3, or of a server that speaks its protocol. Each part of an object is sent with its SHA-256, which the
- * server compares. So an object that it has taken holds the bytes that were given.
+ * Keeps objects in a bucket of Amazon S3, or of a server that speaks its protocol. **Invariant**: a write succeeds only after the object was read
+ * back and had the bytes that were given. A status of 200 proves nothing.
  */
-import { createHash, randomBytes } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
-import type { AwsClient } from "aws4fetch";
+import { createHash, type Hash, randomBytes } from "node:crypto";
+import { posix } from "node:path";
 import { BackupError } from "../backup-error.ts";
 import type { ObjectStore, StoredObject } from "./object-store.ts";
+import { S3Client, type S3Request, TRIES } from "./s3-client.ts";
+import type { S3Options } from "./s3-options.ts";
 import { untilAborted } from "./until-aborted.ts";
 import { element, elements } from "./xml.ts";
-
-export interface S3Credentials {
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string;
-  readonly sessionToken?: string | undefined;
-  /** When they end. New ones are asked for in time. */
-  readonly expiresMs?: number | undefined;
-}
-
-export interface S3Options {
-  readonly bucket: string;
-  /** What the keys of all objects begin with, such as `backups/`. Default "". */
-  readonly prefix?: string | undefined;
-  /** Default `us-east-1`. */
-  readonly region?: string | undefined;
-  /** The address of a server that speaks S3, such as `https://minio.example.com:9000`. The default is Amazon's. */
-  readonly endpoint?: string | undefined;
-  /** How large the parts are in which a large object is sent: at least 5 MiB. There are 10,000 at most. Default 32 MiB. */
-  readonly partBytes?: number;
-  /** How many objects one answer lists. The default is the server's, which is 1,000 mostly. */
-  readonly listedAtOnce?: number;
-  /** Called before the first request, and again when the credentials end. */
-  readonly credentials: () => S3Credentials | Promise<S3Credentials>;
-  /** Ends every request, also those that list, read and remove. */
-  readonly signal?: AbortSignal | undefined;
-}
 
 /** Some servers want all parts but the last to have the same size. */
 const PART_BYTES = 32 << 20;
 const PARTS_MAX = 10_000;
-/** A request whose answer takes longer than this fails. A part must get through a slow line in that time. */
-const REQUEST_MS = 600_000;
-const TRIES = 6;
-const FIRST_PAUSE_MS = 200;
-/** Credentials are replaced when they end within this time. */
-const RENEW_MS = 300_000;
 /** An unfinished upload that has got nothing for so long belongs to a writer that is dead. */
 const UPLOAD_LIVES_MS = 3_600_000;
 /** What backups are called. A listing of uploads also has those of other programs, and those in folders below. */
@@ -54,287 +23,266 @@ const TAKE_BACK_MS = 5000;
 /** Marks an object with the write that made it. */
 const WRITER = "x-amz-meta-writer";
 
+/** @throws {@link BackupError} `REFUSED` for a prefix that leads out of the bucket. */
 export function s3Bucket(options: S3Options): ObjectStore {
   return new S3Bucket(options);
 }
 
-interface Asked {
-  readonly method: "GET" | "PUT" | "POST" | "DELETE" | "HEAD";
-  readonly key?: string;
-  readonly query?: Readonly<Record<string, string>>;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array | string;
-  /** Answers other than success that the caller knows what to do with. */
-  readonly expected?: readonly number[];
-  /** The caller reads the body piece by piece. Any other answer is whole when the caller gets it. */
-  readonly isStreamed?: boolean;
-  readonly signal?: AbortSignal | undefined;
+/** One write of one object. */
+interface Write {
+  readonly name: string;
+  readonly key: string;
+  readonly writer: string;
+  /** Of all bytes that were taken from the source so far. */
+  readonly hash: Hash;
+  readonly signal: AbortSignal | undefined;
 }
 
 class S3Bucket implements ObjectStore {
   readonly name: string;
   readonly #options: S3Options;
-  readonly #prefix: string;
-  readonly #base: string;
-  #client: { readonly aws: AwsClient; readonly credentials: S3Credentials } | undefined;
+  readonly #client: S3Client;
+  readonly #normalized: string;
+  #prefix: string | undefined;
 
   constructor(options: S3Options) {
-    const { bucket, prefix = "", endpoint, region = DEFAULT_REGION } = options;
+    const { bucket, prefix = "" } = options;
     this.#options = options;
-    this.#prefix = prefix;
     this.name = `s3://${bucket}/${prefix}`.replace(/\/$/, "");
-    // A certificate for *.s3.amazonaws.com does not hold for a bucket with dots in its name.
-    if (endpoint !== undefined) this.#base = `${endpoint.replace(/\/+$/, "")}/${bucket}`;
-    else if (bucket.includes(".")) this.#base = `https://s3.${region}.amazonaws.com/${bucket}`;
-    else this.#base = `https://${bucket}.s3.${region}.amazonaws.com`;
+    this.#client = new S3Client(this.name, options);
+    // A URL drops "." and ".." from a key, and many servers drop empty segments. A listing of the prefix as given would then miss the objects.
+    this.#normalized = posix.normalize(`./${prefix}x`).slice(0, -1);
+    if (this.#normalized.startsWith("../"))
+      throw new BackupError("REFUSED", `${this.name} leads out of the bucket: remove ".." from the prefix.`);
   }
 
   async list(): Promise<readonly StoredObject[]> {
+    return this.#list(await this.#prefixInUse());
+  }
+
+  async *read(name: string, from = 0): AsyncGenerator<Uint8Array, void> {
+    yield* this.#read(name, from);
+  }
+
+  async write(name: string, bytes: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
+    const key = (await this.#prefixInUse()) + name;
+    const hash = createHash("sha256");
+    const write = { name, key, writer: randomBytes(16).toString("hex"), hash, signal };
+    const hashed = (async function* () {
+      for await (const piece of signal === undefined ? bytes : untilAborted(bytes, signal)) {
+        hash.update(piece);
+        yield piece;
+      }
+    })();
+    const parts = inParts(hashed, this.#options.partBytes ?? PART_BYTES);
+    const first = await parts.next();
+    const second = first.done === true ? first : await parts.next();
+    if (second.done === true) {
+      const body = first.done === true ? new Uint8Array(0) : first.value;
+      await this.#make(write, { method: "PUT", headers: { [WRITER]: write.writer }, body });
+    } else {
+      await this.#upload(write, [first.value as Uint8Array, second.value], parts);
+    }
+  }
+
+  async remove(name: string): Promise<void> {
+    await this.#client.send({ method: "DELETE", key: (await this.#prefixInUse()) + name, expected: [404] });
+  }
+
+  /** The normalized prefix. But Amazon keeps empty segments, so a prefix with "//" that has objects already stays as it is. */
+  async #prefixInUse(): Promise<string> {
+    if (this.#prefix !== undefined) return this.#prefix;
+    const { prefix = "" } = this.#options;
+    const mayBeKept = prefix !== this.#normalized && !/(^|\/)\.\.?\//.test(prefix);
+    // MinIO refuses such a prefix with 400.
+    const isKept = mayBeKept && (await this.#list(prefix, [400])).length > 0;
+    this.#prefix = isKept ? prefix : this.#normalized;
+    return this.#prefix;
+  }
+
+  async #list(prefix: string, expected: readonly number[] = []): Promise<readonly StoredObject[]> {
     const found: StoredObject[] = [];
+    const tokens = new Set<string>();
+    const nextIn = (text: string) =>
+      element(text, "IsTruncated") === "true" ? (element(text, "NextContinuationToken") ?? "") : undefined;
+    // The newest backups stand last. With a part of the listing, a restore would give older data.
+    const isComplete = (text: string) => {
+      const token = nextIn(text);
+      return /<\/ListBucket\w*>/.test(text) && (token === undefined || (token !== "" && !tokens.has(token)));
+    };
+    const incomplete = "gives no whole listing. It must be a server of S3 that knows ListObjectsV2.";
     let next: string | undefined;
     do {
-      const query: Record<string, string> = { "list-type": "2", prefix: this.#prefix, delimiter: "/" };
+      const query: Record<string, string> = { "list-type": "2", prefix, delimiter: "/" };
       if (this.#options.listedAtOnce !== undefined) query["max-keys"] = `${this.#options.listedAtOnce}`;
       if (next !== undefined) query["continuation-token"] = next;
-      const text = await (await this.#ask({ method: "GET", query })).text();
+      const { text } = await this.#client.send({ method: "GET", query, expected, isComplete, incomplete });
       for (const object of elements(text, "Contents")) {
-        const name = (element(object, "Key") ?? "").slice(this.#prefix.length);
-        if (name !== "") found.push({ name, bytes: Number(element(object, "Size")) });
+        const key = element(object, "Key") ?? "";
+        if (key !== prefix && key.startsWith(prefix))
+          found.push({ name: key.slice(prefix.length), bytes: Number(element(object, "Size")) });
       }
-      const hasMore = element(text, "IsTruncated") === "true";
-      next = hasMore ? element(text, "NextContinuationToken") : undefined;
-      // The newest backups stand last. With a part of the listing, a restore would give older data.
-      if (!/<\/ListBucket\w*>/.test(text) || (hasMore && !next))
-        throw new BackupError(
-          "REFUSED",
-          `${this.name}: ${new URL(this.#base).origin} gives no whole listing. It must be a server of S3 that knows ListObjectsV2.`,
-        );
+      next = nextIn(text);
+      if (next !== undefined) tokens.add(next);
     } while (next !== undefined);
     return found;
   }
 
-  async *read(name: string, from = 0): AsyncGenerator<Uint8Array, void> {
+  async *#read(name: string, from: number, signal?: AbortSignal): AsyncGenerator<Uint8Array, void> {
+    const key = (await this.#prefixInUse()) + name;
     let at = from;
     for (let failures = 0; ; failures++) {
       const headers = at === 0 ? {} : { range: `bytes=${at}-` };
-      const answer = await this.#ask({ method: "GET", key: name, headers, expected: [404, 416], isStreamed: true });
-      if (answer.status === 404) throw new BackupError("MISSING", `${this.name}/${name} does not exist.`);
+      const request = { method: "GET", key, headers, expected: [404, 416], isStreamed: true, signal } as const;
+      const { status, body } = await this.#client.send(request);
+      if (status === 404) throw new BackupError("MISSING", `${this.name}/${name} does not exist.`);
       // Nothing is left behind this offset.
-      if (answer.status === 416) return;
+      if (status === 416) return;
       const before = at;
+      // A server may ignore the range, and send all.
+      let skip = status === 206 ? 0 : at;
       try {
-        for await (const piece of answer.body ?? []) {
+        for await (const received of body ?? []) {
+          const piece = received.subarray(skip);
+          skip -= received.length - piece.length;
           at += piece.length;
-          yield piece;
+          if (piece.length > 0) yield piece;
         }
         return;
       } catch (error) {
         // The connection has ended in the middle. An object never changes, so the rest of it can follow.
         if (at > before) failures = 0;
-        if (failures >= TRIES) throw this.#unreachable(error);
-        await pause(failures, this.#options.signal);
+        if (failures >= TRIES) throw this.#client.unreachable(error);
+        await this.#client.pause(failures, signal);
       }
     }
   }
 
-  async write(name: string, bytes: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
-    const writer = randomBytes(16).toString("hex");
-    const source = signal === undefined ? bytes : untilAborted(bytes, signal);
-    const parts = inParts(source, this.#options.partBytes ?? PART_BYTES);
-    const first = await parts.next();
-    const second = first.done === true ? first : await parts.next();
-    if (second.done === true) {
-      const body = first.done === true ? new Uint8Array(0) : first.value;
-      const headers = { ...ONLY_NEW, [WRITER]: writer };
-      await this.#make(name, writer, { method: "PUT", key: name, headers, body, signal });
-      return;
-    }
+  /** Sends an object as a multipart upload. */
+  async #upload(write: Write, begun: readonly Uint8Array[], rest: AsyncIterable<Uint8Array>): Promise<void> {
+    const { name, key, writer, signal } = write;
     // This needs rights of its own, and a backup must not fail for want of them.
     await this.#removeDeadUploads().catch((error: BackupError) => {
       if (error.code !== "REFUSED") throw error;
     });
-    const begun = await this.#ask({
-      method: "POST",
-      key: name,
-      query: { uploads: "" },
-      headers: { [WRITER]: writer },
-      signal,
+    const { text } = await this.#client.send({
+      ...{ method: "POST", key, query: { uploads: "" }, headers: { [WRITER]: writer }, signal },
+      isComplete: (text) => Boolean(element(text, "UploadId")),
     });
-    const uploadId = element(await begun.text(), "UploadId") ?? "";
+    const uploadId = element(text, "UploadId") as string;
     try {
       const tags: string[] = [];
       const send = async (body: Uint8Array) => {
         if (tags.length === PARTS_MAX)
           throw new BackupError("TOO_LARGE", `${name} is larger than ${this.name} takes: back up to a folder.`);
         const query = { partNumber: `${tags.length + 1}`, uploadId };
-        const answer = await this.#ask({ method: "PUT", key: name, query, body, signal });
-        tags.push(answer.headers.get("etag") ?? "");
+        const isComplete = (_: string, headers: Headers) => headers.has("etag");
+        const { headers } = await this.#client.send({ method: "PUT", key, query, body, isComplete, signal });
+        tags.push(headers.get("etag") as string);
       };
-      await send(first.value as Uint8Array);
-      await send(second.value);
-      for await (const part of parts) await send(part);
+      for (const part of begun) await send(part);
+      for await (const part of rest) await send(part);
       const listed = tags.map((tag, at) => `<Part><PartNumber>${at + 1}</PartNumber><ETag>${tag}</ETag></Part>`);
-      const body = `<CompleteMultipartUpload>${listed.join("")}</CompleteMultipartUpload>`;
-      await this.#make(name, writer, {
+      await this.#make(write, {
         method: "POST",
-        key: name,
         query: { uploadId },
-        headers: ONLY_NEW,
-        body,
-        signal,
+        body: `<CompleteMultipartUpload>${listed.join("")}</CompleteMultipartUpload>`,
+        isComplete: (text) => /<\/CompleteMultipartUpload\w*>|<CompleteMultipartUpload\w*[^>]*\/>/.test(text),
+        incomplete: `does not confirm the upload of ${name}.`,
       });
     } catch (error) {
-      const late = AbortSignal.timeout(TAKE_BACK_MS);
-      await this.#send({ method: "DELETE", key: name, query: { uploadId }, expected: [404], signal: late }).catch(
-        () => {},
-      );
+      await this.#takeBack({ method: "DELETE", key, query: { uploadId } });
       throw error;
     }
   }
 
-  async remove(name: string): Promise<void> {
-    await this.#ask({ method: "DELETE", key: name, expected: [404] });
-  }
-
-  /** Sends the request that makes an object appear. */
-  async #make(name: string, writer: string, asked: Asked): Promise<void> {
+  /** Sends the request that makes an object appear, and checks the object. */
+  async #make(write: Write, request: S3Request): Promise<void> {
+    const { name, key, writer, signal } = write;
     // Some servers do not know the condition, and would replace the object.
-    if ((await this.#writerOf(name)) !== undefined) throw this.#exists(name);
-    const answer = await this.#ask({ ...asked, expected: [409, 412, 404] });
-    const text = await answer.text();
-    // The end of an upload may be a success whose body has an error.
-    if (answer.ok && element(text, "Code") === undefined) return;
-    // If the answer to an earlier try was lost, this one finds the work of that one.
-    const found = await this.#writerOf(name);
-    if (found === writer) return;
-    if (found !== undefined) throw this.#exists(name);
-    throw this.#refused(answer.status, text);
+    if ((await this.#writerOf(write)) !== undefined) throw this.#exists(name);
+    try {
+      await this.#client.send({ ...request, key, onlyNew: true, signal });
+    } catch (error) {
+      if (!(error instanceof BackupError)) throw error;
+      // If the response to a try was lost, the next one finds the object made, or the upload gone.
+      const found = await this.#writerOf(write).catch(() => undefined);
+      if (found !== writer) throw found === undefined ? error : this.#exists(name);
+    }
+    // mutation: s3-read-back
+    await this.#readBack(write, write.hash.digest("hex"));
   }
 
-  /** The mark of the write that has made an object. Undefined if there is none of this name. */
-  async #writerOf(name: string): Promise<string | undefined> {
-    const answer = await this.#ask({ method: "HEAD", key: name, expected: [404] });
-    return answer.status === 404 ? undefined : (answer.headers.get(WRITER) ?? "");
+  /** @throws {@link BackupError} unless the object can be read, and has this SHA-256. */
+  async #readBack(write: Write, sha256: string): Promise<void> {
+    const { name, key, writer, signal } = write;
+    let isMissing = false;
+    // Some servers show a new object only after a while, and a proxy may cut a response without a trace.
+    for (let failures = 0; failures < TRIES; failures++) {
+      if (failures > 0) await this.#client.pause(failures - 1, signal);
+      const hash = createHash("sha256");
+      try {
+        for await (const piece of this.#read(name, 0, signal)) hash.update(piece);
+        if (hash.digest("hex") === sha256) return;
+        isMissing = false;
+      } catch (error) {
+        if ((error as BackupError).code !== "MISSING") throw error;
+        isMissing = true;
+      }
+    }
+    const whole = `${this.name}/${name}`;
+    if (isMissing) throw new BackupError("MISSING", `The server accepted ${whole}, but does not have it.`);
+    // Without conditional writes, a writer that came at the same time may have replaced it.
+    const found = await this.#writerOf(write).catch(() => undefined);
+    if (found && found !== writer) throw this.#exists(name);
+    // Its name would count as a backup.
+    await this.#takeBack({ method: "DELETE", key });
+    throw new BackupError("DAMAGED", `The server accepted ${whole}, but returns other bytes than were written.`);
+  }
+
+  async #takeBack(request: S3Request): Promise<void> {
+    await this.#client.send({ ...request, isCleanup: true, signal: AbortSignal.timeout(TAKE_BACK_MS) }).catch(() => {});
+  }
+
+  /** The mark of the write that has made an object. Undefined if none of this name can be seen. */
+  async #writerOf({ key, signal }: Write): Promise<string | undefined> {
+    // A missing object gives 403 if the right to list is limited to a prefix. A response to HEAD has no body that would tell that from
+    // other errors, so the write itself reports them.
+    const { status, headers } = await this.#client.send({ method: "HEAD", key, expected: [400, 403, 404], signal });
+    return status >= 400 ? undefined : (headers.get(WRITER) ?? "");
   }
 
   async #removeDeadUploads(): Promise<void> {
-    const answer = await this.#ask({ method: "GET", query: { uploads: "", prefix: this.#prefix } });
-    const nowMs = timeOf(answer.headers.get("date"), Date.now());
-    for (const upload of elements(await answer.text(), "Upload")) {
-      const key = (element(upload, "Key") ?? "").slice(this.#prefix.length);
+    const prefix = await this.#prefixInUse();
+    const { text, headers } = await this.#client.send({ method: "GET", query: { uploads: "", prefix } });
+    const nowMs = timeOf(headers.get("date"), Date.now());
+    for (const upload of elements(text, "Upload")) {
+      const key = element(upload, "Key") ?? "";
       const uploadId = element(upload, "UploadId") ?? "";
-      if (!IS_OWN_UPLOAD.test(key)) continue;
+      if (!key.startsWith(prefix) || !IS_OWN_UPLOAD.test(key.slice(prefix.length))) continue;
       if (nowMs - timeOf(element(upload, "Initiated"), nowMs) < UPLOAD_LIVES_MS) continue;
       if (nowMs - (await this.#lastPartMs(key, uploadId)) < UPLOAD_LIVES_MS) continue;
-      await this.#ask({ method: "DELETE", key, query: { uploadId }, expected: [404] });
+      await this.#client.send({ method: "DELETE", key, query: { uploadId }, expected: [404] });
     }
   }
 
   /** When an upload got its last part. 0 if it never got one. */
   async #lastPartMs(key: string, uploadId: string): Promise<number> {
     let lastMs = 0;
-    let marker: string | undefined = "0";
-    while (marker !== undefined) {
-      const query = { uploadId, "part-number-marker": marker };
-      const answer = await this.#ask({ method: "GET", key, query, expected: [404] });
-      const text = await answer.text();
+    for (let marker = 0; ; ) {
+      const query = { uploadId, "part-number-marker": `${marker}` };
+      const { text } = await this.#client.send({ method: "GET", key, query, expected: [404] });
       for (const part of elements(text, "Part")) lastMs = Math.max(lastMs, timeOf(element(part, "LastModified"), 0));
-      marker = element(text, "IsTruncated") === "true" ? element(text, "NextPartNumberMarker") : undefined;
+      const next = Number(element(text, "NextPartNumberMarker"));
+      if (element(text, "IsTruncated") !== "true" || !(next > marker)) return lastMs;
+      marker = next;
     }
-    return lastMs;
-  }
-
-  #ask(asked: Asked): Promise<Response> {
-    const signals = [asked.signal, this.#options.signal].filter((signal) => signal !== undefined);
-    return this.#send({ ...asked, signal: signals.length > 1 ? AbortSignal.any(signals) : signals[0] });
-  }
-
-  /** Sends a request, and again after an answer that says that another try may help. */
-  async #send(asked: Asked): Promise<Response> {
-    const { method, key, query = {}, headers = {}, body, expected = [], isStreamed = false, signal } = asked;
-    const url = new URL(key === undefined ? `${this.#base}/` : `${this.#base}/${encodeKey(this.#prefix + key)}`);
-    for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
-    const sha256 = createHash("sha256")
-      .update(body ?? "")
-      .digest("hex");
-    for (let failures = 0; ; failures++) {
-      signal?.throwIfAborted();
-      const { aws } = await this.#signer();
-      const request = await aws.sign(url, {
-        method,
-        headers: { ...headers, "x-amz-content-sha256": sha256 },
-        ...(body !== undefined && { body: body as NonNullable<RequestInit["body"]> }),
-      });
-      const late = AbortSignal.timeout(REQUEST_MS);
-      let answer: Response;
-      try {
-        answer = await fetch(request, {
-          redirect: "manual",
-          signal: signal === undefined ? late : AbortSignal.any([signal, late]),
-        });
-        if (!isStreamed && answer.body !== null) answer = new Response(await answer.arrayBuffer(), answer);
-      } catch (error) {
-        signal?.throwIfAborted();
-        if (failures + 1 >= TRIES) throw this.#unreachable(error);
-        await pause(failures, signal);
-        continue;
-      }
-      if (answer.ok || expected.includes(answer.status)) return answer;
-      const text = await answer.text().catch(() => "");
-      if ((answer.status < 500 && answer.status !== 429) || failures + 1 >= TRIES) {
-        const home = answer.headers.get("x-amz-bucket-region") ?? undefined;
-        throw this.#refused(answer.status, text, home);
-      }
-      await pause(failures, signal);
-    }
-  }
-
-  async #signer(): Promise<{ readonly aws: AwsClient }> {
-    const { expiresMs = Number.POSITIVE_INFINITY } = this.#client?.credentials ?? {};
-    if (this.#client !== undefined && expiresMs - Date.now() > RENEW_MS) return this.#client;
-    const { AwsClient } = await import("aws4fetch");
-    const credentials = await this.#options.credentials();
-    const { accessKeyId, secretAccessKey, sessionToken } = credentials;
-    const region = this.#options.region ?? DEFAULT_REGION;
-    const keys = { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
-    this.#client = { aws: new AwsClient({ ...keys, region, service: "s3" }), credentials };
-    return this.#client;
   }
 
   #exists(name: string): BackupError {
     return new BackupError("EXISTS", `${this.name}/${name} exists already, and stays as it is.`);
   }
-
-  /** Says why a server refuses. Its answer may repeat what it was sent, so only the reason is taken from it, without the credentials. */
-  #refused(status: number, text: string, home?: string): BackupError {
-    const { region = DEFAULT_REGION } = this.#options;
-    const code = element(text, "Code") ?? `${status}`;
-    let said = element(text, "Message") ?? "";
-    for (const secret of Object.values(this.#client?.credentials ?? {}))
-      if (typeof secret === "string" && secret !== "") said = said.replaceAll(secret, "…");
-    const advice =
-      home !== undefined && home !== region
-        ? ` The bucket is in the region ${home}, and not in ${region}.`
-        : (ADVICE[code] ?? "");
-    return new BackupError("REFUSED", `${this.name}: the server refuses (${code}${said && `: ${said}`}).${advice}`);
-  }
-
-  #unreachable(cause: unknown): BackupError {
-    const { origin } = new URL(this.#base);
-    const { cause: deeper, message } = cause as Error;
-    const why = deeper instanceof Error ? deeper.message || (deeper as NodeJS.ErrnoException).code : message;
-    return new BackupError("UNREACHABLE", `${this.name}: ${origin} cannot be reached (${why}).`, { cause });
-  }
 }
-
-const DEFAULT_REGION = "us-east-1";
-const ONLY_NEW = { "if-none-match": "*" };
-const ADVICE: Readonly<Record<string, string>> = {
-  AccessDenied: " The credentials need the rights to list the bucket, and to read, write and delete its objects.",
-  NoSuchBucket: " Make the bucket first.",
-  RequestTimeTooSkewed: " Set this machine's clock.",
-  SignatureDoesNotMatch: " The secret access key is wrong.",
-};
 
 /** Yields what comes in parts of this size. The last one may be smaller. */
 async function* inParts(bytes: AsyncIterable<Uint8Array>, partBytes: number): AsyncGenerator<Uint8Array, void> {
@@ -356,17 +304,7 @@ async function* inParts(bytes: AsyncIterable<Uint8Array>, partBytes: number): As
   if (length > 0) yield part.subarray(0, length);
 }
 
-function encodeKey(key: string): string {
-  return key.split("/").map(encodeURIComponent).join("/");
-}
-
 function timeOf(text: string | null | undefined, otherwise: number): number {
   const ms = Date.parse(text ?? "");
   return Number.isNaN(ms) ? otherwise : ms;
-}
-
-/** Waits before the next try, longer each time. */
-function pause(failures: number, signal?: AbortSignal): Promise<void> {
-  const ms = FIRST_PAUSE_MS * 2 ** failures * (0.5 + Math.random() / 2);
-  return sleep(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
 }

@@ -2,15 +2,23 @@
 
 /** The text of the first element of this name. */
 export function element(xml: string, name: string): string | undefined {
-  const content = elements(xml, name)[0];
-  return content === undefined ? undefined : unescapeXml(content);
+  const found = patternOf(name, "").exec(xml);
+  return found === null ? undefined : unescapeXml(found[1] ?? "");
 }
 
 /** The contents of all elements of this name, as they are written. No element of this name may be within another one. */
 export function elements(xml: string, name: string): string[] {
-  return [...xml.matchAll(new RegExp(`<${name}(?:\\s[^>]*)?(?:/>|>([\\s\\S]*?)</${name}>)`, "g"))].map(
-    ([, content = ""]) => content,
-  );
+  return [...xml.matchAll(patternOf(name, "g"))].map(([, content = ""]) => content);
+}
+
+/** A listing has thousands of elements of a few names. */
+const PATTERNS = new Map<string, RegExp>();
+
+function patternOf(name: string, flags: "" | "g"): RegExp {
+  const key = `${flags} ${name}`;
+  const pattern = PATTERNS.get(key) ?? new RegExp(`<${name}(?:\\s[^>]*)?(?:/>|>([\\s\\S]*?)</${name}>)`, flags);
+  PATTERNS.set(key, pattern);
+  return pattern;
 }
 
 function unescapeXml(text: string): string {

@@ -1,0 +1,111 @@
+/** Directories of backups into which a deposed leader has written, with entries that its ensemble never committed. */
+import { describe, expect, it } from "vitest";
+import { clockAt, Ensemble, newDisk, seenIn } from "../../test/ensemble.ts";
+import { type Part, restore, type Until } from "../restore.ts";
+import { memoryStore } from "../store/memory-store.ts";
+import { backUp, type RunOptions } from "./back-up.ts";
+import { BackupFolder } from "./backup-folder.ts";
+import { restoreFolder } from "./restore-folder.ts";
+import { verifyFolder } from "./verify-folder.ts";
+
+const BEGIN = Date.UTC(2027, 0, 31);
+const at = (second: number) => BEGIN + second * 1000;
+
+async function restoredFrom(parts: readonly Part[], until: Until = {}) {
+  const disk = newDisk(9, "9".repeat(16));
+  expect(await restore(disk, parts, until, () => {}, clockAt(BEGIN))).toMatchObject({ isReached: true });
+  return Object.fromEntries(await seenIn(disk));
+}
+
+/** The leader has acknowledged "first" at second 0, and crashes with a tail at `crashSecond`. */
+async function crashed(tail: number, crashSecond = 10) {
+  const id = "1".repeat(16);
+  const ensemble = await Ensemble.found([newDisk(1, id), newDisk(2, id)], BEGIN);
+  await ensemble.write("/orders", "first", at(0));
+  const stopped = await ensemble.crashWithTail(0, tail, at(crashSecond));
+  const objects = new Map<string, Buffer>();
+  const folder = new BackupFolder(memoryStore(objects));
+  return {
+    ...{ ensemble, objects, folder },
+    ofDeposed: (options?: RunOptions) => backUp(folder, stopped(at(9000)), options),
+    ofLeader: (second: number, options?: RunOptions) => backUp(folder, ensemble.sourceAt(1, at(second)), options),
+    restored: (until: Until = {}) =>
+      restoreFolder(new BackupFolder(memoryStore(objects)), (parts) => restoredFrom(parts, until), until),
+  };
+}
+
+describe("the backup of a deposed leader", () => {
+  const cases = [1, 2, 30].flatMap((tail) =>
+    [1, 3].flatMap((elections) =>
+      [5, 20, 600].flatMap((second) => [true, false].map((isFirst) => ({ tail, elections, second, isFirst }))),
+    ),
+  );
+
+  // kills mutation: backup-epoch-first
+  it.each(cases)("never wins over a later epoch, nor pushes it out of --keep: %o", async (shape) => {
+    const { ensemble, ofDeposed, ofLeader, restored, folder } = await crashed(shape.tail);
+    for (let count = 0; count < shape.elections; count++) await ensemble.elect(2);
+    await ensemble.write("/orders", "acknowledged", at(shape.second));
+    if (shape.isFirst) await ofDeposed({ keep: 1 });
+    expect(await ofLeader(shape.second + 1, { keep: 1 })).toMatchObject({ isLonger: true });
+    if (!shape.isFirst) expect(await ofDeposed({ keep: 1 })).toMatchObject({ isLonger: false });
+    expect(await restored()).toEqual({ "/orders": "acknowledged" });
+    expect((await verifyFolder(folder)).catalog.plan().at(-1)?.to.epoch).toBe(1 + shape.elections);
+  });
+
+  it.each([1, 2])("loses to a stopped server that has seen only %i elections since", async (elections) => {
+    const { ensemble, ofDeposed, ofLeader, restored } = await crashed(1, 3600);
+    for (let count = 0; count < elections; count++) await ensemble.elect(2);
+    await ensemble.sourceAt(1, at(3601))(undefined);
+    for (const server of ensemble.servers) server.inTouch = false;
+    await ofDeposed();
+    await ofLeader(4000);
+    expect(await restored()).toEqual({ "/orders": "first" });
+  });
+
+  it("is a base for increments, which give every point in time without its tail", async () => {
+    const { ensemble, ofDeposed, ofLeader, restored, folder } = await crashed(5);
+    await ofDeposed();
+    await ensemble.elect(2);
+    for (let second = 20; second < 30; second++) {
+      await ensemble.write("/orders", `${second}`, at(second));
+      expect((await ofLeader(second + 0.5, { incremental: true })).backup.kind).toBe("increment");
+      expect(await restored()).toEqual({ "/orders": `${second}` });
+    }
+    const files = (await folder.catalog()).plan().map((backup) => folder.part(backup));
+    for (const second of [5, 10, 15, 21]) {
+      const until = { timeMs: at(second) };
+      const seen = Object.fromEntries(ensemble.seenAt(until.timeMs));
+      expect([await restored(until), await restoredFrom(files, until)]).toEqual([seen, seen]);
+    }
+  });
+
+  // kills mutation: backup-discarded-tail
+  it("gives no point in time from a tail that is known to be discarded", async () => {
+    const { ensemble, ofDeposed, ofLeader, restored } = await crashed(5);
+    const { backup } = await ofDeposed();
+    await ensemble.elect(2);
+    await ensemble.write("/orders", "acknowledged", at(20));
+    await ofLeader(21);
+    await expect(restored({ timeMs: at(10) })).rejects.toThrow("No backup has the state of");
+    await expect(restored({ zxid: (1n << 32n) + BigInt(backup.to.counter) })).rejects.toThrow("No backup has");
+  });
+
+  it.each([0, 200])("does not stand in for a later one that is cut to %i bytes", async (bytes) => {
+    const { ensemble, ofDeposed, ofLeader, restored, objects } = await crashed(30);
+    await ofDeposed();
+    await ensemble.elect(2);
+    await ensemble.write("/orders", "acknowledged", at(20));
+    const { name } = (await ofLeader(21)).backup;
+    objects.set(name, (objects.get(name) as Buffer).subarray(0, bytes));
+    await expect(restored()).rejects.toThrow(name);
+  });
+
+  it("is not written again and again by a timer", async () => {
+    const { ensemble, ofDeposed, ofLeader, objects } = await crashed(30);
+    await ensemble.elect(2);
+    await ofLeader(21);
+    await expect(ofDeposed({ incremental: true })).rejects.toThrow("has newer data already");
+    expect(objects.size).toBe(1);
+  });
+});
