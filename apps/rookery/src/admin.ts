@@ -1,4 +1,5 @@
 /** The ports for operators beside a server. They are opened as the settings say; a port that cannot be had causes a warning. */
+import { resolve } from "node:path";
 import type {
   AdminOptions,
   AdminServer,
@@ -9,6 +10,8 @@ import type {
 } from "@rookery/admin";
 import type { AdminPort, SecurePort, TlsOptions } from "@rookery/server";
 import type { Logger } from "pino";
+import { type LastBackup, watchLastBackup } from "./backup/last-backup.ts";
+import { DEFAULT_DATA_DIR } from "./settings/where.ts";
 import { type SettingKey, type Values, wired } from "./settings.ts";
 
 /** The folder where the build puts the console's page, beside this program. */
@@ -19,9 +22,16 @@ export class OperatorPorts {
   /** The address of the console; undefined if it is not open. */
   readonly consoleAddress: AdminServer["address"] | undefined;
   readonly consoleScheme: "http" | "https";
+  private readonly lastBackup: LastBackup | undefined;
   private ports: readonly AdminServer[];
 
-  constructor(ports: readonly AdminServer[], consoleAddress?: AdminServer["address"], isSecure = false) {
+  constructor(
+    ports: readonly AdminServer[],
+    consoleAddress?: AdminServer["address"],
+    isSecure = false,
+    lastBackup?: LastBackup,
+  ) {
+    this.lastBackup = lastBackup;
     this.ports = ports;
     this.consoleAddress = consoleAddress;
     this.consoleScheme = isSecure ? "https" : "http";
@@ -43,6 +53,7 @@ export class OperatorPorts {
   async stop(): Promise<void> {
     const { ports } = this;
     this.ports = [];
+    this.lastBackup?.stop();
     await Promise.all(ports.map((server) => server.stop()));
   }
 }
@@ -57,6 +68,9 @@ export async function openOperatorPorts(
   if (!wantsAdmin && !wantsMetrics) return new OperatorPorts([]);
   const { startAdminServer, startMetricsServer } = await import("@rookery/admin");
   const exportProcess = values["metricsProvider.exportJvmInfo"] ?? true;
+  const jmxNames = values["metricsProvider.jmxNames"];
+  const lastBackup = watchLastBackup(resolve(values.dataDir ?? DEFAULT_DATA_DIR));
+  const lastBackupSeconds = lastBackup.seconds;
   const hosts = values["admin.hosts"] ?? [];
   const open: AdminServer[] = [];
   let consoleAddress: AdminServer["address"] | undefined;
@@ -72,6 +86,8 @@ export async function openOperatorPorts(
       behindProxy: values["IPAuthenticationProvider.usexforwardedfor"],
       hosts,
       exportProcess,
+      jmxNames,
+      lastBackupSeconds,
       consoleFolder: CONSOLE_FOLDER,
       initialConfiguration,
     });
@@ -86,6 +102,8 @@ export async function openOperatorPorts(
       address: values["metricsProvider.httpHost"],
       hosts,
       exportProcess,
+      jmxNames,
+      lastBackupSeconds,
     });
     const httpsPort = values["metricsProvider.httpsPort"];
     const httpPort = values["metricsProvider.httpPort"] ?? (httpsPort === undefined ? 7000 : undefined);
@@ -99,7 +117,7 @@ export async function openOperatorPorts(
       );
     }
   }
-  return new OperatorPorts(open, consoleAddress, values["admin.forceHttps"]);
+  return new OperatorPorts(open, consoleAddress, values["admin.forceHttps"], lastBackup);
 
   async function secured(name: string, how: Secured | undefined): Promise<SecurePort | undefined> {
     if (how === undefined) return undefined;

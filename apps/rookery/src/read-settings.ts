@@ -15,18 +15,25 @@ export interface SettingsRequest {
   readonly numberedFlags: Said["numberedFlags"];
   readonly configPath: string | undefined;
   readonly isOutsider?: Said["isOutsider"];
+  readonly isMyidOptional?: Said["isMyidOptional"];
 }
 
-export type ReadSettings = Configuration & { readonly file: Said["file"] };
+export type ReadSettings = Configuration & { readonly file: Said["file"]; readonly sources?: Said };
 
 /** The settings from flags, variables and a file. Undefined if they cannot be used; the operator has been told why then. */
-export async function configurationOf({
-  flags,
-  numberedFlags = {},
-  configPath: said,
-  isOutsider,
-}: SettingsRequest): Promise<ReadSettings | undefined> {
-  const configPath = unquoted(said ?? process.env[CONFIG_VARIABLE] ?? "") || undefined;
+export async function configurationOf(request: SettingsRequest): Promise<ReadSettings | undefined> {
+  const said = await sourcesOf(request);
+  if (said === undefined) return undefined;
+  const outcome = configure(said);
+  if (outcome.ok) return { ...outcome.configuration, file: said.file, sources: said };
+  complain(explain(outcome.problems));
+  return undefined;
+}
+
+/** All sources of settings, unchecked. Undefined if the file cannot be read; the operator has been told why then. */
+export async function sourcesOf(request: SettingsRequest): Promise<Said | undefined> {
+  const { flags, numberedFlags = {}, isOutsider, isMyidOptional } = request;
+  const configPath = unquoted(request.configPath ?? process.env[CONFIG_VARIABLE] ?? "") || undefined;
   let file: Said["file"];
   if (configPath !== undefined) {
     const read = await readConfig(configPath);
@@ -34,10 +41,7 @@ export async function configurationOf({
     file = { path: configPath, ...read };
   }
   const variables = process.env;
-  const outcome = configure({ flags, numberedFlags, variables, file, read: readIfThere, holdsData, isOutsider });
-  if (outcome.ok) return { ...outcome.configuration, file };
-  complain(explain(outcome.problems));
-  return undefined;
+  return { flags, numberedFlags, variables, file, read: readIfThere, holdsData, isOutsider, isMyidOptional };
 }
 
 async function readConfig(path: string): Promise<TextFile | undefined> {
@@ -52,7 +56,7 @@ async function readConfig(path: string): Promise<TextFile | undefined> {
 }
 
 /** Reads a file that a setting names. */
-function readIfThere(path: string): FileRead {
+export function readIfThere(path: string): FileRead {
   try {
     return decodeText(readFileSync(path));
   } catch (error) {

@@ -16,6 +16,8 @@ export interface Said {
   readonly holdsData?: (folder: string) => boolean;
   /** The settings are those of other servers, and this one is none of them. So no `myid` is looked for. */
   readonly isOutsider?: boolean | undefined;
+  /** The command can do without the server's id, so the file `myid` is not looked for. */
+  readonly isMyidOptional?: boolean | undefined;
 }
 
 export interface NamedFile extends TextFile {

@@ -82,6 +82,8 @@ export async function serveMember(
     storageEngine: values.storageEngine,
     stopping: stopping ?? firstSignal(),
     attended,
+    // During a takeover the files are ZooKeeper's.
+    sources: attended === undefined && values.reconfigEnabled === true ? configuration.sources : undefined,
   };
   try {
     // A server whose data is replaced stops, and starts again in the same process.
@@ -106,6 +108,8 @@ interface Surroundings {
   readonly storageEngine: string | undefined;
   readonly stopping: Stopping;
   readonly attended: Attended | undefined;
+  /** Set if a reconfig is written into the configuration files. */
+  readonly sources: ReadSettings["sources"];
 }
 
 /**
@@ -117,7 +121,7 @@ async function runOnce(
   { server: options, engine: engineOptions }: Wired,
   ensemble: EnsembleOptions | undefined,
   logger: Logger,
-  { admin, audit, storageEngine, stopping, attended }: Surroundings,
+  { admin, audit, storageEngine, stopping, attended, sources }: Surroundings,
   replacement: Replacement | undefined,
 ): Promise<number | Replacement> {
   const { DEFAULT_OPTIONS, STATE_TABLES, startServer } = await import("@rookery/server");
@@ -176,6 +180,8 @@ async function runOnce(
       () => takeSnapshot(folder, backed),
       ensemble === undefined && attended === undefined ? (bytes) => restoreSnapshot(bytes, onWanted) : undefined,
     );
+    if (ensemble !== undefined && sources?.file !== undefined)
+      (await import("./dynamic-config-writer.ts")).followReconfigs(server, sources, logger);
     replacement?.succeeded();
     await tellServer(audit, "serverStart", "success");
     if (ensemble?.vouched === true) void forgetVouching(server, folder, logger);

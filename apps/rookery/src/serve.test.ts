@@ -111,7 +111,7 @@ describe("a secret", () => {
 
 describe("what a start warns of", () => {
   it("is shown, too, and does not keep the rest from being a configuration file", () => {
-    const text = "tickTime=1\ntickTime=2\ndataLogDir=$FAST\nforceSync=no";
+    const text = "tickTime=1\ntickTime=2\ndataLogDir=$FAST\nflushDelay=5";
     const outcome = configure({ read, flags: {}, variables: {}, file: { path: "zoo.cfg", text } });
     if (!outcome.ok) throw new Error("refused");
     expect(shown(outcome.configuration).split("\n").slice(0, 2)).toEqual([
@@ -119,7 +119,7 @@ describe("what a start warns of", () => {
       '# Warning: dataLogDir = "$FAST" has no effect: variables are not filled in here. The log stays where it is (zoo.cfg:3)',
     ]);
     expect(shown(outcome.configuration)).toContain(
-      "# forceSync=no (zoo.cfg:4) has no effect: a write is always on the disk before it is acknowledged\n",
+      "# flushDelay=5 (zoo.cfg:4) has no effect: writes that come during a flush share the next one, without a delay\n",
     );
   });
 });

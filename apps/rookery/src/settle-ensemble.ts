@@ -29,7 +29,7 @@ interface Settled {
  * @param given - Every server.N, weight.N and group.N line, from all sources.
  */
 export function* settleEnsemble(
-  { read, isOutsider }: Said,
+  { read, isOutsider, isMyidOptional }: Said,
   given: readonly Given[],
   chosen: Chosen,
 ): Generator<Finding, Settled> {
@@ -48,7 +48,7 @@ export function* settleEnsemble(
   const [only] = members;
   if (server.length > 1 || (chosen.values.standaloneEnabled === false && only?.member.role === "participant")) {
     if (isOutsider === true) chosen.drop("myid");
-    else yield* settleMyid(members, server, read, chosen);
+    else if (isMyidOptional !== true) yield* settleMyid(members, server, read, chosen);
     return { ensemble: yield* settleMember(members, chosen), numbered };
   }
   yield* [...weight, ...group].map(idleAlone);

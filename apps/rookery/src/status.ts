@@ -1,11 +1,17 @@
 /** `rookery status`: says whether a server answers, and what its role is. It works like `zkServer.sh status`, and has its exit codes. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type Command, Option } from "commander";
 import { parseProperties } from "./properties.ts";
+import { sourcesOf } from "./read-settings.ts";
+import type { Said } from "./said.ts";
+import { DEFAULT_DATA_DIR } from "./settings/where.ts";
 import { connectOptionsOf } from "./shell/client-configuration.ts";
 import { addressesOf, addressText, ask, whyNotServing } from "./shell/four-letter.ts";
 import { ofSrvr } from "./shell/server-figures.ts";
+import { fromFile } from "./sources/file.ts";
+import { fromJvm } from "./sources/jvm.ts";
+import { fromVariables } from "./sources/variables.ts";
 import { decodeText } from "./text-file.ts";
 
 const ANSWER_MS = 5000;
@@ -18,14 +24,18 @@ export function addStatus(program: Command, done: (code: number) => void): void 
     .addOption(new Option("-c, --config <file>", "the server's configuration, which says where it listens"))
     .addHelpText("after", NOTES)
     .action(async (server: string | undefined, { config }: { readonly config?: string }) => {
-      done(await status(server, config ?? process.env.ROOKERY_CONFIG));
+      done(await status(server, config));
     });
 }
 
 export async function status(server: string | undefined, config: string | undefined): Promise<number> {
   let place: Place;
   try {
-    place = server === undefined ? placeOf(config) : { address: server, isSecure: false };
+    const sources =
+      server === undefined ? await sourcesOf({ flags: {}, numberedFlags: {}, configPath: config }) : undefined;
+    if (sources !== undefined) place = placeOf(sources);
+    else if (server !== undefined) place = { address: server, isSecure: false };
+    else return 1;
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n`);
     return 1;
@@ -66,21 +76,27 @@ interface Place {
   readonly isSecure: boolean;
 }
 
-/** The address that the file gives for clients: `clientPort`, the server's own `server.N` line, or `secureClientPort`. */
-function placeOf(path: string | undefined): Place {
-  if (path === undefined) return { address: "localhost:2181", isSecure: false };
-  const settings = read(path);
+/**
+ * The address that the settings give for clients: `clientPort`, the server's own `server.N` line, or `secureClientPort`. Other settings are not
+ * checked, so that a user who may not read the server's key stores can ask.
+ */
+function placeOf(sources: Said): Place {
+  const path = sources.file?.path;
+  const given = [...fromJvm(sources), ...fromFile(sources), ...fromVariables(sources)];
+  const settings = new Map(given.flatMap((one) => ("type" in one ? [] : [[one.key, one.value.trim()] as const])));
   const host = settings.get("clientPortAddress") ?? "localhost";
   const port = settings.get("clientPort");
   if (port !== undefined) return { address: `${bracketed(host)}:${port}`, isSecure: false };
   const dynamic = settings.get("dynamicConfigFile");
-  const lines = new Map([...settings, ...(dynamic === undefined ? [] : read(resolve(dirname(path), dynamic)))]);
+  const found = dynamic === undefined || existsSync(dynamic) ? dynamic : resolve(dirname(path ?? "."), dynamic);
+  const lines = new Map([...(found === undefined ? [] : read(found)), ...settings]);
   const own = lines
     .get(`server.${myidOf(settings)}`)
     ?.split(";")[1]
     ?.trim();
   if (own !== undefined) return { address: /^\d+$/.test(own) ? `localhost:${own}` : own, isSecure: false };
   const secure = settings.get("secureClientPort");
+  if (secure === undefined && path === undefined) return { address: `${bracketed(host)}:2181`, isSecure: false };
   if (secure === undefined) throw new Error(`${path} says nowhere where clients connect: it has no clientPort`);
   return { address: `${bracketed(settings.get("secureClientPortAddress") ?? host)}:${secure}`, isSecure: true };
 }
@@ -92,7 +108,7 @@ function read(path: string): ReadonlyMap<string, string> {
 
 function myidOf(settings: ReadonlyMap<string, string>): string {
   try {
-    return readFileSync(join(settings.get("dataDir") ?? ".", "myid"), "utf8").trim();
+    return readFileSync(join(settings.get("dataDir") ?? DEFAULT_DATA_DIR, "myid"), "utf8").trim();
   } catch {
     return settings.get("myid") ?? "1";
   }
@@ -100,7 +116,7 @@ function myidOf(settings: ReadonlyMap<string, string>): string {
 
 /** A server that listens on every address is asked on localhost. */
 function bracketed(host: string): string {
-  if (host === "0.0.0.0" || host === "::") return "localhost";
+  if (host === "0.0.0.0" || host === "::" || host === "*") return "localhost";
   return host.includes(":") && !host.startsWith("[") ? `[${host}]` : host;
 }
 

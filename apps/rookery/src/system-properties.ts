@@ -22,6 +22,7 @@ const BARE = /^(jute|java|readonlymode|znode\.container)\./;
 const OTHERWISE: Partial<Record<SettingKey, string>> = {
   skipACL: "no",
   leaderServes: "yes",
+  forceSync: "yes",
   "admin.enableServer": "true",
 };
 

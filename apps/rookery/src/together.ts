@@ -4,6 +4,7 @@ import type { Chosen } from "./chosen.ts";
 import { type Finding, warning } from "./said.ts";
 import { ELECTION_TIMEOUT_MIN_MS, ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
 import { unknownWords } from "./settings/kinds.ts";
+import { DEFAULT_ENGINE } from "./settings/where.ts";
 import { closest } from "./spelling.ts";
 
 export function* checkTogether(chosen: Chosen, ensemble: boolean): Generator<Finding> {
@@ -35,6 +36,14 @@ export function* checkTogether(chosen: Chosen, ensemble: boolean): Generator<Fin
     const message = `${JSON.stringify(word)} is no four-letter word${near === undefined ? "" : `: did you mean ${near}?`}`;
     if (values.strictConfig === true) yield* chosen.blame("4lw.commands.whitelist", message);
     else yield warning(`4lw.commands.whitelist: ${message} (${words?.place})`);
+  }
+  if (values.forceSync === "no") {
+    const place = chosen.origins.get("forceSync")?.place;
+    yield warning(
+      (values.storageEngine ?? DEFAULT_ENGINE) === DEFAULT_ENGINE
+        ? `forceSync=no: writes are acknowledged before they are on the disk, so a crash of the machine can lose them and corrupt the log (${place})`
+        : `forceSync=no may have no effect: the storage engine ${values.storageEngine} decides when it flushes (${place})`,
+    );
   }
   const pause = values.outputBytesPause;
   const limit = values.outputBytesMax;

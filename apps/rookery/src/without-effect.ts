@@ -34,7 +34,6 @@ export const WITHOUT_EFFECT: readonly (readonly [keys: string, why: string])[] =
     "the state is saved every few seconds; logBytesMax says how much log is kept for servers that were away",
   ],
   ["autopurge.", "what is not needed any more is removed at once; backups are made with rookery backup"],
-  ["forceSync", "a write is always on the disk before it is acknowledged"],
   [
     "flushDelay maxWriteQueuePollTime maxBatchSize",
     "writes that come during a flush share the next one, without a delay",

@@ -52,3 +52,17 @@ tests:
             exp_annotations:
               summary: "The disk of 1 takes long to make writes durable"
               action: "Who else uses that disk? dataLogDir puts the log on one of its own."
+  # One server was backed up in the first second, and the other never.
+  - interval: 4m
+    input_series:
+      - { series: 'last_backup_timestamp_seconds{job="rookery",instance="1"}', values: "0x5 1x420" }
+      - { series: 'last_backup_timestamp_seconds{job="rookery",instance="2"}', values: "0x425" }
+    alert_rule_test:
+      - { eval_time: 25h, alertname: RookeryBackupOld }
+      - eval_time: 27h
+        alertname: RookeryBackupOld
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rookery }
+            exp_annotations:
+              summary: "No backup of rookery has succeeded recently"
+              action: "Read the output of rookery backup. In Kubernetes: kubectl logs POD -c backup."

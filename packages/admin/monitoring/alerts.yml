@@ -84,3 +84,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has nearly as many files and connections open as it may"
           action: "Raise ulimit -n, or LimitNOFILE= of the systemd unit."
+
+      # Only for ensembles that have had a backup. The Helm chart sets its own limit.
+      - alert: RookeryBackupOld
+        expr: time() - (max by (job) (last_backup_timestamp_seconds{job="rookery"}) > 0) > 26 * 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "No backup of {{ $labels.job }} has succeeded recently"
+          action: "Read the output of rookery backup. In Kubernetes: kubectl logs POD -c backup."

@@ -31,7 +31,7 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
   const { commandUrl } = options;
 
   app.use(guard(options.hosts, (path) => commands.find(nameIn(path, commandUrl))?.changes === true));
-  app.get("/metrics", () => answerMetrics(attached, options.exportProcess));
+  app.get("/metrics", () => answerMetrics(attached, options));
 
   const health = (name: "livez" | "readyz") => (context: Context<AdminEnv>) => {
     const { port, stage, standby } = attached;

@@ -26,6 +26,10 @@ export interface AdminOptions {
   readonly behindProxy?: boolean;
   /** Whether `/metrics` also has metrics of the process. metricsProvider.exportJvmInfo */
   readonly exportProcess: boolean;
+  /** Adds the names that the JMX exporter gives ZooKeeper's beans to `/metrics`. Default `off`. metricsProvider.jmxNames */
+  readonly jmxNames?: "off" | "lowercase" | "original";
+  /** When the server was last backed up, in seconds since 1970; 0 for never. Without it, `/metrics` has no such metric. */
+  readonly lastBackupSeconds?: () => number;
   /** The folder of the console's built page; undefined if there is none. */
   readonly consoleFolder: URL | undefined;
   /** The settings that the server started with, as text without secrets. */
@@ -49,7 +53,7 @@ export const DEFAULT_ADMIN_OPTIONS: AdminOptions = {
 /** The settings of a port for Prometheus alone. metricsProvider.httpHost, metricsProvider.httpPort */
 export type MetricsOptions = Pick<
   AdminOptions,
-  "address" | "port" | "secure" | "idleTimeoutMs" | "hosts" | "exportProcess"
+  "address" | "port" | "secure" | "idleTimeoutMs" | "hosts" | "exportProcess" | "jmxNames" | "lastBackupSeconds"
 >;
 
 export const DEFAULT_METRICS_OPTIONS: MetricsOptions = {

@@ -7,7 +7,7 @@ import { GENESIS, type Meta, type Recovery, type StorageEngine, StorageError } f
 import { checkIdentity, EngineOn, invariant, newMeta } from "@rookery/storage/internal";
 import { checkDataFile } from "./data-file.ts";
 import { NEW_FOLDER_BYTES_MIN } from "./disk-room.ts";
-import { type Files, realFiles } from "./files.ts";
+import { type Files, realFiles, withoutLogFlushes } from "./files.ts";
 import { type Lock, lockFolder, lockForReading } from "./lock.ts";
 import { asideOf, onTwoDisks, placeLog } from "./log-place.ts";
 import type { Logger } from "./logger.ts";
@@ -33,6 +33,11 @@ export interface LmdbEngineOptions {
   readonly sid?: number;
   /** Id of the ensemble, checked like `sid`: 16 lower-case hex digits. Sixteen zeros mean "not known yet" and match every ensemble. */
   readonly clusterId?: string;
+  /**
+   * With false, an append resolves before it is durable. That survives a crash of the process, but after a crash of the machine the log may lack
+   * entries or be corrupt. Default true.
+   */
+  readonly forceSync?: boolean;
   /** Size of a log segment's file. Default 64 MiB. */
   readonly segmentBytes?: number;
   /**
@@ -129,10 +134,11 @@ const inFolder: OpenState = (options) => new LmdbState(options);
 const inMemory: OpenState = (options, isNew) => new StateInMemory(options, isNew);
 
 /** Moves the log to where it should be. The file systems that tests pass know one disk only, so their log is not moved. */
-async function filesFor({ folder, logFolder, logger }: LmdbEngineOptions, files: Files): Promise<Files> {
+async function filesFor({ folder, logFolder, forceSync, logger }: LmdbEngineOptions, files: Files): Promise<Files> {
   if (files !== realFiles) return files;
   const found = await placeLog(folder, logFolder, logger);
-  return found === join(folder, "log") ? files : onTwoDisks(files, found);
+  const placed = found === join(folder, "log") ? files : onTwoDisks(files, found);
+  return forceSync === false ? withoutLogFlushes(placed, join(folder, "log")) : placed;
 }
 
 async function openLocked(

@@ -1,6 +1,8 @@
 /** The part of a file system that the log and the meta record need, as a port. Tests inject failures and delays here. */
 import * as fs from "node:fs";
 import { statfs } from "node:fs/promises";
+import { dirname } from "node:path";
+import { promisify } from "node:util";
 import { makeDirectory, syncDirectory } from "@rookery/storage/internal";
 
 export interface File {
@@ -109,6 +111,21 @@ export const realFiles: Files = {
     return copiesOnWrite(await statfs(path));
   },
 };
+
+/** Like `files`, but a write to a file in `logFolder` resolves before it is durable. The file is flushed when it is closed. */
+export function withoutLogFlushes(files: Files, logFolder: string): Files {
+  return {
+    ...files,
+    async open(path, mode) {
+      if (dirname(path) !== logFolder) return files.open(path, mode);
+      const { O_RDWR, O_CREAT, O_EXCL } = fs.constants;
+      const fd = await promisify(fs.open)(path, O_RDWR | (mode === "create" ? O_CREAT | O_EXCL : 0), 0o640);
+      const file = new RealFile(fd, false);
+      const close = file.close.bind(file);
+      return Object.assign(file, { close: () => promisify(fs.fsync)(fd).finally(close) });
+    },
+  };
+}
 
 class RealFile implements File {
   readonly #fd: number;

@@ -64,7 +64,8 @@ const MAY_DEPEND_ON = new Map(
     admin: ["@hono/node-server", "hono"],
     // Cron expressions with time zones and summer time. It has no dependencies, and runs on Node, Bun and Deno.
     recipes: ["croner"],
-    rookery: ["commander", "picocolors", "pino", "zod"],
+    // Amazon's credential providers follow STS, single sign-on and the metadata services as these change. Only a backup to S3 loads them.
+    rookery: ["@aws-sdk/credential-provider-node", "commander", "picocolors", "pino", "zod"],
   }),
 );
 

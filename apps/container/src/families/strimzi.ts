@@ -35,6 +35,7 @@ export function strimzi({ variables, fullHostname, read, list, memory }: Contain
     lines.push(
       ["metricsProvider.className", "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider"],
       ["metricsProvider.httpPort", "9404"],
+      ["metricsProvider.jmxNames", "lowercase"],
     );
   }
   const own = `/opt/kafka/zookeeper-node-certs/${set}-${ordinal}`;

@@ -6,6 +6,7 @@ function sources(env: Record<string, string>, files: Record<string, string> = {}
     env: { HOME: "/home/ann", ...env },
     read: async (path) => files[path],
     run: async () => printed,
+    provide: async ({ profile }) => ({ accessKeyId: `provided for ${profile}`, secretAccessKey: "" }),
   };
 }
 
@@ -50,10 +51,21 @@ describe("the place of a bucket", () => {
     expect(error).not.toContain("hidden");
   });
 
+  it("leaves roles to Amazon's providers, unless the environment has keys", async () => {
+    const files = {
+      "/home/ann/.aws/credentials":
+        "[ops]\naws_access_key_id=a\naws_secret_access_key=b\nrole_arn=r\nsource_profile=ops",
+    };
+    const keyOf = async (env: Record<string, string>) =>
+      (await (await bucketAt("s3://b12", sources(env, files))).credentials()).accessKeyId;
+    expect(await keyOf({})).toBe("provided for default");
+    expect(await keyOf({ AWS_DEFAULT_PROFILE: "ops" })).toBe("provided for ops");
+    expect(await keyOf({ AWS_PROFILE: "ops", ...KEYS })).toBe("key");
+  });
+
   it("is refused with what is missing or wrong", async () => {
     await expect(bucketAt("s3://", sources({}))).rejects.toThrow("write s3://BUCKET or s3://BUCKET/PREFIX");
     await expect(bucketAt("s3://b12", sources({ AWS_PROFILE: "none" }))).rejects.toThrow("neither");
-    await expect((await bucketAt("s3://b12", sources({}))).credentials()).rejects.toThrow("Set AWS_ACCESS_KEY_ID");
     for (const endpoint of ["minio:9000", "https://ann:hidden@minio"]) {
       const error = await bucketAt("s3://b12", sources({ AWS_ENDPOINT_URL: endpoint })).catch(
         (reason: Error) => reason,

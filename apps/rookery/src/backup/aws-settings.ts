@@ -1,12 +1,13 @@
 /**
  * Where a bucket is, and who asks: `s3://BUCKET/PREFIX`, and what Amazon's own tools read, too. These are the variables AWS_… and the files
- * ~/.aws/credentials and ~/.aws/config. Nothing of it is ever printed.
+ * ~/.aws/credentials and ~/.aws/config. Nothing of it is ever printed. Roles and single sign-on are in `aws-providers.ts`.
  */
 import { spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { S3Credentials, S3Options } from "@rookery/backup";
+import { fromProviders, type ProviderRequest } from "./aws-providers.ts";
 import { Refusal } from "./refusal.ts";
 
 /** What the settings are read from. */
@@ -16,6 +17,8 @@ export interface AwsSources {
   read(path: string): Promise<string | undefined>;
   /** Resolves to what the command prints. */
   run(command: string): Promise<string>;
+  /** Asks Amazon's credential providers. */
+  provide(request: ProviderRequest): Promise<S3Credentials>;
 }
 
 type Section = Readonly<Record<string, string>>;
@@ -28,10 +31,15 @@ const AWS_SOURCES: AwsSources = {
       throw error;
     }),
   run,
+  provide: fromProviders,
 };
 
 /** @throws {@link Refusal} if the target is not one, or the settings do not fit together. */
-export async function bucketAt(target: string, sources: AwsSources = AWS_SOURCES): Promise<S3Options> {
+export async function bucketAt(
+  target: string,
+  sources: AwsSources = AWS_SOURCES,
+  signal?: AbortSignal,
+): Promise<S3Options> {
   const [, bucket, key = ""] = /^s3:\/\/([a-z0-9][a-z0-9._-]{1,62})(?:\/(.*))?$/i.exec(target) ?? [];
   // Other programs take a login there. It must not be repeated.
   if (bucket === undefined)
@@ -43,7 +51,13 @@ export async function bucketAt(target: string, sources: AwsSources = AWS_SOURCES
     env.AWS_ENDPOINT_URL_S3 ?? env.AWS_ENDPOINT_URL ?? settings["s3.endpoint_url"] ?? settings.endpoint_url;
   if (endpoint !== undefined) checkEndpoint(endpoint);
   const region = env.AWS_REGION ?? env.AWS_DEFAULT_REGION ?? settings.region;
-  return { bucket, prefix, region, endpoint, credentials: () => credentialsFrom(settings, sources) };
+  return {
+    bucket,
+    prefix,
+    region,
+    endpoint,
+    credentials: () => credentialsFrom(settings, sources, { profile: settings.profile as string, region, signal }),
+  };
 }
 
 function checkEndpoint(endpoint: string): void {
@@ -54,7 +68,11 @@ function checkEndpoint(endpoint: string): void {
     throw new Refusal("AWS_ENDPOINT_URL has a login: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.");
 }
 
-async function credentialsFrom(settings: Section, { env, run }: AwsSources): Promise<S3Credentials> {
+async function credentialsFrom(
+  settings: Section,
+  { env, run, provide }: AwsSources,
+  request: ProviderRequest,
+): Promise<S3Credentials> {
   const { AWS_ACCESS_KEY_ID: own, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: sessionToken } = env;
   if (own && secret) return { accessKeyId: own, secretAccessKey: secret, sessionToken: sessionToken || undefined };
   const {
@@ -62,12 +80,12 @@ async function credentialsFrom(settings: Section, { env, run }: AwsSources): Pro
     aws_secret_access_key: secretAccessKey,
     credential_process: command,
   } = settings;
+  // The keys of such a profile serve only to assume its role.
+  if (settings.role_arn && (settings.source_profile || settings.credential_source || settings.web_identity_token_file))
+    return provide(request);
   if (accessKeyId && secretAccessKey) return { accessKeyId, secretAccessKey, sessionToken: settings.aws_session_token };
   if (command !== undefined) return credentialsIn(await run(command));
-  throw new Refusal(
-    `There are no credentials for S3 (profile ${settings.profile}). Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or write them into ` +
-      "~/.aws/credentials. For a role or single sign-on, write into ~/.aws/config: credential_process = aws configure export-credentials --profile NAME",
-  );
+  return provide(request);
 }
 
 /** What a `credential_process` prints. An error never shows any of it. */

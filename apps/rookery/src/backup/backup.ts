@@ -3,6 +3,8 @@ import { statSync } from "node:fs";
 import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { BackupFolder, backUp, Check, checked, compressed, type Run, type Verified, zxidText } from "@rookery/backup";
+import { isServed } from "./control.ts";
+import { recordBackup } from "./last-backup.ts";
 import { writeNewFile } from "./new-file.ts";
 import { checkTarget, isBucket, isFolderName, partAt, storeAt } from "./place.ts";
 import { Progress, sizeText } from "./progress.ts";
@@ -15,6 +17,8 @@ export interface BackupRequest {
   /** A file, a folder, or `-` for standard output. */
   readonly target: string;
   readonly incremental: boolean;
+  /** With `incremental`: the age of the newest full backup at which another is taken. */
+  readonly fullEveryMs?: number | undefined;
   readonly compress: boolean;
   /** How many full backups stay in the folder. Undefined keeps all. */
   readonly keep: number | undefined;
@@ -31,8 +35,17 @@ export interface Outcome {
 }
 
 export async function backup(request: BackupRequest): Promise<Outcome> {
-  const { folder, target, incremental, compress, keep, encryptTo = [], signal } = request;
+  const outcome = await write(request);
+  // The directory of a stopped server stays as it is.
+  if (outcome.problem === undefined && (await isServed(request.folder))) await recordBackup(request.folder);
+  return outcome;
+}
+
+async function write(request: BackupRequest): Promise<Outcome> {
+  const { folder, target, incremental, fullEveryMs, compress, keep, encryptTo = [], signal } = request;
   checkTarget(target);
+  if (fullEveryMs !== undefined && !incremental)
+    throw new Refusal("--full-every needs --incremental: without it, every backup is a full one.");
   const toFolder = isFolderName(target);
   if (!toFolder && (incremental || keep !== undefined)) {
     throw new Refusal("--incremental and --keep need a folder of backups as the target: they look at what is there.");
@@ -56,7 +69,7 @@ export async function backup(request: BackupRequest): Promise<Outcome> {
         opened.push(source);
         return source.bytes;
       },
-      { incremental, compress, keep, signal, onProgress: progress.add },
+      { incremental, fullEveryMs, compress, keep, signal, onProgress: progress.add },
     );
     return outcomeOf(run, target, progress, opened.at(-1)?.online === true);
   } finally {

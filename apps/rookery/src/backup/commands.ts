@@ -2,21 +2,16 @@
 import { resolve } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { complain } from "../messages.ts";
-import { configurationOf } from "../read-settings.ts";
 import { DEFAULT_DATA_DIR } from "../settings/where.ts";
 import { REASONS } from "../start-failure.ts";
 import { Refusal } from "./refusal.ts";
+import { type ServerFlags, settingsToCreate, settingsToRead } from "./server-settings.ts";
 
 const OK = 0;
 const FAILED = 1;
 const INVALID_INVOCATION = 2;
 const UNABLE_TO_ACCESS_DATADIR = 3;
 const INTERRUPTED = 130;
-
-interface Place {
-  readonly config?: string;
-  readonly dataDir?: string;
-}
 
 export function addBackupCommands(program: Command, done: (code: number) => void): void {
   addCopying(program, done);
@@ -28,6 +23,12 @@ function addCopying(program: Command, done: (code: number) => void): void {
     .description("write a backup of a server, which may be running, to a file, a folder of backups or a bucket")
     .argument("<target>", "a file, a folder, s3://BUCKET/PREFIX, or - for standard output")
     .addOption(new Option("-i, --incremental", "only what came since the newest backup in the folder"))
+    .addOption(
+      new Option(
+        "--full-every <duration>",
+        "with --incremental: a full backup if the newest is this old, as 24h",
+      ).argParser(duration),
+    )
     .addOption(new Option("-z, --compress", "compress it with gzip; so does a file name that ends in .gz"))
     .addOption(
       new Option(
@@ -41,9 +42,12 @@ function addCopying(program: Command, done: (code: number) => void): void {
     .addHelpText("after", BACKUP_NOTES)
     .action(async (target: string, options: BackupOptions) => {
       const { backup } = await import("./backup.ts");
-      await run(options, done, async (folder, signal) => {
-        const { incremental = false, compress = false, keep, encryptTo = [] } = options;
-        const { line, problem } = await backup({ folder, target, incremental, compress, keep, encryptTo, signal });
+      const server = await settingsToRead(options);
+      if (server === undefined) return done(INVALID_INVOCATION);
+      await run(done, async (signal) => {
+        const { incremental = false, compress = false, keep, encryptTo = [], fullEvery: fullEveryMs } = options;
+        const how = { incremental, compress, keep, encryptTo, fullEveryMs };
+        const { line, problem } = await backup({ folder: server.folder, target, ...how, signal });
         if (line !== "") say(line);
         if (problem !== undefined) throw new Refusal(problem);
       });
@@ -63,24 +67,25 @@ function addCopying(program: Command, done: (code: number) => void): void {
       ).argParser(count),
     )
     .addOption(identityOption())
-    .addOption(new Option("--storage-engine <package>", "the storage engine of the new folder, if not the default one"))
+    .addOption(engineOption())
     .addHelpText("after", RESTORE_NOTES)
     .action(
       async (
         from: string[],
-        options: Place & {
+        options: ServerFlags & {
           toZxid?: bigint;
           toTime?: number;
           ensemble?: string;
-          myid?: number;
-          storageEngine?: string;
           identity?: string;
         },
       ) => {
         const { restore } = await import("./restore.ts");
-        await run(options, done, async (folder, signal) => {
+        const server = await settingsToCreate(options);
+        if (server === undefined) return done(INVALID_INVOCATION);
+        await run(done, async (signal) => {
           const until = { zxid: options.toZxid, timeMs: options.toTime };
-          const { ensemble: clusterId, myid: sid, storageEngine, identity } = options;
+          const { ensemble: clusterId, identity } = options;
+          const { folder, sid, storageEngine } = server;
           say(await restore({ folder, from, until, clusterId, sid, signal, storageEngine, keys: { identity } }));
         });
       },
@@ -96,12 +101,16 @@ function addCopying(program: Command, done: (code: number) => void): void {
       ).argParser(count),
     )
     .addOption(new Option("--until <zxid>", "the last transaction to take, such as 0x100000abc").argParser(zxid))
+    .addOption(engineOption())
     .addHelpText("after", IMPORT_NOTES)
-    .action(async (dataDir: string, options: Place & { logDir?: string; myid?: number; until?: bigint }) => {
+    .action(async (dataDir: string, options: ServerFlags & { logDir?: string; until?: bigint }) => {
       const { importData } = await import("./import.ts");
-      await run(options, done, async (folder, signal) => {
+      const server = await settingsToCreate(options);
+      if (server === undefined) return done(INVALID_INVOCATION);
+      await run(done, async (signal) => {
+        const { folder, sid, storageEngine } = server;
         const from = { dataDir, dataLogDir: options.logDir, until: options.until };
-        for (const line of await importData({ ...from, folder, sid: options.myid, signal })) say(line);
+        for (const line of await importData({ ...from, folder, sid, storageEngine, signal })) say(line);
       });
     });
   placed(program.command("export"))
@@ -109,10 +118,13 @@ function addCopying(program: Command, done: (code: number) => void): void {
     .argument("<target>", "a new folder, which becomes ZooKeeper's dataDir")
     .addOption(new Option("--log-dir <folder>", "if the data folder is ZooKeeper's own: its dataLogDir"))
     .addHelpText("after", EXPORT_NOTES)
-    .action(async (target: string, options: Place & { logDir?: string }) => {
+    .action(async (target: string, options: ServerFlags & { logDir?: string }) => {
       const { exportData } = await import("./export.ts");
-      await run(options, done, async (folder, signal) =>
-        say(await exportData({ folder, logFolder: options.logDir, target, signal })),
+      const server = await settingsToRead(options);
+      if (server === undefined) return done(INVALID_INVOCATION);
+      const { folder, logFolder } = server;
+      await run(done, async (signal) =>
+        say(await exportData({ folder, logFolder: options.logDir ?? logFolder, target, signal })),
       );
     });
   program
@@ -125,7 +137,6 @@ function addCopying(program: Command, done: (code: number) => void): void {
     .action(async (paths: string[], { logDir, ...keys }: { identity?: string; logDir?: string }) => {
       const { verify } = await import("./restore.ts");
       await run(
-        { dataDir: "." },
         done,
         async () => {
           for (const path of paths) await verify(path, say, keys, logDir);
@@ -150,7 +161,7 @@ function addPrinting(program: Command, done: (code: number) => void): void {
       const { state } = await import("./state.ts");
       const { path, json = false, largest, depth, identity } = options;
       const request = { source, path, json, largest, depth, keys: { identity }, say };
-      await run({ dataDir: "." }, done, () => state(request), "at once");
+      await run(done, () => state(request), "at once");
     });
   program
     .command("log")
@@ -172,7 +183,7 @@ function addPrinting(program: Command, done: (code: number) => void): void {
     .addHelpText("after", LOG_NOTES)
     .action(async (source: string, options: LogOptions) => {
       const { cut, log } = await import("./log.ts");
-      await run({ dataDir: "." }, done, async () => {
+      await run(done, async () => {
         const { path, session, fromZxid, toZxid, from: fromMs, to: toMs, json = false, cutAfter } = options;
         if (cutAfter !== undefined) return say(await cut(resolve(source), cutAfter));
         const filter = { path, session, fromZxid, toZxid, fromMs, toMs };
@@ -181,10 +192,11 @@ function addPrinting(program: Command, done: (code: number) => void): void {
     });
 }
 
-interface BackupOptions extends Place {
+interface BackupOptions extends ServerFlags {
   readonly incremental?: true;
   readonly compress?: true;
   readonly keep?: number;
+  readonly fullEvery?: number;
   readonly encryptTo?: string[];
 }
 
@@ -212,44 +224,40 @@ function identityOption(): Option {
   return new Option("--identity <file>", "the file with the secret key, if the backups are encrypted");
 }
 
+function engineOption(): Option {
+  return new Option("--storage-engine <package>", "the storage engine of the new directory [storageEngine]");
+}
+
 /** Adds the flags that say where a server's data is. */
 function placed(command: Command): Command {
   return command
     .addOption(new Option("-d, --data-dir <folder>", `the server's data folder [dataDir: ./${DEFAULT_DATA_DIR}]`))
-    .addOption(new Option("-c, --config <file>", "take the data folder from a file in the format of zoo.cfg"));
+    .addOption(new Option("-c, --config <file>", "the server's settings, in the format of zoo.cfg"));
 }
 
 /** Runs a command. If it fails, says why in words for people. */
 async function run(
-  { config, dataDir }: Place,
   done: (code: number) => void,
-  act: (folder: string, signal: AbortSignal) => Promise<void>,
+  act: (signal: AbortSignal) => Promise<void>,
   ends: "at once" | "by itself" = "by itself",
 ): Promise<void> {
   const interrupted = new AbortController();
   const onSignal = () => interrupted.abort();
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, onSignal);
   try {
-    const folder = dataDir ?? (await folderOf(config));
-    if (folder === undefined) return done(INVALID_INVOCATION);
     const { signal } = interrupted;
     // A command that only reads leaves nothing behind, and ends at once. The others end by themselves, after they have cleared away what is
     // half done.
     const over = new Promise<void>((_resolve, reject) => {
       if (ends === "at once") signal.addEventListener("abort", () => reject(signal.reason as Error));
     });
-    await Promise.race([act(resolve(folder), signal), over]);
+    await Promise.race([act(signal), over]);
     done(OK);
   } catch (error) {
     done(interrupted.signal.aborted ? INTERRUPTED : explained(error));
   } finally {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.off(signal, onSignal);
   }
-}
-
-async function folderOf(configPath: string | undefined): Promise<string | undefined> {
-  const configuration = await configurationOf({ flags: {}, numberedFlags: {}, configPath });
-  return configuration && (configuration.values.dataDir ?? DEFAULT_DATA_DIR);
 }
 
 function explained(error: unknown): number {
@@ -275,6 +283,13 @@ function count(text: string): number {
   throw new InvalidArgumentError("It must be a whole number from 1.");
 }
 
+function duration(text: string): number {
+  const [, amount, unit = ""] = /^([1-9]\d{0,8})([smhd])$/.exec(text) ?? [];
+  const unitMs = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }[unit];
+  if (unitMs !== undefined) return Number(amount) * unitMs;
+  throw new InvalidArgumentError("It must be a whole number with s, m, h or d, as 24h.");
+}
+
 function zxid(text: string): bigint {
   if (/^0x[0-9a-f]{1,16}$/i.test(text)) return BigInt(text);
   throw new InvalidArgumentError("It must be hexadecimal after 0x, as servers print it.");
@@ -294,11 +309,13 @@ Examples:
   rookery backup /backups/                       a full one, named after its time
   rookery backup /backups/ --incremental         what came since the newest one there
   rookery backup /backups/ --keep 7 --compress
+  rookery backup /backups/ -i --full-every 24h --keep 14     all in one line, for a timer
   rookery backup - | ssh elsewhere 'cat > rookery.backup'
   rookery backup s3://my-backups/rookery/ --encrypt-to age1…
 
 A bucket's region, address and credentials are where Amazon's tools have them: in AWS_REGION,
-AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or in ~/.aws/.
+AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, in ~/.aws/, or in the IAM role of the
+pod, container or instance.
 `;
 
 const RESTORE_NOTES = `

@@ -7,16 +7,23 @@ export interface ImportRequest extends ZooKeeperRange {
   /** The data folder to make. */
   readonly folder: string;
   readonly sid: number | undefined;
+  readonly storageEngine?: string | undefined;
   readonly signal: AbortSignal;
 }
 
 /** Returns lines that say what was done, and what was passed over. */
-export async function importData({ folder, sid, signal, ...from }: ImportRequest): Promise<readonly string[]> {
+export async function importData(request: ImportRequest): Promise<readonly string[]> {
+  const { folder, sid, storageEngine, signal, ...from } = request;
   const reading = new Progress("reading", signal);
   const { tree, epoch, transactions, warnings } = await readZooKeeper(from, reading.add);
   reading.end();
   const writing = new Progress("writing", signal);
-  const position = await fillFolder(folder, sid, (engine) => importTree(engine, tree, epoch, writing.add));
+  const position = await fillFolder(
+    folder,
+    sid,
+    (engine) => importTree(engine, tree, epoch, writing.add),
+    storageEngine,
+  );
   const sessions = tree.sessions.size === 0 ? "" : `, ${tree.sessions.size} open sessions`;
   return [
     ...warnings,

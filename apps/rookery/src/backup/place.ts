@@ -19,7 +19,9 @@ export async function storeAt(
   { encryptTo, identity }: Keys = {},
   signal?: AbortSignal,
 ): Promise<ObjectStore> {
-  const store = isBucket(target) ? s3Bucket({ ...(await bucketAt(target)), signal }) : localFolder(target);
+  const store = isBucket(target)
+    ? s3Bucket({ ...(await bucketAt(target, undefined, signal)), signal })
+    : localFolder(target);
   return encryptedStore(store, {
     recipients: encryptTo ?? [],
     identities: identity === undefined ? [] : keysIn(identity),

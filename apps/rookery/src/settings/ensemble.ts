@@ -52,8 +52,8 @@ export const ENSEMBLE = {
     to: "program",
     fallback: "none",
     help:
-      "File with the server.N, weight.N and group.N lines. It is read, and never written: what a reconfig has changed is kept with " +
-      "the data, and counts from then on.",
+      "File with the server.N, weight.N and group.N lines. After a reconfig the server writes a new one, zoo.cfg.dynamic.VERSION, and " +
+      "names it here. What a reconfig has changed is kept with the data, too, and that counts.",
   }),
   peerType: setting(anyCase(oneOf(["participant", "observer"])), {
     group: "Ensemble",

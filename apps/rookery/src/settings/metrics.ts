@@ -1,7 +1,7 @@
 /** Metrics for Prometheus on a port of their own, and what is said of pauses and slow disks. */
 import { DEFAULT_OPTIONS, TLS_DEFAULTS } from "@rookery/server";
 import * as z from "zod";
-import { hostName, kind, trueOrFalse, wholeNumber } from "./kinds.ts";
+import { hostName, kind, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { file, list, password, STORE_HELP, versions } from "./secure.ts";
 import { setting } from "./setting.ts";
 
@@ -97,6 +97,15 @@ export const METRICS = {
     to: "program",
     fallback: "true",
     help: "Whether /metrics tells of the process, too: CPU time, memory.",
+  }),
+  "metricsProvider.jmxNames": setting(oneOf(["off", "lowercase", "original"]), {
+    group: "Metrics",
+    to: "program",
+    fallback: "off",
+    help:
+      "Adds the names that the JMX exporter gives ZooKeeper's beans to /metrics: lowercase for zookeeper_quorumsize, as Strimzi's and " +
+      "Confluent's dashboards read it, or original for zookeeper_QuorumSize.",
+    ours: true,
   }),
   "metricsProvider.prometheusMetricsSummaryRotateIntervalSeconds": setting(wholeNumber("seconds", 1, 86_400), {
     group: "Metrics",

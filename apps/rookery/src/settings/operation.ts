@@ -1,6 +1,6 @@
 /** Memory, disk and logs. */
 import { DEFAULT_OPTIONS } from "@rookery/server";
-import { byteCount, inBytes, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
+import { byteCount, inBytes, isYes, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";
 
 const LOG_LEVELS = ["debug", "info", "warn", "error", "silent"] as const;
@@ -42,6 +42,15 @@ export const OPERATION = {
     as: segmentBytesOf,
     fallback: "65536",
     help: "Size of the files of the log, in KiB, from 1024 to 262144. Each is written beforehand, so that a write needs no new room.",
+  }),
+  forceSync: setting(oneOf(["yes", "no"], "yes"), {
+    group: "Operation",
+    to: "engine.forceSync",
+    as: isYes,
+    fallback: "yes",
+    help:
+      "Whether the log is flushed before a write is acknowledged. no is for test clusters: a crash of the machine can then lose acknowledged " +
+      "writes and corrupt the log. Only the default storage engine obeys it.",
   }),
   wayBackHours: setting(wholeNumber("h", 0, 8760), {
     group: "Operation",

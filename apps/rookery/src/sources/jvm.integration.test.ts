@@ -98,10 +98,10 @@ describe("flags for a JVM", () => {
       warnings: [],
       notes: ["these flags for a JVM have no effect: -Xmx1g -Dzookeeper.log.dir -Dtoken (variable JVMFLAGS)"],
     });
-    const { values, warnings } = started({}, { KAFKA_OPTS: "-DdataDir=/other -Dzookeeper.forceSync=no" });
+    const { values, warnings } = started({}, { KAFKA_OPTS: "-DdataDir=/other -Dzookeeper.flushDelay=5" });
     expect(values).toEqual({});
     expect(warnings).toEqual([
-      "these flags for a JVM have no effect: -DdataDir -Dzookeeper.forceSync (variable KAFKA_OPTS)",
+      "these flags for a JVM have no effect: -DdataDir -Dzookeeper.flushDelay (variable KAFKA_OPTS)",
     ]);
   });
 

@@ -100,7 +100,7 @@ export async function hostOf(
 }
 
 /** @param isSecure - Whether Rookery speaks TLS as a client. */
-function settingsOf({ values, ensemble, withoutEffect, logins }: ReadSettings, isSecure = false): Settings {
+function settingsOf({ values, ensemble, logins }: ReadSettings, isSecure = false): Settings {
   const { clientPort = DEFAULT_OPTIONS.clientPort, clientPortAddress = "*", secureClientPort } = values;
   const hasTls = secureClientPort !== undefined || wired(values).server.clientPortUnification === true;
   const providers = logins.providers.length === 0 ? [] : ["*"];
@@ -118,7 +118,7 @@ function settingsOf({ values, ensemble, withoutEffect, logins }: ReadSettings, i
     stopCommand: values["takeover.stopCommand"],
     startCommand: values["takeover.startCommand"],
     comparesDigests: values["takeover.compareDigests"] ?? true,
-    flushes: !withoutEffect.some(({ key, value }) => key === "forceSync" && value === "no"),
+    flushes: values.forceSync !== "no",
     hasTtl: values.extendedTypesEnabled === true,
     isQuorumSecure: ensemble?.secure === true,
     schemes: [

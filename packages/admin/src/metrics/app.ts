@@ -4,25 +4,41 @@ import type { AdminEnv, Attached, Standby } from "../env.ts";
 import { guard } from "../guard.ts";
 import type { MetricsOptions } from "../options.ts";
 import { textOf } from "../turns.ts";
-import { processSamples } from "./process.ts";
+import { beanSamples, valuesOf } from "./jmx-beans.ts";
+import { jvmSamples } from "./jmx-jvm.ts";
+import { processSamples, type Sample } from "./process.ts";
 import { CONTENT_TYPE, metricsText } from "./text.ts";
 
 /** Answers also while no client is served, when the metrics matter most. */
-export function answerMetrics({ port, standby }: Attached, exportProcess: boolean): Response {
-  const samples = exportProcess ? processSamples() : [];
-  return new Response(textOf(metricsText(port?.metrics() ?? withoutMember(standby?.().figures), samples)), {
+export function answerMetrics({ port, standby }: Attached, options: Extras): Response {
+  const metrics = port?.metrics() ?? withoutMember(standby?.().figures);
+  return new Response(textOf(metricsText(metrics, samplesOf(port, options))), {
     headers: { "Content-Type": CONTENT_TYPE },
   });
+}
+
+type Extras = Pick<MetricsOptions, "exportProcess" | "jmxNames" | "lastBackupSeconds">;
+
+/** What `/metrics` has and `mntr` has not. */
+function samplesOf(port: Attached["port"], { exportProcess, jmxNames = "off", lastBackupSeconds }: Extras): Sample[] {
+  const samples = exportProcess ? [...processSamples()] : [];
+  if (lastBackupSeconds !== undefined) {
+    const help = "When a backup of this server last succeeded, in seconds since 1970. 0 if none has.";
+    samples.push({ name: "last_backup_timestamp_seconds", type: "gauge", help, value: lastBackupSeconds() });
+  }
+  if (jmxNames === "off" || port === undefined) return samples;
+  const values = valuesOf(port.metrics());
+  return [...samples, ...beanSamples(port, values, jmxNames), ...(exportProcess ? jvmSamples(values) : [])];
 }
 
 function withoutMember(figures: Standby["figures"] | undefined) {
   return Object.entries({ serving: 0, ...figures }).map(([name, value]) => ({ name, kind: "gauge", value }) as const);
 }
 
-export function makeMetricsApp({ hosts, exportProcess }: MetricsOptions, attached: Attached): Hono<AdminEnv> {
+export function makeMetricsApp(options: MetricsOptions, attached: Attached): Hono<AdminEnv> {
   const app = new Hono<AdminEnv>();
-  app.use(guard(hosts, () => false));
-  app.get("/metrics", () => answerMetrics(attached, exportProcess));
+  app.use(guard(options.hosts, () => false));
+  app.get("/metrics", () => answerMetrics(attached, options));
   app.options("/metrics", (context) => context.text(""));
   app.notFound((context: Context<AdminEnv>) => context.text("Nothing is here but /metrics.\n", 404));
   return app;

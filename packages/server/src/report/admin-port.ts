@@ -4,6 +4,7 @@
  */
 import { type EpochRow, zxidAt } from "@rookery/consensus";
 import type { Watcher } from "@rookery/tree";
+import { CONFIG_PATH } from "../ensemble/configuration-data.ts";
 import type { LimitsDocument } from "../limits-document.ts";
 import type { PathLoad } from "../member/base/insight.ts";
 import type { Client } from "../member/clients/client.ts";
@@ -148,6 +149,8 @@ export interface AdminPort {
   health(asker?: Asker): readonly Check[];
   server(): ServerFacts;
   configuration(): ConfigurationFacts;
+  /** The committed members, as clients read them at /zookeeper/config. Undefined while the tree is being changed. */
+  configText?(): string | undefined;
   environment(): readonly (readonly [key: string, value: string])[];
   metrics(): Iterable<Metric>;
   connections(): Iterable<ConnectionFacts>;
@@ -359,6 +362,11 @@ class ReportingPort implements AdminPort {
 
   watchSummary(): { readonly watchers: number; readonly paths: number; readonly total: number } {
     return this.member.base.tree.watches.summary();
+  }
+
+  configText(): string | undefined {
+    const { tree } = this.member.base;
+    return tree.busy ? undefined : tree.find(CONFIG_PATH)?.data()?.toString("utf8");
   }
 
   lastSnapshot(): { readonly zxid: bigint; readonly atMs: number } {

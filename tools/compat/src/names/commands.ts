@@ -122,6 +122,7 @@ async function s3(context: Context, names: Names): Promise<void> {
     ),
     HOME: context.directory,
     AWS_ENDPOINT_URL: `http://127.0.0.1:${port}`,
+    AWS_EC2_METADATA_DISABLED: "true",
     AWS_REGION: "its-region",
     AWS_ACCESS_KEY_ID: "ITSKEY",
     AWS_SECRET_ACCESS_KEY: "none",

@@ -1,0 +1,47 @@
+/**
+ * Credentials from Amazon's own provider chain: a profile's role, single sign-on, a web identity token (EKS), and the role of a container or an
+ * EC2 instance. The providers are loaded only when a bucket is used without access keys.
+ */
+import type { S3Credentials } from "@rookery/backup";
+import { Refusal } from "./refusal.ts";
+
+export interface ProviderRequest {
+  readonly profile: string;
+  /** The region of STS. */
+  readonly region: string | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The providers' clients have no timeout of their own. */
+const REQUEST_MS = 20_000;
+
+/** @throws {@link Refusal} */
+export async function fromProviders({ profile, region, signal }: ProviderRequest): Promise<S3Credentials> {
+  // The SDK announces on standard error which versions of Node its later releases will drop. cron would mail that after each backup.
+  process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
+  const { defaultProvider } = await import("@aws-sdk/credential-provider-node");
+  const requestHandler = { connectionTimeout: REQUEST_MS, socketTimeout: REQUEST_MS };
+  const clientConfig = { requestHandler, ...(region !== undefined && { region }) };
+  try {
+    const provided = defaultProvider({ profile, clientConfig, ignoreCache: true })();
+    const { accessKeyId, secretAccessKey, sessionToken, expiration } = await unlessAborted(provided, signal);
+    return { accessKeyId, secretAccessKey, sessionToken, expiresMs: expiration?.getTime() };
+  } catch (error) {
+    signal?.throwIfAborted();
+    const { name, message } = error as Error;
+    const [reason = ""] = message.split("\n");
+    throw new Refusal(
+      `There are no credentials for S3 (profile ${profile}; ${name}: ${reason.replace(/\.$/, "")}). Set AWS_ACCESS_KEY_ID and ` +
+        "AWS_SECRET_ACCESS_KEY, configure the profile in ~/.aws/, or give the pod, container or instance an IAM role.",
+    );
+  }
+}
+
+function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal?.reason);
+    if (signal?.aborted === true) abort();
+    signal?.addEventListener("abort", abort);
+    promise.then(resolve, reject).finally(() => signal?.removeEventListener("abort", abort));
+  });
+}

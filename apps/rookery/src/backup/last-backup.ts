@@ -1,0 +1,41 @@
+/** When a server was last backed up. The command records it as the time of a file in the data directory, and the server reports it. */
+import { rename, stat, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+
+const FILE = "last-backup";
+const POLL_MS = 2000;
+
+/** A backup is good without the record, so a full disk or a missing right to write is no error. The alert on the age then fires. */
+export async function recordBackup(folder: string): Promise<void> {
+  const path = join(folder, FILE);
+  // A rename also replaces the file of another user.
+  await writeFile(`${path}.new`, "")
+    .then(() => rename(`${path}.new`, path))
+    .catch(() => {});
+}
+
+export interface LastBackup {
+  /** In seconds since 1970. 0 if there was none. */
+  seconds(): number;
+  stop(): void;
+}
+
+/** Polls, so that a scrape never waits for the disk. */
+export function watchLastBackup(folder: string): LastBackup {
+  let seconds = 0;
+  let timer: NodeJS.Timeout | undefined;
+  let isStopped = false;
+  const poll = async () => {
+    const facts = await stat(join(folder, FILE)).catch(() => undefined);
+    seconds = Math.floor((facts?.mtimeMs ?? 0) / 1000);
+    if (!isStopped) timer = setTimeout(poll, POLL_MS).unref();
+  };
+  void poll();
+  return {
+    seconds: () => seconds,
+    stop() {
+      isStopped = true;
+      clearTimeout(timer);
+    },
+  };
+}

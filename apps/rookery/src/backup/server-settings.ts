@@ -1,0 +1,44 @@
+/** The settings of the server whose data a command reads or creates. They are resolved as `rookery serve` resolves them. */
+import { resolve } from "node:path";
+import { configurationOf } from "../read-settings.ts";
+import { DEFAULT_DATA_DIR } from "../settings/where.ts";
+
+/** The flags of a command that stand for settings of the server. */
+export interface ServerFlags {
+  readonly config?: string;
+  readonly dataDir?: string;
+  readonly storageEngine?: string;
+  readonly myid?: number;
+}
+
+export interface ServerSettings {
+  /** The data directory, as an absolute path. */
+  readonly folder: string;
+  readonly logFolder?: string | undefined;
+  readonly storageEngine?: string | undefined;
+  readonly sid?: number | undefined;
+}
+
+/** For a data directory that exists, and so knows its engine and id. Undefined if the settings cannot be used; the reason was printed then. */
+export async function settingsToRead({ config, dataDir }: ServerFlags): Promise<ServerSettings | undefined> {
+  if (dataDir !== undefined) return { folder: resolve(dataDir) };
+  const read = await configurationOf({ flags: {}, numberedFlags: {}, configPath: config, isMyidOptional: true });
+  return read && { folder: resolve(read.values.dataDir ?? DEFAULT_DATA_DIR), logFolder: read.values.dataLogDir };
+}
+
+/** For a new data directory, from which `serve` must start with the same settings. Undefined as in {@link settingsToRead}. */
+export async function settingsToCreate(given: ServerFlags): Promise<ServerSettings | undefined> {
+  const { config, dataDir, storageEngine, myid } = given;
+  const flags = {
+    ...(dataDir !== undefined && { dataDir }),
+    ...(storageEngine !== undefined && { storageEngine }),
+    ...(myid !== undefined && { myid: `${myid}` }),
+  };
+  // A directory that is named apart may be a copy to look into, which is no server of the ensemble.
+  const isMyidOptional = dataDir !== undefined;
+  const read = await configurationOf({ flags, numberedFlags: {}, configPath: config, isMyidOptional });
+  if (read === undefined) return undefined;
+  const { values } = read;
+  const folder = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
+  return { folder, storageEngine: values.storageEngine, sid: myid ?? values.myid };
+}

@@ -1,0 +1,73 @@
+/** Keeps the configuration files in step with reconfigs, for scripts that read them. The server itself relies on its data. */
+import { randomBytes } from "node:crypto";
+import { constants } from "node:fs";
+import { access, chmod, chown, copyFile, readFile, realpath, rename, rm, stat, writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import type { Logger, RunningServer } from "@rookery/server";
+import { syncFolder } from "./backup/new-file.ts";
+import { dynamicFileOf, staticTextOf } from "./dynamic-config.ts";
+import { readIfThere } from "./read-settings.ts";
+import type { Said } from "./said.ts";
+
+const POLL_MS = 100;
+
+/** Runs until the server stops. @param sources - The sources of the settings that it has started with. */
+export function followReconfigs({ admin, stopped }: RunningServer, sources: Said, logger: Logger): void {
+  let seen: string | undefined;
+  let isBusy = false;
+  const poll = async () => {
+    if (isBusy) return;
+    isBusy = true;
+    try {
+      // Until it serves, a server replays earlier reconfigs.
+      const config = admin.serving ? admin.configText?.() : undefined;
+      if (config === undefined || config === seen) return;
+      seen = config;
+      await writeConfigFiles(config, sources);
+    } catch (error) {
+      logger.warn({ error: (error as Error).message }, "cannot write the dynamic configuration file");
+    } finally {
+      isBusy = false;
+    }
+  };
+  const timer = setInterval(poll, POLL_MS).unref();
+  const stop = () => clearInterval(timer);
+  stopped.then(stop, stop);
+}
+
+/** Each step leaves files from which the server starts. */
+export async function writeConfigFiles(config: string, sources: Said): Promise<void> {
+  const path = sources.file?.path;
+  const dynamic = path === undefined ? undefined : dynamicFileOf(path, config);
+  if (path === undefined || dynamic === undefined) return;
+  if (readIfThere(dynamic.path).text !== dynamic.text) await replace(dynamic.path, Buffer.from(dynamic.text), path);
+  // An operator may have edited it since the start.
+  const bytes = await readFile(path);
+  const file = readIfThere(path);
+  const encoding = (["utf8", "latin1"] as const).find((one) => bytes.toString(one) === file.text);
+  if (file.text === undefined || encoding === undefined) throw new Error(`${path} is neither plain UTF-8 nor Latin-1`);
+  const text = staticTextOf({ ...file, path }, dynamic, sources);
+  if (text === undefined || text === file.text) return;
+  await access(path, constants.W_OK);
+  await copyFile(path, `${path}.bak`, constants.COPYFILE_EXCL).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== "EEXIST") throw error;
+  });
+  await replace(await realpath(path), Buffer.from(text, encoding), path);
+}
+
+/** Replaces a file in one step. It gets the permissions of `model`, which may have passwords. */
+async function replace(path: string, bytes: Buffer, model: string): Promise<void> {
+  const { mode, uid, gid } = await stat(model);
+  // Scripts look for the newest zoo.cfg.dynamic.*, and must not find the draft.
+  const draft = join(dirname(path), `.${basename(path)}.${randomBytes(4).toString("hex")}`);
+  try {
+    await writeFile(draft, bytes, { mode: 0o600, flush: true } as object);
+    // Only root may give a file away.
+    await chown(draft, uid, gid).catch(() => chown(draft, -1, gid).catch(() => {}));
+    await chmod(draft, mode & 0o777);
+    await rename(draft, path);
+  } finally {
+    await rm(draft, { force: true });
+  }
+  await syncFolder(dirname(path));
+}

@@ -1,0 +1,30 @@
+import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { connect } from "@rookery/client";
+import { expect, it } from "vitest";
+import { freePorts, useRookery } from "../test/processes.ts";
+
+const at = useRookery();
+
+it("a reconfig is written to the files, and the server starts from them", { timeout: 120_000 }, async () => {
+  const base = await freePorts();
+  const path = join(at.folder, "zoo.cfg");
+  const own = `server.1=127.0.0.1:${base + 1}:${base + 2}:participant;127.0.0.1:${base}\n`;
+  const added = `server.2=127.0.0.1:${base + 4}:${base + 5}:observer;127.0.0.1:${base + 3}`;
+  const original = `dataDir=data\nmyid=1\nreconfigEnabled=true\nstandaloneEnabled=false\nskipACL=yes\nforceSync=no\n${own}`;
+  writeFileSync(path, original, { mode: 0o640 });
+  const first = await at.start("--config=zoo.cfg");
+  await using zk = await connect(`127.0.0.1:${base}`);
+  await zk.reconfigure({ joining: added });
+  const named = () => /^dynamicConfigFile=(.*\.dynamic\.[\da-f]+)$/m.exec(readFileSync(path, "utf8"))?.[1];
+  await expect.poll(named).toBeDefined();
+  expect(readFileSync(`${named()}`, "utf8")).toBe(`${own}${added}\n`);
+  expect([readFileSync(`${path}.bak`, "utf8"), statSync(path).mode & 0o777]).toEqual([original, 0o640]);
+  expect(first.problems()).toContain("forceSync=no: writes are acknowledged before they are on the disk");
+  await zk.create("/kept");
+  first.child.kill("SIGKILL");
+  await first.ended;
+  await at.start("--config=zoo.cfg");
+  await using again = await connect(`127.0.0.1:${base}`);
+  expect(await again.exists("/kept")).toBeDefined();
+});

@@ -1,0 +1,49 @@
+import { describe, expect, it } from "vitest";
+import { type DynamicFile, dynamicFileOf, staticTextOf } from "./dynamic-config.ts";
+
+const LINES = "server.1=a:2888:3888:participant;0.0.0.0:2181\nserver.2=b:2888:3888:participant;0.0.0.0:2182\n";
+const DYNAMIC = dynamicFileOf("/conf/zoo.cfg", `${LINES}version=100000005`) as DynamicFile;
+const NAMED = "dynamicConfigFile=/conf/zoo.cfg.dynamic.100000005";
+
+function edited(text: string, myid = 1, dynamic = DYNAMIC): string | undefined {
+  const read = (path: string) =>
+    path.endsWith("myid") ? { text: `${myid}` } : { text: undefined, missing: true, reason: "it does not exist" };
+  const file = { path: "/conf/zoo.cfg", text };
+  return staticTextOf(file, dynamic, { flags: {}, variables: {}, file, read });
+}
+
+describe("after a reconfig", () => {
+  it("the dynamic file has the members, and the version in its name", () => {
+    expect(DYNAMIC).toEqual({ path: "/conf/zoo.cfg.dynamic.100000005", text: LINES });
+    for (const config of ["", `${LINES}version=0`, "what a super user wrote\nversion=5"])
+      expect(dynamicFileOf("/conf/zoo.cfg", config)).toBeUndefined();
+  });
+
+  it("zoo.cfg names it in place of its server lines, and keeps all else", () => {
+    const text =
+      "# ours\r\ndataDir=/d\r\nserver.1=a:2888:\\\r\n  3888\r\nclientPort=2181\r\nweight.1=1\r\nserver.3=c:1:2";
+    expect(edited(text)).toBe(`# ours\r\ndataDir=/d\r\n${NAMED}\r\nclientPort=2181\r\n`);
+  });
+
+  it("zoo.cfg names it in place of the one before, once", () => {
+    const text = edited("dataDir=/d\ndynamicConfigFile=/conf/members\ntickTime=2000\n");
+    expect(text).toBe(`dataDir=/d\n${NAMED}\ntickTime=2000\n`);
+    expect(edited(`${text}`)).toBe(text);
+  });
+
+  it("zoo.cfg loses a client port that contradicts the server's line", () => {
+    expect(edited("dataDir=/d\nclientPort=2181\nserver.2=b:2888:3888\n", 2)).toBe(`dataDir=/d\n${NAMED}\n`);
+  });
+
+  it("a removed server keeps its zoo.cfg, so that it can start", () => {
+    const text = "dataDir=/d\nserver.1=a:2888:3888\nserver.3=c:2888:3888\n";
+    expect(edited(text, 3)).toBeUndefined();
+    expect(edited(text, 3, { ...DYNAMIC, text: "server.1=a:2888:3888:participant\n" })).toBeUndefined();
+  });
+
+  it("a path with backslashes and accents is escaped", () => {
+    expect(edited("dataDir=/d\n", 1, { ...DYNAMIC, path: "/é\\x" })).toBe(
+      "dynamicConfigFile=/\\u00e9\\\\x\ndataDir=/d\n",
+    );
+  });
+});
