@@ -1,7 +1,7 @@
 image:
   # Where you have pushed the image. It must be said.
   repository: ""
-  # Default: the chart's version.
+  # Default: the chart's version. Quote a tag such as "1.0" or "0123": YAML reads it as a number, and drops the zero.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
@@ -22,6 +22,40 @@ persistence:
   size: 8Gi
   # Default: the cluster's.
   storageClass: ""
+
+# Scheduled backups, by a sidecar in each pod. `bucket` or `claimName` switches them on.
+backup:
+  # Such as s3://my-bucket/rookery/. Give each ensemble a prefix of its own.
+  bucket: ""
+  # An existing PersistentVolumeClaim that all pods can mount (ReadWriteMany). The backups go into a directory with the ensemble's name.
+  claimName: ""
+  # Each server takes an incremental backup this often.
+  intervalSeconds: 600
+  # One of them takes a full backup when the newest is this old.
+  fullEvery: 24h
+  # How many full backups stay, with every point in time since the oldest.
+  keep: 14
+  # Public keys of age.
+  encryptTo: []
+  # With monitoring.alerts: the age of the newest backup at which RookeryBackupOld fires, a quarter of an hour later.
+  alertAfterSeconds: 3600
+  # AWS_REGION, AWS_ENDPOINT_URL and access keys, such as envFrom: [{ secretRef: { name: s3 } }]. For an IAM role, set serviceAccountName.
+  env: []
+  envFrom: []
+  resources:
+    requests: { cpu: 10m, memory: 128Mi }
+
+# Starts an ensemble whose volumes are all empty from a backup. Switch it off again afterwards.
+restore:
+  enabled: false
+  # Default: where the backups go. Another bucket or a path below /backups makes a copy of another ensemble.
+  from: ""
+  # Default: the newest data. Such as "2026-01-31T12:00:00Z".
+  toTime: ""
+  # The id that `rookery verify` prints, if several ensembles have backups of that time.
+  ensemble: ""
+  # For encrypted backups: a secret whose entry `key` is the secret key of age.
+  identitySecret: ""
 
 tls:
   # TLS between the servers, and for clients on port 2281.
@@ -64,6 +98,8 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
 podAnnotations: {}
+# Default: the namespace's default.
+serviceAccountName: ""
 # Default: the servers prefer different nodes and zones.
 affinity: {}
 nodeSelector: {}

@@ -15,7 +15,7 @@ leave() {
   local status=$? pod
   if [ $status != 0 ]; then
     k get pods -o wide || true
-    for pod in $(k get pods -o name); do k logs --prefix --timestamps --tail 25 "$pod" || true; done
+    for pod in $(k get pods -o name); do k logs --all-containers --prefix --timestamps --tail 25 "$pod" || true; done
   fi
   [ -n "${KEEP:-}" ] || $KUBECTL delete namespace "$namespace" >/dev/null
   exit $status

@@ -35,12 +35,51 @@ client-tls: 2281
 {{- end }}
 {{- end }}
 
+{{/*
+A scalar as text, from a list of its name and its value. YAML makes a float of 4194304, which Helm would print as 4.194304e+06. It makes a
+boolean of yes and no, which some settings take in place of true and false.
+*/}}
+{{- define "rookery.text" -}}
+{{- $value := last . }}
+{{- $yesOrNo := list "forceSync" "leaderServes" "skipACL" "ROOKERY_FORCE_SYNC" "ROOKERY_LEADER_SERVES" "ROOKERY_SKIP_ACL" }}
+{{- if kindIs "float64" $value }}
+{{- if or (gt $value 9e15) (lt $value -9e15) }}{{ fail (printf "%s is too long for a number: put it in quotes" (first .)) }}{{ end }}
+{{- toJson $value }}
+{{- else if and (kindIs "bool" $value) (has (first .) $yesOrNo) }}
+{{- ternary "yes" "no" $value }}
+{{- else if not (kindIs "invalid" $value) }}
+{{- $value }}
+{{- end }}
+{{- end }}
+
+{{/* A map as JSON, with its values as text. Kubernetes takes no others for labels and annotations. */}}
+{{- define "rookery.texts" -}}
+{{- $texts := dict }}
+{{- range $key, $value := . }}{{ $_ := set $texts $key (include "rookery.text" (list $key $value)) }}{{ end }}
+{{- toJson $texts }}
+{{- end }}
+
+{{/* Environment variables or tolerations as JSON, with each `value` as text. */}}
+{{- define "rookery.withTextValues" -}}
+{{- $items := list }}
+{{- range . }}
+{{- $item := deepCopy . }}
+{{- if hasKey . "value" }}{{ $_ := set $item "value" (include "rookery.text" (list (.name | default .key) .value)) }}{{ end }}
+{{- $items = append $items $item }}
+{{- end }}
+{{- toJson $items }}
+{{- end }}
+
+{{- define "rookery.image" -}}
+{{- $repository := required "image.repository must say where you have pushed the image" .Values.image.repository }}
+{{- printf "%s:%s" $repository (include "rookery.text" (list "image.tag" .Values.image.tag) | default .Chart.AppVersion) | quote }}
+{{- end }}
+
 {{- define "rookery.config" -}}
 {{- $lines := include "rookery.ownSettings" . | fromYaml }}
 {{- range $key, $value := .Values.settings }}{{ $_ := set $lines $key $value }}{{ end }}
 {{- range $key, $value := $lines }}
-{{- /* Helm would write 4194304 as 4.194304e+06. */}}
-{{ $key }}={{ if kindIs "float64" $value }}{{ int64 $value }}{{ else }}{{ $value }}{{ end }}
+{{ $key }}={{ include "rookery.text" (list $key $value) }}
 {{- end }}
 {{- end }}
 

@@ -6,16 +6,16 @@
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   {{- include "rookery.metadata" . }}
 spec:
-  secretName: {{ include "rookery.secret" . }}
+  secretName: {{ include "rookery.secret" . | quote }}
   issuerRef: {{ toJson .Values.tls.issuerRef }}
-  commonName: {{ $name }}
+  commonName: {{ quote $name }}
   dnsNames:
     - "*.{{ include "rookery.domain" . }}"
-    - {{ $name }}
-    - {{ $name }}.{{ .Release.Namespace }}
+    - {{ quote $name }}
+    - "{{ $name }}.{{ .Release.Namespace }}"
     - {{ $name }}.{{ .Release.Namespace }}.svc
     - {{ $name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
   usages: [digital signature, server auth, client auth]

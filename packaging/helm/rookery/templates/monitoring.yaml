@@ -6,9 +6,9 @@
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   {{- include "rookery.metadata" . }}
-  {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- with .Values.monitoring.labels }}{{ include "rookery.texts" . | fromJson | toYaml | nindent 4 }}{{ end }}
 spec:
   selector: { matchLabels: {{ set (include "rookery.selector" . | fromJson) "app.kubernetes.io/component" "peers" | toJson }} }
   endpoints:
@@ -23,11 +23,20 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   {{- include "rookery.metadata" . }}
-  {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- with .Values.monitoring.labels }}{{ include "rookery.texts" . | fromJson | toYaml | nindent 4 }}{{ end }}
 spec:
-  {{- .Files.Get "files/alerts.yml" | replace "job=\"rookery\"" (printf "job=%q" $job) | fromYaml | toYaml | nindent 2 }}
+  {{- $rules := .Files.Get "files/alerts.yml" | replace "job=\"rookery\"" (printf "job=%q" $job) | fromYaml }}
+  {{- if include "rookery.backupTarget" . }}
+  {{- /* With scheduled backups, the limit is the chart's, and no backup at all counts as too old. */}}
+  {{- range (first $rules.groups).rules }}
+  {{- if eq .alert "RookeryBackupOld" }}
+  {{- $_ := set . "expr" (printf "time() - max by (job) (last_backup_timestamp_seconds{job=%q}) > %d" $job (int $.Values.backup.alertAfterSeconds)) }}
+  {{- end }}
+  {{- end }}
+  {{- end }}
+  {{- toYaml $rules | nindent 2 }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}
 ---

@@ -3,7 +3,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   {{- include "rookery.metadata" . }}
 spec:
   selector: {{ include "rookery.selector" . }}
@@ -33,7 +33,7 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   {{- include "rookery.metadata" . }}
 spec:
   podSelector: { matchLabels: {{ include "rookery.selector" . }} }

@@ -13,7 +13,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   {{- include "rookery.metadata" . }}
 data:
   zoo.cfg: |
@@ -22,7 +22,7 @@ data:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   annotations: { rookery/founders: {{ quote $founders }} }
   {{- include "rookery.metadata" . }}
 spec:
@@ -34,14 +34,17 @@ spec:
   template:
     metadata:
       labels: {{ include "rookery.selector" . }}
-      annotations: {{ merge (dict "checksum/config" (include "rookery.config" . | sha256sum)) .Values.podAnnotations | toJson }}
+      annotations: {{ merge (dict "checksum/config" (include "rookery.config" . | sha256sum)) (include "rookery.texts" .Values.podAnnotations | fromJson) | toJson }}
     spec:
       automountServiceAccountToken: false
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       enableServiceLinks: false
       securityContext: {{ toJson .Values.podSecurityContext }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
-      nodeSelector: {{ toJson .Values.nodeSelector }}
-      tolerations: {{ toJson .Values.tolerations }}
+      nodeSelector: {{ include "rookery.texts" .Values.nodeSelector }}
+      tolerations: {{ include "rookery.withTextValues" .Values.tolerations }}
       priorityClassName: {{ quote .Values.priorityClassName }}
       {{- if .Values.affinity }}
       affinity: {{ toJson .Values.affinity }}
@@ -54,9 +57,13 @@ spec:
               podAffinityTerm: { topologyKey: {{ . }}, labelSelector: { matchLabels: {{ include "rookery.selector" $ }} } }
             {{- end }}
       {{- end }}
+      {{- if (.Values.restore).enabled }}
+      initContainers:
+        {{- include "rookery.restoreContainer" . | trim | nindent 8 }}
+      {{- end }}
       containers:
         - name: rookery
-          image: "{{ required "image.repository must say where you have pushed the image" .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          image: {{ include "rookery.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [serve]
           ports:
@@ -75,7 +82,7 @@ spec:
                 {{- range append (seq $founders | splitList " ") "$(ROOKERY_MYID)" }}
                 {{ . }}={{ $name }}-{{ . }}.{{ include "rookery.domain" $ }}:2888:3888
                 {{- end }}
-            {{- range .Values.env }}
+            {{- range include "rookery.withTextValues" .Values.env | fromJsonArray }}
             - {{ toJson . }}
             {{- end }}
           startupProbe: { httpGet: { path: /livez, port: admin }, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 300 }
@@ -95,12 +102,14 @@ spec:
             {{- range .Values.volumeMounts }}
             - {{ toJson . }}
             {{- end }}
+        {{- with include "rookery.backupSidecar" . | trim }}{{ nindent 8 . }}{{ end }}
       volumes:
-        - { name: config, configMap: { name: {{ $name }} } }
+        - { name: config, configMap: { name: {{ quote $name }} } }
         - { name: tmp, emptyDir: {} }
         {{- if .Values.tls.enabled }}
-        - { name: tls, secret: { secretName: {{ include "rookery.secret" . }}, defaultMode: 0440 } }
+        - { name: tls, secret: { secretName: {{ include "rookery.secret" . | quote }}, defaultMode: 0440 } }
         {{- end }}
+        {{- with include "rookery.backupVolumes" . | trim }}{{ nindent 8 . }}{{ end }}
         {{- range .Values.volumes }}
         - {{ toJson . }}
         {{- end }}
@@ -108,7 +117,7 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        resources: { requests: { storage: {{ .Values.persistence.size }} } }
+        resources: { requests: { storage: {{ include "rookery.text" (list "persistence.size" .Values.persistence.size) | quote }} } }
         {{- with .Values.persistence.storageClass }}
         storageClassName: {{ quote . }}
         {{- end }}
@@ -116,7 +125,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   {{- include "rookery.metadata" . }}
 spec:
   maxUnavailable: 1

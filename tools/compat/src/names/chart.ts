@@ -113,7 +113,7 @@ export async function helm(context: Context, names: Names): Promise<void> {
 }
 
 /** The machine's Helm, or else that of conda-forge. */
-async function fetchHelm(): Promise<string> {
+export async function fetchHelm(): Promise<string> {
   if (succeeds("helm", "version")) return "helm";
   const prefix = join(REPOSITORY, `.cache/helm-${HELM_VERSION}`);
   if (!existsSync(join(prefix, "bin/helm"))) {

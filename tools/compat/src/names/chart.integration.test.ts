@@ -1,0 +1,58 @@
+/** What Helm renders from values whose type YAML has changed, and from those for backups. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { outputOf } from "@rookery/testkit/process";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { describe, expect, it } from "vitest";
+import { REPOSITORY } from "../releases.ts";
+import { fetchHelm } from "./chart.ts";
+
+async function rendered(values: string): Promise<string> {
+  const directory = testDirectory();
+  writeFileSync(join(directory, "values.yaml"), values);
+  const flags = ["--kube-version=1.31.0", "--set=image.repository=r", `--values=${join(directory, "values.yaml")}`];
+  const chart = join(REPOSITORY, "packaging/helm/rookery");
+  return outputOf([await fetchHelm(), "template", "zk", chart, ...flags], { env: { HOME: directory } });
+}
+
+describe("the chart", { timeout: 700_000 }, () => {
+  it("keeps the meaning of scalars that YAML reads as numbers and booleans", async () => {
+    const settings = readFileSync(join(REPOSITORY, "apps/rookery/CONFIGURATION.md"), "utf8");
+    const yesOrNo = [...settings.matchAll(/^\| `([\w.]+)`<br>.*`(ROOKERY_\w+)` \|.*\| Yes or no \|/gm)];
+    expect(yesOrNo.length).toBeGreaterThan(2);
+    const text = await rendered(`
+      image: { tag: 20261226 }
+      fullnameOverride: "no"
+      settings: { ${yesOrNo.map(([, key]) => `${key}: yes, `).join("")} reconfigEnabled: on, jute.maxbuffer: 4194304, ratio: 0.5 }
+      env: [${yesOrNo.map(([, , name]) => `{ name: ${name}, value: no }, `).join("")} { name: A, value: 12345678 }]
+      persistence: { size: 10000000000 }
+      podAnnotations: { scrape: true }
+      nodeSelector: { pool: 20261226 }
+      tolerations: [{ key: spot, value: true }]
+      tls: { enabled: true, secretName: "123", issuerRef: { name: ca } }
+      monitoring: { serviceMonitor: true, labels: { tier: 1 } }`);
+    for (const part of [
+      ...yesOrNo.flatMap(([, key, name]) => [`${key}=yes\n`, `{"name":"${name}","value":"no"}`]),
+      ...['image: "r:20261226"', "reconfigEnabled=true", "jute.maxbuffer=4194304", "ratio=0.5", '"value":"12345678"'],
+      ...['storage: "10000000000"', '"scrape":"true"', '"pool":"20261226"', '"value":"true"', 'tier: "1"'],
+    ])
+      expect(text).toContain(part);
+    expect(text).not.toMatch(/\de\+\d|(: |- )(no|123)( ?[,}]|$)|"(scrape|value)":true|"pool":\d/m);
+  });
+
+  it("refuses a number that has lost digits", async () => {
+    await expect(rendered("image: { tag: 1234e56 }")).rejects.toThrow(/image\.tag.*quotes/);
+    await expect(rendered("image: { tag: 1.10 }")).rejects.toThrow(/tag/);
+  });
+
+  it("has a sidecar, and an alert with its own limit, once backups have a target", async () => {
+    const monitoring = "monitoring: { serviceMonitor: true, alerts: true }\n";
+    expect(await rendered(monitoring)).not.toMatch(/name: (backup|restore)/);
+    const text = await rendered(`${monitoring}backup: { bucket: "s3://b/zk/", alertAfterSeconds: 1000000 }`);
+    expect(text).toMatch(/name: backup\n[\s\S]*"s3:\/\/b\/zk\/"/);
+    expect(text).toMatch(
+      /max by \(job\)\s+\(last_backup_timestamp_seconds\{job="default\/zk-rookery"\}\)\s+>\s+1000000\n/,
+    );
+    await expect(rendered("restore: { enabled: true }")).rejects.toThrow("needs restore.from");
+  });
+});
