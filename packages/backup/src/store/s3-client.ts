@@ -31,7 +31,7 @@ export interface S3Request {
   /** Whether a response with status 200 is complete. S3 may send that status before it knows the result. */
   readonly isComplete?: (text: string, headers: Headers) => boolean;
   /** The error for a response that is still incomplete after all retries. */
-  readonly incomplete?: string;
+  readonly incomplete?: (server: string) => string;
   /** The caller reads the body of a success piece by piece. */
   readonly isStreamed?: boolean;
   readonly signal?: AbortSignal | undefined;
@@ -137,8 +137,8 @@ export class S3Client {
     return new BackupError("UNREACHABLE", `${this.#name}: ${origin} cannot be reached (${why}).`, { cause });
   }
 
-  #incomplete({ incomplete = "gives an incomplete response." }: S3Request): BackupError {
-    return new BackupError("REFUSED", `${this.#name}: ${new URL(this.#base).origin} ${incomplete}`);
+  #incomplete({ incomplete = (server) => `${server} gives an incomplete response.` }: S3Request): BackupError {
+    return new BackupError("REFUSED", `${this.#name}: ${incomplete(new URL(this.#base).origin)}`);
   }
 
   #urlOf({ key = "", query = {} }: S3Request): URL {

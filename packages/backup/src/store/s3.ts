@@ -110,7 +110,8 @@ class S3Bucket implements ObjectStore {
       const token = nextIn(text);
       return /<\/ListBucket\w*>/.test(text) && (token === undefined || (token !== "" && !tokens.has(token)));
     };
-    const incomplete = "gives no whole listing. It must be a server of S3 that knows ListObjectsV2.";
+    const incomplete = (server: string) =>
+      `${server} gives no whole listing. It must be a server of S3 that knows ListObjectsV2.`;
     let next: string | undefined;
     do {
       const query: Record<string, string> = { "list-type": "2", prefix, delimiter: "/" };
@@ -188,7 +189,7 @@ class S3Bucket implements ObjectStore {
         query: { uploadId },
         body: `<CompleteMultipartUpload>${listed.join("")}</CompleteMultipartUpload>`,
         isComplete: (text) => /<\/CompleteMultipartUpload\w*>|<CompleteMultipartUpload\w*[^>]*\/>/.test(text),
-        incomplete: `does not confirm the upload of ${name}.`,
+        incomplete: (server) => `${server} does not confirm the upload of ${name}.`,
       });
     } catch (error) {
       await this.#takeBack({ method: "DELETE", key, query: { uploadId } });
