@@ -114,7 +114,7 @@ interface Surroundings {
 
 /**
  * @param replacement - Takes the place of the data before the server starts.
- * @returns The exit code, or what is to take the place of the data now.
+ * @returns The exit code, or what is to take the place of the data now. Undefined: the server starts again, and fetches the state of another.
  */
 async function runOnce(
   folder: string,
@@ -123,7 +123,7 @@ async function runOnce(
   logger: Logger,
   { admin, audit, storageEngine, stopping, attended, sources }: Surroundings,
   replacement: Replacement | undefined,
-): Promise<number | Replacement> {
+): Promise<number | Replacement | undefined> {
   const { DEFAULT_OPTIONS, STATE_TABLES, startServer } = await import("@rookery/server");
   const { Backed, openControl } = await import("./backup/control.ts");
   const { takeSnapshot, watchCopies } = await import("./backup/snapshots.ts");
@@ -207,11 +207,18 @@ async function runOnce(
   const ended = await Promise.race([stopping, server.stopped.then(none, asFailure), wanted]);
   if (typeof ended !== "string") {
     if (ended === undefined) return OK;
-    if (!("failure" in ended)) {
+    const close = async () => {
       admin.detach("the server's data is being replaced");
       await control?.close();
       await server.stop();
-      return ended;
+    };
+    if (!("failure" in ended)) return close().then(() => ended);
+    if (ended.failure instanceof Error && ended.failure.name === "StateDiscarded") {
+      logger.warn(
+        { folder },
+        "discarding this server's outdated state, since the disk cannot hold the leader's beside it",
+      );
+      return close().then(none);
     }
     const refusal = whyRefused(ended.failure, folder);
     if (refusal !== undefined) {

@@ -18,6 +18,8 @@ import { follows, positionOf } from "./positions.ts";
 const END = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
 const ZERO = Buffer.alloc(1);
 const ENTRIES_AT_ONCE = 4096;
+/** A backup goes at its reader's speed. If it holds disk space that writes need, its next read fails. */
+const MAY_EXPIRE = { onExpired: () => {} };
 
 /**
  * The engine's state at this moment, in pieces of about 256 KiB. The engine may change meanwhile, since all pieces come from one
@@ -34,9 +36,9 @@ export async function* takeFull(
   withLog = false,
   isCurrent = true,
 ): AsyncGenerator<Buffer, void> {
-  const snapshot = engine.state.snapshot();
+  const snapshot = engine.state.snapshot(MAY_EXPIRE);
   // The state may go on meanwhile, and leave less of the log.
-  const pin = withLog ? engine.log.pin(snapshot.applied.index) : undefined;
+  const pin = withLog ? engine.log.pin(snapshot.applied.index, MAY_EXPIRE) : undefined;
   try {
     const { applied: position } = snapshot;
     if (position.index === 0) {
@@ -104,7 +106,7 @@ export async function* takeIncrement(
         "With a larger logBytesMax, or more frequent increments, the log reaches back far enough.",
     );
   }
-  const pin = log.pin(after.index);
+  const pin = log.pin(after.index, MAY_EXPIRE);
   try {
     // Look before the first piece is given away. After that, a refusal would only be an end without a reason.
     if (!(await continues(engine, after))) throw foreign(after);
@@ -135,6 +137,11 @@ async function* entriesAfter(
   let position = after;
   let count = 0;
   while (position.index < to) {
+    if (position.index < log.firstIndex - 1)
+      throw new BackupError(
+        "TRIMMED",
+        "The backup was read so slowly that the server needed the disk space of its log. Take a full backup.",
+      );
     const entriesMax = Math.min(ENTRIES_AT_ONCE, to - position.index);
     const entries = await log.read(position.index + 1, { entriesMax, bytesMax: BLOCK_BYTES });
     count += entries.length;

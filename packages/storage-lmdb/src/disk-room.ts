@@ -1,26 +1,48 @@
-/** Whether there is room for a write: on the disk, in the segments of the log, and in the state's file. */
-import { type LogPosition, type Meta, type Space, StorageError, type Write } from "@rookery/storage";
+/**
+ * Holds the log, the state, its readers and its copies to the disk budget (`budget.ts`). Before anything is refused, it takes back what
+ * can be spared: entries that the state holds, a compaction's copy, the log's preallocated space, and what slow readers hold.
+ */
+import { type LogPosition, type Meta, type Space, type StateChange, StorageError, type Write } from "@rookery/storage";
 import type { EngineOn, EngineWrite, Room } from "@rookery/storage/internal";
+import {
+  floorOf,
+  headroomOf,
+  type Limits,
+  logMayTake,
+  segmentFor,
+  smallSegmentOf,
+  stepOf,
+  takesNewData,
+  type Usage,
+  wantsCompaction,
+} from "./budget.ts";
+import type { Compactor } from "./compactor.ts";
 import type { Files } from "./files.ts";
 import type { LogFiles } from "./log.ts";
 import type { Logger } from "./logger.ts";
+import type { Readers } from "./readers.ts";
 import { recordBytes } from "./record.ts";
+import { PAGE_BYTES } from "./room.ts";
+import { BOOKS_BYTES, NO_PAGES } from "./state.ts";
 import type { State } from "./state-in-memory.ts";
 
 /** A new folder needs at least this many free bytes. Its log needs more, and asks for that itself. */
 export const NEW_FOLDER_BYTES_MIN = 1024 * 1024;
-/** `lowBytes` divided by this number belongs to commits of the state. The log takes no new segment that would leave less free room. */
-const COMMIT_PART = 4;
+/** A record takes up to twice its length in the state: leaves may be half full, and large values are rounded up to pages. */
+const STATE_BYTES_PER_LOG_BYTE = 2;
+/** Each changed row may split a page. Two commits may be waiting, and they should take half of the space at most. */
+const BYTES_PER_CHANGED_ROW = 4 * PAGE_BYTES;
+/** The least time between two compactions, in intervals of measurement: on a disk without headroom, and on others. */
+const COMPACTION_PAUSE = { short: 2, usual: 60 };
 
-export interface RoomOptions {
+export interface RoomOptions extends Limits {
   readonly files: Files;
-  readonly segmentBytes: number;
-  /** With less free room than this, `space` is `low`. */
-  readonly lowBytes: number;
   /** How often to look at the free room, in milliseconds. With 0, only when room is taken. */
   readonly intervalMs: number;
   /** Whether overwriting takes new room. */
   readonly copiesOnWrite: boolean;
+  /** Whether the state can use space that the log frees. */
+  readonly isOneDisk: boolean;
   readonly logger: Logger | undefined;
 }
 
@@ -32,12 +54,16 @@ export interface Judged {
   readonly name: string;
   readonly log: LogFiles;
   readonly state: State;
+  readonly readers: Readers;
+  readonly compactor: Compactor;
   /** The file with the state. */
   readonly statePath: string;
   /** Throws when the meta record would be too large. */
   assertMetaFits(meta: Meta): void;
   /** Makes ready for an empty log behind `position`. Resolves to false when there is no room for its first segment. */
   planRestart(position: LogPosition): Promise<boolean>;
+  /** Removes the files of a state that is corrupt or was discarded, if there are any. */
+  removeLostState(): Promise<void>;
 }
 
 export class DiskRoom implements Room {
@@ -46,12 +72,17 @@ export class DiskRoom implements Room {
   stateBytes = 0;
   readonly #medium: Judged;
   readonly #options: RoomOptions;
-  /** Size of the free pages within the state's file. */
-  #reusableBytes = 0;
+  #pages = NO_PAGES;
+  /** Bytes of the log's records that the state lacks, and their number at the last measurement. */
+  #uncommittedBytes = 0;
+  #measuredBytes = 0;
+  /** The preallocated space that the log could release for the commit of those records. */
+  #coveredBytes = 0;
   #onChange = (): void => {};
   #timer: NodeJS.Timeout | undefined;
   #looking: Promise<void> | undefined;
   #lookAgain = false;
+  #mayCompact = false;
   #stopped = false;
 
   constructor(medium: Judged, options: RoomOptions) {
@@ -79,52 +110,71 @@ export class DiskRoom implements Room {
           "writes are refused earlier there, and other programs should not fill that disk",
       );
     }
-    await this.#look();
+    this.#lookSoon();
+    await this.settled();
     void log.prepare();
     if (intervalMs === 0) return;
-    this.#timer = setInterval(() => this.#lookSoon(), intervalMs);
+    this.#timer = setInterval(() => this.#lookSoon(true), intervalMs);
     this.#timer.unref();
   }
 
-  /** Resolves when no look is under way. */
+  /** Resolves when the look under way has ended. */
   async settled(): Promise<void> {
     await this.#looking;
   }
 
-  /** Called when the log has taken room, or has freed `bytes`. */
+  /** Called when `bytes` have been freed, or are being taken (negative). */
   changed(bytes: number): void {
     this.freeBytes += bytes;
+    if (bytes >= 0) this.#lookSoon();
+  }
+
+  /** Called after each commit. */
+  committed(): void {
+    const before = this.#pages;
+    this.#count();
+    const { usedBytes, freeBytes } = this.#pages;
+    this.freeBytes -= Math.max(0, usedBytes + freeBytes - before.usedBytes - before.freeBytes);
     this.#lookSoon();
   }
 
-  /**
-   * Whether there is room for a new segment of `bytes`. If the log would then have only one segment to write to and one spare, it
-   * may use part of the reserve, because deletes are logged there.
-   */
-  hasRoomForLog(bytes: number): boolean {
-    const { segmentBytes, lowBytes } = this.#options;
-    const left = this.freeBytes - bytes;
-    const needed = this.#medium.log.bytes + bytes <= 2 * segmentBytes ? lowBytes / COMMIT_PART : lowBytes;
-    return left >= Math.min(NEW_FOLDER_BYTES_MIN, needed) && left + this.#reusableBytes >= needed;
+  get wantsCommit(): boolean {
+    const bytes = this.#uncommittedBytes;
+    return bytes >= stepOf(this.#options) && 8 * bytes > this.freeBytes - this.#options.lowBytes;
+  }
+
+  get commitRowsMax(): number {
+    return Math.max(this.freeBytes, this.#options.lowBytes) / BYTES_PER_CHANGED_ROW;
+  }
+
+  nextSegmentBytes(isEssential: boolean): number {
+    return segmentFor(this.#usageForLog, this.#options, isEssential || this.#medium.log.isOneSegment);
+  }
+
+  /** Whether a copy of the state may take `bytes` more. It frees more than it takes, so it may use the reserve. */
+  async hasSpaceForCopy(bytes: number): Promise<boolean> {
+    const free = (await this.#freeNow()) - this.#medium.state.claimedBytes;
+    return free - bytes >= BOOKS_BYTES + stepOf(this.#options);
+  }
+
+  /** Whether another member's state of `bytes` would fit if this member's were gone. */
+  async fitsInPlaceOfState(bytes: number): Promise<boolean> {
+    await this.#measure();
+    return this.freeBytes + this.stateBytes + this.#releasableBytes >= bytes + floorOf(this.#options);
   }
 
   logRefusal(write: Write): StorageError | undefined {
     const { log } = this.#medium;
-    const { segmentBytes } = this.#options;
     if (write.type !== "append") {
-      const isPossible = log.hasSpare || this.hasRoomForLog(segmentBytes);
+      const isPossible = log.expectsSpare || this.nextSegmentBytes(true) > 0;
       return isPossible ? undefined : this.#full("a new segment; nothing was cut");
     }
     let bytes = 0;
     for (const { payload } of write.entries) bytes += recordBytes(payload.length);
-    const segment = bytes > log.sureRoom ? Math.max(segmentBytes, bytes) : 0;
-    const { leavingBytes, wasRefused } = log;
-    const fits =
-      segment === 0 ||
-      (!wasRefused && this.hasRoomForLog(segment)) ||
-      (leavingBytes > 0 && this.hasRoomForLog(segment - leavingBytes));
-    if (fits && this.#hasRoomWithin(bytes)) {
+    if ((bytes <= log.sureRoom || this.#mayGrowLog(bytes)) && this.#hasRoomWithin(bytes)) {
       log.promisedBytes += bytes;
+      this.#uncommittedBytes += bytes;
+      if (this.#uncommittedBytes - this.#measuredBytes > stepOf(this.#options)) this.#lookSoon();
       return undefined;
     }
     log.short = true;
@@ -134,9 +184,9 @@ export class DiskRoom implements Room {
   refusal(write: EngineWrite): StorageError | undefined | Promise<StorageError | undefined> {
     switch (write.type) {
       case "commit":
-        return this.#refusalOfCommit(write);
+        return this.#refusalOfCommit(write.changes);
       case "stage":
-        return this.#refusalOfRows(write);
+        return this.#refusalOfRows(write.rows);
       case "replace":
         return write.keepsLog ? undefined : this.#refusalOfRestart(write.position);
       case "meta":
@@ -147,27 +197,68 @@ export class DiskRoom implements Room {
     }
   }
 
-  async #refusalOfCommit({ changes }: Extract<Write, { type: "commit" }>): Promise<StorageError | undefined> {
+  /** Whether new segments can hold `bytes` of records, besides those that were promised space before. */
+  #mayGrowLog(bytes: number): boolean {
+    const { log } = this.#medium;
+    if (log.wasRefused && log.leavingBytes === 0) return false;
+    const before = this.#usageForLog;
+    const usage = { ...before, freeBytes: before.freeBytes + log.leavingBytes };
+    const needed = log.promisedBytes + bytes;
+    return (
+      needed < log.comingBytes ||
+      needed < segmentFor(usage, this.#options, log.isOneSegment) ||
+      logMayTake(needed + smallSegmentOf(this.#options), usage, this.#options)
+    );
+  }
+
+  async #refusalOfCommit(changes: readonly StateChange[]): Promise<StorageError | undefined> {
+    const { compactor, readers } = this.#medium;
+    await compactor.beginCommit();
+    const { state } = this.#medium;
     try {
-      return await this.#medium.state.refusal(changes);
+      if (!readers.isEmpty) await this.#enforceReaders(state.bytesFor(changes));
+      const remedies = [
+        () => this.#trimLog(),
+        () => compactor.stop(),
+        (lack: number) => this.#release(lack),
+        () => this.#expireReaders(),
+      ];
+      if (await reclaim(() => state.plan(changes), [...remedies, (lack) => this.#release(lack)])) return undefined;
     } catch (error) {
       // To free pages, the state may have written something, and that may have failed.
       this.#medium.engine?.fail(error as Error);
       throw error;
     }
+    compactor.endCommit();
+    return this.#full("a commit; nothing was written");
   }
 
-  async #refusalOfRows({ rows }: Extract<Write, { type: "stage" }>): Promise<StorageError | undefined> {
+  async #enforceReaders(commitBytes: number): Promise<void> {
+    const { readers } = this.#medium;
+    readers.beforeCommit(commitBytes);
+    await this.#measure();
+    // Entries that the state holds go before a reader does, and before its copy could not be made any more.
+    if (this.#headroomBytes - commitBytes < this.stateBytes + this.#pages.usedBytes) await this.#trimLog();
+    readers.enforce(this.#headroomBytes - commitBytes);
+  }
+
+  async #refusalOfRows(rows: readonly StateChange[]): Promise<StorageError | undefined> {
     let bytes = 0;
     for (const { key, value } of rows) bytes += key.length + (value?.length ?? 0);
+    const needed = Math.max(NEW_FOLDER_BYTES_MIN, 2 * bytes) + floorOf(this.#options);
     // Measure each time: an installation writes so fast that a figure from a second ago says nothing.
-    const free = await this.#options.files.freeBytes(this.#medium.name);
-    return free >= Math.max(NEW_FOLDER_BYTES_MIN, 2 * bytes) + this.#options.lowBytes
-      ? undefined
-      : this.#full("the state of another member");
+    const lack = async () => needed - (await this.#freeNow()) + this.#medium.state.claimedBytes;
+    const fits = await reclaim(lack, [
+      () => this.#medium.removeLostState(),
+      () => this.#trimLog(),
+      () => this.#expireReaders(),
+      (bytes) => this.#release(bytes),
+    ]);
+    return fits ? undefined : this.#full("the state of another member");
   }
 
   async #refusalOfRestart(position: LogPosition): Promise<StorageError | undefined> {
+    await this.#measure();
     return (await this.#medium.planRestart(position)) ? undefined : this.#full("a new segment; nothing was replaced");
   }
 
@@ -178,13 +269,76 @@ export class DiskRoom implements Room {
   /** Whether there is room for records in an existing segment. Always true, unless overwriting zeros takes new room. */
   #hasRoomWithin(bytes: number): boolean {
     if (!this.#options.copiesOnWrite) return true;
-    if (this.freeBytes - bytes < this.#options.lowBytes / COMMIT_PART) return false;
+    if (this.freeBytes - bytes < floorOf(this.#options)) return false;
     // Count these bytes as used until the next measurement.
     this.freeBytes -= bytes;
     return true;
   }
 
-  #lookSoon(): void {
+  // ── Taking space back ──────────────────────────────────────────────────────────────────────────────────────
+
+  /** Has the log's owner trim every entry that the state holds. */
+  async #trimLog(): Promise<void> {
+    const { log, engine } = this.#medium;
+    log.short = true;
+    if (!this.#stopped && engine?.log.onSurplus !== undefined && engine.log.surplus > 0) engine.log.onSurplus();
+    await log.removed().catch(() => {});
+    await this.#measure();
+  }
+
+  async #expireReaders(): Promise<void> {
+    const { readers, state, log, engine } = this.#medium;
+    readers.expireAll();
+    engine?.log.expirePins(log.sealedUpTo(state.applied.index).index);
+    await this.#trimLog();
+  }
+
+  /** The log's preallocated space is the last reserve. It is released only if that helps, and no more of it than is needed. */
+  async #release(bytes: number): Promise<void> {
+    // mutation: log-releases-space
+    if (bytes > this.#releasableBytes) return;
+    await this.#medium.log.release(bytes + stepOf(this.#options) / 4, smallSegmentOf(this.#options));
+  }
+
+  get #releasableBytes(): number {
+    return this.#options.isOneDisk ? this.#medium.log.releasableBytes(smallSegmentOf(this.#options)) : 0;
+  }
+
+  async #compactIfDue(): Promise<void> {
+    const { compactor } = this.#medium;
+    const { usedBytes, freeBytes } = this.#pages;
+    const isShort = this.#headroomBytes < 0;
+    const pauseMs = this.#options.intervalMs * COMPACTION_PAUSE[isShort ? "short" : "usual"];
+    if (!compactor.mayStart || performance.now() - compactor.endedMs < pauseMs) return;
+    if (!wantsCompaction(usedBytes, freeBytes, this.#usage, this.#options)) return;
+    // While new data is taken, the copy must not be what stops it.
+    const keptBytes = (this.space === "ok" ? floorOf(this.#options) : BOOKS_BYTES) + 2 * stepOf(this.#options);
+    const lack = () => usedBytes + keptBytes + this.#usage.owedBytes - this.freeBytes;
+    if (await reclaim(lack, [(bytes) => this.#release(bytes)])) compactor.start();
+  }
+
+  // ── Measurements ───────────────────────────────────────────────────────────────────────────────────────────
+
+  get #usage(): Usage {
+    return {
+      freeBytes: this.freeBytes,
+      reusableBytes: this.#options.copiesOnWrite ? 0 : this.#pages.freeBytes,
+      // mutation: log-owes-space
+      owedBytes: Math.max(0, STATE_BYTES_PER_LOG_BYTE * this.#uncommittedBytes - this.#coveredBytes),
+    };
+  }
+
+  get #usageForLog(): Usage {
+    return { ...this.#usage, freeBytes: this.freeBytes - this.#medium.state.claimedBytes };
+  }
+
+  get #headroomBytes(): number {
+    return headroomOf(this.#usage, this.#options);
+  }
+
+  /** @param isRegular - Whether the timer asks. Only then may a compaction begin, so that an engine without the timer only does what it is asked. */
+  #lookSoon(isRegular = false): void {
+    this.#mayCompact ||= isRegular;
     if (this.#stopped) return;
     if (this.#looking !== undefined) {
       // The measurement under way may have missed the latest change, so measure again afterwards.
@@ -200,50 +354,88 @@ export class DiskRoom implements Room {
   }
 
   async #look(): Promise<void> {
-    const { log, engine, name } = this.#medium;
+    const { log, name } = this.#medium;
     if (!(await this.#measure())) return;
-    let space = this.#judge();
-    log.short = space !== "ok";
-    if (log.short) {
-      // Before the engine refuses anything, the log drops what it can do without.
-      if (engine?.log.onSurplus !== undefined && engine.log.surplus > 0) {
-        engine.log.onSurplus();
-        await log.removed().catch(() => {});
-      }
-      if (!(await this.#measure())) return;
-      space = this.#judge();
+    log.short = this.#headroomBytes < this.#options.segmentBytes || log.wasRefused;
+    if (log.short) await this.#recover();
+    const space = this.#judge();
+    if (!log.hasSpare && !this.#stopped && this.nextSegmentBytes(false) > 0) void log.prepare();
+    if (space !== this.space) {
+      this.space = space;
+      this.#options.logger?.warn({ space, freeBytes: this.freeBytes }, `room in ${name}: ${space}`);
+      this.#onChange();
     }
-    if (!log.hasSpare && this.hasRoomForLog(this.#options.segmentBytes)) void log.prepare();
-    if (space === this.space) return;
-    this.space = space;
-    this.#options.logger?.warn({ space, freeBytes: this.freeBytes }, `room in ${name}: ${space}`);
-    this.#onChange();
+    if (!this.#mayCompact || this.#stopped) return;
+    this.#mayCompact = false;
+    await this.#compactIfDue();
+  }
+
+  /** Takes space back before new data is refused. */
+  async #recover(): Promise<void> {
+    const { log, readers, engine } = this.#medium;
+    await this.#trimLog();
+    const pinned = log.sealedUpTo(this.#medium.state.applied.index);
+    if (this.#headroomBytes < 0 && pinned.bytes > 0) {
+      // mutation: pins-expire
+      engine?.log.expirePins(pinned.index);
+      await this.#trimLog();
+    }
+    if (this.#headroomBytes < 0 && !this.#stopped) readers.enforce(this.#headroomBytes);
+    // Deletes have freed pages, and only the file system's own share of the reserve is missing.
+    const { freeBytes, reusableBytes, owedBytes } = this.#usage;
+    const lack = floorOf(this.#options) + owedBytes - freeBytes;
+    if (lack > 0 && owedBytes === 0 && this.#headroomBytes + reusableBytes >= 0) await this.#release(lack);
+  }
+
+  async #freeNow(): Promise<number> {
+    const { name, log } = this.#medium;
+    // Take the larger claim: the log may write or begin a file during the call.
+    const claimedBytes = log.claimedBytes;
+    return (await this.#options.files.freeBytes(name)) - Math.max(claimedBytes, log.claimedBytes);
   }
 
   async #measure(): Promise<boolean> {
     const { files, logger } = this.#options;
-    const { name, statePath, state } = this.#medium;
+    const { name, statePath } = this.#medium;
     try {
-      this.freeBytes = await files.freeBytes(name);
-      this.stateBytes = await files.size(statePath);
+      // The file is gone while a lost state is being replaced.
+      this.stateBytes = await files.size(statePath).catch(() => 0);
+      this.freeBytes = Math.max(0, await this.#freeNow());
     } catch (error) {
       logger?.warn({ error }, `cannot tell the free room of ${name}`);
       return false;
     }
-    this.#reusableBytes = state.reusableBytes;
+    this.#count();
     return true;
   }
 
-  /** Whether the log could begin another segment. A spare that is being made already has part of its room. */
-  get #couldTakeSegment(): boolean {
-    const { hasSpare, wasRefused, preparedBytes } = this.#medium.log;
-    return hasSpare || (!wasRefused && this.hasRoomForLog(this.#options.segmentBytes - preparedBytes));
+  #count(): void {
+    const { state, log } = this.#medium;
+    this.#pages = state.pages;
+    this.#uncommittedBytes = log.bytesAfter(state.applied.index);
+    this.#measuredBytes = this.#uncommittedBytes;
+    this.#coveredBytes = this.#releasableBytes;
   }
 
   #judge(): Space {
-    const { segmentBytes, lowBytes } = this.#options;
-    if (!this.#couldTakeSegment && this.#medium.log.sureRoom < segmentBytes / 8) return "none";
+    const { log } = this.#medium;
+    const mayGrow = log.expectsSpare || (!log.wasRefused && this.nextSegmentBytes(false) > 0);
+    if (!mayGrow && log.sureRoom < smallSegmentOf(this.#options) / 2) return "none";
     if (!this.#hasRoomWithin(0)) return "none";
-    return this.#couldTakeSegment && this.freeBytes + this.#reusableBytes >= lowBytes ? "ok" : "low";
+    return mayGrow && takesNewData(this.#usage, this.#options) ? "ok" : "low";
   }
+}
+
+/** Tries one remedy after the other until no space is missing. Resolves to whether that has worked. */
+async function reclaim(
+  lackOf: () => number | Promise<number>,
+  remedies: readonly ((lack: number) => Promise<void>)[],
+): Promise<boolean> {
+  let lack = await lackOf();
+  for (const remedy of remedies) {
+    if (lack <= 0) break;
+    await remedy(lack);
+    lack = await lackOf();
+  }
+  return lack <= 0;
 }

@@ -11,7 +11,7 @@ import { type Files, realFiles, withoutLogFlushes } from "./files.ts";
 import { type Lock, lockFolder, lockForReading } from "./lock.ts";
 import { asideOf, onTwoDisks, placeLog } from "./log-place.ts";
 import type { Logger } from "./logger.ts";
-import { LmdbMedium } from "./medium.ts";
+import { DISCARDED, LmdbMedium } from "./medium.ts";
 import { FORMAT_WITH_SIDES, FORMAT_WITH_SUMS, MetaFile } from "./meta.ts";
 import { type Recovered, recoverLog } from "./recovery.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
@@ -51,8 +51,8 @@ export interface LmdbEngineOptions {
    */
   readonly overlapMs?: number;
   /**
-   * With less free room than this, `space` is `low`. Default 64 MiB, which is the reserve for deletes: a commit of 4,096 changes
-   * takes up to 40 MiB.
+   * With less free disk space than this, `space` is `low`. Default 64 MiB. It is the reserve for deletes, and the unit of the disk
+   * budget's other thresholds.
    */
   readonly lowBytes?: number;
   /** How often to look at the free room, in milliseconds. Default 1000. With 0 the engine looks only when room is taken. */
@@ -194,7 +194,7 @@ async function openLocked(
 
     const stateOptions = {
       tables,
-      freeBytes: () => files.freeBytes(folder),
+      freeBytes: async () => (await files.freeBytes(folder)) - (medium?.log.claimedBytes ?? 0),
       copiesOnWrite: (await files.copiesOnWrite?.(folder)) ?? false,
       hasSums: () => (metaFile?.format ?? FORMAT_WITH_SUMS) >= FORMAT_WITH_SUMS,
       onDamage: (error: StorageError) => medium?.damaged(error),
@@ -240,7 +240,7 @@ async function openLocked(
       // If the log holds every entry since the first, an empty state is enough, since the entries are replayed into it. If not, the
       // damaged state stays until an installation replaces it.
       const what = stateLost === undefined ? "the state is made anew from the log" : "another server's is needed";
-      logger?.warn({ folder, damage }, `the state was damaged: ${what}`);
+      if (damage !== DISCARDED) logger?.warn({ folder, damage }, `the state was damaged: ${what}`);
       await opened?.close();
       check = undefined;
       const path = stateLost === undefined ? stateFolder(folder, ++number) : join(folder, NO_STATE);
@@ -273,6 +273,8 @@ async function openLocked(
     medium = new LmdbMedium({
       ...{ folder, files, lock, meta: metaFile, recovered, state: opened, stateOptions, recovery, logger },
       ...{ segmentBytes, logBytesMax, overlapMs, lowBytes, intervalMs, copiesOnWrite: stateOptions.copiesOnWrite },
+      isOneDisk: files === (options.files ?? realFiles),
+      stateElsewhere: options.stateElsewhere === true,
     });
     const { room } = medium;
     const every = (call: () => void) => room.watch(call);

@@ -31,6 +31,8 @@ const BATCH_ENTRIES_MAX = 4096;
 const SIDE_ENTRIES_MAX = 32;
 /** After a flush that was quick or large, so many others must follow before side writes begin again. A busy thread makes some look slow. */
 const SLOW_FLUSHES_MIN = 16;
+/** Segments are shortened by whole blocks. */
+const BLOCK_BYTES = 4096;
 const NO_ENTRIES: readonly LogEntry[] = [];
 
 export interface LogOptions {
@@ -42,10 +44,10 @@ export interface LogOptions {
   readonly bytesMax: number;
   /** A flush of a segment that takes less than this many milliseconds is quick, and worth waiting for. */
   readonly overlapMs: number;
-  /** Whether the medium has `bytes` for a new segment, in addition to what must stay free. */
-  readonly hasRoom: (bytes: number) => boolean;
-  /** Called when the log has taken room, or has freed `bytes`. */
-  readonly onRoom: (bytes?: number) => void;
+  /** The size that a new segment may have now, or 0 if there is no space for one. An essential one may use the reserve. */
+  readonly nextSegmentBytes: (isEssential: boolean) => number;
+  /** Called when the log has freed `bytes`, or begins to take them (negative). */
+  readonly onRoom: (bytes: number) => void;
   /** Called when a file could not be written, made or removed. */
   readonly onFailure: (error: Error) => void;
 }
@@ -68,10 +70,11 @@ export class LogFiles {
   #nextNumber: number;
   #spare: Spare | undefined;
   #preparing: Promise<void> | undefined;
-  #prepared = 0;
+  /** Bytes of files that are being made, and that are not written yet. */
+  #unwrittenBytes = 0;
+  #comingBytes = 0;
   /** True while somebody waits for the spare that is being made. */
   #hurry = false;
-  readonly #pace: Pace;
   /** Holds the records of one flush. */
   #buffer = Buffer.allocUnsafeSlow(64 * 1024);
   readonly #ahead = new Ahead();
@@ -104,7 +107,6 @@ export class LogFiles {
     this.#batchNumber = recovered.batch;
     this.#nextNumber = recovered.nextNumber;
     this.#spare = recovered.spare;
-    this.#pace = this.#paceOfSpares();
   }
 
   /** The position before the oldest entry. */
@@ -124,9 +126,78 @@ export class LogFiles {
     return bytes;
   }
 
-  /** How many bytes are already written of a spare that is being made. */
-  get preparedBytes(): number {
-    return this.#prepared;
+  /** Disk space that the log is about to take: for files that are being made, and for promised records that no file has space for. */
+  get claimedBytes(): number {
+    return Math.max(this.#unwrittenBytes, -this.sureRoom);
+  }
+
+  /** Whether there is a spare, or one is being made. */
+  get expectsSpare(): boolean {
+    return this.#spare !== undefined || this.#comingBytes > 0;
+  }
+
+  /** Size of the spare that is being made. */
+  get comingBytes(): number {
+    return this.#comingBytes;
+  }
+
+  /** Whether the log has no segment that a commit would let it remove. */
+  get isOneSegment(): boolean {
+    return this.#segments.length === 1;
+  }
+
+  /** Bytes of the records behind `index`, to within a mark. */
+  bytesAfter(index: number): number {
+    if (index >= this.#written.index) return this.promisedBytes;
+    const first = this.#segmentOf(index + 1);
+    let bytes = this.promisedBytes + this.#offset - markFor(first, index + 1).offset;
+    for (const { size } of this.#segments.slice(this.#segments.indexOf(first), -1)) bytes += size;
+    return bytes;
+  }
+
+  /** The sealed segments that have no entry above `index`: their size, and their last entry. */
+  sealedUpTo(index: number): { readonly bytes: number; readonly index: number } {
+    const sealed = this.#segments.filter(({ endIndex }, at) => this.#sealed(at) && endIndex <= index);
+    return { bytes: sealed.reduce((sum, { size }) => sum + size, 0), index: sealed.at(-1)?.endIndex ?? 0 };
+  }
+
+  /** How many bytes {@link release} can free. */
+  releasableBytes(keptBytes: number): number {
+    return this.#unused(keptBytes).reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  /**
+   * Gives preallocated space back to the file system: `bytes`, or as much as there is. The spare and the active segment each keep
+   * `keptBytes` beyond what was promised.
+   */
+  async release(bytes: number, keptBytes: number): Promise<void> {
+    const { files, onRoom } = this.#options;
+    let wanted = Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
+    for (const { file, bytes: unused } of this.#unused(keptBytes)) {
+      const freed = Math.min(wanted, unused);
+      if (freed <= 0) continue;
+      wanted -= freed;
+      // From here on no record is written behind the new end. Only zeros are cut, so a crash may leave either size.
+      file.size -= freed;
+      const { path, size } = file;
+      this.#removals = this.#removals
+        .then(async () => {
+          const open = await files.open(path, "existing");
+          await open.shorten(size).finally(() => open.close());
+          onRoom(freed);
+        })
+        // A truncation may have removed the file meanwhile.
+        .catch((error) => (error.code === "ENOENT" ? undefined : this.#fail(error)));
+    }
+    await this.#removals;
+  }
+
+  #unused(keptBytes: number): { readonly file: { readonly path: string; size: number }; readonly bytes: number }[] {
+    const unused = (file: { readonly path: string; size: number }, used: number) => {
+      const bytes = Math.max(0, file.size - used - this.promisedBytes - keptBytes);
+      return { file, bytes: bytes - (bytes % BLOCK_BYTES) };
+    };
+    return [...(this.#spare ? [unused(this.#spare, 0)] : []), unused(this.#activeSegment, this.#offset)];
   }
 
   get leavingBytes(): number {
@@ -273,7 +344,8 @@ export class LogFiles {
   async planRestart(position: LogPosition): Promise<LogStart | undefined> {
     await this.#settle();
     this.#hurry = true;
-    await this.prepare();
+    await this.#preparing;
+    await this.prepare(true);
     this.#hurry = false;
     if (this.#failure) throw this.#failure;
     if (this.#spare === undefined) return undefined;
@@ -307,8 +379,8 @@ export class LogFiles {
   }
 
   /** Makes sure that a spare exists, if there is room. Never rejects. If there is no spare, `space` reports the lack of room. */
-  prepare(): Promise<void> {
-    this.#preparing ??= this.#prepare().finally(() => {
+  prepare(isEssential = false): Promise<void> {
+    this.#preparing ??= this.#prepare(isEssential).finally(() => {
       this.#preparing = undefined;
     });
     return this.#preparing;
@@ -434,7 +506,7 @@ export class LogFiles {
   async #openSides(): Promise<void> {
     const { files, folder } = this.#options;
     try {
-      this.#sides = await SideFiles.open(files, folder, (path) => this.#create(SIDE_BYTES, undefined, path));
+      this.#sides = await SideFiles.open(files, folder, (path) => this.#create(SIDE_BYTES, false, path));
     } catch (error) {
       if (isFull(error)) this.#openingSides = undefined;
       else this.#fail(error as Error);
@@ -445,7 +517,7 @@ export class LogFiles {
     bytes: number,
     fields: Pick<SegmentHeader, "generation" | "salt" | "previous" | "ackedThrough">,
   ): Promise<void> {
-    const { files, segmentBytes, identity } = this.#options;
+    const { files, nextSegmentBytes, identity } = this.#options;
     if (this.#spare === undefined) {
       this.#hurry = true;
       await this.#preparing;
@@ -457,9 +529,8 @@ export class LogFiles {
       this.#spare = undefined;
       file = await files.open(next.path, "existing");
     } else {
-      const size = Math.max(segmentBytes, SEGMENT_HEADER_BYTES + bytes);
       await this.#removals;
-      next = await this.#create(size);
+      next = await this.#create(Math.max(nextSegmentBytes(true), SEGMENT_HEADER_BYTES + bytes));
       file = await files.open(next.path, "existing");
     }
     const header: SegmentHeader = { ...identity(), ...fields, sequence: this.#activeSegment.header.sequence + 1 };
@@ -472,50 +543,49 @@ export class LogFiles {
     if (!this.#closed) void this.prepare();
   }
 
-  async #prepare(): Promise<void> {
+  async #prepare(isEssential: boolean): Promise<void> {
     if (this.#spare || this.#failure) return;
-    const { segmentBytes, hasRoom, onRoom } = this.#options;
-    if (!hasRoom(segmentBytes)) await this.#removals;
-    if (hasRoom(segmentBytes)) {
-      try {
-        this.#spare = await this.#create(segmentBytes, this.#pace);
-        this.#refused = false;
-        if (this.#sidesAllowed && !this.#closed) void this.allowSides();
-      } catch (error) {
-        this.#prepared = 0;
-        // A full disk is not a failure here: nothing depends on the spare yet, and `space` reports it.
-        if (!isFull(error)) this.#fail(error as Error);
-        // Leave the next attempt to the engine's next look at the room. An attempt now would fail in the same way.
-        this.#refused = true;
-        return;
-      }
+    const { segmentBytes, nextSegmentBytes } = this.#options;
+    if (nextSegmentBytes(isEssential) < segmentBytes) await this.#removals;
+    const size = nextSegmentBytes(isEssential);
+    if (size === 0) return;
+    this.#comingBytes = size;
+    try {
+      this.#spare = await this.#create(size, true);
+      this.#refused = false;
+      if (this.#sidesAllowed && !this.#closed) void this.allowSides();
+    } catch (error) {
+      // A full disk is not a failure here: nothing depends on the spare yet, and `space` reports it.
+      if (!isFull(error)) this.#fail(error as Error);
+      // Leave the next attempt to the engine's next look at the room. An attempt now would fail in the same way.
+      this.#refused = true;
     }
-    this.#prepared = 0;
-    onRoom();
-  }
-
-  /** There is no pause once the active segment is half full, somebody waits for the spare, or the log closes. */
-  #paceOfSpares(): Pace {
-    const log = this;
-    return {
-      get hurried() {
-        return log.#hurry;
-      },
-      pause(writtenBytes) {
-        log.#prepared += writtenBytes;
-        if (log.#hurry || log.#closed || log.#offset * 2 > log.#activeSegment.size) return undefined;
-        return new Promise((resolve) => setTimeout(resolve, SPARE_PAUSE_MS));
-      },
-    };
+    this.#comingBytes = 0;
   }
 
   /** Makes a file of zeros whose name is durable. By default it is the next segment. */
   async #create(
     size: number,
-    pace?: Pace,
+    isPaced = false,
     path = segmentPath(this.#options.folder, this.#nextNumber++),
   ): Promise<Spare> {
-    const { files, folder } = this.#options;
+    const { files, folder, onRoom } = this.#options;
+    const log = this;
+    let unwritten = size;
+    const pace: Pace = {
+      get hurried() {
+        return !isPaced || log.#hurry;
+      },
+      pause(writtenBytes) {
+        unwritten -= writtenBytes;
+        log.#unwrittenBytes -= writtenBytes;
+        // There is no pause once the active segment is half full, somebody waits for the spare, or the log closes.
+        if (pace.hurried || log.#closed || log.#offset * 2 > log.#activeSegment.size) return undefined;
+        return new Promise((resolve) => setTimeout(resolve, SPARE_PAUSE_MS));
+      },
+    };
+    this.#unwrittenBytes += size;
+    onRoom(-size);
     try {
       const file = await createZeroed(files, `${path}.tmp`, size, pace);
       await file.close();
@@ -524,6 +594,8 @@ export class LogFiles {
     } catch (error) {
       await files.remove(`${path}.tmp`).catch(() => {});
       throw error;
+    } finally {
+      this.#unwrittenBytes -= unwritten;
     }
     return { path, size };
   }

@@ -5,20 +5,25 @@
 import { join } from "node:path";
 import {
   EPOCH_START,
+  type Expiry,
   type KeyRange,
   type LogEntry,
   type LogPosition,
   type MediumReader,
+  type MediumSnapshot,
+  type Sizes,
   type StateChange,
   type StorageError,
 } from "@rookery/storage";
 import { type EngineMedium, type EngineOn, type EngineWrite, invariant } from "@rookery/storage/internal";
+import { Compactor } from "./compactor.ts";
 import { DiskRoom, type Judged, type RoomOptions } from "./disk-room.ts";
 import type { Files } from "./files.ts";
 import type { Lock } from "./lock.ts";
 import { LogFiles } from "./log.ts";
 import type { Logger } from "./logger.ts";
 import { FORMAT_WITH_SIDES, FORMAT_WITH_SUMS, type LogStart, type MetaFile } from "./meta.ts";
+import { Readers } from "./readers.ts";
 import type { Recovered } from "./recovery.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
 import { StateDraft } from "./state-draft.ts";
@@ -27,6 +32,9 @@ import type { State } from "./state-in-memory.ts";
 
 /** Pauses between two steps of the upkeep in the background, in milliseconds. */
 const TEND_PAUSE_MS = { summing: 20, checking: 5 };
+
+/** What the meta record has in place of a corruption, for a state that was given up. */
+export const DISCARDED = "the state was discarded to make space for that of another server";
 
 const NO_CHECK = (function* (): Generator<void, void> {})();
 
@@ -41,6 +49,7 @@ export interface MediumParts extends RoomOptions {
   readonly overlapMs: number;
   readonly state: State;
   readonly stateOptions: Omit<StateOptions, "path">;
+  readonly stateElsewhere: boolean;
   readonly recovery: EngineMedium["found"]["recovery"] & {};
   readonly logger: Logger | undefined;
 }
@@ -52,6 +61,8 @@ export class LmdbMedium implements EngineMedium, Judged {
   readonly found: EngineMedium["found"];
   readonly log: LogFiles;
   readonly room: DiskRoom;
+  readonly readers: Readers;
+  readonly compactor: Compactor;
   readonly #parts: MediumParts;
   readonly #meta: MetaFile;
   #state: State;
@@ -59,6 +70,8 @@ export class LmdbMedium implements EngineMedium, Judged {
   #lacksState: boolean;
   /** The state that an installation writes. */
   #draft: StateDraft | undefined;
+  /** True from the first rows of an installation until its end. It uses the directory that a compaction would use. */
+  #isInstalling = false;
   /** Where the log begins after the installation. */
   #start: LogStart | undefined;
   /** Replaced states that still have open snapshots, or whose folders are being removed. */
@@ -79,13 +92,26 @@ export class LmdbMedium implements EngineMedium, Judged {
       {
         ...{ files, segmentBytes, folder: join(folder, "log"), bytesMax: logBytesMax, overlapMs: parts.overlapMs },
         identity: () => meta.meta,
-        hasRoom: (bytes) => this.room.hasRoomForLog(bytes),
-        onRoom: (bytes = 0) => this.room.changed(bytes),
+        nextSegmentBytes: (isEssential) => this.room.nextSegmentBytes(isEssential),
+        onRoom: (bytes) => this.room.changed(bytes),
         onFailure: (error) => this.engine?.fail(error),
       },
       recovered,
     );
     this.room = new DiskRoom(this, parts);
+    const copying = { ...parts, hasSpaceFor: (bytes: number) => this.room.hasSpaceForCopy(bytes) };
+    this.readers = new Readers(() => this.#state, copying);
+    this.compactor = new Compactor(
+      {
+        state: () => this.#state,
+        nextPath: () => stateFolder(folder, meta.state + 1),
+        // A copy has checksums for all its records, which an early format does not allow.
+        isAllowed: () =>
+          !this.#isOver && !this.#lacksState && !this.#isInstalling && !this.#isDamaged && parts.stateOptions.hasSums(),
+        putInForce: () => this.#putCopyInForce(),
+      },
+      copying,
+    );
     this.found = { meta: meta.meta, base: this.log.base, last: recovered.last, applied: state.applied, recovery };
   }
 
@@ -109,7 +135,7 @@ export class LmdbMedium implements EngineMedium, Judged {
       case "trim":
         return this.log.removed();
       case "commit":
-        return this.#state.commit(write.changes, write.applied, this.log.placeAfter(write.applied.index));
+        return this.#commit(write.changes, write.applied);
       case "meta":
         return this.#meta.write({ meta: write.meta });
       case "stage":
@@ -119,6 +145,40 @@ export class LmdbMedium implements EngineMedium, Judged {
       case "discard":
         return this.#discard();
     }
+  }
+
+  async #commit(changes: readonly StateChange[], applied: LogPosition): Promise<void> {
+    await this.#state.commit(changes, applied, this.log.placeAfter(applied.index));
+    await this.compactor.follow(changes);
+    this.compactor.endCommit();
+    this.room.committed();
+  }
+
+  get commitRowsMax(): number {
+    return this.room.commitRowsMax;
+  }
+
+  get wantsCommit(): boolean {
+    return this.room.wantsCommit;
+  }
+
+  /** The directory with the next number holds the same state as the one in force. Until the meta record names it, a start removes it. */
+  async #putCopyInForce(): Promise<void> {
+    const number = this.#meta.state + 1;
+    try {
+      // Both slots must name the copy before the state is removed that the older slot named.
+      await this.#meta.write({ state: number });
+      await this.#meta.write({});
+      this.#switchTo(new LmdbState({ ...this.#parts.stateOptions, path: stateFolder(this.name, number) }), number);
+    } catch (error) {
+      this.engine?.fail(error as Error);
+    }
+  }
+
+  #switchTo(next: State, number: number): void {
+    const before = this.#state;
+    this.#state = next;
+    this.#leaving.set(before, this.#leave(before, number - 1));
   }
 
   get format(): number {
@@ -176,8 +236,8 @@ export class LmdbMedium implements EngineMedium, Judged {
     this.#state.scan(table, range, values, visit);
   }
 
-  snapshot() {
-    return this.#state.snapshot();
+  snapshot(expiry?: Expiry): MediumSnapshot {
+    return expiry === undefined ? this.#state.snapshot() : this.readers.open(expiry);
   }
 
   /**
@@ -210,6 +270,19 @@ export class LmdbMedium implements EngineMedium, Judged {
 
   // ── Installations ──────────────────────────────────────────────────────────────────────────────────────────
 
+  async discardState(incomingBytes: number): Promise<boolean> {
+    if (!this.#parts.stateElsewhere || this.#lacksState || this.format < FORMAT_WITH_SUMS) return false;
+    if (!(await this.room.fitsInPlaceOfState(incomingBytes)) || this.#isOver) return false;
+    await this.#meta.write({ damage: DISCARDED });
+    await this.#meta.write({});
+    return true;
+  }
+
+  /** A lost state stays for analysis until its space is needed. */
+  async removeLostState(): Promise<void> {
+    if (this.#lacksState) await this.#removeState(stateFolder(this.name, this.#meta.state));
+  }
+
   async planRestart(position: LogPosition): Promise<boolean> {
     this.#start = await this.log.planRestart(position);
     return this.#start !== undefined;
@@ -235,6 +308,8 @@ export class LmdbMedium implements EngineMedium, Judged {
 
   async #newDraft(): Promise<StateDraft> {
     const { files, stateOptions } = this.#parts;
+    this.#isInstalling = true;
+    await this.compactor.stop();
     const path = stateFolder(this.name, this.#meta.state + 1);
     await files.removeFolder(path);
     await files.makeFolder(path);
@@ -248,8 +323,8 @@ export class LmdbMedium implements EngineMedium, Judged {
    */
   async #replace(position: LogPosition, keepsLog: boolean): Promise<void> {
     const { files, stateOptions } = this.#parts;
-    const number = this.#meta.state + 1;
     this.#draft ??= await this.#newDraft();
+    const number = this.#meta.state + 1;
     await this.#draft.finish(files, position);
     this.#draft = undefined;
     await files.syncFolder(this.name);
@@ -268,10 +343,9 @@ export class LmdbMedium implements EngineMedium, Judged {
       await next.close();
       throw error;
     }
-    const before = this.#state;
-    this.#state = next;
-    this.#leaving.set(before, this.#leave(before, number - 1));
+    this.#switchTo(next, number);
     this.#lacksState = false;
+    this.#isInstalling = false;
   }
 
   /** Waits until nothing reads from a replaced state any more. Then removes its folder. */
@@ -281,6 +355,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     if (stoodIn) await this.#removeState(join(this.name, NO_STATE));
     await this.#removeState(stateFolder(this.name, number));
     this.#leaving.delete(state);
+    this.room.changed(0);
   }
 
   async #discard(): Promise<void> {
@@ -288,6 +363,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     await this.#draft.close();
     this.#draft = undefined;
     await this.#removeState(stateFolder(this.name, this.#meta.state + 1));
+    this.#isInstalling = false;
   }
 
   /**
@@ -308,9 +384,13 @@ export class LmdbMedium implements EngineMedium, Judged {
     return this.room.freeBytes;
   }
 
-  sizes(): { readonly stateBytes: number; readonly logBytes: number; readonly freeBytes?: number } {
+  sizes(): Sizes {
     const { stateBytes, freeBytes } = this.room;
-    const sizes = { stateBytes, logBytes: this.log.bytes };
+    const sizes = {
+      stateBytes,
+      stateUsedBytes: Math.min(stateBytes, this.#state.pages.usedBytes || stateBytes),
+      logBytes: this.log.bytes,
+    };
     return Number.isFinite(freeBytes) ? { ...sizes, freeBytes } : sizes;
   }
 
@@ -324,6 +404,8 @@ export class LmdbMedium implements EngineMedium, Judged {
     this.#closed = true;
     if (this.#tending) clearTimeout(this.#tending);
     await this.room.settled();
+    await this.compactor.stop();
+    await this.readers.close();
     // After a failure the draft's folder stays: nobody knows which state the record on the medium names. The next start finds out.
     await this.#draft?.close();
     const end = await this.log.close();

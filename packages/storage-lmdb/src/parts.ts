@@ -8,7 +8,7 @@
  */
 import { type StateChange, StorageError } from "@rookery/storage";
 import type { Database, RootDatabase } from "lmdb";
-import { needOf, PAGE_BYTES, type TreeShape } from "./room.ts";
+import { type Need, needOf, PAGE_BYTES, SUM_BYTES, type TreeShape } from "./room.ts";
 import { withoutSum, withSum } from "./sums.ts";
 
 /** A commit with more changes than this goes in parts. */
@@ -16,6 +16,10 @@ export const WHOLE_ROWS_MAX = 16_384;
 /** Limits for one part: the number of its changes, and the bytes of their values. */
 const PART_ROWS = 4096;
 const PART_BYTES = 1024 * 1024;
+/** The changes of one part on a disk that is nearly full. They copy a few MiB of pages at most. */
+export const SMALL_PART_ROWS = 128;
+/** Generous, for keys of up to 500 bytes. */
+const BRANCHES_PER_LEAF = 1 / 4;
 /** Pages that a part needs besides those of its changes: for the notes, and for LMDB's bookkeeping. */
 const PART_PAGES = 24;
 /** Size of a change's header in a note: the table, the length of the key, and the length of the value plus one. 0 stands for no value. */
@@ -26,6 +30,9 @@ const NOTES = { start: Buffer.from(NOTE), end: Buffer.from("notf") };
 const MARK_KEY = Buffer.from(`${NOTE}~mark`);
 
 type Table = Database<Buffer, Buffer>;
+
+/** Runs `act` in a transaction of its own. `part` has the changes that it makes to the tables, if any. */
+export type Batch = (act: () => void, part?: readonly StoredChange[]) => Promise<void>;
 
 /** A change as it is stored: its value includes the checksum. */
 export interface StoredChange {
@@ -48,9 +55,9 @@ export class Parts {
   }
 
   /** Writes all changes down as notes. Once this resolves, the changes will be made whatever happens, at the next start if need be. */
-  async note(changes: Iterable<StoredChange>, batch: (act: () => void) => Promise<void>): Promise<void> {
+  async note(changes: Iterable<StoredChange>, batch: Batch, rows = PART_ROWS): Promise<void> {
     let count = 0;
-    for (const part of partsOf(changes)) {
+    for (const part of partsOf(changes, rows)) {
       const key = keyOf(count++);
       const value = withSum(key, encode(part));
       await batch(() => void this.#notes.put(key, value));
@@ -59,17 +66,17 @@ export class Parts {
   }
 
   /** Makes the noted changes in their order. The last part also removes the notes. */
-  async make(changes: Iterable<StoredChange>, batch: (act: () => void) => Promise<void>): Promise<void> {
+  async make(changes: Iterable<StoredChange>, batch: Batch, rows = PART_ROWS): Promise<void> {
     let last: readonly StoredChange[] = [];
-    for (const part of partsOf(changes)) {
-      if (last.length > 0) await batch(() => this.#put(last));
+    for (const part of partsOf(changes, rows)) {
+      if (last.length > 0) await batch(() => this.#put(last), last);
       last = part;
     }
     const notes = [...this.#notes.getKeys(NOTES)];
     await batch(() => {
       this.#put(last);
       for (const key of notes) void this.#notes.remove(key);
-    });
+    }, last);
   }
 
   /**
@@ -81,9 +88,10 @@ export class Parts {
     const notes = [...this.#notes.getKeys(NOTES)];
     if (notes.length === 0) return false;
     const parts = this.noted(path);
+    // Without a mark the notes are incomplete, and none of their changes has been made. Then they are only removed.
+    // Each part is a transaction, since the disk may have no space for copies of all pages at once.
+    for (const part of parts ?? []) this.#root.transactionSync(() => this.#put(part));
     this.#root.transactionSync(() => {
-      // Without a mark the notes are incomplete, and none of their changes has been made. Then they are only removed.
-      for (const part of parts ?? []) this.#put(part);
       for (const key of notes) void this.#notes.remove(key);
     });
     return parts !== undefined;
@@ -140,13 +148,48 @@ export async function needInParts(changes: readonly StateChange[], shapes: reado
   return (pages + PART_PAGES * Math.ceil(changes.length / PART_ROWS)) * PAGE_BYTES + bytes;
 }
 
-function* partsOf(changes: Iterable<StoredChange>): Generator<StoredChange[], void> {
+/**
+ * An upper bound for the pages that a commit in small parts takes, if each part reuses the pages that earlier ones have freed. It needs
+ * space for its notes, for what it adds, and for the copies of one part. So deletes need next to none, however many they are.
+ * @param gapOf - Names the place between two rows where the change adds bytes. Undefined if it adds none. Each such place may split a page.
+ */
+export async function needInSmallParts(
+  changes: readonly StateChange[],
+  shapes: readonly TreeShape[],
+  gapOf: (change: StateChange) => string | undefined,
+): Promise<Need> {
+  const gaps = new Set<string>();
+  const oneLeaf = shapes.map(() => ({ depth: 1, branches: 0, leaves: 0 }));
+  const growing: StateChange[] = [];
+  let copies = 0;
+  let together = 0;
+  for (let from = 0; from < changes.length; from += SMALL_PART_ROWS) {
+    const part = changes.slice(from, from + SMALL_PART_ROWS);
+    const need = needOf(part, shapes);
+    let noteBytes = 0;
+    for (const change of part) {
+      noteBytes += HEADER_BYTES + SUM_BYTES + change.key.length + (change.value?.length ?? 0);
+      const gap = gapOf(change);
+      if (gap === undefined) continue;
+      gaps.add(gap);
+      growing.push(change);
+    }
+    copies = Math.max(copies, need.scattered);
+    together += need.together + Math.ceil(noteBytes / PAGE_BYTES) + 1;
+    await new Promise(setImmediate);
+  }
+  const leaves = shapes.reduce((sum, shape) => sum + shape.leaves, 0);
+  const newLeaves = Math.min(gaps.size, leaves) + needOf(growing, oneLeaf).scattered;
+  return { scattered: copies + PART_PAGES + Math.ceil(newLeaves * (1 + BRANCHES_PER_LEAF)), together };
+}
+
+function* partsOf(changes: Iterable<StoredChange>, rows: number): Generator<StoredChange[], void> {
   let part: StoredChange[] = [];
   let bytes = 0;
   for (const change of changes) {
     part.push(change);
     bytes += change.value?.length ?? 0;
-    if (part.length < PART_ROWS && bytes < PART_BYTES) continue;
+    if (part.length < rows && bytes < PART_BYTES) continue;
     yield part;
     part = [];
     bytes = 0;

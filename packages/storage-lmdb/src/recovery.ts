@@ -213,7 +213,8 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
         if (start && header.sequence < start.sequence) leftovers.push(path);
         else segments.push(segmentOf(path, header, size));
       } else if (isZero(block, 0, block.length) && !(await hasRecords(handle, size))) {
-        if (spare === undefined && size === segmentBytes) spare = { path, size };
+        if (spare === undefined && size <= segmentBytes && size >= Math.min(segmentBytes, SMALL_BYTES))
+          spare = { path, size };
         else leftovers.push(path);
       } else {
         damaged.push({ path, records: (await lastByte(handle, SEGMENT_HEADER_BYTES, size)) > SEGMENT_HEADER_BYTES });
@@ -510,7 +511,8 @@ async function takeDraft(
   );
 }
 
-const SMALL_BYTES = 256 * 1024;
+/** The least size of a segment on a full disk. */
+export const SMALL_BYTES = 256 * 1024;
 
 /** How a file is made while others need the medium, too. */
 export interface Pace {

@@ -11,7 +11,7 @@ const INLINE_BYTES_MAX = 2030;
 const PAGE_HEADER_BYTES = 24;
 const RECORD_HEADER_BYTES = 10;
 /** Size of a record's checksum. */
-const SUM_BYTES = 4;
+export const SUM_BYTES = 4;
 
 /** The tree of one table. */
 export interface TreeShape {

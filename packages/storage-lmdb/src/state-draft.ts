@@ -1,4 +1,4 @@
-/** Receives the state of another member, and writes it beside the state in force. */
+/** A state that is written beside the one in force: that of another member, or a compact copy. */
 import { join } from "node:path";
 import type { LogPosition, StateChange } from "@rookery/storage";
 import {
@@ -45,6 +45,25 @@ export class StateDraft {
     );
   }
 
+  /** Changes rows that {@link put} has passed. */
+  async change(changes: readonly StateChange[]): Promise<void> {
+    const { root, tables } = this.#environment;
+    await committed(
+      root.batch(() => {
+        for (const { table, key, value } of changes) {
+          const target = tables[table] as Table;
+          if (value === undefined) void target.remove(bufferOf(key));
+          else void target.put(bufferOf(key), this.#hasSums ? withSum(key, value) : bufferOf(value));
+        }
+      }),
+    );
+  }
+
+  /** Flushes the rows so far, so that {@link finish} has less to flush. */
+  flush(files: Files): Promise<void> {
+    return files.syncFile(join(this.#path, "data.mdb"));
+  }
+
   /** Makes the rows durable, as a state at `position`, and closes the draft. */
   async finish(files: Files, position: LogPosition): Promise<void> {
     const { root, control } = this.#environment;
@@ -56,7 +75,7 @@ export class StateDraft {
       }),
     );
     await this.close();
-    await files.syncFile(join(this.#path, "data.mdb"));
+    await this.flush(files);
     await files.syncFolder(this.#path);
   }
 

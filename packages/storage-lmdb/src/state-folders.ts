@@ -9,6 +9,11 @@ export function stateFolder(folder: string, number: number): string {
   return join(folder, number === 0 ? "state" : `state.${number}`);
 }
 
+/** The directory of a snapshot's private copy. The meta record never names it, so a start of any release removes it. */
+export function readerFolder(folder: string, number: number): string {
+  return stateFolder(folder, 1e9 + number);
+}
+
 /** Folders of states other than the one in force. */
 export async function statesBeside(files: Files, folder: string, inForce: string): Promise<string[]> {
   return (await files.list(folder)).filter(

@@ -3,23 +3,25 @@ import { GENESIS, type LogPosition, type MediumReader, type MediumSnapshot, type
 import { Overlay } from "@rookery/storage/internal";
 import { readEnvironment } from "./environment.ts";
 import type { Place } from "./recovery.ts";
-import { LmdbState, type StateOptions } from "./state.ts";
+import { LmdbState, NO_PAGES, type StateOptions } from "./state.ts";
 
 /** What the engine needs of a state. */
 export type State = Pick<
   LmdbState,
   | "addSums"
   | "applied"
+  | "bytesFor"
   | "checking"
+  | "claimedBytes"
   | "close"
   | "closeSnapshots"
   | "commit"
   | "finishCommit"
   | "get"
+  | "pages"
   | "place"
-  | "refusal"
+  | "plan"
   | "retire"
-  | "reusableBytes"
   | "scan"
   | "snapshot"
 >;
@@ -27,7 +29,8 @@ export type State = Pick<
 const NOTHING: MediumReader = { get: () => undefined, scan: () => {} };
 
 export class StateInMemory implements State {
-  readonly reusableBytes = 0;
+  readonly pages = NO_PAGES;
+  readonly claimedBytes = 0;
   readonly #stored: LmdbState | undefined;
   readonly #rows: Overlay;
   #applied: LogPosition;
@@ -71,7 +74,13 @@ export class StateInMemory implements State {
     if (this.#stored !== undefined) yield* this.#stored.checking();
   }
 
-  async refusal(): Promise<undefined> {}
+  async plan(): Promise<number> {
+    return 0;
+  }
+
+  bytesFor(): number {
+    return 0;
+  }
 
   async commit(changes: readonly StateChange[], applied: LogPosition): Promise<void> {
     this.#rows.change(changes);

@@ -4,7 +4,7 @@
  */
 import type { KeyRange, LogPosition, MediumReader, MediumSnapshot, StateChange } from "@rookery/storage";
 import { GENESIS, KEY_BYTES_MAX, StorageError } from "@rookery/storage";
-import { invariant } from "@rookery/storage/internal";
+import { invariant, Overlay } from "@rookery/storage/internal";
 import type { RootDatabase, Transaction } from "lmdb";
 import {
   APPLIED_KEY,
@@ -19,9 +19,9 @@ import {
   SUMS_KEY,
   type Table,
 } from "./environment.ts";
-import { needInParts, Parts, type StoredChange, WHOLE_ROWS_MAX } from "./parts.ts";
+import { needInParts, needInSmallParts, Parts, SMALL_PART_ROWS, type StoredChange, WHOLE_ROWS_MAX } from "./parts.ts";
 import type { Place } from "./recovery.ts";
-import { needOf, PAGE_BYTES, type TreeShape } from "./room.ts";
+import { type Need, needOf, PAGE_BYTES, type TreeShape } from "./room.ts";
 import { Sums, withoutSum, withSum } from "./sums.ts";
 
 /** lmdb's typings leave out `use`, which each further user of a transaction must call. */
@@ -36,7 +36,10 @@ interface Stats {
 }
 
 /** Every commit leaves this much room free, for the few pages that LMDB needs for its bookkeeping. */
-const BOOKS_BYTES = 1024 * 1024;
+export const BOOKS_BYTES = 1024 * 1024;
+/** How often a commit in small parts looks for space that somebody else has taken since it began, and the pause in milliseconds. */
+const SPACE_LOOKS = 600;
+const SPACE_PAUSE_MS = 100;
 
 /** Limits for one step of the upkeep: how many rows get checksums in one transaction, and how many bytes. */
 const UPKEEP_ROWS = 1000;
@@ -63,6 +66,14 @@ export interface StateOptions {
   readonly onDamage: (error: StorageError) => void;
 }
 
+/** The pages of the state's file. Open snapshots may still read free ones. */
+export interface Pages {
+  readonly usedBytes: number;
+  readonly freeBytes: number;
+}
+
+export const NO_PAGES: Pages = { usedBytes: 0, freeBytes: 0 };
+
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean | void;
 
 export class LmdbState implements MediumReader {
@@ -73,9 +84,13 @@ export class LmdbState implements MediumReader {
   readonly #parts: Parts;
   /** The state before a commit that is being made in parts. Reads go there until the commit is complete. */
   #before: SharedTransaction | undefined;
+  /** The changes of a commit that is being made in small parts. Reads find them in front of the tables, so they hold no old pages. */
+  #after: { readonly rows: Overlay; readonly applied: LogPosition } | undefined;
+  /** Disk space that the commit under way may still take. */
+  claimedBytes = 0;
   #applied: LogPosition;
   /** How the next commit is made. Set from the question whether there is room for it until it is made. */
-  #committing: "at once" | "in parts" | undefined;
+  #committing: "at once" | "in parts" | "in small parts" | undefined;
   /** The step under way that adds checksums to records. It never runs beside a commit, which might change the same records. */
   #summing: Promise<void> | undefined;
   #sums: Sums;
@@ -138,29 +153,61 @@ export class LmdbState implements MediumReader {
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
+    return this.#after === undefined ? this.#get(table, key) : this.#after.rows.get(table, key);
+  }
+
+  #get(table: number, key: Uint8Array): Uint8Array | undefined {
     return this.read(this.#table(table), table, key, this.#sumsNow(this.#before), this.#before);
   }
 
   scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {
+    if (this.#after === undefined) this.#scan(table, range, values, visit);
+    else this.#after.rows.scan(table, range, values, visit);
+  }
+
+  #scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {
     if (values) this.visit(this.#table(table), table, range, visit, this.#sumsNow(this.#before), this.#before);
     else scanKeys(this.#table(table), range, visit, this.#before);
   }
 
-  /** The error `FULL`, when there is no room for these changes. Otherwise {@link commit} must follow, or the end of the engine. */
-  async refusal(changes: readonly StateChange[]): Promise<StorageError | undefined> {
+  /**
+   * Chooses a way to commit these changes that fits on the disk. If it resolves to 0, {@link commit} must follow, or the end of the engine.
+   * Otherwise it resolves to the bytes of disk space that are missing.
+   */
+  async plan(changes: readonly StateChange[]): Promise<number> {
     this.#committing = "at once";
     await this.#summing?.catch(() => {});
     // Programs that know no checksums know no commit in parts either.
-    if (changes.length > WHOLE_ROWS_MAX && this.#options.hasSums() && (await this.#hasRoomForParts(changes))) {
+    const knowsParts = this.#options.hasSums();
+    if (changes.length > WHOLE_ROWS_MAX && knowsParts && (await this.#hasRoomForParts(changes))) {
       this.#committing = "in parts";
-      return undefined;
+      return 0;
     }
-    if (await this.#hasRoom(changes)) return undefined;
-    this.#committing = undefined;
-    return new StorageError(
-      "FULL",
-      `no room in ${this.#options.path} for a commit; nothing was written. Make room on that disk.`,
-    );
+    let lack = await this.#claim(needOf(changes, this.shapes));
+    // mutation: commit-in-small-parts
+    if (lack > 0 && changes.length > SMALL_PART_ROWS && knowsParts && this.#snapshots.size === 0) {
+      const need = await needInSmallParts(changes, this.shapes, (change) => this.#gapOf(change));
+      lack = Math.min(lack, await this.#claim(need));
+      this.#committing = "in small parts";
+    }
+    if (lack > 0) this.#committing = undefined;
+    return lack;
+  }
+
+  /** The table and the first stored key at or behind a change that adds bytes. Undefined for other changes. */
+  #gapOf({ table, key, value }: StateChange): string | undefined {
+    if (value === undefined || value.length <= (this.#get(table, key)?.length ?? -1)) return undefined;
+    let gap = `${table}`;
+    this.#scan(table, { from: key, to: END, limit: 1 }, false, (next) => {
+      gap += ` ${bufferOf(next).toString("latin1")}`;
+    });
+    return gap;
+  }
+
+  /** An upper bound for the bytes of the pages that a commit writes. */
+  bytesFor(changes: readonly StateChange[]): number {
+    const { scattered, together } = needOf(changes, this.shapes);
+    return (scattered + together) * PAGE_BYTES;
   }
 
   /** Makes the changes. `place` is where the log's records after `applied` begin. */
@@ -173,12 +220,15 @@ export class LmdbState implements MediumReader {
     ] as const;
     try {
       if (this.#committing === "in parts") await this.#commitInParts(changes, values, controls);
+      else if (this.#committing === "in small parts")
+        await this.#commitInSmallParts(changes, values, controls, applied);
       else await this.#commitAtOnce(changes, values, controls, applied);
     } catch (error) {
       throw await failureIn(this.#options.path, error as Error);
     }
     this.#applied = applied;
     this.#committing = undefined;
+    this.claimedBytes = 0;
   }
 
   snapshot(): MediumSnapshot {
@@ -191,7 +241,9 @@ export class LmdbState implements MediumReader {
       if (this.#snapshots.size === 0) this.#onLastSnapshot?.();
     });
     this.#snapshots.add(snapshot);
-    return snapshot;
+    const after = this.#after;
+    if (after === undefined) return snapshot;
+    return Object.assign(after.rows.before(snapshot), { applied: after.applied, close: () => snapshot.close() });
   }
 
   /** Sizes of the tables' trees. */
@@ -199,15 +251,14 @@ export class LmdbState implements MediumReader {
     return this.#tables.map(shapeOf);
   }
 
-  /** Room within the file: pages that nothing refers to any more. */
-  get reusableBytes(): number {
-    if (this.#closed || this.#options.copiesOnWrite) return 0;
+  get pages(): Pages {
+    if (this.#closed) return NO_PAGES;
     const control = this.#control.getStats() as Stats & { root: Stats; free: Stats; lastPageNumber: number };
     const { root, free, lastPageNumber } = control;
     // Count the two meta pages, and all pages of the trees.
     let used = 2 + pagesOf(root) + pagesOf(free) + pagesOf(control);
     for (const table of this.#tables) used += pagesOf(table.getStats() as Stats);
-    return Math.max(0, lastPageNumber + 1 - used) * PAGE_BYTES;
+    return { usedBytes: used * PAGE_BYTES, freeBytes: Math.max(0, lastPageNumber + 1 - used) * PAGE_BYTES };
   }
 
   /** Reads the record of `key` and checks it. This state and its snapshots both read in this way. */
@@ -265,7 +316,7 @@ export class LmdbState implements MediumReader {
       bytes += value.length;
       if (rows.length === UPKEEP_ROWS || bytes > UPKEEP_BYTES) break;
     }
-    if (!(await this.#hasRoom(rows))) return;
+    if ((await this.#lackOf(needOf(rows, this.shapes))) > 0) return;
     const isEnd = rows.length < UPKEEP_ROWS && bytes <= UPKEEP_BYTES;
     const sums = this.#sums.with(table, isEnd ? "all" : ((rows.at(-1) as StateChange).key as Buffer));
     try {
@@ -381,11 +432,7 @@ export class LmdbState implements MediumReader {
     values: readonly (Buffer | undefined)[],
     controls: readonly (readonly [Buffer, Buffer])[],
   ): Promise<void> {
-    const control = this.#tables.length;
-    function* all(): Generator<StoredChange, void> {
-      for (const [at, { table, key }] of changes.entries()) yield { table, key: bufferOf(key), value: values[at] };
-      for (const [key, value] of controls) yield { table: control, key, value };
-    }
+    const all = () => storedChanges(changes, values, controls, this.#tables.length);
     const batch = (act: () => void): Promise<void> => committed(this.#root.batch(act));
     await this.#parts.note(all(), batch);
     const before = this.#root.useReadTransaction() as SharedTransaction;
@@ -398,20 +445,62 @@ export class LmdbState implements MediumReader {
     }
   }
 
+  /** For a disk without space for copies of all pages that the commit changes. */
+  async #commitInSmallParts(
+    changes: readonly StateChange[],
+    values: readonly (Buffer | undefined)[],
+    controls: readonly (readonly [Buffer, Buffer])[],
+    applied: LogPosition,
+  ): Promise<void> {
+    const all = () => storedChanges(changes, values, controls, this.#tables.length);
+    const tables: MediumReader = { get: (...asked) => this.#get(...asked), scan: (...asked) => this.#scan(...asked) };
+    const rows = Overlay.over(tables, this.#tables.length);
+    for (let from = 0; from < changes.length; from += UPKEEP_ROWS) {
+      rows.change(changes.slice(from, from + UPKEEP_ROWS));
+      await new Promise(setImmediate);
+    }
+    const batch = async (act: () => void, part: readonly StateChange[] = []): Promise<void> => {
+      // A snapshot that was opened since the plan holds the pages that the parts free.
+      for (let looks = 0; (await this.#lackOf(needOf(part, [...this.shapes, shapeOf(this.#control)]))) > 0; looks++) {
+        if (looks === SPACE_LOOKS) throw new Error("the disk space that it began with is gone");
+        await new Promise((resolve) => setTimeout(resolve, SPACE_PAUSE_MS));
+      }
+      await committed(this.#root.batch(act));
+    };
+    await this.#parts.note(all(), batch, SMALL_PART_ROWS);
+    // After a failure the changes stay in front of the tables, which hold only some of them.
+    this.#after = { rows, applied };
+    await this.#parts.make(all(), batch, SMALL_PART_ROWS);
+    this.#after = undefined;
+  }
+
   /** Whether there is room for a commit in parts. Asks for twice the room that the commit takes, so that the log has room beside it. */
   async #hasRoomForParts(changes: readonly StateChange[]): Promise<boolean> {
     const need = await needInParts(changes, this.shapes);
-    return 2 * need <= (await this.#options.freeBytes()) - BOOKS_BYTES;
+    if (2 * need > (await this.#options.freeBytes()) - BOOKS_BYTES) return false;
+    this.claimedBytes = need;
+    return true;
   }
 
-  /** Whether there is room for a commit. Ask this first, since a commit that meets a full disk half-way ends the engine. */
-  async #hasRoom(changes: readonly StateChange[]): Promise<boolean> {
+  /** Like {@link #lackOf}. If nothing is missing, the log leaves that space alone until the commit has ended. */
+  async #claim(need: Need): Promise<number> {
+    this.claimedBytes = need.together * PAGE_BYTES + Math.max(0, need.scattered * PAGE_BYTES - this.#reusableBytes);
+    const lack = await this.#lackOf(need);
+    if (lack > 0) this.claimedBytes = 0;
+    return lack;
+  }
+
+  /** The free pages that a commit can count on. Snapshots hold on to free pages, and LMDB does not tell how many. */
+  get #reusableBytes(): number {
+    return this.#snapshots.size > 0 || this.#options.copiesOnWrite ? 0 : this.pages.freeBytes;
+  }
+
+  /** The disk space that is missing for a transaction. Ask this first, since a transaction that meets a full disk ends the engine. */
+  async #lackOf({ scattered, together }: Need): Promise<number> {
     const free = (await this.#options.freeBytes()) - BOOKS_BYTES;
-    const { scattered, together } = needOf(changes, this.shapes);
-    if ((scattered + together) * PAGE_BYTES <= free) return true;
-    // Snapshots hold on to free pages, and LMDB does not tell how many.
-    if (this.#snapshots.size > 0 || together * PAGE_BYTES > free) return false;
-    if ((scattered + together) * PAGE_BYTES > free + this.reusableBytes) return false;
+    if ((scattered + together) * PAGE_BYTES <= free) return 0;
+    const lack = () => together * PAGE_BYTES + Math.max(0, scattered * PAGE_BYTES - this.#reusableBytes) - free;
+    if (lack() > 0) return lack();
     // Pages that a commit frees can be used by the second commit after it. So make two small commits.
     for (let pass = 0; pass < 2; pass++) {
       try {
@@ -420,8 +509,20 @@ export class LmdbState implements MediumReader {
         throw await failureIn(this.#options.path, error as Error);
       }
     }
-    return true;
+    // A snapshot may have been opened meanwhile.
+    return Math.max(0, lack());
   }
+}
+
+/** @param control - The index of the engine's own table. */
+function* storedChanges(
+  changes: readonly StateChange[],
+  values: readonly (Buffer | undefined)[],
+  controls: readonly (readonly [Buffer, Buffer])[],
+  control: number,
+): Generator<StoredChange, void> {
+  for (const [at, { table, key }] of changes.entries()) yield { table, key: bufferOf(key), value: values[at] };
+  for (const [key, value] of controls) yield { table: control, key, value };
 }
 
 async function failureIn(path: string, error: Error): Promise<StorageError> {

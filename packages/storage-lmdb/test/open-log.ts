@@ -76,7 +76,7 @@ class Host implements EngineHost {
     const log = new LogFiles(
       {
         ...{ ...options, folder: "log", bytesMax: Number.POSITIVE_INFINITY },
-        ...{ identity: () => META, hasRoom: () => true, onRoom: () => {} },
+        ...{ identity: () => META, nextSegmentBytes: () => options.segmentBytes, onRoom: () => {} },
         onFailure: (error) => this.fail(error),
       },
       recovered,

@@ -1,7 +1,7 @@
 /** What the log and the state of an engine on a medium need from the engine itself, and what the engine can use of its medium. */
-import type { Recovery, StorageEngine, StorageError } from "./engine.ts";
-import type { LogEntry, LogPosition } from "./log.ts";
-import type { Medium, Write } from "./medium.ts";
+import type { Recovery, Sizes, StorageEngine, StorageError } from "./engine.ts";
+import type { Expiry, LogEntry, LogPosition } from "./log.ts";
+import type { Medium, MediumSnapshot, Write } from "./medium.ts";
 import type { Done } from "./write-queue.ts";
 
 /** A write as the engine hands it over: with what it has found out on the way. */
@@ -15,7 +15,7 @@ export type EngineWrite =
   | (Extract<Write, { readonly type: "replace" }> & { readonly keepsLog: boolean });
 
 /** A medium that may also have its log in files. A file is read piece by piece, and goes as a whole. */
-export interface EngineMedium extends Omit<Medium, "found" | "readLog" | "sizes"> {
+export interface EngineMedium extends Omit<Medium, "found" | "readLog" | "sizes" | "snapshot"> {
   readonly found: Omit<Medium["found"], "recovery"> & { readonly recovery?: Partial<Recovery> };
   readLog(from: number, to: number, bytesMax: number): readonly LogEntry[] | Promise<readonly LogEntry[]>;
   /** The position of an entry in the log, at once. A medium whose `readLog` returns promises has this. */
@@ -35,7 +35,14 @@ export interface EngineMedium extends Omit<Medium, "found" | "readLog" | "sizes"
   surplusUpTo?(index: number): number;
   /** Whether the log stays when a state at `position` is put in force. By default an installation empties the log. */
   keepsLog?(position: LogPosition): Promise<boolean>;
-  sizes(): { readonly stateBytes: number; readonly logBytes: number; readonly freeBytes?: number };
+  snapshot(expiry?: Expiry): MediumSnapshot;
+  sizes(): Sizes;
+  /** See {@link StorageEngine.wantsCommit}. */
+  readonly wantsCommit?: boolean;
+  /** See {@link StorageEngine.commitRowsMax}. */
+  readonly commitRowsMax?: number;
+  /** See {@link StorageEngine.discardState}. */
+  discardState?(incomingBytes: number): Promise<boolean>;
   /** See {@link StorageEngine.format}. */
   readonly format?: number;
   useFormat?(format: number): Promise<void>;

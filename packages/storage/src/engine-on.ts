@@ -1,5 +1,13 @@
 /** An engine on any medium. It carries out the rules of the ports, so that a medium does not have to. */
-import { type Installation, type Meta, type Recovery, type Space, type StorageEngine, StorageError } from "./engine.ts";
+import {
+  type Installation,
+  type Meta,
+  type Recovery,
+  type Sizes,
+  type Space,
+  type StorageEngine,
+  StorageError,
+} from "./engine.ts";
 import type { EngineMedium, EngineWrite } from "./engine-host.ts";
 import { FreeRoom, type Room } from "./free-room.ts";
 import { checkIdentity, newMeta } from "./identity.ts";
@@ -140,7 +148,21 @@ export class EngineOn implements StorageEngine {
     return this.#installation;
   }
 
-  sizes(): { readonly stateBytes: number; readonly logBytes: number; readonly freeBytes?: number } {
+  get commitRowsMax(): number | undefined {
+    return this.medium.commitRowsMax;
+  }
+
+  get wantsCommit(): boolean {
+    return this.medium.wantsCommit === true;
+  }
+
+  async discardState(incomingBytes: number): Promise<boolean> {
+    this.assertOpen();
+    if (this.failure) throw this.failure;
+    return (await this.medium.discardState?.(incomingBytes)) ?? false;
+  }
+
+  sizes(): Sizes {
     return this.medium.sizes();
   }
 

@@ -82,6 +82,16 @@ export interface Installation {
   abort(): Promise<void>;
 }
 
+/** Bytes on the medium. */
+export interface Sizes {
+  readonly stateBytes: number;
+  /** The part of `stateBytes` that holds data, if the engine can tell. */
+  readonly stateUsedBytes?: number;
+  readonly logBytes: number;
+  /** The disk space that is left, if the engine can tell. */
+  readonly freeBytes?: number;
+}
+
 export interface StorageEngine extends AsyncDisposable {
   readonly meta: Meta;
   /** Replaces the meta record. Resolves when the new record is durable. */
@@ -111,8 +121,17 @@ export interface StorageEngine extends AsyncDisposable {
    * The member must then stop (D12).
    */
   onFailure: ((error: StorageError) => void) | undefined;
-  /** Bytes on the medium, for reports. `freeBytes` is the room that is left, if the engine can tell. */
-  sizes(): { readonly stateBytes: number; readonly logBytes: number; readonly freeBytes?: number };
+  /** True while entries that the state lacks take disk space that is getting short. The owner should then commit without delay. */
+  readonly wantsCommit?: boolean | undefined;
+  /** How many changed rows the owner should collect at most before it waits for a commit. More may not fit in the disk space that is left. */
+  readonly commitRowsMax?: number | undefined;
+  /**
+   * For a member whose disk cannot hold its own state beside another member's of `incomingBytes`. If the other state would fit alone, the
+   * engine marks its own as lost and resolves to true. The owner must then close the engine and open it again, and finds
+   * {@link Recovery.stateLost} unless the log restores the state. The log and the meta record stay.
+   */
+  discardState?(incomingBytes: number): Promise<boolean>;
+  sizes(): Sizes;
   /** Waits for operations in flight. Then releases the files and the folder's lock. */
   close(): Promise<void>;
 }

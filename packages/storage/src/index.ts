@@ -9,6 +9,7 @@ export {
   type Installation,
   type Meta,
   type Recovery,
+  type Sizes,
   type Space,
   type StorageEngine,
   StorageError,
@@ -18,6 +19,7 @@ export { type EngineOnOptions, engineOn } from "./engine-on.ts";
 export {
   type EntryKind,
   EPOCH_START,
+  type Expiry,
   GENESIS,
   type LogEntry,
   type LogPosition,

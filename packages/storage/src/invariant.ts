@@ -1,7 +1,7 @@
 /** The checks that every engine makes of its caller. Only a bug can fail them, so they throw plain errors, in production as well. */
 import { chainWith, checksumOf } from "./chain.ts";
 import { INSTALL_BYTES_MAX } from "./engine.ts";
-import { type LogEntry, type LogPosition, PINS_MAX, type Pin } from "./log.ts";
+import { type Expiry, type LogEntry, type LogPosition, PINS_MAX, type Pin } from "./log.ts";
 import { KEY_BYTES_MAX, type StateChange } from "./state.ts";
 
 export function invariant(holds: boolean, what: () => string): asserts holds {
@@ -94,7 +94,7 @@ export function checkInstall(position: LogPosition, applied: LogPosition): void 
 }
 
 export class Pins {
-  readonly #held = new Set<{ readonly index: number }>();
+  readonly #held = new Set<{ readonly index: number; readonly expiry: Expiry | undefined }>();
 
   /** No entry above this index may be trimmed. */
   get lowest(): number {
@@ -103,13 +103,22 @@ export class Pins {
     return lowest;
   }
 
-  add(index: number, firstIndex: number): Pin {
+  add(index: number, firstIndex: number, expiry?: Expiry): Pin {
     if (index < firstIndex - 1) {
       throw new RangeError(`log entry ${index + 1} was trimmed; the first is ${firstIndex}`);
     }
     invariant(this.#held.size < PINS_MAX, () => `more than ${PINS_MAX} pins of the log`);
-    const pin = { index };
+    const pin = { index, expiry };
     this.#held.add(pin);
     return { release: () => void this.#held.delete(pin) };
+  }
+
+  /** Releases the pins below `index` that may expire. */
+  expireBelow(index: number): void {
+    for (const pin of this.#held) {
+      if (pin.expiry === undefined || pin.index >= index) continue;
+      this.#held.delete(pin);
+      pin.expiry.onExpired();
+    }
   }
 }

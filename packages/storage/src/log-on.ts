@@ -3,7 +3,7 @@
 import type { StorageError } from "./engine.ts";
 import type { EngineHost } from "./engine-host.ts";
 import { checkAppend, invariant, Pins } from "./invariant.ts";
-import type { LogEntry, LogPosition, Pin, ReadLimit, TransactionLog } from "./log.ts";
+import type { Expiry, LogEntry, LogPosition, Pin, ReadLimit, TransactionLog } from "./log.ts";
 import type { Write } from "./medium.ts";
 
 /**
@@ -173,9 +173,14 @@ export class LogOn implements TransactionLog {
     await engine.write({ type: "trim", base });
   }
 
-  pin(index: number): Pin {
+  pin(index: number, expiry?: Expiry): Pin {
     this.#engine.assertOpen();
-    return this.#pins.add(index, this.firstIndex);
+    return this.#pins.add(index, this.firstIndex, expiry);
+  }
+
+  /** Releases the pins that may expire and keep entries up to `index` from being trimmed. */
+  expirePins(index: number): void {
+    this.#pins.expireBelow(index);
   }
 
   /** Empties the log, after an installation has replaced the state. */

@@ -27,6 +27,15 @@ export interface ReadLimit {
 /** How many pins may be held at a time. */
 export const PINS_MAX = 16;
 
+/**
+ * Lets the engine close a snapshot, or release a pin, that holds disk space which writes need. Reads of such a snapshot then throw the
+ * `StorageError` `FULL`. An engine may ignore this.
+ */
+export interface Expiry {
+  /** Called once, after the snapshot or pin has expired. */
+  onExpired(): void;
+}
+
 /** Keeps entries from being trimmed until the pin is released. Releasing a pin twice is harmless. */
 export interface Pin {
   release(): void;
@@ -74,5 +83,5 @@ export interface TransactionLog {
    * At most {@link PINS_MAX} pins are held at a time (an invariant, asserted). An installation empties the log in spite of pins.
    * Throws `RangeError` when entry `index + 1` is already trimmed.
    */
-  pin(index: number): Pin;
+  pin(index: number, expiry?: Expiry): Pin;
 }

@@ -67,6 +67,11 @@ export class Overlay implements MediumReader {
     );
   }
 
+  /** The same changes in front of other rows. They must not be changed any more. */
+  before(base: MediumReader): Overlay {
+    return new Overlay(base, this.#changes);
+  }
+
   #table(table: number): Table {
     return this.#changes[table] as Table;
   }

@@ -1,7 +1,7 @@
 /** The state of an engine on a medium. An installation replaces this object by another. */
 import type { EngineHost } from "./engine-host.ts";
 import { checkCommit, invariant } from "./invariant.ts";
-import type { LogPosition } from "./log.ts";
+import type { Expiry, LogPosition } from "./log.ts";
 import type { MediumReader } from "./medium.ts";
 import {
   type KeyRange,
@@ -76,12 +76,12 @@ export class StateOn extends Reader implements StateStore {
     return committing;
   }
 
-  snapshot(): StateSnapshot {
+  snapshot(expiry?: Expiry): StateSnapshot {
     this.#engine.assertReadable();
     this.#assertInForce();
     invariant(this.#snapshots < SNAPSHOTS_MAX, () => `more than ${SNAPSHOTS_MAX} snapshots at once`);
     this.#snapshots++;
-    const snapshot = this.#engine.medium.snapshot();
+    const snapshot = this.#engine.medium.snapshot(expiry);
     let closed = false;
     const close = (): void => {
       if (closed) return;

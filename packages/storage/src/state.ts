@@ -2,7 +2,7 @@
  * The port of the durable state: ordered tables of bytes that change in whole batches.
  * Reads are synchronous and see only committed changes. The caller itself keeps what it has applied and not committed yet.
  */
-import type { LogPosition } from "./log.ts";
+import type { Expiry, LogPosition } from "./log.ts";
 
 /** Longest key, in bytes, that every engine accepts. */
 export const KEY_BYTES_MAX = 1900;
@@ -52,8 +52,9 @@ export interface StateStore extends StateReader {
    * The tables as of one `applied`. Later commits do not change the snapshot, so its owner may scan it in pieces and continue each
    * time behind the last key. At most {@link SNAPSHOTS_MAX} are open at a time (an invariant, asserted).
    * Close a snapshot soon: rows that later commits replace keep their room on the medium as long as a snapshot is open.
+   * A reader that goes at somebody else's speed passes `expiry`.
    */
-  snapshot(): StateSnapshot;
+  snapshot(expiry?: Expiry): StateSnapshot;
 }
 
 export interface StateSnapshot extends StateReader {

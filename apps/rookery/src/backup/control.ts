@@ -184,7 +184,7 @@ async function* explaining(pieces: AsyncIterable<Uint8Array>, answer: ServerResp
 /** Sends the state in ZooKeeper's format. */
 async function pourSnapshot({ engine, full }: Given, answer: ServerResponse): Promise<void> {
   if (full !== undefined) throw full;
-  const snapshot = engine.state.snapshot();
+  const snapshot = engine.state.snapshot({ onExpired: () => {} });
   try {
     const facts = { last_zxid: `0x${zxidOf(snapshot.applied).toString(16)}`, epoch: engine.meta.acceptedEpoch };
     answer.writeHead(200, { ...BYTES, ...facts });

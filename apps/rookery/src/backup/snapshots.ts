@@ -45,7 +45,7 @@ export async function writeState(dataFolder: string, engine: StorageEngine): Pro
   await makeDirectory(folder, 0o750);
   await removeDrafts(folder);
   const others = await makeRoom(folder);
-  const snapshot = engine.state.snapshot();
+  const snapshot = engine.state.snapshot({ onExpired: () => {} });
   const zxid = zxidOf(snapshot.applied);
   const path = join(folder, `snapshot.${zxid.toString(16)}`);
   try {

@@ -36,12 +36,19 @@ export const OPERATION = {
       "lets a server that was away for longer catch up without a copy of everything.",
     ours: true,
   }),
+  diskReserveBytes: setting(byteCount(8 << 20), {
+    group: "Operation",
+    to: "engine.lowBytes",
+    fallback: "64m",
+    help: "Disk space that is kept for deletes. With less free space, new data is refused.",
+    ours: true,
+  }),
   preAllocSize: setting(wholeNumber("KiB", 0), {
     group: "Operation",
     to: "engine.segmentBytes",
     as: segmentBytesOf,
     fallback: "65536",
-    help: "Size of the files of the log, in KiB, from 1024 to 262144. Each is written beforehand, so that a write needs no new room.",
+    help: "Size of the log's files, in KiB, from 1024 to 262144. Each is preallocated. They are smaller on a disk that is nearly full.",
   }),
   forceSync: setting(oneOf(["yes", "no"], "yes"), {
     group: "Operation",

@@ -152,9 +152,10 @@ export class StateCommits {
     const isScattered = this.scatter.isShownBy(entries, tree.dirtyCount);
     const due =
       this.stuckCommit === undefined
-        ? tree.dirtyCount >= bounds.dirtyCommit ||
+        ? tree.dirtyCount >= Math.min(bounds.dirtyCommit, this.base.dirtyMax) ||
           tree.dirtyBytes >= bounds.dirtyBytesCommit ||
           waitedMs >= COMMIT_DELAY_MS ||
+          this.base.engine.wantsCommit === true ||
           (isScattered && waitedMs >= SCATTERED_DELAY_MS)
         : waitedMs >= RETRY_MS;
     if (due) this.commitState();

@@ -89,10 +89,15 @@ export class Base {
     return this.isStopping || this.failure !== undefined;
   }
 
+  /** How many changed znodes may wait for a state commit. They are fewer on a disk that is nearly full. */
+  get dirtyMax(): number {
+    return Math.min(this.bounds.dirtyMax, this.engine.commitRowsMax ?? Number.POSITIVE_INFINITY);
+  }
+
   /** Whether more has changed than the state commits keep up with. */
   get isOverfull(): boolean {
     const { tree, bounds } = this;
-    if (tree.dirtyCount <= bounds.dirtyMax && tree.dirtyBytes <= bounds.dirtyBytesMax) return false;
+    if (tree.dirtyCount <= this.dirtyMax && tree.dirtyBytes <= bounds.dirtyBytesMax) return false;
     // Only the end of a commit makes room. When there is nothing to commit, nothing is held back, because nothing would let it go on.
     return tree.applied.index !== this.engine.state.applied.index;
   }

@@ -44,6 +44,8 @@ const RETRY_MS = 200;
 const REPEAT_MS = 1000;
 /** How long a receiver may ask for nothing, in milliseconds. After that, another receiver takes its place. */
 const STALLED_MS = 30_000;
+/** How long offers are ignored that are as large as one that did not fit, in milliseconds. */
+const TOO_LARGE_MS = 300_000;
 /** A key behind the last key of every table, because no key is all ones. */
 const END = Buffer.alloc(KEY_BYTES_MAX, 0xff);
 
@@ -86,6 +88,17 @@ interface Receiving {
   over: boolean;
 }
 
+/** Ends a member that has given up its state. Its owner must open the engine again, and start a new member on it. */
+export class StateDiscarded extends Error {
+  override readonly name = "StateDiscarded";
+
+  constructor() {
+    super(
+      "the disk cannot hold the leader's state beside this server's outdated one, which is discarded; the server must start again",
+    );
+  }
+}
+
 export class Snapshots {
   private readonly sendings = new Map<number, Sending>();
   private readonly preparing = new Set<number>();
@@ -95,6 +108,8 @@ export class Snapshots {
   private newest: { readonly from: number; readonly offer: Offer } | undefined;
   /** Settles when the replacement that was given up is gone. The engine builds only one replacement at a time. */
   private aborting: Promise<void> = Promise.resolve();
+  /** The last offer that did not fit on the disk, and the space that was free then. */
+  private tooLarge: { readonly bytes: number; readonly freeBytes: number; readonly untilMs: number } | undefined;
   private retry: Timer | undefined;
   private stopped = false;
 
@@ -140,13 +155,14 @@ export class Snapshots {
       this.replication.snapshotFailed(to);
       return;
     }
-    const snapshot = engine.state.snapshot();
+    const expiry = { onExpired: () => this.expired(sending) };
+    const snapshot = engine.state.snapshot(expiry);
     const { applied: position } = snapshot;
     const sending: Sending = {
       to,
       position,
       snapshot,
-      pin: engine.log.pin(position.index),
+      pin: engine.log.pin(position.index, expiry),
       cursor: undefined,
       checksum: new Checksum(),
       credits: 0,
@@ -164,16 +180,31 @@ export class Snapshots {
     this.replication.send(to, offer);
   }
 
+  /** The engine needs the disk space that this transfer holds. Consensus begins another one. */
+  private expired(sending: Sending): void {
+    const { to, position, wanted, finished } = sending;
+    if (this.sendings.get(to) !== sending) return;
+    this.close(sending);
+    if (!wanted || finished) return;
+    this.base.logger.warn(
+      { peer: to, index: position.index },
+      "a snapshot transfer holds too much disk space and starts over",
+    );
+    this.replication.send(to, { type: "snapshotGone", position });
+    this.replication.snapshotFailed(to);
+  }
+
   private offerOf(snapshot: StateSnapshot): Offer {
     const { engine } = this.base;
     const { applied: position } = snapshot;
+    const { stateBytes, stateUsedBytes } = engine.sizes();
     const members = snapshot.get(TABLE.meta, MEMBERS_KEY);
     return {
       type: "snapshotOffer",
       epoch: this.replication.role.epoch,
       position,
       epochs: this.replication.core.epochs.filter(({ startIndex }) => startIndex <= position.index),
-      bytes: engine.sizes().stateBytes,
+      bytes: stateUsedBytes ?? stateBytes,
       ...(members && { members: Uint8Array.from(members) }),
     };
   }
@@ -341,6 +372,7 @@ export class Snapshots {
         const { from, offer } = next;
         // The offer is of no use if a snapshot is being put in force, or if what has been applied here is newer or as good.
         if (this.replication.installing || offer.position.index <= this.base.engine.state.applied.index) continue;
+        if (this.stopped || this.isTooLarge(offer)) continue;
         this.base.logger.info({ peer: from, index: offer.position.index, bytes: offer.bytes }, "receiving a snapshot");
         const installation = await this.base.engine.install(offer.position);
         this.receiving = {
@@ -412,13 +444,36 @@ export class Snapshots {
       (error: Error) => {
         if (receiving.over) return;
         if (error instanceof StorageError && error.code === "FULL") {
-          this.base.logger.error({ error: error.message }, "no room on the disk for a snapshot of the leader's");
           this.giveUp("no room");
+          this.aborting = this.aborting
+            .then(() => this.makeSpace(receiving.offer, error))
+            .catch((error: Error) => this.base.fail(error));
         } else {
           this.base.fail(error);
         }
       },
     );
+  }
+
+  /**
+   * The disk cannot hold the offered state beside this member's own, which is too old to be of use. If it can hold it alone, the member
+   * starts over without a state (`lost-state.ts`).
+   */
+  private async makeSpace({ bytes }: Offer, { message }: Error): Promise<void> {
+    const { engine, logger, runtime } = this.base;
+    if (this.stopped) return;
+    if (await engine.discardState?.(bytes)) throw new StateDiscarded();
+    logger.error({ error: message }, "no room on the disk for a snapshot of the leader's");
+    const { freeBytes } = engine.sizes();
+    if (freeBytes !== undefined) this.tooLarge = { bytes, freeBytes, untilMs: runtime.monotonicMs() + TOO_LARGE_MS };
+  }
+
+  /** Whether an offer would fail as the last one did. The sender need not send it all again to find out. */
+  private isTooLarge({ bytes }: Offer): boolean {
+    const { tooLarge } = this;
+    if (tooLarge === undefined || this.base.runtime.monotonicMs() > tooLarge.untilMs) return false;
+    const { freeBytes = 0 } = this.base.engine.sizes();
+    return freeBytes - bytes <= tooLarge.freeBytes - tooLarge.bytes;
   }
 
   /** Writes rows in pieces that the engine takes at a time, whatever the sender puts into a chunk. */

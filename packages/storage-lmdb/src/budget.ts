@@ -1,0 +1,82 @@
+/**
+ * The disk budget: who may take how much, as pure functions of what is in use. `disk-room.ts` measures, and acts on the answers.
+ *
+ * **Invariant**: new data, the log's growth and readers all stop short of `lowBytes`. Only what lets an operator delete goes below it:
+ * small segments of the log, and the commits of entries that are logged already.
+ */
+import { SMALL_BYTES } from "./recovery.ts";
+import { BOOKS_BYTES } from "./state.ts";
+
+export interface Limits {
+  readonly segmentBytes: number;
+  /** With less space than this, new data is refused. */
+  readonly lowBytes: number;
+}
+
+export interface Usage {
+  /** Free space of the file system, less what the log is about to take. */
+  readonly freeBytes: number;
+  /** Free pages within the state's file. Only the state can use them. */
+  readonly reusableBytes: number;
+  /** What the state may grow by when it gets the entries that only the log holds. */
+  readonly owedBytes: number;
+}
+
+const BLOCK_BYTES = 4096;
+
+/** An amount that is small beside the reserve. Less than this is not worth a commit, or the end of a reader. */
+export function stepOf({ lowBytes }: Limits): number {
+  return lowBytes / 16;
+}
+
+/** The part of the reserve that the file system itself must have: the log cannot use free pages, and large values may not find them in a row. */
+export function floorOf({ lowBytes }: Limits): number {
+  return lowBytes / 4;
+}
+
+/** The size of segments on a disk that is nearly full. */
+export function smallSegmentOf(limits: Limits): number {
+  return Math.min(limits.segmentBytes, inBlocks(Math.max(SMALL_BYTES, stepOf(limits))));
+}
+
+/** The space above the reserve. Negative when the reserve is in use. */
+export function headroomOf({ freeBytes, owedBytes }: Usage, { lowBytes }: Limits): number {
+  return freeBytes - owedBytes - lowBytes;
+}
+
+export function takesNewData(usage: Usage, limits: Limits): boolean {
+  const { freeBytes, reusableBytes, owedBytes } = usage;
+  return headroomOf(usage, limits) + reusableBytes >= 0 && freeBytes - owedBytes >= floorOf(limits);
+}
+
+/** Whether the log may take `bytes` for records, and leave the state enough to commit them. */
+export function logMayTake(bytes: number, { freeBytes, reusableBytes }: Usage, limits: Limits): boolean {
+  const left = freeBytes - bytes;
+  return left >= Math.min(BOOKS_BYTES, floorOf(limits)) && left + reusableBytes >= floorOf(limits);
+}
+
+/**
+ * The size of the log's next segment, or 0. A segment takes at most half of the headroom, so segments shrink as the disk fills.
+ * @param isEssential - No commit can give the log space back, so it gets whatever is there.
+ */
+export function segmentFor(usage: Usage, limits: Limits, isEssential: boolean): number {
+  const small = smallSegmentOf(limits);
+  // mutation: segments-shrink
+  const wanted = Math.min(limits.segmentBytes, Math.max(small, inBlocks(headroomOf(usage, limits) / 2)));
+  if (logMayTake(wanted, usage, limits)) return wanted;
+  const left = Math.min(small, inBlocks(usage.freeBytes - BOOKS_BYTES));
+  return isEssential && left >= Math.min(small, SMALL_BYTES) ? left : 0;
+}
+
+/**
+ * Whether the state's file should be replaced by a compact copy. Scattered writes keep up to three copies of each page in use, so on a
+ * disk with headroom only more free pages than that are waste.
+ */
+export function wantsCompaction(usedBytes: number, unusedBytes: number, usage: Usage, limits: Limits): boolean {
+  if (headroomOf(usage, limits) < 0) return unusedBytes >= Math.max(usedBytes / 2, floorOf(limits));
+  return unusedBytes >= Math.max(3 * usedBytes, limits.lowBytes);
+}
+
+function inBlocks(bytes: number): number {
+  return Math.floor(bytes / BLOCK_BYTES) * BLOCK_BYTES;
+}

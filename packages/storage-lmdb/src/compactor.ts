@@ -1,0 +1,115 @@
+/**
+ * Online compaction. LMDB's file never shrinks, so the state is copied to a new one while commits go on. The copy reads the live state,
+ * and so pins no pages. Each commit is repeated on the rows that are copied already.
+ *
+ * **Invariant**: the copy takes the state's place between two commits, when both have the same rows. Until the meta record names it, it is
+ * a directory that the next start removes.
+ */
+import type { StateChange } from "@rookery/storage";
+import { type CopyOptions, StateCopy } from "./state-copy.ts";
+import type { State } from "./state-in-memory.ts";
+
+export interface Compacted {
+  state(): State;
+  /** The directory of the next state. */
+  nextPath(): string;
+  isAllowed(): boolean;
+  /** Never rejects: a failure ends the engine. */
+  putInForce(): Promise<void>;
+}
+
+export class Compactor {
+  /** When the last compaction ended, by `performance.now()`. */
+  endedMs = Number.NEGATIVE_INFINITY;
+  readonly #medium: Compacted;
+  readonly #options: CopyOptions;
+  #copy: StateCopy | undefined;
+  #running: Promise<void> | undefined;
+  #isStopping = false;
+  #isCommitting = false;
+  /** Wakes a compaction that waits for the end of a commit. */
+  #wake = (): void => {};
+  /** Commits wait for this while the copy takes the state's place. */
+  #switching: Promise<void> | undefined;
+
+  constructor(medium: Compacted, options: CopyOptions) {
+    this.#medium = medium;
+    this.#options = options;
+  }
+
+  get mayStart(): boolean {
+    return this.#running === undefined && this.#medium.isAllowed();
+  }
+
+  start(): void {
+    if (!this.mayStart) return;
+    this.#isStopping = false;
+    this.#running = this.#run().finally(() => {
+      this.#running = undefined;
+      this.endedMs = performance.now();
+    });
+  }
+
+  /** Gives up a compaction that is under way. Resolves when its copy is gone, or in force. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    this.#wake();
+    await this.#running;
+  }
+
+  /** The state in force stays the same from when this resolves until {@link endCommit}. */
+  async beginCommit(): Promise<void> {
+    while (this.#switching !== undefined) await this.#switching;
+    this.#isCommitting = true;
+  }
+
+  /** The state has got these changes. If the copy cannot follow, only the compaction fails. */
+  async follow(changes: readonly StateChange[]): Promise<void> {
+    // mutation: copy-follows-commits
+    await this.#copy?.change(changes).catch(() => {});
+  }
+
+  endCommit(): void {
+    this.#isCommitting = false;
+    this.#wake();
+  }
+
+  async #run(): Promise<void> {
+    const { logger } = this.#options;
+    const state = this.#medium.state();
+    const { pages } = state;
+    const beganMs = performance.now();
+    const copy = new StateCopy(this.#medium.nextPath(), this.#options);
+    this.#copy = copy;
+    try {
+      while (!this.#isStopping && (await copy.step(state)));
+      if (await this.#switchTo(copy, state)) {
+        logger?.info({ ...pages, ms: Math.round(performance.now() - beganMs) }, "the state was compacted");
+        return;
+      }
+    } catch (error) {
+      logger?.warn({ reason: (error as Error).message }, "a compaction of the state was given up");
+    } finally {
+      this.#copy = undefined;
+    }
+    await copy.remove();
+  }
+
+  /** Resolves to false if the compaction was stopped before. */
+  async #switchTo(copy: StateCopy, state: State): Promise<boolean> {
+    while (this.#isCommitting && !this.#isStopping) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
+    if (this.#isStopping || !this.#medium.isAllowed()) return false;
+    const switching = copy.finish(state.applied).then(() => this.#medium.putInForce());
+    this.#switching = switching
+      .catch(() => {})
+      .then(() => {
+        this.#switching = undefined;
+      });
+    await switching;
+    return true;
+  }
+}
