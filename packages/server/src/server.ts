@@ -12,6 +12,7 @@ import type { Runtime } from "./member/base/ports.ts";
 import { Member } from "./member/member.ts";
 import { configHash, configurationOf } from "./member/state/boot.ts";
 import { fetchState } from "./member/state/lost-state.ts";
+import { budgetOf, memoryOfProcess } from "./memory-budget.ts";
 import type { AnswerWord } from "./net/connection.ts";
 import { isEveryAddress } from "./net/listen.ts";
 import { type ClientAddresses, Listener } from "./net/listener.ts";
@@ -94,7 +95,10 @@ export async function startServerOn(
   logger: Logger,
   { audit, peers: own }: Parameters<typeof startServer>[3] = {},
 ): Promise<RunningServer> {
-  const full: SettledOptions = { ...DEFAULT_OPTIONS, ...options };
+  const { options: shares, bounds, limits, excess } = budgetOf(memoryOfProcess(), options);
+  if (excess !== undefined)
+    logger.warn(excess, "the memory settings exceed the process's memory: it may be killed before a limit is reached");
+  const full: SettledOptions = { ...DEFAULT_OPTIONS, ...options, ...shares };
   const bootId = randomInt(1, 2 ** 48 - 1);
   let member: Member | undefined;
   let identity: TlsIdentity | undefined;
@@ -107,7 +111,7 @@ export async function startServerOn(
       await fetchState(engine, await meshOf(open, full.ensemble, engine, bootId, runtime, logger), runtime, logger);
     }
     const peers = own ?? (full.ensemble && (await meshOf(full, full.ensemble, engine, bootId, runtime, logger)));
-    const ports = { engine, runtime, logger, bootId, jitterSeed: randomInt(0, 2 ** 32), audit };
+    const ports = { engine, runtime, logger, bootId, jitterSeed: randomInt(0, 2 ** 32), audit, bounds, limits };
     member = await Member.open(full, peers === undefined ? ports : { ...ports, peers });
     const { base } = member;
     own?.opened(() => base.tree);
