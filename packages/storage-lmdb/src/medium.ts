@@ -29,6 +29,7 @@ import { LmdbState, type StateOptions } from "./state.ts";
 import { StateDraft } from "./state-draft.ts";
 import { NO_STATE, stateFolder } from "./state-folders.ts";
 import type { State } from "./state-in-memory.ts";
+import { warm, warmBytesMax } from "./warm.ts";
 
 /** Pauses between two steps of the upkeep in the background, in milliseconds. */
 const TEND_PAUSE_MS = { summing: 20, checking: 5 };
@@ -247,7 +248,11 @@ export class LmdbMedium implements EngineMedium, Judged {
   async tend(check: Generator<void, void>): Promise<void> {
     try {
       while (!this.#isOver && (await this.#state.addSums())) await this.#pause(TEND_PAUSE_MS.summing);
-      while (!this.#isOver && check.next().done !== true) await this.#pause(TEND_PAUSE_MS.checking);
+      if (check !== NO_CHECK) await warm(this.#parts.files, this.statePath, warmBytesMax(), () => !this.#isOver);
+      for (let beganMs = performance.now(); !this.#isOver && check.next().done !== true; beganMs = performance.now()) {
+        // Steps that wait for the disk leave most of its time to clients.
+        await this.#pause(Math.max(TEND_PAUSE_MS.checking, 4 * (performance.now() - beganMs)));
+      }
     } catch (error) {
       if (this.#isOver || this.#isDamaged) return;
       this.#parts.logger?.warn({ error }, "cannot look at the state");

@@ -44,8 +44,8 @@ const SPACE_PAUSE_MS = 100;
 /** Limits for one step of the upkeep: how many rows get checksums in one transaction, and how many bytes. */
 const UPKEEP_ROWS = 1000;
 const UPKEEP_BYTES = 1024 * 1024;
-/** How much is checked in one turn. That takes about a millisecond. */
-const CHECKED = { rows: 250, bytes: 256 * 1024 };
+/** How much is checked in one turn. That takes about a millisecond, unless pages must be read from the disk. */
+const CHECKED = { rows: 250, bytes: 256 * 1024, ms: 2 };
 /** How many checksums a commit computes in one turn. */
 const SUMS_AT_ONCE = 8192;
 /** A key behind every key of the tables. */
@@ -339,12 +339,15 @@ export class LmdbState implements MediumReader {
         let last: Uint8Array | undefined;
         let count = 0;
         let bytes = 0;
+        let isCut = false;
+        const untilMs = performance.now() + CHECKED.ms;
         this.scan(table, { from, to: END }, true, (key, value) => {
           last = key;
           bytes += value.length;
-          return ++count < CHECKED.rows && bytes <= CHECKED.bytes;
+          isCut = ++count === CHECKED.rows || bytes > CHECKED.bytes || performance.now() > untilMs;
+          return !isCut;
         });
-        from = last && (count === CHECKED.rows || bytes > CHECKED.bytes) ? Buffer.concat([last, LEAST]) : undefined;
+        from = last && isCut ? Buffer.concat([last, LEAST]) : undefined;
         yield;
         if (this.#closed) return;
       }

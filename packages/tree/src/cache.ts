@@ -13,7 +13,7 @@ import type { LogPosition, StateStore } from "@rookery/storage";
 import type { AclList } from "./acl.ts";
 import type { AclRegister } from "./acl-register.ts";
 import { nodeKey, TABLE } from "./schema.ts";
-import { FETCH_BYTES } from "./steps.ts";
+import { FETCH_BYTES, STALL_BYTES, STALL_MS } from "./steps.ts";
 import { keyOf, LargeMap } from "./text-keys.ts";
 import { decodeRecord, Znode } from "./znode.ts";
 
@@ -37,6 +37,10 @@ export class ZnodeCache {
   readonly root: Znode;
   /** How much has been read from the store, as a measure of time. It only grows. */
   fetchedBytes = 0;
+  /** How many reads of the store have waited for the disk. */
+  stalls = 0;
+  /** Milliseconds. It only decides where long work pauses. */
+  clock: () => number = () => 0;
   private readonly store: StateStore;
   private readonly acls: AclRegister;
   private readonly progress: Progress;
@@ -142,7 +146,12 @@ export class ZnodeCache {
     if (parent.children !== undefined && !parent.children.has(name)) return undefined;
     const came = parent.childChanges?.get(name) ?? parent.childChangesCommitting?.get(name);
     if (came === false) return undefined;
+    const beganMs = this.clock();
     const value = this.store.get(TABLE.node, nodeKey(parent.id, name).key);
+    if (this.clock() - beganMs >= STALL_MS) {
+      this.stalls++;
+      this.fetchedBytes += STALL_BYTES;
+    }
     this.fetchedBytes += FETCH_BYTES + (value?.length ?? 0);
     if (value === undefined) return undefined;
     const node = new Znode(path, name, parent.id, this.acls.open);

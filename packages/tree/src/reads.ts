@@ -181,7 +181,7 @@ export function answerRead(
     case OpCode.setWatches:
     case OpCode.setWatches2:
       if (mayWait && input.remaining > AT_ONCE_BYTES * tree.step) return LATER;
-      return endOf(settingWatches(input, tree, reader, read === OpCode.setWatches2));
+      return endOf(settingWatches(input, tree, reader, read === OpCode.setWatches2, mayWait));
     case OpCode.addWatch:
       return addWatch(input, out, tree, reader);
     case OpCode.checkWatches:
@@ -475,6 +475,7 @@ function* settingWatches(
   tree: Tree,
   reader: Reader,
   withPersistent: boolean,
+  mayPutOff = false,
 ): Generator<undefined, number> {
   const high = input.int();
   const low = input.uint();
@@ -499,6 +500,8 @@ function* settingWatches(
   }
   if (!tree.watches.hasRoom(reader, paths, characters, true)) return ErrorCode.THROTTLEDOP;
   const [data = [], exist = [], child = [], persistent = [], recursive = []] = lists;
+  // Nothing has been done yet, so the request can still begin again.
+  if (mayPutOff && !tree.fetchesAtOnce([...data, ...exist, ...child])) return LATER;
   for (const path of data) {
     const node = tree.find(path);
     if (node === undefined) reader.notifyNow(EventType.NodeDeleted, path);

@@ -5,6 +5,10 @@ const BYTES_PER_ZNODE = 512;
 /** To find a znode in the store takes about as long as so many bytes do. */
 export const FETCH_BYTES = 3 * BYTES_PER_ZNODE;
 
+/** A read of the store that takes so many milliseconds has waited for the disk. It counts as a whole step, so work is sliced by time. */
+export const STALL_MS = 0.5;
+export const STALL_BYTES = 1000 * BYTES_PER_ZNODE;
+
 /** Counts work in znodes, and says when it makes a step. */
 export class Pace {
   private readonly step: number;

@@ -44,6 +44,9 @@ export interface TreeSession {
   readonly ephemerals: Set<string>;
 }
 
+/** How often a request may wait for the disk before it is answered over several turns. */
+const STALLS_AT_ONCE = 3;
+
 export interface TreeOptions {
   /** How much memory znodes may take that could be dropped, in estimated bytes. */
   readonly cacheBytesMax: number;
@@ -56,6 +59,8 @@ export interface TreeOptions {
   readonly step?: number;
   /** Limits for what clients watch. None by default. */
   readonly watches?: WatchLimits;
+  /** A monotonic clock, in milliseconds. With it, long work pauses after each read that has waited for the disk. No result depends on it. */
+  readonly clock?: () => number;
 }
 
 /** What a commit must write, and up to which transaction the state then reaches. */
@@ -122,6 +127,7 @@ export class Tree {
     this.acls = new AclRegister(store, this.digests.sum);
     this.openAcl = this.acls.open;
     this.cache = new ZnodeCache(store, this.acls, this, options.cacheBytesMax);
+    if (options.clock !== undefined) this.cache.clock = options.clock;
     this.commits = new Commits(this.acls, this.cache, this.step, this.applied.index);
     this.listings = new Listings(store, this.cache, this.step);
     const heldMax = options.childrenHeldMax ?? CHILDREN_HELD_MAX;
@@ -315,6 +321,16 @@ export class Tree {
       this.find(path);
       if (pace.isStep()) yield;
     }
+  }
+
+  /** Reads znodes into the cache within this turn. Gives up, and returns false, if that keeps waiting for the disk. */
+  fetchesAtOnce(paths: readonly string[]): boolean {
+    const stallsMax = this.cache.stalls + STALLS_AT_ONCE;
+    for (const path of paths) {
+      this.find(path);
+      if (this.cache.stalls >= stallsMax) return false;
+    }
+    return true;
   }
 
   // ── Changes: called by apply alone, for committed transactions ─────────────────────────────────────────────

@@ -81,7 +81,8 @@ export class Base {
       },
       perWatcherMax: WATCHES_MAX,
     };
-    return new Tree(this.engine.state, { cacheBytesMax, step: this.bounds.step, watches });
+    const clock = () => this.runtime.monotonicMs();
+    return new Tree(this.engine.state, { cacheBytesMax, step: this.bounds.step, watches, clock });
   }
 
   /** Whether the member has failed or stops. */

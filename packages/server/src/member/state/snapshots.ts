@@ -32,6 +32,8 @@ type Ports = Pick<Base, "engine" | "runtime" | "logger" | "fail">;
 /** How many bytes of rows a chunk has, and how many chunks may be on their way at a time. A receiver may have to hold all of these. */
 const CHUNK_BYTES = 256 << 10;
 const CREDITS = 8;
+/** A chunk ends after so many milliseconds, since its rows may have to be read from a slow disk. */
+const CHUNK_MS = 5;
 /** Bytes on their way above which no further chunk follows: a znode, and so a chunk, may be as long as `jute.maxbuffer`. */
 const FLIGHT_BYTES = 8 << 20;
 /** How many snapshots are held open, whether they are wanted or not. Engines allow a few more. */
@@ -294,12 +296,14 @@ export class Snapshots {
     const cursor = sending.cursor as { table: number; key: Uint8Array };
     const parts: Buffer[] = [];
     let bytes = 0;
+    const { runtime } = this.base;
+    const untilMs = runtime.monotonicMs() + CHUNK_MS;
     while (cursor.table < STATE_TABLES.length) {
       let full = false;
       const from = cursor.key.length === 0 ? cursor.key : Buffer.concat([cursor.key, ZERO]);
       snapshot.scan(cursor.table, { from, to: END }, (key, value) => {
         // A row that is larger than a chunk goes alone.
-        full = bytes > 0 && bytes + key.length + value.length > CHUNK_BYTES;
+        full = bytes > 0 && (bytes + key.length + value.length > CHUNK_BYTES || runtime.monotonicMs() > untilMs);
         if (full) return false;
         const row = encodeRow(cursor.table, key, value);
         parts.push(row);
