@@ -66,3 +66,28 @@ tests:
             exp_annotations:
               summary: "No backup of rookery has succeeded recently"
               action: "Read the output of rookery backup. In Kubernetes: kubectl logs POD -c backup."
+  # Znodes leak on server 1. On server 2 only the log grows.
+  - interval: 1m
+    input_series:
+      - { series: 'disk_free_bytes{job="rookery",instance="1"}', values: "1000-1x60" }
+      - { series: 'log_bytes{job="rookery",instance="1"}', values: "100x60" }
+      - { series: 'disk_free_bytes{job="rookery",instance="2"}', values: "1000-1x60" }
+      - { series: 'log_bytes{job="rookery",instance="2"}', values: "100+1x60" }
+      - { series: 'watch_memory_bytes{job="rookery",instance="1"}', values: "50+1x60" }
+      - { series: 'watch_memory_bytes_max{job="rookery",instance="1"}', values: "100x60" }
+    alert_rule_test:
+      - { eval_time: 20m, alertname: RookeryWatchMemoryHigh }
+      - eval_time: 45m
+        alertname: RookeryDiskFilling
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rookery, instance: "1" }
+            exp_annotations:
+              summary: "The disk of 1 will be full within a day"
+              action: "Compare state_used_bytes: do znodes leak, or does another program fill the disk?"
+      - eval_time: 45m
+        alertname: RookeryWatchMemoryHigh
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rookery, instance: "1" }
+            exp_annotations:
+              summary: "1 will soon refuse watches"
+              action: "/commands/watches_by_path shows who watches what. Fix a client that leaks watches, or add memory."

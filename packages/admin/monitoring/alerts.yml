@@ -41,6 +41,23 @@ groups:
           summary: "The disk of {{ $labels.instance }} is nearly full: it refuses writes, but for deletes"
           action: "Make room on the disk. The log names the znodes that hold the most."
 
+      # The log grows up to its limit and gives way when the disk fills, so its space counts as free.
+      - alert: RookeryDiskFilling
+        expr: predict_linear((disk_free_bytes{job="rookery"} + log_bytes{job="rookery"})[6h:1m], 86400) < 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} will be full within a day"
+          action: "Compare state_used_bytes: do znodes leak, or does another program fill the disk?"
+
+      - alert: RookeryWatchMemoryHigh
+        expr: watch_memory_bytes{job="rookery"} > 0.8 * watch_memory_bytes_max{job="rookery"}
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} will soon refuse watches"
+          action: "/commands/watches_by_path shows who watches what. Fix a client that leaks watches, or add memory."
+
       - alert: RookeryBehind
         expr: behind_ms{job="rookery"} > 10000
         for: 1m

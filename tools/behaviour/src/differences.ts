@@ -437,9 +437,9 @@ const METRICS_AT_ZERO = {
   "the cache of replies, the cleaner of watches": "`response_packet_*`, `*dead_watcher*`",
   "reading the whole tree at the start": "`startup_txns_load_time`, `startup_snap_load_time`",
   "bringing followers up to date":
-    "`follower_sync_time`, `observer_sync_time`, `inflight_*_count`. `diff_count` and `snap_count` are real",
+    "`inflight_*_count`. `diff_count`, `snap_count` and `*_sync_time` are real",
   others:
-    "`quorum_ack_latency`, `proposal_ack_creation_latency`, `commit_propagation_latency`, `unrecoverable_error_count`, " +
+    "`unrecoverable_error_count`, " +
     "`revalidate_count`, `stale_replies`, `quit_leading_due_to_disloyal_voter`, `insecure_admin_count`, " +
     "`cnxn_closed_without_zk_server_running`, `netty_queued_buffer_capacity`, `socket_closing_time`",
 } as const;

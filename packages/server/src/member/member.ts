@@ -83,6 +83,7 @@ export class Member {
   /** Called once, when the member cannot go on. */
   onFailed: (error: Error) => void = () => {};
 
+  private readonly times: MeasuredPeers["times"] | undefined;
   private readonly replies: Replies;
   /** Undefined unless a setting asks for it. */
   private readonly throttle: RequestThrottle | undefined;
@@ -124,6 +125,7 @@ export class Member {
     const guests = core.guests === true || this.membership.isLogged || (boot.configurations ?? []).some(isChange);
     const config = { ...core, guests, limits: { ...core.limits, ...ports.limits } };
     const peers = base.peers && new MeasuredPeers(base.peers, stats, () => runtime.monotonicMs());
+    this.times = peers?.times;
     this.replication = new Replication(config, boot, { engine, runtime, logger, peers }, foundersId);
     const { membership, replication } = this;
     this.formats = new Formats(base, membership, replication);
@@ -203,7 +205,10 @@ export class Member {
     const { base, roleChanges, snapshots, commits } = this;
     const { turn, stats } = base;
     return {
-      onRole: (state) => roleChanges.onRole(state),
+      onRole: (state) => {
+        this.times?.onRole(state);
+        roleChanges.onRole(state);
+      },
       onPeerMessage: (from, message) => roleChanges.onPeerMessage(from, message),
       onLinkDown: (sid) => roleChanges.onLinkDown(sid),
       onConfigurations: (configurations) => this.membership.connect(configurations),

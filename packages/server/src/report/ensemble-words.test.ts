@@ -159,6 +159,19 @@ describe("conf (specification §10.3)", () => {
 });
 
 describe("mntr (specification §10.5)", () => {
+  it("times each step of replication on the server that takes it", async () => {
+    const { cluster, leader, follower, observer } = await ensemble();
+    const onFollower = ["proposal_ack_creation_latency", "commit_propagation_latency"];
+    const countOf = (sid: number, name: string) => Number(mntr(cluster, sid).get(`zk_cnt_${name}`));
+    const counts = () => [countOf(leader, "quorum_ack_latency"), ...onFollower.map((name) => countOf(follower, name))];
+    const client = await cluster.open(follower);
+    const before = counts();
+    await cluster.ask(client, requests.create(1, "/a", "d"));
+    expect(counts()).toEqual(before.map((count) => count + 1));
+    expect([leader, follower, observer].map((sid) => countOf(sid, "follower_sync_time"))).toEqual([0, 1, 0]);
+    expect([leader, follower, observer].map((sid) => countOf(sid, "observer_sync_time"))).toEqual([0, 0, 1]);
+  });
+
   it("begins with version, state and part in the ensemble", async () => {
     const { cluster, leader, follower, observer } = await ensemble();
     for (const [sid, state, peerState] of [

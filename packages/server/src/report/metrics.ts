@@ -1,5 +1,7 @@
 /** Everything that is measured, under ZooKeeper's names and our own. `mntr`, the admin port and Prometheus all show the same. */
 
+import type { Sizes } from "@rookery/storage";
+import { DEFAULT_OPTIONS } from "../options.ts";
 import { OPERATION_CODES } from "@rookery/protocol/client";
 import { MEASURES } from "../member/base/measures.ts";
 import { Latency, type Stats, Summary } from "../member/base/stats.ts";
@@ -118,7 +120,8 @@ function gauges(report: Report): Record<string, number> {
     flushing_ms: Math.round(member.role.fitness.flushingMs),
     max_sequence_counter: member.role.leading?.sequences.highest ?? 0,
     watch_memory_bytes: tree.watches.bytes,
-    ...roomOf(member.base.engine.sizes().freeBytes),
+    watch_memory_bytes_max: member.base.options.watchBytesMax ?? DEFAULT_OPTIONS.watchBytesMax,
+    ...diskOf(member.base.engine.sizes()),
   };
 }
 
@@ -136,9 +139,10 @@ function withoutCertificate({ member }: Report) {
   return { non_mtls_remote_conn_count: remote, non_mtls_local_conn_count: local };
 }
 
-/** The free room on the disk to which the server writes, if its engine can say. */
-function roomOf(freeBytes: number | undefined): Record<string, number> {
-  return freeBytes === undefined ? {} : { disk_free_bytes: freeBytes };
+/** The disk to which the server writes, if its engine can measure it. */
+function diskOf({ freeBytes, stateBytes, stateUsedBytes = stateBytes, logBytes }: Sizes): Record<string, number> {
+  if (freeBytes === undefined) return {};
+  return { disk_free_bytes: freeBytes, state_file_bytes: stateBytes, state_used_bytes: stateUsedBytes, log_bytes: logBytes };
 }
 
 /** For example `leading - broadcast`. */

@@ -24,8 +24,6 @@ export const ZERO_COUNTERS = [
 
 /** Summaries without percentiles. */
 export const ZERO_SUMMARIES = [
-  "follower_sync_time",
-  "observer_sync_time",
   "inflight_snap_count",
   "inflight_diff_count",
   "prep_processor_queue_size",
@@ -67,10 +65,7 @@ export const ZERO_LATENCIES = [
   "om_commit_process_time_ms",
   "read_final_proc_time_ms",
   "write_final_proc_time_ms",
-  "proposal_ack_creation_latency",
-  "commit_propagation_latency",
   "sync_processor_queue_and_flush_time_ms",
   "sync_processor_queue_time_ms",
   "sync_processor_queue_flush_time_ms",
-  "quorum_ack_latency",
 ];

@@ -5,9 +5,11 @@
 import { FORMAT, type PeerMessage } from "@rookery/protocol/peer";
 import type { EnsembleMember } from "../../options.ts";
 import type { PeerHandlers, PeerNetwork } from "./peers.ts";
+import { ReplicationTimes } from "./replication-times.ts";
 import { FollowerTimes, type Stats } from "./stats.ts";
 
 export class MeasuredPeers implements PeerNetwork {
+  readonly times: ReplicationTimes;
   private readonly peers: PeerNetwork;
   private readonly stats: Stats;
   private readonly nowMs: () => number;
@@ -18,6 +20,7 @@ export class MeasuredPeers implements PeerNetwork {
     this.peers = peers;
     this.stats = stats;
     this.nowMs = nowMs;
+    this.times = new ReplicationTimes(stats, nowMs);
   }
 
   get handlers(): PeerHandlers {
@@ -56,10 +59,12 @@ export class MeasuredPeers implements PeerNetwork {
         times.sentMs = nowMs;
       }
     }
+    this.times.sent(message);
     this.peers.send(to, message);
   }
 
   private received(from: number, message: PeerMessage): void {
+    this.times.received(message);
     if (message.type === "append") {
       this.stats.metrics.learner_proposal_received_count += message.entries.length;
     } else if (message.type === "ackEpoch") {

@@ -50,6 +50,8 @@ export const MEASURES = {
   summary: {
     sync_processor_batch_size: "Transactions that were applied in one run.",
     restore_time: "How long a restore over the admin port took, in milliseconds.",
+    follower_sync_time: "From finding a leader to serving clients as its follower, in milliseconds.",
+    observer_sync_time: "From finding a leader to serving clients as its observer, in milliseconds.",
     election_time: "How long this server was without a leader, in milliseconds.",
     unavailable_time: "How long this server was without a leader, in milliseconds.",
     leader_unavailable_time: "How long this server was without a leader before it led, in milliseconds.",
@@ -67,6 +69,9 @@ export const MEASURES = {
     proposal_latency: "From a proposal to its application on the leader, in milliseconds.",
     propagation_latency:
       "From the leader's decision to its application here, in milliseconds. Clocks must agree for it to mean something.",
+    quorum_ack_latency: "On the leader, from sending an entry to announcing its commit, in milliseconds. A sample of the entries.",
+    proposal_ack_creation_latency: "On a follower, from receiving an entry to acknowledging it, in milliseconds. A sample of the entries.",
+    commit_propagation_latency: "On a follower, from receiving an entry to learning of its commit, in milliseconds. A sample of the entries.",
     jvm_pause_time_ms: "Times in which the process stood still, in milliseconds.",
     request_throttle_queue_time_ms: "How long requests waited in the request throttle, in milliseconds.",
   },
