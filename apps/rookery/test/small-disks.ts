@@ -170,7 +170,8 @@ export class SmallDisks {
   /** The error code; undefined if the connection was lost. */
   async #multi(operations: readonly MultiOperation[]): Promise<number | undefined> {
     const ports = this.#servers.filter((server) => server !== this.#away).map(({ port }) => port);
-    const client = this.#client ?? (await RawClient.openAny(this.#chance.shuffled(ports), { timeoutMs: 20_000 })).keepAlive();
+    const client =
+      this.#client ?? (await RawClient.openAny(this.#chance.shuffled(ports), { timeoutMs: 20_000 })).keepAlive();
     const reply = await client.request(OpCode.multi, { operations });
     this.#client = reply && client;
     const codes = reply?.value?.results.map((result) => (result.type === OpCode.error ? result.err : ErrorCode.OK));

@@ -82,6 +82,10 @@ export function budgetOf({ processBytes, heapBytes }: Memory, given: Partial<Ser
       dirtyBytesMax,
     },
     limits: { tailBytes: within(DEFAULT_LIMITS.tailBytes, 2) },
-    excess: excessOf(names.filter((name) => SHARES[name].heap !== undefined), heap) ?? excessOf(names, shared),
+    excess:
+      excessOf(
+        names.filter((name) => SHARES[name].heap !== undefined),
+        heap,
+      ) ?? excessOf(names, shared),
   };
 }

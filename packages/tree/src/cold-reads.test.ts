@@ -37,13 +37,17 @@ describe.each([
 ])("a short $name of znodes that are not in memory", ({ opcode, watches }) => {
   it("is answered at once from the page cache", async () => {
     const { tree } = await restarted(0.005);
-    expect(answerRead(opcode, new JuteReader(frameOf(opcode)), new JuteWriter(), tree, new Listener(), CONFIG, true)).toBe(0);
+    expect(
+      answerRead(opcode, new JuteReader(frameOf(opcode)), new JuteWriter(), tree, new Listener(), CONFIG, true),
+    ).toBe(0);
   });
 
   it("waits for a slow disk only a few times in each turn", async () => {
     const { tree, time } = await restarted(3);
     const reader = new Listener();
-    expect(answerRead(opcode, new JuteReader(frameOf(opcode)), new JuteWriter(), tree, reader, CONFIG, true)).toBe(LATER);
+    expect(answerRead(opcode, new JuteReader(frameOf(opcode)), new JuteWriter(), tree, reader, CONFIG, true)).toBe(
+      LATER,
+    );
     expect(time.ms).toBeLessThan(40);
     const steps = answerInTurns(opcode, frameOf(opcode), tree, reader, CONFIG);
     for (let isDone = false; !isDone; ) {

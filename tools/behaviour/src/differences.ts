@@ -436,8 +436,7 @@ const METRICS_AT_ZERO = {
     "`proposal_process_time`, `om_*`, `request_commit_queued`, `*_write_committed_time_ms`",
   "the cache of replies, the cleaner of watches": "`response_packet_*`, `*dead_watcher*`",
   "reading the whole tree at the start": "`startup_txns_load_time`, `startup_snap_load_time`",
-  "bringing followers up to date":
-    "`inflight_*_count`. `diff_count`, `snap_count` and `*_sync_time` are real",
+  "bringing followers up to date": "`inflight_*_count`. `diff_count`, `snap_count` and `*_sync_time` are real",
   others:
     "`unrecoverable_error_count`, " +
     "`revalidate_count`, `stale_replies`, `quit_leading_due_to_disloyal_voter`, `insecure_admin_count`, " +

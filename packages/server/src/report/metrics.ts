@@ -1,10 +1,10 @@
 /** Everything that is measured, under ZooKeeper's names and our own. `mntr`, the admin port and Prometheus all show the same. */
 
-import type { Sizes } from "@rookery/storage";
-import { DEFAULT_OPTIONS } from "../options.ts";
 import { OPERATION_CODES } from "@rookery/protocol/client";
+import type { Sizes } from "@rookery/storage";
 import { MEASURES } from "../member/base/measures.ts";
 import { Latency, type Stats, Summary } from "../member/base/stats.ts";
+import { DEFAULT_OPTIONS } from "../options.ts";
 import type { Report } from "./report.ts";
 import { nodeCount, proposalSizes } from "./srvr.ts";
 import { VERSION } from "./version.ts";
@@ -142,7 +142,12 @@ function withoutCertificate({ member }: Report) {
 /** The disk to which the server writes, if its engine can measure it. */
 function diskOf({ freeBytes, stateBytes, stateUsedBytes = stateBytes, logBytes }: Sizes): Record<string, number> {
   if (freeBytes === undefined) return {};
-  return { disk_free_bytes: freeBytes, state_file_bytes: stateBytes, state_used_bytes: stateUsedBytes, log_bytes: logBytes };
+  return {
+    disk_free_bytes: freeBytes,
+    state_file_bytes: stateBytes,
+    state_used_bytes: stateUsedBytes,
+    log_bytes: logBytes,
+  };
 }
 
 /** For example `leading - broadcast`. */

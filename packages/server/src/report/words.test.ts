@@ -341,7 +341,12 @@ describe("four-letter words of a server in use", () => {
         "zk_serving",
         "zk_slow_flush_count",
       ],
-      ...["zk_ttl_node_created_count", "zk_ttl_node_deleted_count", "zk_watch_memory_bytes", "zk_watch_memory_bytes_max"],
+      ...[
+        "zk_ttl_node_created_count",
+        "zk_ttl_node_deleted_count",
+        "zk_watch_memory_bytes",
+        "zk_watch_memory_bytes_max",
+      ],
     ]);
     expect(names.filter((name) => name.startsWith("zk_op_count_")).length).toBe(24);
     for (const [name, value] of Object.entries(await metrics(port))) {

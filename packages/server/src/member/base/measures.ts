@@ -69,9 +69,12 @@ export const MEASURES = {
     proposal_latency: "From a proposal to its application on the leader, in milliseconds.",
     propagation_latency:
       "From the leader's decision to its application here, in milliseconds. Clocks must agree for it to mean something.",
-    quorum_ack_latency: "On the leader, from sending an entry to announcing its commit, in milliseconds. A sample of the entries.",
-    proposal_ack_creation_latency: "On a follower, from receiving an entry to acknowledging it, in milliseconds. A sample of the entries.",
-    commit_propagation_latency: "On a follower, from receiving an entry to learning of its commit, in milliseconds. A sample of the entries.",
+    quorum_ack_latency:
+      "On the leader, from sending an entry to announcing its commit, in milliseconds. A sample of the entries.",
+    proposal_ack_creation_latency:
+      "On a follower, from receiving an entry to acknowledging it, in milliseconds. A sample of the entries.",
+    commit_propagation_latency:
+      "On a follower, from receiving an entry to learning of its commit, in milliseconds. A sample of the entries.",
     jvm_pause_time_ms: "Times in which the process stood still, in milliseconds.",
     request_throttle_queue_time_ms: "How long requests waited in the request throttle, in milliseconds.",
   },
