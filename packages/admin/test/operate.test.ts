@@ -19,6 +19,7 @@ describe("an operator", () => {
       { path: "/hot", reads: 5, writes: 1 },
       { path: "/hot/mine", writes: 1 },
     ]);
+    expect((await command("hot_paths")).parents).toContainEqual({ path: "/hot", reads: 0, writes: 1 });
     expect((await command("sessions")).sessions).toMatchObject([{ ephemerals: ["/hot/mine"], local: false }]);
     expect((await command("slow_requests")).error).toBeNull();
   });

@@ -41,6 +41,8 @@ export interface MemoryBudget {
   readonly options: Readonly<Record<Shared, number>>;
   readonly bounds: Partial<Bounds>;
   readonly limits: Partial<Limits>;
+  /** How many large requests may be in memory at a time. Each counts as 1 MiB, the default of `jute.maxbuffer`. */
+  readonly largeFramesMax: number;
   /** The settings that were given and cannot be used up together, with the bytes that there are for all. Undefined if they fit. */
   readonly excess: { readonly settings: readonly string[]; readonly bytes: number; readonly limit: number } | undefined;
 }
@@ -82,6 +84,7 @@ export function budgetOf({ processBytes, heapBytes }: Memory, given: Partial<Ser
       dirtyBytesMax,
     },
     limits: { tailBytes: within(DEFAULT_LIMITS.tailBytes, 2) },
+    largeFramesMax: Math.max(2, Math.floor((2 * stage) / MIB)),
     excess:
       excessOf(
         names.filter((name) => SHARES[name].heap !== undefined),

@@ -14,6 +14,7 @@ import { configHash, configurationOf } from "./member/state/boot.ts";
 import { fetchState } from "./member/state/lost-state.ts";
 import { budgetOf, memoryOfProcess } from "./memory-budget.ts";
 import type { AnswerWord } from "./net/connection.ts";
+import { LargeFrames } from "./net/large-frames.ts";
 import { isEveryAddress } from "./net/listen.ts";
 import { type ClientAddresses, Listener } from "./net/listener.ts";
 import { DEFAULT_OPTIONS, type EnsembleOptions, type ServerOptions, type SettledOptions } from "./options.ts";
@@ -95,7 +96,7 @@ export async function startServerOn(
   logger: Logger,
   { audit, peers: own }: Parameters<typeof startServer>[3] = {},
 ): Promise<RunningServer> {
-  const { options: shares, bounds, limits, excess } = budgetOf(memoryOfProcess(), options);
+  const { options: shares, bounds, limits, largeFramesMax, excess } = budgetOf(memoryOfProcess(), options);
   if (excess !== undefined)
     logger.warn(excess, "the memory settings exceed the process's memory: it may be killed before a limit is reached");
   const full: SettledOptions = { ...DEFAULT_OPTIONS, ...options, ...shares };
@@ -117,7 +118,7 @@ export async function startServerOn(
     own?.opened(() => base.tree);
     const report = new Report(member, runtime);
     const answer: AnswerWord = (word, argument, asker) => answerWord(word, argument, asker, report);
-    const listener = new Listener(member, runtime, logger, answer, identity);
+    const listener = new Listener(member, runtime, logger, answer, identity, new LargeFrames(largeFramesMax, runtime));
     const places = await listener.listen(full.ensemble === undefined ? 1 : listenAttempts(full.ensemble));
     report.clientPort = places.plain?.port ?? -1;
     report.outstandingHandshakes = () => listener.outstandingHandshakes;

@@ -237,8 +237,9 @@ export class DiskRoom implements Room {
     const { readers } = this.#medium;
     readers.beforeCommit(commitBytes);
     await this.#measure();
-    // Entries that the state holds go before a reader does, and before its copy could not be made any more.
-    if (this.#headroomBytes - commitBytes < this.stateBytes + this.#pages.usedBytes) await this.#trimLog();
+    // Entries that the state holds go before a reader does, if they are much beside the headroom.
+    const wantedBytes = Math.min(this.stateBytes + this.#pages.usedBytes, 2 * this.#medium.log.bytes);
+    if (this.#headroomBytes - commitBytes < wantedBytes) await this.#trimLog();
     readers.enforce(this.#headroomBytes - commitBytes);
   }
 

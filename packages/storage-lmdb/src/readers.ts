@@ -63,10 +63,10 @@ export class Readers {
       const { usedBytes, freeBytes } = reader.pagesAtStart;
       const { pages } = state;
       const heldBytes = Math.max(0, pages.freeBytes - freeBytes - Math.max(0, usedBytes - pages.usedBytes));
-      const fitsCopy = headroomBytes > usedBytes + step;
-      // A copy must begin while it still fits.
-      const isDue = heldBytes > Math.max(usedBytes, 4 * step) || headroomBytes < 2 * (usedBytes + step);
-      if (fitsCopy && isDue && !reader.hasMoved) this.#move(reader);
+      // A copy must begin while it still fits, with space for what commits write meanwhile.
+      const spareBytes = headroomBytes - usedBytes - Math.max(step, usedBytes / 4);
+      const isDue = heldBytes > Math.min(Math.max(usedBytes, 4 * step), spareBytes / 2);
+      if (spareBytes > 0 && isDue && !reader.hasMoved) this.#move(reader);
       // mutation: readers-expire
       if (headroomBytes < (reader.isMoving ? 0 : heldBytes)) reader.expire();
     }

@@ -1,4 +1,4 @@
-import { JuteReader, JuteWriter, multiReadRequest, OpCode, setWatches2 } from "@rookery/protocol/client";
+import { JuteReader, JuteWriter, multiRequest, OpCode, setWatches2 } from "@rookery/protocol/client";
 import { describe, expect, it } from "vitest";
 import { CONFIG, Listener, Member } from "../test/member.ts";
 import { answerInTurns, answerRead, LATER } from "./reads.ts";
@@ -26,7 +26,7 @@ function frameOf(opcode: number): Buffer {
   const out = new JuteWriter();
   const none = { existWatches: [], childWatches: [], persistentWatches: [], persistentRecursiveWatches: [] };
   const operations = PATHS.map((path) => ({ type: OpCode.getData, request: { path, watch: false } }));
-  if (opcode === OpCode.multiRead) multiReadRequest.encode(out, { operations });
+  if (opcode === OpCode.multiRead) multiRequest.encode(out, { operations });
   else setWatches2.encode(out, { relativeZxid: 1n << 60n, dataWatches: PATHS, ...none });
   return out.take();
 }

@@ -44,7 +44,10 @@ function sessions({ port }: Asked): Answer {
 
 /** The paths of the last ten minutes, more or less. The counts are estimates under much load. */
 function hotPaths({ port }: Asked): Answer {
-  return { paths: port.hotPaths().map(({ path, reads, writes }) => ({ path, reads, writes })) };
+  const [paths = [], parents = []] = [port.hotPaths(), port.hotParents?.() ?? []].map((loads) =>
+    loads.map(({ path, reads, writes }) => ({ path, reads, writes })),
+  );
+  return { paths, parents };
 }
 
 function slowRequests({ port }: Asked): Answer {

@@ -10,6 +10,7 @@ import type { Refusals } from "../refusals.ts";
 import type { Text } from "../report/pieces.ts";
 import { isWord, wordArgumentBytes } from "../report/words.ts";
 import { writeAtOnce } from "./descriptors.ts";
+import { LARGE_FRAME_BYTES, type LargeFrames } from "./large-frames.ts";
 
 /** Returns the answer to a four-letter word. If it returns undefined, the connection is closed without an answer. */
 export type AnswerWord = (word: string, argument: Buffer, asker: Client) => Text | undefined;
@@ -31,6 +32,9 @@ export class Connection implements Transport {
   /** The first bytes, until it is clear whether they are a four-letter word. */
   private head: Buffer | undefined = NOTHING;
   private ended = false;
+  private readonly largeFrames: LargeFrames | undefined;
+  /** For the incomplete frame, if it is large. */
+  private slot: "none" | "awaited" | "held" = "none";
 
   /** @param identities - The identities that the client has proved before its first byte, with a certificate. */
   constructor(
@@ -40,7 +44,9 @@ export class Connection implements Transport {
     refusals: Refusals,
     answerWord: AnswerWord,
     identities?: readonly Identity[],
+    largeFrames?: LargeFrames,
   ) {
+    this.largeFrames = largeFrames;
     this.socket = socket;
     this.identities = identities;
     this.member = member;
@@ -78,7 +84,21 @@ export class Connection implements Transport {
   resume(): void {
     if (this.ended || this.client.meter?.isPaused === true) return;
     if (!this.feed(() => this.splitter.resume(this.onFrame))) return;
-    this.socket.resume();
+    if (this.slot !== "awaited") this.socket.resume();
+  }
+
+  get isBusy(): boolean {
+    return !this.socket.destroyed && (this.slot === "held" || this.client.waiting.length > 0);
+  }
+
+  admitted(): void {
+    this.slot = "held";
+    if (!this.splitter.stopped) this.socket.resume();
+  }
+
+  private takeSlot(): void {
+    this.slot = this.largeFrames?.take(this) === false ? "awaited" : "held";
+    if (this.slot === "awaited") this.socket.pause();
   }
 
   end(): void {
@@ -115,6 +135,7 @@ export class Connection implements Transport {
     }
     this.member.base.turn.begin(this.client);
     if (!this.feed(() => this.splitter.push(this.chunk, this.onFrame)) && !this.ended) this.socket.pause();
+    else if (this.splitter.heldBytes > LARGE_FRAME_BYTES && this.slot === "none" && !this.ended) this.takeSlot();
     this.chunk = NOTHING;
     this.member.base.turn.end(this.client);
   }
@@ -150,6 +171,7 @@ export class Connection implements Transport {
 
   private readonly onFrame = (buffer: Buffer, start: number, end: number): boolean => {
     if (buffer === this.chunk) return this.member.requests.receive(this.client, buffer, start, end);
+    this.slot = "none";
     const own = Buffer.from(buffer.subarray(start, end));
     return this.member.requests.receive(this.client, own, 0, own.length);
   };

@@ -12,6 +12,7 @@ import { certificateIdentities } from "../secure/x509-scheme.ts";
 import { type AnswerWord, Connection, plainAddress } from "./connection.ts";
 import { DescriptorBudget } from "./descriptor-budget.ts";
 import { canOpenFile, nextDescriptor } from "./descriptors.ts";
+import type { LargeFrames } from "./large-frames.ts";
 import { isEveryAddress, type ListenPlace, listen } from "./listen.ts";
 import { MovedPort } from "./moved-port.ts";
 
@@ -44,6 +45,7 @@ export class Listener {
     logger: Logger,
     answerWord: AnswerWord,
     identity: TlsIdentity | undefined,
+    private readonly largeFrames?: LargeFrames,
   ) {
     this.member = member;
     this.logger = logger;
@@ -255,7 +257,15 @@ export class Listener {
     const { member } = this;
     const identities =
       subject === undefined ? undefined : certificateIdentities(subject, member.base.options.x509SuperUser);
-    const connection = new Connection(socket, member, this.logger, this.refusals, this.answerWord, identities);
+    const connection = new Connection(
+      socket,
+      member,
+      this.logger,
+      this.refusals,
+      this.answerWord,
+      identities,
+      this.largeFrames,
+    );
     this.connections.add(connection);
     socket.on("close", () => this.connections.delete(connection));
   }

@@ -6,7 +6,7 @@ import { type EpochRow, zxidAt } from "@rookery/consensus";
 import type { Watcher } from "@rookery/tree";
 import { CONFIG_PATH } from "../ensemble/configuration-data.ts";
 import type { LimitsDocument } from "../limits-document.ts";
-import type { PathLoad } from "../member/base/insight.ts";
+import type { PathLoad } from "../member/base/hot-paths.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleOptions } from "../options.ts";
@@ -160,6 +160,8 @@ export interface AdminPort {
   learners(): Iterable<LearnerFacts>;
   /** The busiest paths first. The counts are estimates, and cover about the last ten minutes. */
   hotPaths(): readonly PathLoad[];
+  /** Like `hotPaths`, with the requests for all children of a znode summed up. */
+  hotParents?(): readonly PathLoad[];
   /** The slowest requests of about the last ten minutes, the slowest first. */
   slowRequests(): readonly SlowRequestFacts[];
   digests(): Iterable<{ readonly zxid: bigint; readonly digest: number }>;
@@ -327,7 +329,11 @@ class ReportingPort implements AdminPort {
   }
 
   hotPaths(): readonly PathLoad[] {
-    return this.member.base.insight.hottest();
+    return this.member.base.insight.paths.hottest();
+  }
+
+  hotParents(): readonly PathLoad[] {
+    return this.member.base.insight.parents.hottest();
   }
 
   slowRequests(): readonly SlowRequestFacts[] {

@@ -7,6 +7,7 @@
  */
 import { OpCode } from "@rookery/protocol/client";
 import type { Transaction } from "@rookery/tree";
+import { HotPaths } from "./hot-paths.ts";
 import { Summary } from "./stats.ts";
 
 const ONE_IN = 64;
@@ -14,8 +15,7 @@ const ONE_IN = 64;
 const EXACT = 64;
 /** How many operations of one transaction are looked at. */
 const OPERATIONS_MAX = 256;
-/** How many paths, top-level znodes and slow requests are kept. */
-const PATHS_MAX = 512;
+/** How many top-level znodes and slow requests are kept. */
 const NAMESPACES_MAX = 256;
 const SLOW_MAX = 32;
 /** A request that took less than this many milliseconds is never listed as slow. */
@@ -24,12 +24,6 @@ const SLOW_MIN_MS = 1;
 const WINDOW_MS = 600_000;
 
 type Changed = { readonly type: string; readonly path?: string; readonly data?: Uint8Array | null };
-
-export interface PathLoad {
-  readonly path: string;
-  reads: number;
-  writes: number;
-}
 
 export interface SlowRequest {
   /** When the request was answered, by the monotonic clock. */
@@ -51,7 +45,9 @@ export class Insight {
   private weight = 1;
   private exact = EXACT;
   private passed = 0;
-  private readonly paths = new Map<string, PathLoad>();
+  readonly paths = new HotPaths();
+  /** The requests for the children of each znode. */
+  readonly parents = new HotPaths();
   private slowest: SlowRequest[] = [];
   private halvedMs = 0;
 
@@ -72,7 +68,7 @@ export class Insight {
     const path = overhead === undefined ? undefined : pathIn(frame, start);
     if (path === undefined) return;
     this.sum(this.reads, path, path.length + replyBytes + (overhead as number));
-    this.load(path).reads += this.weight;
+    this.count(path, "reads");
   }
 
   wrote({ change }: Transaction): void {
@@ -91,7 +87,7 @@ export class Insight {
   private changed({ path, type, data }: Changed): void {
     if (path === undefined || (type !== "create" && type !== "delete" && type !== "setData")) return;
     this.sum(this.writes, path, path.length + (data?.length ?? 0));
-    this.load(path).writes += this.weight;
+    this.count(path, "writes");
   }
 
   private sum(sums: Map<string, Summary>, path: string, bytes: number): void {
@@ -107,23 +103,9 @@ export class Insight {
     summary.add(bytes, this.weight);
   }
 
-  /** A new path takes the place of the path with the lowest count, and begins with that count. So no hot path is missed. */
-  private load(path: string): PathLoad {
-    const known = this.paths.get(path);
-    if (known !== undefined) return known;
-    const fresh: PathLoad = { path, reads: 0, writes: 0 };
-    if (this.paths.size >= PATHS_MAX) {
-      let least: PathLoad | undefined;
-      for (const one of this.paths.values())
-        if (least === undefined || one.reads + one.writes < least.reads + least.writes) least = one;
-      if (least !== undefined) {
-        this.paths.delete(least.path);
-        fresh.reads = least.reads;
-        fresh.writes = least.writes;
-      }
-    }
-    this.paths.set(path, fresh);
-    return fresh;
+  private count(path: string, kind: "reads" | "writes"): void {
+    this.paths.count(path, kind, this.weight);
+    this.parents.count(path.slice(0, Math.max(1, path.lastIndexOf("/"))), kind, this.weight);
   }
 
   /** Notes a request that took {@link slowMs} or longer. */
@@ -142,16 +124,8 @@ export class Insight {
     this.halvedMs = nowMs;
     this.slowest = this.slowest.filter(({ atMs }) => nowMs - atMs < WINDOW_MS);
     this.slowMs = SLOW_MIN_MS;
-    for (const load of this.paths.values()) {
-      load.reads = Math.floor(load.reads / 2);
-      load.writes = Math.floor(load.writes / 2);
-      if (load.reads + load.writes === 0) this.paths.delete(load.path);
-    }
-  }
-
-  /** The busiest paths first. */
-  hottest(): readonly PathLoad[] {
-    return [...this.paths.values()].sort((a, b) => b.reads + b.writes - a.reads - a.writes);
+    this.paths.halve();
+    this.parents.halve();
   }
 
   /** The slowest requests first. */

@@ -1,0 +1,50 @@
+/** Finds the busiest of any number of paths in bounded memory, by the Space-Saving algorithm of Metwally, Agrawal and El Abbadi. */
+
+const PATHS_MAX = 512;
+
+export interface PathLoad {
+  readonly path: string;
+  reads: number;
+  writes: number;
+}
+
+interface Counted extends PathLoad {
+  /** An upper bound for the path's requests, which only decides who stays. */
+  rank: number;
+}
+
+export class HotPaths {
+  private readonly paths = new Map<string, Counted>();
+
+  /** @param weight - How many requests this one stands for. The others were for other paths, unless this path keeps coming. */
+  count(path: string, kind: "reads" | "writes", weight: number): void {
+    const known = this.paths.get(path);
+    const counted = known ?? this.add(path);
+    counted.rank += weight;
+    counted[kind] += known === undefined ? 1 : weight;
+  }
+
+  halve(): void {
+    for (const counted of this.paths.values()) {
+      for (const name of ["reads", "writes", "rank"] as const) counted[name] = Math.floor(counted[name] / 2);
+      if (counted.reads + counted.writes === 0) this.paths.delete(counted.path);
+    }
+  }
+
+  /** The busiest first. */
+  hottest(): readonly PathLoad[] {
+    const all = [...this.paths.values()].map(({ path, reads, writes }) => ({ path, reads, writes }));
+    return all.sort((a, b) => b.reads + b.writes - a.reads - a.writes);
+  }
+
+  /** A new path takes the place of the one with the lowest rank, and begins with that rank. So no hot path is missed. */
+  private add(path: string): Counted {
+    let least: Counted | undefined;
+    if (this.paths.size >= PATHS_MAX)
+      for (const one of this.paths.values()) if (least === undefined || one.rank < least.rank) least = one;
+    if (least !== undefined) this.paths.delete(least.path);
+    const fresh = { path, reads: 0, writes: 0, rank: least?.rank ?? 0 };
+    this.paths.set(path, fresh);
+    return fresh;
+  }
+}
