@@ -40,7 +40,7 @@ start() {
   if is_server "$pid"; then fail "already running as process $pid."; fi
   { mkdir -p "$ZOO_LOG_DIR" && : >"$out"; } || fail "FAILED TO START"
   { mkdir -p "$(dirname "$ZOOPIDFILE")" && : >"$ZOOPIDFILE"; } || fail "FAILED TO WRITE PID"
-  nohup "${serve[@]}" >>"$out" 2>&1 </dev/null &
+  ROOKERY_ROTATED_LOG_FILE=$out nohup "${serve[@]}" >>"$out" 2>&1 </dev/null &
   pid=$!
   printf %s "$pid" >"$ZOOPIDFILE"
   # A server that waits for its own name or port runs, too.

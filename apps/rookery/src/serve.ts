@@ -3,6 +3,7 @@ import { checkTls } from "./check-tls.ts";
 import { prepareFolder, TAKEOVER } from "./data-folder.ts";
 import { INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "./exit-codes.ts";
 import { openLog } from "./log.ts";
+import { keepRotating } from "./log-rotation.ts";
 import { announce, complain, shown } from "./messages.ts";
 import { configurationOf, type SettingsRequest } from "./read-settings.ts";
 import { serveMember } from "./serve-member.ts";
@@ -23,6 +24,7 @@ export async function serve(request: ServeRequest): Promise<number> {
     return mistakes.length === 0 ? OK : INVALID_INVOCATION;
   }
   const logger = openLog(configuration.values.logLevel ?? "warn");
+  if (configuration.values.rotatedLogFile !== undefined) keepRotating(configuration.values.rotatedLogFile);
   announce(configuration, logger);
   const folder = resolve(configuration.values.dataDir ?? DEFAULT_DATA_DIR);
   const obstacle = await prepareFolder(

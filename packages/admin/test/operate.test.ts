@@ -35,6 +35,11 @@ describe("an operator", () => {
     await expect((await connect()).get("/", { watch() {} })).rejects.toMatchObject({ code: "TIMEOUT" });
   });
 
+  it("is told why a state cannot be compacted", async () => {
+    const { command } = await run({ superDigest: SUPER });
+    expect(await command("compact", post({}))).toMatchObject({ error: "this storage engine has no compaction" });
+  });
+
   it("sees which znodes are largest", async () => {
     const { connect, command, server } = await run();
     const client = await connect();

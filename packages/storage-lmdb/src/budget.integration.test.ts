@@ -167,6 +167,18 @@ describe("a compaction", () => {
     expect(differences(disk.engine.state, disk.rows)).toEqual([]);
   });
 
+  it("runs on request, unless its copy does not fit", async () => {
+    await using disk = diskOf(200);
+    await emptied(disk);
+    const { engine } = await disk.open({ spaceIntervalMs: 0, segmentBytes: MIB / 4 });
+    disk.takenBytes = 200 * MIB;
+    expect(await engine.compact?.()).toContain("not enough disk space");
+    disk.takenBytes = 0;
+    expect(await engine.compact?.()).toBeUndefined();
+    expect(engine.sizes().stateBytes).toBeLessThan(3 * MIB);
+    expect(differences(engine.state, disk.rows)).toEqual([]);
+  });
+
   it("leaves a directory that opens with every row, at whichever step the process is killed", async () => {
     await using disk = diskOf(200);
     await emptied(disk);

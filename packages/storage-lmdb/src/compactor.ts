@@ -24,7 +24,7 @@ export class Compactor {
   readonly #medium: Compacted;
   readonly #options: CopyOptions;
   #copy: StateCopy | undefined;
-  #running: Promise<void> | undefined;
+  #running: Promise<string | undefined> | undefined;
   #isStopping = false;
   #isCommitting = false;
   /** Wakes a compaction that waits for the end of a commit. */
@@ -37,17 +37,21 @@ export class Compactor {
     this.#options = options;
   }
 
-  get mayStart(): boolean {
-    return this.#running === undefined && this.#medium.isAllowed();
+  get isRunning(): boolean {
+    return this.#running !== undefined;
   }
 
-  start(): void {
-    if (!this.mayStart) return;
+  /** Starts a compaction, unless one is under way. Resolves to why it was given up, or to undefined when its copy is in force. */
+  compact(): Promise<string | undefined> {
+    if (this.#running !== undefined) return this.#running;
+    if (!this.#medium.isAllowed())
+      return Promise.resolve("a snapshot is being installed, or the data has the first release's format");
     this.#isStopping = false;
     this.#running = this.#run().finally(() => {
       this.#running = undefined;
       this.endedMs = performance.now();
     });
+    return this.#running;
   }
 
   /** Gives up a compaction that is under way. Resolves when its copy is gone, or in force. */
@@ -74,25 +78,28 @@ export class Compactor {
     this.#wake();
   }
 
-  async #run(): Promise<void> {
+  async #run(): Promise<string | undefined> {
     const { logger } = this.#options;
     const state = this.#medium.state();
     const { pages } = state;
     const beganMs = performance.now();
     const copy = new StateCopy(this.#medium.nextPath(), this.#options);
     this.#copy = copy;
+    let reason = "the server stops, or needed the disk space";
     try {
       while (!this.#isStopping && (await copy.step(state)));
       if (await this.#switchTo(copy, state)) {
         logger?.info({ ...pages, ms: Math.round(performance.now() - beganMs) }, "the state was compacted");
-        return;
+        return undefined;
       }
     } catch (error) {
-      logger?.warn({ reason: (error as Error).message }, "a compaction of the state was given up");
+      reason = (error as Error).message;
+      logger?.warn({ reason }, "a compaction of the state was given up");
     } finally {
       this.#copy = undefined;
     }
     await copy.remove();
+    return reason;
   }
 
   /** Resolves to false if the compaction was stopped before. */

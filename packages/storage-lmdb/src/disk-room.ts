@@ -310,12 +310,27 @@ export class DiskRoom implements Room {
     const { usedBytes, freeBytes } = this.#pages;
     const isShort = this.#headroomBytes < 0;
     const pauseMs = this.#options.intervalMs * COMPACTION_PAUSE[isShort ? "short" : "usual"];
-    if (!compactor.mayStart || performance.now() - compactor.endedMs < pauseMs) return;
-    if (!wantsCompaction(usedBytes, freeBytes, this.#usage, this.#options)) return;
+    if (compactor.isRunning || performance.now() - compactor.endedMs < pauseMs) return;
+    if (wantsCompaction(usedBytes, freeBytes, this.#usage, this.#options) && (await this.#hasSpaceToCompact()))
+      void compactor.compact();
+  }
+
+  /** Compacts on request. Resolves to why that could not be done, if it could not. */
+  async compact(): Promise<string | undefined> {
+    const { compactor } = this.#medium;
+    await this.#measure();
+    if (!compactor.isRunning && !(await this.#hasSpaceToCompact()))
+      return `there is not enough disk space for a copy of ${this.#pages.usedBytes} bytes`;
+    const objection = await compactor.compact();
+    await this.#measure();
+    return objection;
+  }
+
+  #hasSpaceToCompact(): Promise<boolean> {
     // While new data is taken, the copy must not be what stops it.
     const keptBytes = (this.space === "ok" ? floorOf(this.#options) : BOOKS_BYTES) + 2 * stepOf(this.#options);
-    const lack = () => usedBytes + keptBytes + this.#usage.owedBytes - this.freeBytes;
-    if (await reclaim(lack, [(bytes) => this.#release(bytes)])) compactor.start();
+    const lack = () => this.#pages.usedBytes + keptBytes + this.#usage.owedBytes - this.freeBytes;
+    return reclaim(lack, [(bytes) => this.#release(bytes)]);
   }
 
   // ── Measurements ───────────────────────────────────────────────────────────────────────────────────────────

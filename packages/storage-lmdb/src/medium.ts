@@ -155,6 +155,10 @@ export class LmdbMedium implements EngineMedium, Judged {
     this.room.committed();
   }
 
+  compact(): Promise<string | undefined> {
+    return this.room.compact();
+  }
+
   get commitRowsMax(): number {
     return this.room.commitRowsMax;
   }

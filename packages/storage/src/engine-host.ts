@@ -41,6 +41,8 @@ export interface EngineMedium extends Omit<Medium, "found" | "readLog" | "sizes"
   readonly wantsCommit?: boolean;
   /** See {@link StorageEngine.commitRowsMax}. */
   readonly commitRowsMax?: number;
+  /** See {@link StorageEngine.compact}. */
+  compact?(): Promise<string | undefined>;
   /** See {@link StorageEngine.discardState}. */
   discardState?(incomingBytes: number): Promise<boolean>;
   /** See {@link StorageEngine.format}. */

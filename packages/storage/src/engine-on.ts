@@ -162,6 +162,11 @@ export class EngineOn implements StorageEngine {
     return (await this.medium.discardState?.(incomingBytes)) ?? false;
   }
 
+  async compact(): Promise<string | undefined> {
+    this.assertOpen();
+    return this.medium.compact === undefined ? "this storage engine has no compaction" : this.medium.compact();
+  }
+
   sizes(): Sizes {
     return this.medium.sizes();
   }

@@ -131,6 +131,11 @@ export interface StorageEngine extends AsyncDisposable {
    * {@link Recovery.stateLost} unless the log restores the state. The log and the meta record stay.
    */
   discardState?(incomingBytes: number): Promise<boolean>;
+  /**
+   * Gives the state's free space back to the file system, while reads and writes go on. Resolves to why that could not be done, or to
+   * undefined when it is done.
+   */
+  compact?(): Promise<string | undefined>;
   sizes(): Sizes;
   /** Waits for operations in flight. Then releases the files and the folder's lock. */
   close(): Promise<void>;

@@ -1,6 +1,7 @@
 /** Memory, disk and logs. */
 import { DEFAULT_OPTIONS } from "@rookery/server";
-import { byteCount, inBytes, isYes, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
+import * as z from "zod";
+import { byteCount, inBytes, isYes, kind, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";
 
 const LOG_LEVELS = ["debug", "info", "warn", "error", "silent"] as const;
@@ -74,6 +75,13 @@ export const OPERATION = {
     to: "program",
     fallback: "false",
     help: "Refuse unknown keys, variables and four-letter words, instead of warning of them.",
+    ours: true,
+  }),
+  rotatedLogFile: setting(kind(z.string().min(1), "the path of a file", "file"), {
+    group: "Operation",
+    to: "program",
+    fallback: "none",
+    help: "The file to which the server's output is appended. Above 64 MiB its content moves to FILE.1. zkServer.sh start sets this.",
     ours: true,
   }),
   logLevel: setting(oneOf(LOG_LEVELS), {

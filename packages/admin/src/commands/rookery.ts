@@ -17,6 +17,7 @@ export const ROOKERY_COMMANDS: readonly Command[] = [
   changing(["end_session"], endSession),
   changing(["close_connection"], closeConnection),
   changing(["finish_upgrade"], finishUpgrade),
+  changing(["compact"], compact),
 ];
 
 /** Only for callers that may do everything at the root. */
@@ -129,6 +130,12 @@ async function setLimits({ port, body }: Asked): Promise<Answer> {
 
 function finishUpgrade({ port }: Asked): Answer {
   const objection = port.finishUpgrade();
+  return objection === undefined ? {} : new Refusal(objection, 409);
+}
+
+/** Answers when the compaction has ended. */
+async function compact({ port }: Asked): Promise<Answer> {
+  const objection = port.compact === undefined ? "this server has no compaction" : await port.compact();
   return objection === undefined ? {} : new Refusal(objection, 409);
 }
 

@@ -192,6 +192,8 @@ export interface AdminPort {
   limits(): LimitsDocument;
   /** Changes them on all servers, as `changeLimits` does. Rejects with a `LimitsError` if the change is not allowed. */
   setLimits(target: unknown, changes: unknown): Promise<LimitsDocument>;
+  /** Shrinks this server's state file. Resolves to what is in the way, if anything is. */
+  compact?(): Promise<string | undefined>;
   endSession(id: bigint): Ended;
   closeConnection(address: string, port: number): boolean;
   /** Closes this percentage of the connections. Returns how many that are. */
@@ -410,6 +412,11 @@ class ReportingPort implements AdminPort {
 
   setLimits(target: unknown, changes: unknown): Promise<LimitsDocument> {
     return setLimits(this.member, target, changes);
+  }
+
+  async compact(): Promise<string | undefined> {
+    const { engine } = this.member.base;
+    return engine.compact === undefined ? "this storage engine has no compaction" : engine.compact();
   }
 
   endSession(id: bigint): Ended {
