@@ -43,7 +43,7 @@ export function openEnvironment(path: string, names: readonly string[], durable:
       overlappingSync: false,
       noSync: !durable,
       // A page fault blocks the event loop, and with read-ahead it reads up to megabytes for one row. `warm.ts` serves scans instead.
-      noReadAhead: true,
+      ...{ noReadAhead: true },
       // See #commit in state.ts. lmdb's typings leave this option out.
       ...{ eventTurnBatching: false },
       pageSize: 4096,

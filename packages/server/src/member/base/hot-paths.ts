@@ -24,6 +24,10 @@ export class HotPaths {
     counted[kind] += known === undefined ? 1 : weight;
   }
 
+  clear(): void {
+    this.paths.clear();
+  }
+
   halve(): void {
     for (const counted of this.paths.values()) {
       for (const name of ["reads", "writes", "rank"] as const) counted[name] = Math.floor(counted[name] / 2);

@@ -137,6 +137,7 @@ export class Insight {
   reset(): void {
     for (const sums of [this.reads, this.writes]) for (const summary of sums.values()) summary.reset();
     this.paths.clear();
+    this.parents.clear();
     this.slowest = [];
     this.slowMs = SLOW_MIN_MS;
   }
