@@ -22,7 +22,7 @@ function scatter(disk: SmallDisk, chance: Chance, rows: number): Promise<void> {
 describe("a full disk", () => {
   // kills mutation: commit-in-small-parts
   it("takes one commit that deletes rows from every page, shows it whole, and takes new data again", async () => {
-    await using disk = await diskOf(24).open();
+    await using disk = await diskOf(24).open({ lowBytes: 8 * MIB });
     await disk.fill(400);
     const { state } = disk.engine;
     const gone = [...disk.rows.keys()].filter((_, at) => at % 8 > 0);

@@ -18,6 +18,8 @@ const PART_ROWS = 4096;
 const PART_BYTES = 1024 * 1024;
 /** The changes of one part on a disk that is nearly full. They copy a few MiB of pages at most. */
 export const SMALL_PART_ROWS = 128;
+/** What a note takes besides its changes: a page header, a checksum, and its key in a leaf. */
+const NOTE_OVERHEAD_BYTES = 128;
 /** Generous, for keys of up to 500 bytes. */
 const BRANCHES_PER_LEAF = 1 / 4;
 /** Pages that a part needs besides those of its changes: for the notes, and for LMDB's bookkeeping. */
@@ -166,7 +168,7 @@ export async function needInSmallParts(
   for (let from = 0; from < changes.length; from += SMALL_PART_ROWS) {
     const part = changes.slice(from, from + SMALL_PART_ROWS);
     const need = needOf(part, shapes);
-    let noteBytes = 0;
+    let noteBytes = NOTE_OVERHEAD_BYTES;
     for (const change of part) {
       noteBytes += HEADER_BYTES + SUM_BYTES + change.key.length + (change.value?.length ?? 0);
       const gap = gapOf(change);
@@ -175,7 +177,7 @@ export async function needInSmallParts(
       growing.push(change);
     }
     copies = Math.max(copies, need.scattered);
-    together += need.together + Math.ceil(noteBytes / PAGE_BYTES) + 1;
+    together += need.together + Math.ceil(noteBytes / PAGE_BYTES);
     await new Promise(setImmediate);
   }
   const leaves = shapes.reduce((sum, shape) => sum + shape.leaves, 0);
