@@ -273,7 +273,7 @@ async function openLocked(
     medium = new LmdbMedium({
       ...{ folder, files, lock, meta: metaFile, recovered, state: opened, stateOptions, recovery, logger },
       ...{ segmentBytes, logBytesMax, overlapMs, lowBytes, intervalMs, copiesOnWrite: stateOptions.copiesOnWrite },
-      isOneDisk: files === (options.files ?? realFiles),
+      isOneDisk: await isOneDisk(folder, logFolder),
       stateElsewhere: options.stateElsewhere === true,
     });
     const { room } = medium;
@@ -354,6 +354,12 @@ function newNonce(): number {
     const nonce = Number(randomBytes(8).readBigUInt64LE() >> 11n);
     if (nonce > 0) return nonce;
   }
+}
+
+/** The directories of a file system that a test passes, or of a log that is only read, need not exist. */
+async function isOneDisk(...folders: readonly string[]): Promise<boolean> {
+  const [first, second] = await Promise.all(folders.map((folder) => stat(folder).catch(() => undefined)));
+  return first === undefined || second === undefined || first.dev === second.dev;
 }
 
 async function mustBeFolder(folder: string): Promise<void> {
