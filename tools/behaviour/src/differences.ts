@@ -156,8 +156,8 @@ export const DIFFERENCES = {
     subject: "znodes",
     title: "The last sequential number",
     zookeeper: "sticks at 2147483647: later sequential creates with the same prefix are NODEEXISTS",
-    rookery: "goes on with -2147483648, as ZooKeeper's documentation says",
-    why: "a counter that sticks ends every lock and queue under that parent",
+    rookery: "warns from half of that on, and then refuses sequential creates with BADARGUMENTS",
+    why: "a number that repeats or turns negative lets several clients hold one lock",
     untested: "it takes 2^31 creates under one parent",
   },
   extendedTypes: {

@@ -7,17 +7,8 @@ import { type Stream, stream } from "@rookery/stage";
 import { Violation } from "../violation.ts";
 import type { SimulatedClient } from "./client.ts";
 import { hex } from "./model.ts";
-import type { MembersPlan } from "./plan.ts";
+import type { MembersPlan, OverloadPlan } from "./plan.ts";
 import { TIGHT_WATCH_BYTES, Watcher, type WatcherHost } from "./watcher.ts";
-
-export interface OverloadPlan {
-  /** How many clients flood, how many requests each keeps in flight, and how many operations a multi has. */
-  readonly floods: number;
-  readonly pipeline: number;
-  readonly operations: number;
-  /** This follower needs its answers in order, as one of release 1.0 does. 0: none does. */
-  readonly inOrder: number;
-}
 
 export interface OverloadHost extends WatcherHost {
   readonly now: number;
@@ -30,28 +21,6 @@ export interface OverloadHost extends WatcherHost {
 /** How often a flood is topped up, in microseconds, and the chance that it loses its connection instead. */
 const TOP_UP_US = 5000;
 const SEVERING = 0.02;
-
-/** One seed in ten has overload. The others keep their plans, since tests and mutations name them. */
-export function withOverload(plan: MembersPlan): MembersPlan {
-  if (plan.seed < 2000 || plan.seed % 10 !== 8) return plan;
-  const chance = stream(plan.seed, "overload plan");
-  const overload = {
-    floods: chance.between(2, 4),
-    pipeline: chance.one([8, 24]),
-    operations: chance.one([2, 6]),
-    inOrder: chance.happens(0.3) ? chance.between(1, plan.voters) : 0,
-  };
-  // Either the scheduler's windows or the log's room is what the floods fill.
-  const hasWindows = chance.happens(0.5);
-  return {
-    ...plan,
-    overload,
-    faultsMs: Math.min(plan.faultsMs, 6000),
-    disk: { leastUs: 2000, meanUs: 8000 },
-    limits: hasWindows ? plan.limits : { ...plan.limits, uncommittedEntries: 2 },
-    bounds: hasWindows ? { ...plan.bounds, sessionCostMax: chance.one([1, 8]), allCostMax: 12 } : plan.bounds,
-  };
-}
 
 /** The servers with an even id cannot restore the watcher's watches. */
 export function overloadOptionsOf({ overload }: MembersPlan, sid: number): { readonly watchBytesMax?: number } {

@@ -3,7 +3,6 @@ import type { Limits } from "@rookery/consensus";
 import type { Bounds } from "@rookery/server/internal";
 import { type Rates, type Stream, stream } from "@rookery/stage";
 import type { Lane } from "@rookery/storage";
-import { type OverloadPlan, withOverload } from "./overload.ts";
 
 /** Member 0 stands for the member that leads at that moment. */
 export type MemberFault = { readonly atMs: number } & (
@@ -40,6 +39,15 @@ export type MemberFault = { readonly atMs: number } & (
   | { readonly kind: "clientCrash"; readonly client: number; readonly silent: boolean }
   | { readonly kind: "clientSever"; readonly client: number; readonly silent: boolean }
 );
+
+export interface OverloadPlan {
+  /** How many clients flood, how many requests each keeps in flight, and how many operations a multi has. */
+  readonly floods: number;
+  readonly pipeline: number;
+  readonly operations: number;
+  /** This follower needs its answers in order, as one of release 1.0 does. 0: none does. */
+  readonly inOrder: number;
+}
 
 export interface MembersPlan {
   readonly seed: number;
@@ -120,6 +128,28 @@ function unloadedPlanOf(seed: number, edges: boolean): MembersPlan {
   if (disks.happens(0.35)) return losingPlan(changing, disks);
   const upgrades = stream(seed, "upgrades");
   return changing === plan && upgrades.happens(0.2) ? upgradingPlan(plan, upgrades) : changing;
+}
+
+/** One seed in ten has overload. The others keep their plans, since tests and mutations name them. */
+function withOverload(plan: MembersPlan): MembersPlan {
+  if (plan.seed < 2000 || plan.seed % 10 !== 8) return plan;
+  const chance = stream(plan.seed, "overload plan");
+  const overload = {
+    floods: chance.between(2, 4),
+    pipeline: chance.one([8, 24]),
+    operations: chance.one([2, 6]),
+    inOrder: chance.happens(0.3) ? chance.between(1, plan.voters) : 0,
+  };
+  // Either the scheduler's windows or the log's room is what the floods fill.
+  const hasWindows = chance.happens(0.5);
+  return {
+    ...plan,
+    overload,
+    faultsMs: Math.min(plan.faultsMs, 6000),
+    disk: { leastUs: 2000, meanUs: 8000 },
+    limits: hasWindows ? plan.limits : { ...plan.limits, uncommittedEntries: 2 },
+    bounds: hasWindows ? { ...plan.bounds, sessionCostMax: chance.one([1, 8]), allCostMax: 12 } : plan.bounds,
+  };
 }
 
 /** Disks are replaced one after the other while votes go by id. Then the format changes, amid the other faults. */
