@@ -131,6 +131,7 @@ class WriteHold extends Hold implements WriteLease {
     this.signal.throwIfAborted();
     this.end(new CoordinationError("ABORTED", `${path} was downgraded`, { path }));
     const queue: Queue = { ...place.queue, name: READ, waitFor: waitForWriter };
+    const { sessionId } = queue.client;
     try {
       const reader = new Place(queue, await this.swap(queue, signal), place.token);
       // Nobody can be ahead in the queue. This only waits for the watch, and for a connection if that has broken.
@@ -139,8 +140,9 @@ class WriteHold extends Hold implements WriteLease {
       return lease;
     } catch (error) {
       deleteForCertain(queue.client, readerPath(path)).catch(() => {});
-      // A missing znode is only the consequence of the loss.
-      throw isCoordinationError(error, "NO_NODE") && place.signal.aborted ? place.signal.reason : error;
+      if (!isCoordinationError(error, "NO_NODE") || queue.client.sessionId === sessionId) throw error;
+      // The znode is missing only because its session is over.
+      throw new CoordinationError("SESSION_EXPIRED", `${path}: the session has expired`, { path, cause: error });
     } finally {
       place.leaveSoon();
     }
