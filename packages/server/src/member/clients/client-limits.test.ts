@@ -84,6 +84,7 @@ describe("a rate", () => {
     expect([member.requests.limits.isOn, client.client.meter]).toEqual([false, undefined]);
   });
 
+  // kills mutation: backlog-closes
   it("does not keep the session of a dead client alive with its backlog", async () => {
     const { open, send, runtime, member } = await start({ "address:*": { requestsPerSecond: 1 } });
     const client = await open();
@@ -94,6 +95,7 @@ describe("a rate", () => {
     expect([client.closed, member.base.tree.ephemeralCount]).toEqual(["destroyed", 0]);
   });
 
+  // kills mutation: limited-in-order
   it("handles nothing behind credentials that wait and then fail", async () => {
     const provider = { scheme: "slow", identify: () => new Promise<undefined>(() => {}) };
     const { open, send, runtime, member } = await start(

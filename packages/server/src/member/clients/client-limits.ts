@@ -147,6 +147,7 @@ export class ClientLimits {
       return this.regroup(share, id) && this.pass(client, buffer, start, end);
     }
     if (share.isEnding || !this.classify(share, frame)) return false;
+    // mutation: limited-in-order
     if (share.waiting.length === 0 && this.isReady(share) && this.isDue(share, frame, false))
       return this.handle(share, frame);
     const { turn, tree } = this.base;
@@ -300,6 +301,7 @@ export class ClientLimits {
     for (const share of all) {
       const { client } = share;
       if (client.state === "closed" || client.session === undefined) continue;
+      // mutation: backlog-closes
       if (nowMs - (share.waiting.peek()?.sinceMs ?? nowMs) > client.session.timeoutMs) {
         tellRefused(this.base, client, "backlog", { requests: share.waiting.length });
         this.connections.drop(client, "its requests wait for its rate limit longer than its session's timeout");
