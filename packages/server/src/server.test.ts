@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { connect } from "node:net";
+import { OpCode } from "@rookery/protocol/client";
 import { openMemoryEngine } from "@rookery/storage";
 import { ConnectionLost, RawClient } from "@rookery/testkit/client";
 import { expect, it, vi } from "vitest";
@@ -78,9 +79,23 @@ it("refuses a request above jute.maxbuffer with one warning that names both leng
   expect(warnings).toEqual([
     {
       ...{ setting: "jute.maxbuffer", address: "127.0.0.1", session: expect.any(String), bytes: 1001, limit: 1000 },
+      port: expect.any(Number),
       message: "a request is longer than jute.maxbuffer: its connection was closed",
     },
   ]);
+});
+
+it("stops offering multi-read to a ClickHouse whose request was above jute.maxbuffer", async () => {
+  await using server = await startServer(engine(), { clientPort: 0, frameBytesMax: 1000, clickhouseExtensions: true });
+  const flags: unknown[] = [];
+  for (let time = 0; time < 2; time++) {
+    const client = await RawClient.open(server.address.port);
+    const reply = await client.request(OpCode.getData, { path: "/keeper/feature_flags", watch: false });
+    flags.push(reply?.value?.data?.[0]);
+    client.write(Buffer.of(0, 0, 0xff, 0xff));
+    await client.closed;
+  }
+  expect(flags).toEqual([0xf8, 0xb8]);
 });
 
 it("gives the whole of a long answer to somebody who reads it slowly", async () => {

@@ -74,6 +74,7 @@ export class Member {
   readonly writes: Writes;
   readonly handshakes: Handshakes;
   readonly requests: Requests;
+  readonly replies: Replies;
   readonly liveLimits: LiveLimits;
   readonly commits: StateCommits;
   readonly applying: Applying;
@@ -84,7 +85,6 @@ export class Member {
   onFailed: (error: Error) => void = () => {};
 
   private readonly times: MeasuredPeers["times"] | undefined;
-  private readonly replies: Replies;
   /** Undefined unless a setting asks for it. */
   private readonly throttle: RequestThrottle | undefined;
   private readonly snapshots: Snapshots;

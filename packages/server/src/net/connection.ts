@@ -5,6 +5,7 @@ import type { Identity } from "@rookery/tree";
 import type { Logger } from "../logger.ts";
 import type { Transport } from "../member/base/ports.ts";
 import type { Client } from "../member/clients/client.ts";
+import { whoIs } from "../member/clients/refusing.ts";
 import type { Member } from "../member/member.ts";
 import type { Refusals } from "../refusals.ts";
 import type { Text } from "../report/pieces.ts";
@@ -158,7 +159,8 @@ export class Connection implements Transport {
     const { address } = this;
     const { frameBytesMax } = this.member.base.options;
     if (code === "BAD_FRAME_LENGTH" && value > frameBytesMax && this.client.state === "open") {
-      const fields = { address, session: this.client.session?.id.toString(16), bytes: value, limit: frameBytesMax };
+      this.member.replies.refusing.sentTooMuch(this.client);
+      const fields = { ...whoIs(this.client), bytes: value, limit: frameBytesMax };
       this.refusals.tell(
         "jute.maxbuffer",
         fields,

@@ -9,7 +9,6 @@ import { ErrorCode, KeeperOpCode, OpCode } from "@rookery/protocol/client";
 import { shownUser } from "@rookery/tree";
 import type { Base } from "../base/base.ts";
 import type { Client } from "./client.ts";
-import type { Connections } from "./connections.ts";
 
 /** How long an address is not offered Keeper's multiRead after one was refused, and how many such addresses are remembered. */
 const WITHDRAWN_MS = 3_600_000;
@@ -24,7 +23,7 @@ export class Refusing {
 
   constructor(
     private readonly base: Base,
-    private readonly connections: Connections,
+    private readonly connections: { drop(client: Client, reason: string): void },
   ) {}
 
   /** Answers a read that was not done because of a limit, or closes its connection. The limit has been logged. */
@@ -41,6 +40,11 @@ export class Refusing {
     } else {
       client.replyHeader(xid, tree.applied.epoch, tree.applied.counter, ErrorCode.OPERATIONTIMEOUT);
     }
+  }
+
+  /** The client has sent a frame above `jute.maxbuffer`. From ClickHouse that may be a multi-read of very many keys. */
+  sentTooMuch(client: Client): void {
+    if (client.dialect === "keeper") this.withdraw(client.transport.address);
   }
 
   offersMultiRead(address: string): boolean {
