@@ -10,6 +10,7 @@ import { atExit } from "@rookery/testkit/cleanup";
 import { start } from "@rookery/testkit/process";
 import type { Ensemble, Member } from "./ensemble.ts";
 import { dyingCrowd, flood, lockOfTheDead } from "./floods.ts";
+import { noisyNeighbours } from "./neighbours.ts";
 import type { Fault } from "./schedule.ts";
 import { acknowledgesMore, newLeader, released, SERVES_TIMEOUT_MS, serves } from "./waits.ts";
 
@@ -199,6 +200,12 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
       return { detail: fault.kind, healed: flood(ensemble.endpoints, chance, MANY_WRITES, lastsMs) };
     case "large-writes":
       return { detail: fault.kind, healed: flood(ensemble.endpoints, chance, LARGE_WRITES, lastsMs) };
+    case "noisy-neighbours": {
+      const healed = noisyNeighbours(ensemble.endpoints, chance, lastsMs).then((problems) => {
+        for (const problem of problems) context.onIncident(problem);
+      });
+      return { detail: fault.kind, healed };
+    }
     case "dying-crowd":
       await dyingCrowd(ensemble.endpoints, chance, EPHEMERALS);
       return on("", () => {});

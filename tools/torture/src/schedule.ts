@@ -125,6 +125,13 @@ export const FAULT_KINDS = {
     lasts: [11, 12],
     majorityIsWell: true,
   },
+  "noisy-neighbours": {
+    about: "on each server, a client with 10 multis of 2,000 writes in flight beside a quiet one",
+    area: "load",
+    lasts: [11, 12],
+    majorityIsWell: true,
+    alone: true,
+  },
 } as const satisfies Readonly<Record<string, KindRules>>;
 
 export type FaultKind = keyof typeof FAULT_KINDS;
