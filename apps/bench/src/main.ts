@@ -13,6 +13,7 @@ import { FLUSHES_FLAGS, flushes } from "./flushes.ts";
 import { GOALS_FLAGS, goals } from "./goals.ts";
 import { LOAD_FLAGS, load } from "./load.ts";
 import { MEMORY_FLAGS, memory } from "./memory.ts";
+import { NOISY_FLAGS, noisy } from "./noisy.ts";
 import { REPORT_FLAGS, report } from "./report.ts";
 import { SCALE_FLAGS, scale } from "./scale.ts";
 import { SOAK_FLAGS, soak } from "./soak.ts";
@@ -36,6 +37,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   clients: { about: "our client beside the others of npm, on one server", flags: CLIENTS_FLAGS, run: clients },
   memory: { about: "memory and restarts of both with many znodes", flags: MEMORY_FLAGS, run: memory },
   scale: { about: "time and memory of both at the usual size, and at ten times that", flags: SCALE_FLAGS, run: scale },
+  noisy: { about: "the 99th percentile of quiet clients beside five kinds of flood", flags: NOISY_FLAGS, run: noisy },
   soak: { about: "the 99th percentile of both for an hour, on a large tree", flags: SOAK_FLAGS, run: soak },
 };
 
