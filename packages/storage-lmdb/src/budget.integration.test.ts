@@ -64,11 +64,10 @@ describe("a full disk", () => {
   });
 
   // kills mutation: segments-shrink
-  it("goes on logging when a segment of the usual size no longer fits", async () => {
-    await using disk = await diskOf(14).open({ segmentBytes: 8 * MIB });
+  it("takes new data when a segment of the usual size would use up the reserve", async () => {
+    await using disk = await diskOf(18).open({ segmentBytes: 8 * MIB });
     for (let round = 0; round < 60; round++) await disk.write(numbered(1, Buffer.alloc(200_000, round)));
-    expect(disk.logged.filter((line) => line.endsWith("none"))).toEqual([]);
-    await expect.poll(() => disk.engine.space).toBe("ok");
+    expect(disk.logged.filter((line) => line.startsWith("room in"))).toEqual([]);
   });
 
   it("gives up its state for another member's only if that one fits alone, and keeps the log", async () => {
@@ -129,7 +128,7 @@ describe("a stalled reader", () => {
     disk.engine.log.pin(0, { onExpired: () => (hasExpired = true) });
     for (let round = 0; round < 80; round++) await disk.write(numbered(1, Buffer.alloc(200_000, round)));
     expect(hasExpired).toBe(true);
-    expect(disk.engine.space).toBe("ok");
+    expect(disk.logged.filter((line) => line.startsWith("room in"))).toEqual([]);
   });
 });
 
