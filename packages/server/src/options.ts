@@ -284,7 +284,7 @@ export const DEFAULT_OPTIONS: SettledOptions = {
   wayBackMs: 7 * 24 * 3_600_000,
   containerCheckIntervalMs: 60_000,
   containersPerMinuteMax: 10_000,
-  containerNeverUsedMs: 300_000,
+  containerNeverUsedMs: 0,
   enforceQuota: false,
   clickhouseExtensions: false,
   skipAcl: false,
