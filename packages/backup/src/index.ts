@@ -28,7 +28,7 @@ export type { ObjectStore, StoredObject } from "./store/object-store.ts";
 export { s3Bucket } from "./store/s3.ts";
 export type { S3Credentials, S3Options } from "./store/s3-options.ts";
 export { takeFull, takeIncrement } from "./take.ts";
-export { digestAround, digestBehind, digestOfContents } from "./zookeeper/digest.ts";
+export { digestAround, digestBehind, digestOfContents, ZkDigest } from "./zookeeper/digest.ts";
 export {
   BLOCKING_LOG,
   isGap,

@@ -6,8 +6,8 @@
  * has acknowledged lies below the mark, and each later write is on a quorum without it. Every quorum with it has a log with all of these.
  */
 import { isCoordinationError } from "@rookery/client";
-import { MARK, markText, newSecret, type View } from "./board.ts";
-import { findingsFromAfar, MAKE_LOGIN } from "./checks.ts";
+import { markText, newSecret, type View } from "./board.ts";
+import { deniedText, findingsFromAfar } from "./checks.ts";
 import { lift } from "./fence.ts";
 import type { Mark } from "./record.ts";
 import { isUnanswered, type Seat } from "./seat.ts";
@@ -47,7 +47,7 @@ export async function beginMarking(seat: Seat, others: Others): Promise<string |
     if (!isFree(seat, await readBoard(seat), others)) return "another server has made the mark";
     await refuseObstacles(seat, srvr);
   } catch (error) {
-    if (isCoordinationError(error, "NO_AUTH")) throw refusal(`${MARK} belongs to another login. ${MAKE_LOGIN}.`);
+    if (isCoordinationError(error, "NO_AUTH")) throw refusal(deniedText(settings, error));
     if (!isUnanswered(error)) throw error;
     return "no other server gives a session";
   }

@@ -3,12 +3,13 @@
  * Whoever can give an order can stop servers. So the znodes belong to the login, and an order proves that its writer knows the login.
  */
 import { createHmac, randomBytes } from "node:crypto";
-import { type Client, CREATOR_ALL_ACL, isCoordinationError, OPEN_ACL } from "@rookery/client";
+import { type Client, CREATOR_ALL_ACL, isCoordinationError, OPEN_ACL, TransactionError } from "@rookery/client";
 import { STAT, type Tree } from "@rookery/tree";
 import type { Order, Status } from "./order.ts";
 import type { Mark } from "./record.ts";
 import { hex } from "./takeover-error.ts";
 
+const SYSTEM = "/zookeeper";
 /** The last change of its data is the mark. */
 export const MARK = "/zookeeper/rookery";
 /** Each change of it asks all servers how they do. */
@@ -126,6 +127,22 @@ export class Board {
       if (this.#login === undefined || !found.some(({ scheme }) => scheme === "world")) return;
       for (const path of [...paths, MARK]) await this.client.setAcl(path, acl, CALL);
     }
+  }
+
+  /**
+   * Asks the server for the rights that a takeover needs, with a multi that always fails and so changes nothing. Resolves to the first that
+   * is missing, and the znode whose ACL lacks it.
+   */
+  async missingRight(): Promise<{ readonly right: "create" | "delete"; readonly path: string } | undefined> {
+    const parent = (await this.client.exists(MARK, CALL)) === undefined ? SYSTEM : MARK;
+    const changes = this.client.transaction();
+    changes.create(parent === SYSTEM ? MARK : `${MARK}/rights`, "", { acl: this.#acl });
+    // The ACL is checked before the version.
+    changes.delete(MARK, { version: 2 ** 31 - 1 });
+    const error: unknown = await changes.commit(CALL).catch((failure) => failure);
+    if (!(error instanceof TransactionError)) throw error;
+    if (error.code !== "NO_AUTH") return undefined;
+    return error.index === 0 ? { right: "create", path: parent } : { right: "delete", path: SYSTEM };
   }
 
   /** Sets a new mark and takes the order away, unless one of them has changed. All servers begin anew. */

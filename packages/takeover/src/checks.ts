@@ -3,10 +3,11 @@ import { existsSync } from "node:fs";
 import { access, constants, stat, statfs } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LogTail, zooKeeperFiles } from "@rookery/backup";
-import type { Client } from "@rookery/client";
+import { type Client, isCoordinationError } from "@rookery/client";
 import { acls, JuteReader } from "@rookery/protocol/client";
 import type { StateReader } from "@rookery/storage";
 import { TABLE } from "@rookery/tree";
+import { Board, MARK } from "./board.ts";
 import { logFolder, snapshotFolder } from "./fence.ts";
 import type { Host, OldProcess } from "./host.ts";
 import type { Finding } from "./order.ts";
@@ -53,6 +54,7 @@ export async function findingsOf(
             `ZooKeeper runs as ${srvr.mode}, and the server lines do not say so. Give Rookery the zoo.cfg of ZooKeeper`,
           ),
         ]),
+    ...(await checkRights(settings, client)),
     ...checkProcess(host, found),
     ...checkAccess(settings, state),
   ];
@@ -71,7 +73,15 @@ export async function findingsFromAfar(settings: Settings, srvr: Srvr, client: C
     ...(folders.level === "ok" ? [await checkRoom(settings, srvr, false)] : []),
     checkFlushes(settings, undefined),
     ...(await checkMembers(settings, client)),
+    ...(await checkRights(settings, client)),
   ];
+}
+
+/** What is in the way, for an error `NO_AUTH`. */
+export function deniedText(settings: Settings, error: unknown): string {
+  const { path, operation } = error as { readonly path?: string; readonly operation?: string };
+  if (path === MARK && operation === "create") return `${lacksRight(settings, "create", "/zookeeper")}.`;
+  return `${MARK} belongs to another login. ${MAKE_LOGIN}.`;
 }
 
 /** Whether orders without a login would let a client do what it cannot do anyway. */
@@ -155,7 +165,8 @@ function checkFlushes({ flushes }: Settings, found: OldProcess | undefined): Fin
   );
 }
 
-async function checkMembers({ members, dynamicConfigFile }: Settings, client: Client): Promise<readonly Finding[]> {
+async function checkMembers(settings: Settings, client: Client): Promise<readonly Finding[]> {
+  const { members, dynamicConfigFile } = settings;
   if (members.length === 0) return [];
   // ZooKeeper keeps a change that is not committed yet beside zoo.cfg.dynamic.VERSION.
   const next = `${dynamicConfigFile?.replace(/\.[0-9a-f]+$/, "")}.next`;
@@ -163,14 +174,33 @@ async function checkMembers({ members, dynamicConfigFile }: Settings, client: Cl
     return [stop(`a reconfiguration is under way (${next}). Wait until it has ended`)];
   if (members.some((member) => idOf(member) % 256 === 255))
     return [stop("the sessions of a server with the id 255 cannot be told from times to live. Give it another id")];
-  const { data } = await client.getConfig({ timeoutMs: 2000 });
-  const [ours, theirs] = [votesText(members), votesText(membersOfConfig(data))];
+  const config = await client.getConfig({ timeoutMs: 2000 }).catch((error) => {
+    if (!isCoordinationError(error, "NO_AUTH")) throw error;
+  });
+  if (config === undefined) return [stop(lacksRight(settings, "read", "/zookeeper/config"))];
+  const [ours, theirs] = [votesText(members), votesText(membersOfConfig(config.data))];
   if (ours === theirs) return [ok(`the settings name the ${members.length} servers that ZooKeeper has`)];
   return [
     stop(
       `ZooKeeper counts other votes (${theirs}) than the settings (${ours}). Correct the server lines, or restart ZooKeeper`,
     ),
   ];
+}
+
+/** Whether the ACLs let Rookery create its znodes, and remove them again. */
+export async function checkRights(settings: Settings, client: Client): Promise<readonly Finding[]> {
+  const missing = await new Board(client, settings.login).missingRight();
+  if (missing === undefined) return [];
+  const text = lacksRight(settings, missing.right, missing.path);
+  return [missing.right === "create" ? stop(text) : note(`\`finish\` cannot remove ${MARK}: ${text}`)];
+}
+
+function lacksRight({ login }: Settings, right: string, path: string): string {
+  const remedy =
+    login === undefined
+      ? "Set takeover.login to digest credentials that have it"
+      : `Grant it to the digest user ${login.split(":")[0]} of takeover.login`;
+  return `the ACL of ${path} does not give Rookery the ${right} permission. ${remedy}`;
 }
 
 function checkProcess(host: Host, found: OldProcess | undefined): readonly Finding[] {

@@ -3,7 +3,7 @@ import { startTestServer } from "@rookery/server/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { MARKED, StoppedHost } from "../test/stopped-host.ts";
 import { Board, type View } from "./board.ts";
-import { Commands } from "./commands.ts";
+import { Commands, check } from "./commands.ts";
 import { go } from "./go.ts";
 import type { Answer, Order, Status } from "./order.ts";
 import { giveBack } from "./return.ts";
@@ -327,5 +327,51 @@ describe("a command whose replies are lost", () => {
     const play = await played(following);
     await play.command((commands) => commands.release(true), losingReplies);
     expect((await play.board.read()).versions.mark).toBe(1);
+  });
+});
+
+describe("an ensemble whose system znodes have ACLs", () => {
+  const ADMIN = { perms: 31, scheme: "digest", id: "admin:fB4mZgh1+rdp1T881JRURARPoXI=" };
+  const anyone = (perms: number) => ({ perms, scheme: "world", id: "anyone" });
+
+  async function hardened(path: string, perms: number) {
+    // The digest of super:secret.
+    const server = await startTestServer({ superDigest: "super:lK75jTNcA+U9vtVEw5vB51mj/w4=" });
+    onTestFinished(() => server.stop());
+    const session = (credentials = "a:b") =>
+      connect(server.connectString, { auth: [{ scheme: "digest", credentials }] });
+    await using admin = await session("super:secret");
+    await admin.setAcl(path, [ADMIN, anyone(perms)]);
+    const said: string[] = [];
+    const host = Object.assign(await StoppedHost.with(MARKED, 1), {
+      connect: () => session(),
+      say: (line: string) => void said.push(line),
+      ask: async () => "Zookeeper version: 3.9.5\nZxid: 0x100000002\nMode: follower\n",
+    });
+    return { host, session, lines: (word: string) => said.filter((line) => line.includes(word)) };
+  }
+
+  it.each([
+    { path: "/zookeeper", perms: 1, line: /^stop the ACL of \/zookeeper does not give Rookery the create permission/ },
+    { path: "/zookeeper", perms: 5, line: /^note `finish` cannot remove .* the delete permission/ },
+    { path: "/zookeeper/config", perms: 0, line: /^stop the ACL of \/zookeeper\/config .* the read permission/ },
+  ])("is reported by `check`, which leaves nothing behind: $path with $perms", async ({ path, perms, line }) => {
+    const { host, session, lines } = await hardened(path, perms);
+    await check(host, GOES_ON);
+    expect(lines("the ACL of")).toEqual([expect.stringMatching(line)]);
+    await using client = await session();
+    expect(await client.exists("/zookeeper/rookery")).toBeUndefined();
+  });
+
+  it("has no finding where the permissions suffice", async () => {
+    const { host, lines } = await hardened("/zookeeper", 13);
+    await check(host, GOES_ON);
+    expect(lines("the ACL of")).toEqual([]);
+  });
+
+  it("is not ready for `status`, which names the ACL", async () => {
+    const { host, lines } = await hardened("/zookeeper", 1);
+    expect(await Commands.run(host, GOES_ON, (commands) => commands.status())).toBe(false);
+    expect(lines("the ACL of /zookeeper")).toHaveLength(1);
   });
 });

@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { isCoordinationError } from "@rookery/client";
 import { Board, MARK, type View } from "./board.ts";
-import { findingsOf, MAKE_LOGIN } from "./checks.ts";
+import { checkRights, findingsOf, MAKE_LOGIN } from "./checks.ts";
 import { go } from "./go.ts";
 import type { Host } from "./host.ts";
 import { isMember, objections, type Status, silenceOf } from "./order.ts";
@@ -72,6 +72,13 @@ export class Commands {
     const ids = this.#watcher.present([]);
     const side = await whoServes(this.#watcher.host, this.#watcher.addresses);
     const before = await this.#watcher.read();
+    if (before.mark === undefined && side !== "Rookery") {
+      say(`The ensemble is ${side ?? "nobody"}'s. No takeover is under way.`);
+      const { client } = this.#watcher.board;
+      for (const { level, text } of await checkRights(this.#watcher.host.settings, client))
+        say(`${level.padEnd(5)}${text}`);
+      return false;
+    }
     if (before.mark === undefined || (before.order?.kind === "return" && side === "ZooKeeper")) {
       const back =
         before.mark === undefined

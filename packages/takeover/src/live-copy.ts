@@ -5,13 +5,12 @@
 import {
   applyEpochStart,
   contentsOfState,
-  digestBehind,
-  digestOfContents,
   epochStartBehind,
   fromZooKeeper,
   LogTail,
   replay,
   transactionBehind,
+  ZkDigest,
   type ZkTransaction,
   zxidOf,
 } from "@rookery/backup";
@@ -39,7 +38,7 @@ export class LiveCopy {
   readonly #engine: StorageEngine;
   readonly #tail: LogTail;
   /** ZooKeeper's digest of the tree. Undefined if none are compared. */
-  #digest: bigint | undefined;
+  #digest: ZkDigest | undefined;
   #committedMs = 0;
   /** Reading and committing take turns. */
   #busy: Promise<unknown> = Promise.resolve();
@@ -51,7 +50,7 @@ export class LiveCopy {
     if (!settings.comparesDigests) return copy;
     const snapshot = engine.state.snapshot();
     try {
-      copy.#digest = await digestOfContents(contentsOfState(snapshot));
+      copy.#digest = await ZkDigest.of(contentsOfState(snapshot));
     } finally {
       snapshot.close();
     }
@@ -131,7 +130,7 @@ export class LiveCopy {
       );
     }
     if (digest === undefined || this.#digest === undefined) return;
-    if (digest !== this.#digest)
+    if (!this.#digest.matches(digest))
       throw new TakeoverError(
         "DIFFERS",
         `Behind ${hex(from.zxid)} the copy has another digest than ZooKeeper has written.`,
@@ -143,9 +142,9 @@ export class LiveCopy {
     const { tree } = this;
     // What is applied is what the log has, as on a member.
     const transaction = decodeTransaction(entry.payload);
-    const apply = () => applyTransaction(tree, entry, transaction);
-    if (this.#digest === undefined) apply();
-    else this.#digest = digestBehind(tree, this.#digest, transaction, apply);
+    const finish = this.#digest?.around(tree, [transaction]);
+    applyTransaction(tree, entry, transaction);
+    finish?.();
     const { change } = transaction;
     if (change.type === "setData" && change.path === QUESTION)
       this.atQuestion = { zxid: zxidOf(entry), fingerprint: `${entry.index} ${entry.chain} ${tree.digest}` };

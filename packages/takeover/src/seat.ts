@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isCoordinationError } from "@rookery/client";
 import type { StorageEngine } from "@rookery/storage";
-import { Board, MARK, type View } from "./board.ts";
-import { MAKE_LOGIN } from "./checks.ts";
+import { Board, type View } from "./board.ts";
+import { deniedText } from "./checks.ts";
 import type { Host } from "./host.ts";
 import type { Answer, Status } from "./order.ts";
 import { type TakeoverRecord, writeRecord } from "./record.ts";
@@ -96,9 +96,7 @@ export class Seat {
 
   /** Logs each problem once. */
   trouble(error: unknown): void {
-    const problem = isCoordinationError(error, "NO_AUTH")
-      ? `${MARK} belongs to another login. ${MAKE_LOGIN}.`
-      : messageOf(error);
+    const problem = isCoordinationError(error, "NO_AUTH") ? deniedText(this.host.settings, error) : messageOf(error);
     if (problem !== this.problem) this.host.logger.warn({ problem }, "the takeover is held up");
     this.problem = problem;
   }

@@ -63,7 +63,7 @@ export async function prepare(
   const pin = engine.log.pin(position.index);
   try {
     // ZooKeeper checks its whole tree against the digest. A server that writes no digests cannot read one.
-    const pieces = writeSnapshot(snapshot, { digest: record.base?.hasDigests === true, onZnode });
+    const pieces = writeSnapshot(snapshot, { digest: record.base?.hasDigests === true, anyCharset: true, onZnode });
     await files.write(join(snapshotFolder(settings), `snapshot.${zxidOf(position).toString(16)}`), pieces);
     return { position, pin };
   } catch (error) {

@@ -5,6 +5,7 @@
 import { crc32 } from "node:zlib";
 import { KIND, type Operation, STAT, type StoredZnode, sessionIdOf, type Transaction, type Tree } from "@rookery/tree";
 import type { Contents } from "../contents.ts";
+import { CHARSETS, encode, isAscii } from "./charsets.ts";
 import { CONTAINER_OWNER, parentOf, STORED, TTL_MARK, type ZkNode, type ZkTree } from "./tree.ts";
 
 /** The Stat as ZooKeeper stores it. Its cversion counts creates, and its owner says what kind of znode this is. */
@@ -20,35 +21,86 @@ export function storedOf({ kind, owner, ttlMs, created, stat }: Omit<StoredZnode
 
 const fields = Buffer.alloc(STORED.bytes);
 
-/** One znode's part of the digest. */
-export function checksumOf(path: string, data: Uint8Array | null, stored: Buffer): bigint {
-  if (path.startsWith("/zookeeper/")) return 0n;
-  stored.copy(fields, 0, STORED.czxid, STORED.ctime);
-  stored.copy(fields, STORED.ctime, STORED.pzxid, STORED.bytes);
-  stored.copy(fields, STORED.ctime + 8, STORED.ctime, STORED.pzxid);
-  const named = path === "/" || path === "" ? 0 : crc32(path);
-  return BigInt(crc32(fields, data === null || data.length === 0 ? named : crc32(data, named)));
+/** ZooKeeper's digest of one tree, in each charset that its JVM may have. They differ only if a path is not ASCII. */
+export class ZkDigest {
+  /** The sum in UTF-8, and how far the sum in each of {@link CHARSETS} is from it. */
+  #sum: bigint;
+  readonly #offsets: bigint[] = CHARSETS.map(() => 0n);
+
+  /** @param sum - The digest to begin with. */
+  constructor(sum = 0n) {
+    this.#sum = sum;
+  }
+
+  static async of({ znodes }: Contents): Promise<ZkDigest> {
+    const digest = new ZkDigest();
+    for await (const znode of znodes()) digest.add(znode.path, znode.data, storedOf(znode));
+    return digest;
+  }
+
+  /** The digest of a JVM whose default charset is UTF-8. */
+  get value(): bigint {
+    return BigInt.asUintN(64, this.#sum);
+  }
+
+  /** Whether every JVM computes {@link value}. */
+  get isPortable(): boolean {
+    return this.#offsets.every((offset) => offset === 0n);
+  }
+
+  /** Whether a ZooKeeper server with this tree can have written that digest. Each leader uses the charset of its own JVM. */
+  matches(written: bigint): boolean {
+    return this.#offsets.some((offset) => BigInt.asUintN(64, this.#sum + offset) === written);
+  }
+
+  /** Counts one znode, or takes it out again. @param stored - Its Stat as ZooKeeper stores it. */
+  add(path: string, data: Uint8Array | null, stored: Buffer, sign: 1n | -1n = 1n): void {
+    if (path.startsWith("/zookeeper/")) return;
+    const checksum = checksumOf(path === "/" ? "" : path, data, stored);
+    this.#sum += sign * checksum;
+    if (isAscii(path)) return;
+    for (const [at, charset] of CHARSETS.entries()) {
+      const offset = checksumOf(encode(path, charset), data, stored) - checksum;
+      this.#offsets[at] = (this.#offsets[at] ?? 0n) + sign * offset;
+    }
+  }
+
+  /** Call it before the tree gets the transactions, and the returned function when the tree has exactly these, too. */
+  around(tree: Tree, transactions: readonly Transaction[]): () => void {
+    const paths = new Set<string>();
+    for (const transaction of transactions) addTouched(paths, tree, transaction);
+    const count = (sign: 1n | -1n): void => {
+      for (const path of paths) {
+        const node = tree.find(path);
+        if (node === undefined) continue;
+        const { kind, owner, ttlMs, storedCversion: created } = node;
+        const stat = node.wire.subarray(node.stat);
+        this.add(path, node.data(), storedOf({ kind, owner, ttlMs, created, stat }), sign);
+      }
+    };
+    count(-1n);
+    return () => count(1n);
+  }
 }
 
-export async function digestOfContents({ znodes }: Contents): Promise<bigint> {
-  let digest = 0n;
-  for await (const znode of znodes()) digest += checksumOf(znode.path, znode.data, storedOf(znode));
-  return BigInt.asUintN(64, digest);
+/** The digest of a JVM whose default charset is UTF-8. {@link ZkDigest} also knows the others. */
+export async function digestOfContents(contents: Contents): Promise<bigint> {
+  return (await ZkDigest.of(contents)).value;
 }
 
-export function digestOfZooKeeper({ root }: ZkTree): bigint {
-  let digest = 0n;
+export function digestOfZooKeeper({ root }: ZkTree): ZkDigest {
+  const digest = new ZkDigest();
   const open: (readonly [string, ZkNode])[] = [["", root]];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     const [path, { data, stored, children }] = next;
-    digest += checksumOf(path, data, stored);
+    digest.add(path, data, stored);
     for (const [name, child] of children ?? []) open.push([`${path}/${name}`, child]);
   }
-  return BigInt.asUintN(64, digest);
+  return digest;
 }
 
 /**
- * The digest behind a transaction.
+ * The digest behind a transaction, in UTF-8.
  * @param before - The digest of the tree as it is.
  * @param apply - Applies the transaction to the tree.
  */
@@ -60,21 +112,22 @@ export function digestBehind(tree: Tree, before: bigint, transaction: Transactio
 
 /** Like {@link digestBehind}, where another applies. The function that it returns must be called when the tree has exactly these, too. */
 export function digestAround(tree: Tree, before: bigint, transactions: readonly Transaction[]): () => bigint {
-  const paths = new Set<string>();
-  for (const transaction of transactions) addTouched(paths, tree, transaction);
-  const sum = (): bigint => {
-    let digest = 0n;
-    for (const path of paths) {
-      const node = tree.find(path);
-      if (node === undefined) continue;
-      const { kind, owner, ttlMs, storedCversion: created } = node;
-      const stat = node.wire.subarray(node.stat);
-      digest += checksumOf(path, node.data(), storedOf({ kind, owner, ttlMs, created, stat }));
-    }
-    return digest;
+  const digest = new ZkDigest(before);
+  const finish = digest.around(tree, transactions);
+  const rest = digest.value;
+  return () => {
+    const earlier = digest.value;
+    finish();
+    return BigInt.asUintN(64, rest + digest.value - earlier);
   };
-  const rest = before - sum();
-  return () => BigInt.asUintN(64, rest + sum());
+}
+
+function checksumOf(path: string | Uint8Array, data: Uint8Array | null, stored: Buffer): bigint {
+  stored.copy(fields, 0, STORED.czxid, STORED.ctime);
+  stored.copy(fields, STORED.ctime, STORED.pzxid, STORED.bytes);
+  stored.copy(fields, STORED.ctime + 8, STORED.ctime, STORED.pzxid);
+  const named = path.length === 0 ? 0 : crc32(path);
+  return BigInt(crc32(fields, data === null || data.length === 0 ? named : crc32(data, named)));
 }
 
 function addTouched(paths: Set<string>, tree: Tree, transaction: Transaction): void {

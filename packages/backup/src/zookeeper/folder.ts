@@ -51,7 +51,8 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
       `There is no log in ${logFolder}, so any writes after the snapshot are missing. Is there a dataLogDir? Say it with --log-dir.`,
     );
   }
-  const isDigestRight = tree.written?.zxid === tree.zxid ? tree.written.digest === digestOfZooKeeper(tree) : undefined;
+  const isDigestRight =
+    tree.written?.zxid === tree.zxid ? digestOfZooKeeper(tree).matches(tree.written.digest) : undefined;
   if (isDigestRight === false) {
     warnings.push(
       `The tree at ${hex(tree.zxid)} has another digest than ZooKeeper has written for it. Compare it with the data of another server.`,

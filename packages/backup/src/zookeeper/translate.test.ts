@@ -1,6 +1,7 @@
 import { appendFile, cp, readFile, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { crc32 } from "node:zlib";
 import { JuteWriter, OpCode } from "@rookery/protocol/client";
 import { GENESIS, type LogEntry } from "@rookery/storage";
 import { testDirectory } from "@rookery/testkit/vitest";
@@ -10,11 +11,13 @@ import { bytesOf, openEngine } from "../../test/world.ts";
 import { contentsOfState, contentsOfZooKeeper } from "../contents.ts";
 import { describeZnode } from "../describe.ts";
 import { adler32 } from "./adler.ts";
-import { digestBehind, digestOfContents } from "./digest.ts";
+import { CHARSETS, encode } from "./charsets.ts";
+import { digestBehind, digestOfContents, digestOfZooKeeper, ZkDigest } from "./digest.ts";
 import { readZooKeeper } from "./folder.ts";
 import { installTree } from "./import.ts";
 import { writeLog } from "./log.ts";
 import { LogTail } from "./log-tail.ts";
+import { readSnapshot } from "./snapshot.ts";
 import { fromZooKeeper, toZooKeeper, transactionBehind } from "./translate.ts";
 import { OPEN_ACL, type ZkTransaction, ZkTree } from "./tree.ts";
 import { writeTree } from "./write.ts";
@@ -222,5 +225,77 @@ describe("the tail of a log", () => {
     for (const zxids of logs) await log(...zxids);
     if (snapshot !== undefined) await writeFile(join(dataDir, `snapshot.${snapshot.toString(16)}`), "");
     await expect(zxidsOf(new LogTail({ dataDir }, at(1, 1)))).rejects.toMatchObject({ code: "GAP" });
+  });
+});
+
+describe("a path that is not ASCII", () => {
+  const PATH = "/ü€½œ™世";
+  /** What Java 17's `getBytes` gives. */
+  const JAVA = {
+    "UTF-8": "2fc3bce282acc2bdc593e284a2e4b896",
+    "US-ASCII": "2f3f3f3f3f3f3f",
+    "ISO-8859-1": "2ffc3fbd3f3f3f",
+    "ISO-8859-15": "2ffca43fbd3f3f",
+    "windows-1252": "2ffc80bd9c993f",
+  };
+  const created = toZooKeeper(entryOf(create(PATH))) as ZkTransaction;
+
+  function treeWithPath(): ZkTree {
+    const tree = new ZkTree();
+    tree.settle();
+    tree.apply(created);
+    return tree;
+  }
+
+  /** The tree's digest if the path has these bytes. */
+  function digestWith(hex: string): bigint {
+    const tree = treeWithPath();
+    const stored = tree.find(PATH)?.stored as Buffer;
+    const rest = [Buffer.from("x"), stored.subarray(0, 16), stored.subarray(52), stored.subarray(16, 52)];
+    tree.root.children?.delete(PATH.slice(1));
+    return digestOfZooKeeper(tree).value + BigInt(crc32(Buffer.concat([Buffer.from(hex, "hex"), ...rest])));
+  }
+
+  it.each(CHARSETS)("has the digest of a JVM with %s, in its files and in a copy that follows it", async (charset) => {
+    expect(Buffer.from(encode(PATH, charset)).toString("hex")).toBe(JAVA[charset]);
+    const written = digestWith(JAVA[charset]);
+    const empty = new ZkTree();
+    empty.settle();
+    const suffix = Buffer.from(`00000002${written.toString(16).padStart(16, "0")}`, "hex");
+    await writeFile(join(dataDir, "snapshot.0"), await bytesOf(writeTree(empty)));
+    await writeFile(
+      join(dataDir, "log.1"),
+      await bytesOf(writeLog([{ ...created, body: Buffer.concat([created.body, suffix]) }])),
+    );
+    expect(await readZooKeeper({ dataDir })).toMatchObject({ isDigestRight: true, warnings: [] });
+
+    await using engine = openEngine();
+    const tree = new Tree(engine.state, { cacheBytesMax: 1 << 20 });
+    const digest = await ZkDigest.of(contentsOfZooKeeper(empty));
+    const { transaction } = fromZooKeeper(created);
+    const finish = digest.around(tree, [transaction]);
+    applyTransaction(tree, entryOf(create(PATH)), transaction);
+    finish();
+    expect([digest.matches(written), digest.matches(written + 1n)]).toEqual([true, false]);
+  });
+
+  it("leaves the digest of a snapshot blank for a JVM whose charset is not known", async () => {
+    const read = async (anyCharset: boolean) => readSnapshot(writeTree(treeWithPath(), { anyCharset }), "snapshot");
+    expect((await read(false)).written).toEqual({ zxid: 1n, digest: digestWith(JAVA["UTF-8"]) });
+    expect(await read(true)).toMatchObject({ zxid: 1n, written: undefined });
+  });
+});
+
+describe("the ACL of /zookeeper/config", () => {
+  it("is kept as an administrator has set it", async () => {
+    const tree = new ZkTree();
+    tree.settle();
+    const acl = Buffer.from(OPEN_ACL).fill(16, 7, 8);
+    const change = { type: "setAcl", path: "/zookeeper/config", acl, aversion: 0 } as const;
+    await writeFile(join(dataDir, "snapshot.0"), await bytesOf(writeTree(tree)));
+    const aclOf = async () => Buffer.from((await readZooKeeper({ dataDir })).tree.find(change.path)?.acl ?? []);
+    expect(await aclOf()).toEqual(Buffer.from(OPEN_ACL).fill(1, 7, 8));
+    await writeFile(join(dataDir, "log.1"), await bytesOf(writeLog([toZooKeeper(entryOf(change)) as ZkTransaction])));
+    expect(await aclOf()).toEqual(acl);
   });
 });

@@ -16,6 +16,7 @@ export const CONTAINER_OWNER = -(2n ** 63n);
 export const TTL_MARK = 0xffn << 56n;
 const TTL_MAX = (1n << 40n) - 1n;
 const QUOTA = "/zookeeper/quota";
+const CONFIG = "/zookeeper/config";
 const LIMITS = "/zookeeper_limits";
 const STATS = "/zookeeper_stats";
 
@@ -268,17 +269,16 @@ export class ZkTree {
 
   /**
    * Does what a ZooKeeper server does at its start. Deletes the ephemerals of sessions that are gone, and counts the usage below
-   * quotas anew. Also empties the configuration, which holds nothing until the servers write theirs.
+   * quotas anew. Also empties the configuration, which holds nothing until the servers write theirs. Its ACL stays.
    */
   settle(): void {
     for (const [session, paths] of this.#ephemerals) {
       if (!this.sessions.has(session)) for (const path of [...paths]) this.#delete(path, 0n);
     }
-    for (const path of ["/zookeeper", QUOTA, "/zookeeper/config"])
-      if (this.find(path) === undefined) this.put(path, blank());
-    const config = this.find("/zookeeper/config") as ZkNode;
+    for (const path of ["/zookeeper", QUOTA, CONFIG])
+      if (this.find(path) === undefined) this.put(path, blank(path === CONFIG ? READ_ONLY_ACL : OPEN_ACL));
+    const config = this.find(CONFIG) as ZkNode;
     config.data = new Uint8Array(0);
-    config.acl = READ_ONLY_ACL;
     // Each server has written these at its own start.
     for (const field of [STORED.mzxid, STORED.mtime]) config.stored.writeBigInt64BE(0n, field);
     this.countQuotas();
@@ -316,8 +316,8 @@ function weightOf(top: ZkNode | undefined): { readonly count: number; readonly b
 
 const ERROR = -1;
 
-function blank(): ZkNode {
-  return new ZkNode(new Uint8Array(0), OPEN_ACL, Buffer.alloc(STORED.bytes));
+function blank(acl = OPEN_ACL): ZkNode {
+  return new ZkNode(new Uint8Array(0), acl, Buffer.alloc(STORED.bytes));
 }
 
 /** Reads a `vector<ACL>` and returns its bytes. A null vector means the open ACL, as in ZooKeeper. */

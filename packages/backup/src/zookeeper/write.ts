@@ -8,7 +8,7 @@ import { type StoredZnode, TABLE } from "@rookery/tree";
 import { type Contents, contentsOfState, contentsOfZooKeeper } from "../contents.ts";
 import { zxidOf } from "../positions.ts";
 import { adler32 } from "./adler.ts";
-import { checksumOf, storedOf } from "./digest.ts";
+import { storedOf, ZkDigest } from "./digest.ts";
 import { MAGIC, VERSION } from "./snapshot.ts";
 import { OPEN_ACL, STORED, type ZkTree } from "./tree.ts";
 
@@ -23,6 +23,11 @@ export interface SnapshotParts {
    * its name alone. Default true.
    */
   readonly digest?: boolean;
+  /**
+   * Whether the digest is left blank where it depends on the default charset of the JVM, as it does with a path that is not ASCII. Otherwise
+   * it is that of UTF-8, and a server with another charset reports a mismatch. Default false.
+   */
+  readonly anyCharset?: boolean;
   /** Is shown each znode before it is written. An error of its own ends the snapshot. */
   readonly onZnode?: (znode: StoredZnode) => void;
 }
@@ -48,7 +53,7 @@ async function* write(
   { sessions, znodes }: Contents,
   lists: readonly Uint8Array[],
   zxid: bigint,
-  { digest: hasDigest = true, onZnode }: SnapshotParts,
+  { digest: hasDigest = true, anyCharset = false, onZnode }: SnapshotParts,
 ): AsyncGenerator<Buffer, void> {
   const ids = new Map([[keyOf(OPEN_ACL), -1n]]);
   for (const [at, acl] of lists.entries()) ids.set(keyOf(acl), BigInt(at + 1));
@@ -80,7 +85,7 @@ async function* write(
     out.long(BigInt(at + 1));
     out.raw(acl);
   }
-  let digest = 0n;
+  const digest = new ZkDigest();
   let bytes = 0;
   for await (const znode of znodes()) {
     onZnode?.(znode);
@@ -90,7 +95,7 @@ async function* write(
     out.buffer(znode.data);
     out.long(ids.get(keyOf(znode.acl)) ?? -1n);
     out.raw(stored);
-    if (hasDigest) digest += checksumOf(path, znode.data, stored);
+    if (hasDigest) digest.add(path, znode.data, stored);
     bytes += path.length + STORED.bytes + (znode.data?.length ?? 0);
     if (bytes < PIECE_BYTES) continue;
     bytes = 0;
@@ -99,9 +104,11 @@ async function* write(
   out.string("/");
   yield* sealed();
   if (!hasDigest) return;
-  out.long(zxid);
+  // ZooKeeper compares no digest whose zxid is 0.
+  const isCompared = digest.isPortable || !anyCharset;
+  out.long(isCompared ? zxid : 0n);
   out.int(DIGEST_VERSION);
-  out.long(BigInt.asIntN(64, digest));
+  out.long(isCompared ? BigInt.asIntN(64, digest.value) : 0n);
   yield* sealed();
   out.long(zxid);
   yield* sealed();

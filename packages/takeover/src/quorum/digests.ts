@@ -1,5 +1,5 @@
 /** Compares the tree that clients read with the digests that ZooKeeper's leader sends, from 3.6 on. */
-import { digestAround, type Translated } from "@rookery/backup";
+import type { Translated, ZkDigest } from "@rookery/backup";
 import type { Logger } from "@rookery/server";
 import type { Tree } from "@rookery/tree";
 import { hex, TakeoverError } from "../takeover-error.ts";
@@ -14,11 +14,11 @@ export class Digests {
   /** How many comparisons have found ZooKeeper's digest. */
   compared = 0;
   readonly #logger: Logger;
-  #digest: bigint;
+  readonly #digest: ZkDigest;
   #differences = 0;
 
   /** @param digest - Of the tree as it is. */
-  constructor(digest: bigint, logger: Logger) {
+  constructor(digest: ZkDigest, logger: Logger) {
     this.#digest = digest;
     this.#logger = logger;
   }
@@ -29,13 +29,13 @@ export class Digests {
    */
   around(tree: Tree, batch: readonly Translated[], zxid: bigint): () => void {
     const transactions = batch.map(({ transaction }) => transaction);
-    const behind = digestAround(tree, this.#digest, transactions);
+    const finish = this.#digest.around(tree, transactions);
     // A failure has no digest, and changes nothing.
     const theirs = batch.findLast(({ transaction }) => transaction.change.type !== "failure")?.digest;
     return () => {
-      this.#digest = behind();
+      finish();
       if (theirs === undefined) return;
-      this.#differences = theirs === this.#digest ? 0 : this.#differences + 1;
+      this.#differences = this.#digest.matches(theirs) ? 0 : this.#differences + 1;
       if (this.#differences === 0) this.compared++;
       if (this.#differences === 1)
         this.#logger.warn({ zxid: hex(zxid) }, "the observer's tree has another digest than ZooKeeper's leader says");

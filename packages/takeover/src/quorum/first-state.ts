@@ -1,5 +1,5 @@
 /** The data and the settings with which a member is the observer of {@link ZOOKEEPER}. */
-import { contentsOfState, digestOfContents, installTree, type ZkTree } from "@rookery/backup";
+import { contentsOfState, installTree, ZkDigest, type ZkTree } from "@rookery/backup";
 import type { EnsembleMember, EnsembleOptions } from "@rookery/server";
 import { foundersId, readEpochs, writeEpochs } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
@@ -21,10 +21,10 @@ export async function installState(engine: StorageEngine, from: ZkTree, nonce: n
 }
 
 /** ZooKeeper's digest of the engine's state. */
-export async function digestIn({ state }: StorageEngine): Promise<bigint> {
+export async function digestIn({ state }: StorageEngine): Promise<ZkDigest> {
   const snapshot = state.snapshot();
   try {
-    return await digestOfContents(contentsOfState(snapshot));
+    return await ZkDigest.of(contentsOfState(snapshot));
   } finally {
     snapshot.close();
   }
