@@ -2,8 +2,8 @@
 import type { Client } from "@rookery/client";
 import type { Logger } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
-import type { Files } from "./files.ts";
-import type { Base, Launch, Mark } from "./record.ts";
+import type { Base, Launch, Mark } from "./agent/stage-file.ts";
+import type { Files } from "./durable-files.ts";
 import type { Settings } from "./settings.ts";
 
 /** The way to the servers of the ensemble, whichever kind they are. */

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { ByteSource, type ZkTransaction } from "@rookery/backup";
 import { JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
 import { onTestFinished } from "vitest";
-import { PACKET, SIGNATURE } from "../src/quorum/packets.ts";
+import { PACKET, SIGNATURE } from "../src/observer/packets.ts";
 import { at, transactionOf } from "./stopped-host.ts";
 
 export const LINES = "server.1=127.0.0.1:2888:3888:participant\nversion=0";

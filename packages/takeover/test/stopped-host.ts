@@ -8,9 +8,9 @@ import { type EnsembleMember, SILENT, STATE_TABLES } from "@rookery/server";
 import { GENESIS, type MemoryEngine, openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { type Change, KIND, Tree } from "@rookery/tree";
 import { onTestFinished } from "vitest";
-import { importBase } from "../src/base.ts";
-import { MARK } from "../src/board.ts";
-import { type Files, REAL_FILES } from "../src/files.ts";
+import { importBase } from "../src/agent/initial-import.ts";
+import { MARK } from "../src/control-znodes.ts";
+import { type Files, REAL_FILES } from "../src/durable-files.ts";
 import type { Host } from "../src/host.ts";
 import type { Settings } from "../src/settings.ts";
 

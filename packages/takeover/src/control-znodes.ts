@@ -5,8 +5,8 @@
 import { createHmac, randomBytes } from "node:crypto";
 import { type Client, CREATOR_ALL_ACL, isCoordinationError, OPEN_ACL, TransactionError } from "@rookery/client";
 import { STAT, type Tree } from "@rookery/tree";
-import type { Order, Status } from "./order.ts";
-import type { Mark } from "./record.ts";
+import type { Mark } from "./agent/stage-file.ts";
+import type { Order, Status } from "./control-messages.ts";
 import { hex } from "./takeover-error.ts";
 
 const SYSTEM = "/zookeeper";
@@ -81,7 +81,7 @@ export function viewOfTree(tree: Tree, login: string | undefined): View {
   return viewOf(seen, login);
 }
 
-export class Board {
+export class ControlZnodes {
   readonly client: Client;
   readonly #login: string | undefined;
   /** What this session has last said, so that nothing is written twice. */

@@ -3,8 +3,8 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { oldServer } from "./old-server.ts";
-import type { Settings } from "./settings.ts";
+import type { Settings } from "../settings.ts";
+import { oldServer } from "./server-control.ts";
 
 /** A server that is known by its port alone, as one within another program is. */
 async function running(stopCommand: string, startCommand?: string) {

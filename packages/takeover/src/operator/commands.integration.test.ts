@@ -1,13 +1,13 @@
 import { CoordinationError, connect } from "@rookery/client";
 import { startTestServer } from "@rookery/server/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { MARKED, StoppedHost } from "../test/stopped-host.ts";
-import { Board, type View } from "./board.ts";
+import { MARKED, StoppedHost } from "../../test/stopped-host.ts";
+import type { Answer, Order, Status } from "../control-messages.ts";
+import { ControlZnodes, type View } from "../control-znodes.ts";
+import { Watcher } from "./command-session.ts";
 import { Commands, check } from "./commands.ts";
 import { go } from "./go.ts";
-import type { Answer, Order, Status } from "./order.ts";
 import { giveBack } from "./return.ts";
-import { Watcher } from "./watcher.ts";
 
 const IDS = [1, 2, 3];
 const GOES_ON = new AbortController().signal;
@@ -23,10 +23,10 @@ const serving: Part = () => ({ stage: "serving" });
 async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") {
   const server = await startTestServer();
   const session = () => connect(server.connectString, { auth: [{ scheme: "digest", credentials: "a:b" }] });
-  const board = new Board(await session(), "a:b");
-  await board.open();
+  const control = new ControlZnodes(await session(), "a:b");
+  await control.open();
   const said: string[] = [];
-  const play = { part: first, sideOf: (_address: string): string | undefined => side, board, said };
+  const play = { part: first, sideOf: (_address: string): string | undefined => side, control, said };
   const host = Object.assign(await StoppedHost.with(MARKED, 1), {
     connect: session,
     say: (line: string) => void said.push(line),
@@ -36,14 +36,14 @@ async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") 
       return `Zookeeper version: 3.9.5${now === "Rookery" ? "-rookery-1" : ""}\nZxid: 0x1\nMode: follower\n`;
     },
   });
-  const boards = await Promise.all(IDS.map(async () => new Board(await session(), "a:b")));
+  const controls = await Promise.all(IDS.map(async () => new ControlZnodes(await session(), "a:b")));
   let acting = Promise.resolve();
   let isOver = false;
   const act = async () => {
     if (isOver) return;
-    const view = await board.read(again);
+    const view = await control.read(again);
     for (const id of view.mark === undefined ? [] : IDS) {
-      const own = boards[id - 1] as Board;
+      const own = controls[id - 1] as ControlZnodes;
       const part = play.part(id, view);
       if (part === undefined) await own.client.delete(`/zookeeper/rookery/server-${id}`).catch(() => {});
       else {
@@ -61,7 +61,7 @@ async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") 
   onTestFinished(async () => {
     isOver = true;
     await acting;
-    await Promise.all([board, ...boards].map((one) => one.close()));
+    await Promise.all([control, ...controls].map((one) => one.close()));
     await server.stop();
   });
   return Object.assign(play, {
@@ -73,17 +73,17 @@ async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") 
       await acting;
     },
     async watcher(stillMs?: number, addresses = IDS.map(addressOf)) {
-      const own = new Board(await session(), "a:b");
+      const own = new ControlZnodes(await session(), "a:b");
       // The played addresses have no server.
       own.client.updateServers = () => {};
       onTestFinished(() => own.close());
       return new Watcher(host, GOES_ON, own, addresses, stillMs);
     },
     async give(order: Order) {
-      expect(await board.give(order, await board.read())).toBe(true);
+      expect(await control.give(order, await control.read())).toBe(true);
     },
     /** Runs `act` as the program does. `change` may give its session faults. */
-    command<T>(act: (commands: Commands) => Promise<T>, change: (client: Board["client"]) => void = () => {}) {
+    command<T>(act: (commands: Commands) => Promise<T>, change: (client: ControlZnodes["client"]) => void = () => {}) {
       const changed = async () => {
         const client = Object.assign(await session(), { updateServers() {} });
         change(client);
@@ -109,9 +109,9 @@ function together(...watchers: Watcher[]): void {
     meet = resolve;
   });
   let waiting = 0;
-  for (const { board } of watchers) {
-    const give = board.give.bind(board);
-    board.give = async (...all) => {
+  for (const { control } of watchers) {
+    const give = control.give.bind(control);
+    control.give = async (...all) => {
       if (++waiting === watchers.length) meet();
       await met;
       return give(...all);
@@ -120,7 +120,7 @@ function together(...watchers: Watcher[]): void {
 }
 
 /** The replies to the first three transactions are lost, after the server has carried them out. */
-function losingReplies(client: Board["client"]): void {
+function losingReplies(client: ControlZnodes["client"]): void {
   const transaction = client.transaction.bind(client);
   let count = 0;
   client.transaction = () => {
@@ -203,7 +203,7 @@ describe("a takeover", () => {
       await play.give({ kind: "release", id: order.id, why: "" });
       const pauseMs = await measured(act);
       await play.give({ ...order, id: "second" });
-      await watcher.board.sync();
+      await watcher.control.sync();
       return pauseMs;
     };
     await expect(go(watcher, {})).rejects.toThrow("The order was replaced");
@@ -212,7 +212,7 @@ describe("a takeover", () => {
   it("is told by `status` as it is, when its order comes while `status` asks", async () => {
     const play = await played(() => ({ answer: undefined }));
     const status = play.command((commands) => commands.status());
-    await expect.poll(async () => (await play.board.read()).question).toBeDefined();
+    await expect.poll(async () => (await play.control.read()).question).toBeDefined();
     await play.give({ kind: "go", id: "go", first: [1], rest: [2], leader: 3, isDry: false });
     expect([await status, play.said]).toEqual([
       false,
@@ -223,10 +223,10 @@ describe("a takeover", () => {
   it("is refused when an order of another kind comes in the last moment", async () => {
     const play = await played(following);
     const watcher = await play.watcher();
-    const give = watcher.board.give.bind(watcher.board);
-    watcher.board.give = (...all) => play.give({ kind: "release", id: "r", why: "" }).then(() => give(...all));
+    const give = watcher.control.give.bind(watcher.control);
+    watcher.control.give = (...all) => play.give({ kind: "release", id: "r", why: "" }).then(() => give(...all));
     await expect(go(watcher, {})).rejects.toThrow("Somebody else has given an order meanwhile");
-    expect((await play.board.read()).order?.kind).toBe("release");
+    expect((await play.control.read()).order?.kind).toBe("release");
   });
 });
 
@@ -240,7 +240,7 @@ describe("the way back", () => {
     const both = Promise.all(watchers.map((watcher) => giveBack(watcher, {})));
     await play.become((_, { order }) => ({ stage: order === undefined ? "serving" : "prepared" }));
     await Promise.race([both, play.hasSaid("server 3  is prepared", 2)]);
-    await play.give({ ...RETURN, id: (await play.board.read()).order?.id as string });
+    await play.give({ ...RETURN, id: (await play.control.read()).order?.id as string });
     play.sideOf = () => "ZooKeeper";
     await both;
     await play.hasSaid("The ensemble is ZooKeeper's.", 2);
@@ -266,7 +266,7 @@ describe("the way back", () => {
 });
 
 /** Runs `act` before the first transaction of a session is sent. */
-function before(act: () => Promise<unknown>): (client: Board["client"]) => void {
+function before(act: () => Promise<unknown>): (client: ControlZnodes["client"]) => void {
   return (client) => {
     const transaction = client.transaction.bind(client);
     client.transaction = () => {
@@ -285,7 +285,7 @@ describe("a second `finish`", () => {
 
   it("succeeds when the first has removed the znodes just before its order", async () => {
     const play = await played(serving, "Rookery");
-    const first = () => play.become(() => undefined).then(() => play.board.remove());
+    const first = () => play.become(() => undefined).then(() => play.control.remove());
     expect(await play.command(finish, before(first))).toBe(true);
   });
 
@@ -312,7 +312,7 @@ describe("`release --anew`", () => {
       (client) => before(async () => late(client))(client),
     );
     await expect(release).rejects.toThrow("No new copies are made");
-    expect((await play.board.read()).versions.mark).toBe(0);
+    expect((await play.control.read()).versions.mark).toBe(0);
   });
 });
 
@@ -320,13 +320,13 @@ describe("a command whose replies are lost", () => {
   it("finishes the takeover", async () => {
     const play = await played((_, { order }) => (order === undefined ? { stage: "serving" } : undefined), "Rookery");
     expect(await play.command((commands) => commands.finish({}), losingReplies)).toBe(true);
-    expect((await play.board.read()).mark).toBeUndefined();
+    expect((await play.control.read()).mark).toBeUndefined();
   });
 
   it("lets the servers begin anew, once", async () => {
     const play = await played(following);
     await play.command((commands) => commands.release(true), losingReplies);
-    expect((await play.board.read()).versions.mark).toBe(1);
+    expect((await play.control.read()).versions.mark).toBe(1);
   });
 });
 

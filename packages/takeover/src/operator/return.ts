@@ -1,12 +1,20 @@
-/** The command `return`. `way-back.ts` has what each server does for it. */
+/** The command `return`. `agent/rollback.ts` has what each server does for it. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { View } from "./board.ts";
-import { type Answer, earlyOnes, leads, type Order, pauseOfReturn, type Status, sessionsBelow } from "./order.ts";
-import { isQuorum, serversOf } from "./settings.ts";
-import { srvrOf, whoServes } from "./srvr.ts";
-import { refusal } from "./takeover-error.ts";
-import { count, LOOK_MS, RECONNECT_MS, refuseProblems, type Watcher, type Wishes } from "./watcher.ts";
+import {
+  type Answer,
+  earlyOnes,
+  leads,
+  type Order,
+  pauseOfReturn,
+  type Status,
+  sessionsBelow,
+} from "../control-messages.ts";
+import type { View } from "../control-znodes.ts";
+import { isQuorum, serversOf } from "../settings.ts";
+import { refusal } from "../takeover-error.ts";
+import { srvrOf, whoServes } from "../zookeeper/srvr.ts";
+import { count, LOOK_MS, RECONNECT_MS, refuseProblems, type Watcher, type Wishes } from "./command-session.ts";
 
 export async function giveBack(
   watcher: Watcher,
@@ -81,9 +89,9 @@ async function watchReturn(
       .catch(async (error) => {
         if (!watcher.signal.aborted) throw error;
         // Servers with closed ports must not wait for an operator who has left.
-        const now = await watcher.board.read();
+        const now = await watcher.control.read();
         if (now.order?.kind === "prepare")
-          await watcher.board.give({ kind: "stay", id, why: "the command was stopped" }, now);
+          await watcher.control.give({ kind: "stay", id, why: "the command was stopped" }, now);
         throw error;
       });
     refuseStay(view);
@@ -97,7 +105,7 @@ async function watchReturn(
       for (const [at, [one]] of left.entries())
         if (all[at]?.isRookery === false) say(`server ${one}  is ZooKeeper, and serves`);
       left = left.filter((_, at) => all[at]?.isRookery !== false);
-      if (all.some((one) => one?.isRookery === true)) refuseStay(await watcher.board.read().catch(() => view));
+      if (all.some((one) => one?.isRookery === true)) refuseStay(await watcher.control.read().catch(() => view));
       if (left.length > 0 && performance.now() > endMs)
         throw refusal(
           `ZooKeeper does not serve on server ${left.map(([one]) => one).join(", ")}. Look at its log there, and at Rookery's.`,
@@ -105,7 +113,7 @@ async function watchReturn(
     }
     // Members that had stopped before this command began have no status any more.
     while (places.length < servers.length && (await watcher.countZooKeepers()) < servers.length) {
-      refuseStay(await watcher.board.read().catch(() => view));
+      refuseStay(await watcher.control.read().catch(() => view));
       if (performance.now() > endMs) {
         throw refusal(
           `ZooKeeper serves at fewer than ${servers.length} of ${watcher.eachOnce.join(", ")}. Start it where it does not run.`,

@@ -4,12 +4,12 @@
  */
 import { firstEpoch, type LogTail } from "@rookery/backup";
 import type { StorageEngine } from "@rookery/storage";
-import { identityOf } from "./base.ts";
-import { block, epochOf, fenceEpoch, lift } from "./fence.ts";
-import type { Disks } from "./host.ts";
+import type { Disks } from "../host.ts";
+import { refusal } from "../takeover-error.ts";
+import { block, epochOf, fenceEpoch, lift } from "../zookeeper/fence.ts";
+import { identityOf } from "./initial-import.ts";
 import { appendRest, tailBehind } from "./live-copy.ts";
-import { type Base, isBlank, type TakeoverRecord, writeRecord } from "./record.ts";
-import { refusal } from "./takeover-error.ts";
+import { type Base, isBlank, type TakeoverRecord, writeRecord } from "./stage-file.ts";
 
 /** Does all that can be done while ZooKeeper serves. From here on, only {@link release} lets it start again. */
 export async function beginTaking(disks: Disks, record: TakeoverRecord): Promise<TakeoverRecord> {

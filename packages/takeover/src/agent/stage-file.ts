@@ -1,8 +1,8 @@
 /** What a server has written down of its takeover. After a crash, it finds its step from this and from its engine's meta record. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Files } from "./files.ts";
-import { codeOf, messageOf, refusal } from "./takeover-error.ts";
+import type { Files } from "../durable-files.ts";
+import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 
 /** The folder in the data folder. */
 const TAKEOVER_FOLDER = "takeover";

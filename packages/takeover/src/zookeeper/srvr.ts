@@ -1,7 +1,7 @@
 /** What a server says of itself to the word `srvr`, which every ZooKeeper and every Rookery answers. */
 import { membersIn } from "@rookery/server/internal";
-import type { Host, Network } from "./host.ts";
-import { ownLine } from "./settings.ts";
+import type { Host, Network } from "../host.ts";
+import { ownLine } from "../settings.ts";
 
 export interface Srvr {
   readonly isRookery: boolean;

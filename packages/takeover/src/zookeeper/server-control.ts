@@ -17,12 +17,12 @@ import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
 import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Launch } from "../agent/stage-file.ts";
+import type { OldServer } from "../host.ts";
+import { isEveryAddress, ownLine, type Place, placeText, type Settings } from "../settings.ts";
+import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 import { logFolder } from "./fence.ts";
-import type { OldServer } from "./host.ts";
 import { describeProcess, isAlive, isOpenInJava, serversOn } from "./processes.ts";
-import type { Launch } from "./record.ts";
-import { isEveryAddress, ownLine, type Place, placeText, type Settings } from "./settings.ts";
-import { codeOf, messageOf, refusal } from "./takeover-error.ts";
 
 const STOP_MS = 30_000;
 const LOOK_MS = 5;

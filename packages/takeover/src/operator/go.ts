@@ -1,7 +1,6 @@
 /** The command `go`, and its dry run. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { View } from "./board.ts";
 import {
   type Answer,
   type Go,
@@ -13,11 +12,12 @@ import {
   serversIn,
   sessionsBelow,
   silenceOf,
-} from "./order.ts";
-import { hasVote, idOf, serversOf } from "./settings.ts";
-import { whoServes } from "./srvr.ts";
-import { refusal } from "./takeover-error.ts";
-import { count, RECONNECT_MS, type Watcher, type Wishes } from "./watcher.ts";
+} from "../control-messages.ts";
+import type { View } from "../control-znodes.ts";
+import { hasVote, idOf, serversOf } from "../settings.ts";
+import { refusal } from "../takeover-error.ts";
+import { whoServes } from "../zookeeper/srvr.ts";
+import { count, RECONNECT_MS, type Watcher, type Wishes } from "./command-session.ts";
 
 const ASK_AGAIN_MS = 500;
 const DRY_RUN_OVER = "the dry run is over";
@@ -117,7 +117,7 @@ async function endDryRun(watcher: Watcher, order: Go, view: View): Promise<void>
   const ids = [...view.statuses.keys()];
   // A new mark takes the order away, too.
   if (view.order?.kind === "go")
-    await watcher.patiently(() => watcher.board.give({ kind: "release", id: order.id, why: DRY_RUN_OVER }, view));
+    await watcher.patiently(() => watcher.control.give({ kind: "release", id: order.id, why: DRY_RUN_OVER }, view));
   say(`Server ${tried} was Rookery's, and is ZooKeeper's again.`);
   const { stage, problem } = view.statuses.get(tried) ?? {};
   if (view.order === undefined || stage === "importing" || problem !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * Holds a ZooKeeper server between its snapshot and its log. The gate is a named pipe in the place of its first log, so the server waits for
- * the bytes of that file. The gate carries no transactions: a crash could cut them short.
+ * Holds a ZooKeeper server between its snapshot and its log. The barrier is a named pipe in the place of its first log, so the server waits for
+ * the bytes of that file. The barrier carries no transactions: a crash could cut them short.
  */
 import { execFile } from "node:child_process";
 import { constants, existsSync } from "node:fs";
@@ -9,12 +9,12 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { writeLog } from "@rookery/backup";
-import type { Disks } from "./host.ts";
-import { codeOf } from "./takeover-error.ts";
+import type { Disks } from "../host.ts";
+import { codeOf } from "../takeover-error.ts";
 
 const LOOK_MS = 50;
 
-export class Gate {
+export class LoadBarrier {
   readonly #path: string;
   #writer: FileHandle | undefined;
 
@@ -26,24 +26,24 @@ export class Gate {
     );
   }
 
-  static async make(path: string): Promise<Gate> {
+  static async make(path: string): Promise<LoadBarrier> {
     await promisify(execFile)("mkfifo", [path]);
-    return new Gate(path);
+    return new LoadBarrier(path);
   }
 
-  /** Resolves to whether the folder had a gate. */
+  /** Resolves to whether the folder had a barrier. */
   static async removeIn({ files }: Pick<Disks, "files">, folder: string): Promise<boolean> {
     const entries = existsSync(folder) ? await readdir(folder, { withFileTypes: true }) : [];
-    const gates = entries.filter((entry) => entry.isFIFO());
-    for (const { name } of gates) await files.remove(join(folder, name));
-    return gates.length > 0;
+    const barriers = entries.filter((entry) => entry.isFIFO());
+    for (const { name } of barriers) await files.remove(join(folder, name));
+    return barriers.length > 0;
   }
 
   private constructor(path: string) {
     this.#path = path;
   }
 
-  /** Resolves to whether the server has come to the gate within this time. */
+  /** Resolves to whether the server has come to the barrier within this time. */
   async arrival(ms: number): Promise<boolean> {
     for (let left = ms; this.#writer === undefined; left -= LOOK_MS) {
       if (left <= 0) return false;

@@ -10,14 +10,14 @@ import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { type Change, KIND } from "@rookery/tree";
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { at, MARKED, membersOf, StoppedHost, transactionOf, written } from "../test/stopped-host.ts";
-import { Board, MARK, markText } from "./board.ts";
-import { isFenced, logFolder, snapshotFolder } from "./fence.ts";
+import { at, MARKED, membersOf, StoppedHost, transactionOf, written } from "../../test/stopped-host.ts";
+import { ControlZnodes, MARK, markText } from "../control-znodes.ts";
+import type { Settings } from "../settings.ts";
+import { isFenced, logFolder, snapshotFolder } from "../zookeeper/fence.ts";
 import { LiveCopy } from "./live-copy.ts";
-import { type Mark, readRecord, type TakeoverRecord, writeRecord } from "./record.ts";
-import { finishHere, giveBackHere, runTakeover } from "./run.ts";
-import type { Settings } from "./settings.ts";
-import { abandon, giveBack, loadEarly, prepare } from "./way-back.ts";
+import { abandon, giveBack, loadEarly, prepare } from "./rollback.ts";
+import { type Mark, readRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
+import { finishHere, giveBackHere, runTakeover } from "./stages.ts";
 
 const GOES_ON = new AbortController().signal;
 /** With this signal `serve` ends where it would begin to follow. */
@@ -218,23 +218,23 @@ describe("a stopped server without the mark, while the others serve", () => {
   const UNMARKED = [written(at(1, 1))];
   /** It plays ZooKeeper's other servers. */
   let others: TestEnsemble;
-  let board: Board;
+  let control: ControlZnodes;
   const session = () => connect(others.connectString, { auth: [{ scheme: "digest", credentials: "a:b" }] });
   const srvr = (version = "3.9.5") => `Zookeeper version: ${version}\nZxid: 0x1\nMode: follower\n`;
   const markNow = async () => {
-    await board.client.sync();
-    return (await board.read()).mark;
+    await control.client.sync();
+    return (await control.read()).mark;
   };
 
   beforeAll(async () => {
     others = await startTestEnsemble();
-    board = new Board(await session(), "a:b");
+    control = new ControlZnodes(await session(), "a:b");
     return async () => {
-      await board.close();
+      await control.close();
       await others.stop();
     };
   });
-  beforeEach(() => board.remove());
+  beforeEach(() => control.remove());
 
   async function pod(settings: Partial<Settings> = {}, log: readonly ZkTransaction[] = UNMARKED) {
     return Object.assign(await StoppedHost.with(log, 1, settings), { connect: session, ask: async () => srvr() });
@@ -260,7 +260,7 @@ describe("a stopped server without the mark, while the others serve", () => {
   // kills mutation: fence-before-cutover
   it("is fenced before it makes the mark, and is a founder with an empty log, wherever the power is cut", async () => {
     const writes = await atEachWrite(
-      () => board.remove().then(() => pod()),
+      () => control.remove().then(() => pod()),
       serve,
       async (host) => {
         await expectFencedUnderItsMark(host);
@@ -280,7 +280,7 @@ describe("a stopped server without the mark, while the others serve", () => {
   // kills mutation: forget-cutover
   it("forgets a mark that it gives up before ZooKeeper can start again, wherever the power is cut", async () => {
     const failing = async () => {
-      await board.remove();
+      await control.remove();
       const host = await pod();
       return Object.assign(host, { ask: async () => srvr((await isFenced(host.settings)) ? "3.4.0" : "3.9.5") });
     };
@@ -335,20 +335,20 @@ describe("a stopped server without the mark, while the others serve", () => {
   });
 
   it("sets no mark over one that has come since it looked", async () => {
-    for (const begin of [() => board.remove(), () => board.open()]) {
+    for (const begin of [() => control.remove(), () => control.open()]) {
       await begin();
-      const view = await board.read();
-      await board.replace(view, markText("1".repeat(32), 1));
-      await board.replace(view, markText("2".repeat(32), 2));
+      const view = await control.read();
+      await control.replace(view, markText("1".repeat(32), 1));
+      await control.replace(view, markText("2".repeat(32), 2));
       expect((await markNow())?.blank).toBe(1);
     }
   });
 
   it("leaves a mark alone on which another server follows, and replaces one that nobody uses", async () => {
-    await board.open();
-    await board.say({ id: 2, address: "127.0.0.1:2", stage: "following" }, await board.read());
+    await control.open();
+    await control.say({ id: 2, address: "127.0.0.1:2", stage: "following" }, await control.read());
     expect(await waiting(await pod())).toContain("another server has made the mark");
-    await board.client.delete(`${MARK}/server-2`);
+    await control.client.delete(`${MARK}/server-2`);
     await serve(await pod({}, MARKED));
     expect((await markNow())?.blank).toBe(1);
   });
@@ -512,11 +512,11 @@ describe("a vote that is returned", () => {
       const record = await recordOf(host);
       await using engine = await host.openEngine();
       const prepared = await prepare(host, engine, record, GOES_ON);
-      const gate = join(logFolder(host.settings), "log.100000002");
+      const barrier = join(logFolder(host.settings), "log.100000002");
       let read: Promise<unknown> = Promise.resolve();
       host.old.start = async () => {
         host.isZooKeeperRunning = true;
-        read = open(gate).then(async (file) => {
+        read = open(barrier).then(async (file) => {
           const { length } = await file.readFile().finally(() => file.close());
           return {
             length,
@@ -531,7 +531,7 @@ describe("a vote that is returned", () => {
       else await giveBack(host, engine, record, prepared);
       const whole = { length: 16, runs: true, epoch: "3", paths: ["100000001", "100000003", "200000001"] };
       expect(await read).toEqual(end === "abandoned" ? { length: 0, runs: false } : whole);
-      expect(existsSync(gate)).toBe(false);
+      expect(existsSync(barrier)).toBe(false);
     },
   );
 });

@@ -2,23 +2,23 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isCoordinationError } from "@rookery/client";
 import type { StorageEngine } from "@rookery/storage";
-import { Board, type View } from "./board.ts";
-import { deniedText } from "./checks.ts";
-import type { Host } from "./host.ts";
-import type { Answer, Status } from "./order.ts";
-import { type TakeoverRecord, writeRecord } from "./record.ts";
-import { othersAddresses, ownAddress, ownId } from "./settings.ts";
-import { messageOf } from "./takeover-error.ts";
+import type { Answer, Status } from "../control-messages.ts";
+import { ControlZnodes, type View } from "../control-znodes.ts";
+import type { Host } from "../host.ts";
+import { othersAddresses, ownAddress, ownId } from "../settings.ts";
+import { messageOf } from "../takeover-error.ts";
+import { deniedText } from "./preflight.ts";
+import { type TakeoverRecord, writeRecord } from "./stage-file.ts";
 
 const CONNECT_MS = 2000;
 
-export class Seat {
+export class AgentState {
   readonly host: Host;
   /** The program is asked to stop. */
   readonly signal: AbortSignal;
   record: TakeoverRecord;
   engine: StorageEngine | undefined;
-  board: Board | undefined;
+  control: ControlZnodes | undefined;
   /** What is in the way, as the other hosts are told. */
   problem: string | undefined;
   /** Why the vote that was taken last went back by itself. */
@@ -61,16 +61,16 @@ export class Seat {
   }
 
   /** Rejects if none of the servers gives a session soon. */
-  async connect(addresses: readonly string[]): Promise<Board> {
-    if (this.board?.client.state === "auth-failed") await this.disconnect();
-    if (this.board !== undefined) return this.board;
+  async connect(addresses: readonly string[]): Promise<ControlZnodes> {
+    if (this.control?.client.state === "auth-failed") await this.disconnect();
+    if (this.control !== undefined) return this.control;
     const patience = new AbortController();
     const giveUp = () => patience.abort();
     const timer = setTimeout(giveUp, CONNECT_MS * addresses.length);
     this.signal.addEventListener("abort", giveUp);
     try {
-      this.board = new Board(await this.host.connect(addresses, patience.signal), this.host.settings.login);
-      return this.board;
+      this.control = new ControlZnodes(await this.host.connect(addresses, patience.signal), this.host.settings.login);
+      return this.control;
     } finally {
       clearTimeout(timer);
       this.signal.removeEventListener("abort", giveUp);
@@ -78,16 +78,16 @@ export class Seat {
   }
 
   async disconnect(): Promise<void> {
-    const { board } = this;
-    this.board = undefined;
-    await board?.close();
+    const { control } = this;
+    this.control = undefined;
+    await control?.close();
   }
 
   /** Tells the other hosts how this server does, and notes where they are. */
   async say(stage: Status["stage"], order: string | undefined, view: View, timeoutMs?: number): Promise<void> {
     const { id, problem, answer } = this;
     const address = ownAddress(this.host.settings);
-    await this.board?.say({ id, address, stage, order, problem, answer }, view, timeoutMs);
+    await this.control?.say({ id, address, stage, order, problem, answer }, view, timeoutMs);
     const known = this.record.addresses ?? [];
     const said = [...view.statuses.values()].filter((status) => status.id !== id).map((status) => status.address);
     if (said.every((one) => known.includes(one))) return;

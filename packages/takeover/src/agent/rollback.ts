@@ -9,14 +9,14 @@ import { BLOCKING_LOG, toZooKeeper, writeLog, writeSnapshot, type ZkTransaction,
 import { isChange, membersOf, newestOf, rowsOf } from "@rookery/server/internal";
 import { type LogPosition, type Pin, type StorageEngine, TRANSACTION } from "@rookery/storage";
 import { decodeTransaction, KIND, type StoredZnode, Tree } from "@rookery/tree";
-import { block, fenceEpoch, isFenced, lift, logFolder, snapshotFolder, unblock } from "./fence.ts";
-import { DRAFT_PREFIX } from "./files.ts";
-import { Gate } from "./gate.ts";
-import type { Disks } from "./host.ts";
-import { type TakeoverRecord, writeRecord } from "./record.ts";
-import { isAlone, type Settings, votesText } from "./settings.ts";
-import { hex, refusal } from "./takeover-error.ts";
-import { startOld } from "./vote.ts";
+import { DRAFT_PREFIX } from "../durable-files.ts";
+import type { Disks } from "../host.ts";
+import { isAlone, type Settings, votesText } from "../settings.ts";
+import { hex, refusal } from "../takeover-error.ts";
+import { block, fenceEpoch, isFenced, lift, logFolder, snapshotFolder, unblock } from "../zookeeper/fence.ts";
+import { LoadBarrier } from "../zookeeper/load-barrier.ts";
+import { type TakeoverRecord, writeRecord } from "./stage-file.ts";
+import { startOld } from "./take-vote.ts";
 
 /** The folder in `version-2` that keeps ZooKeeper's files from before the takeover. Beside `version-2` it could be on another disk. */
 const ASIDE = "before-rookery";
@@ -36,7 +36,7 @@ export interface Prepared {
   /** Keeps the log behind the snapshot. */
   readonly pin: Pin;
   /** Where ZooKeeper waits, if it was started early. */
-  gate?: Gate | undefined;
+  barrier?: LoadBarrier | undefined;
 }
 
 /** Writes the engine's state as a snapshot. The member may serve meanwhile, and ZooKeeper still cannot start. */
@@ -76,7 +76,7 @@ export async function prepare(
 
 /**
  * Lets ZooKeeper load the snapshot while the member still votes. Resolves when it waits for the log. The member must have closed its ports
- * for clients. The words in `currentEpoch` keep ZooKeeper from voting, whatever happens to the gate.
+ * for clients. The words in `currentEpoch` keep ZooKeeper from voting, whatever happens to the barrier.
  */
 export async function loadEarly(
   disks: Disks,
@@ -88,13 +88,13 @@ export async function loadEarly(
   const zxid = zxidOf(prepared.position);
   // ZooKeeper lists its logs before it opens the first, so the name of the second must be there.
   await files.write(logBehind(settings, prepared.position), writeLog([]));
-  const gate = await Gate.make(join(logFolder(settings), `log.${zxid.toString(16)}`));
-  prepared.gate = gate;
+  const barrier = await LoadBarrier.make(join(logFolder(settings), `log.${zxid.toString(16)}`));
+  prepared.barrier = barrier;
   await unblock(disks);
   const failed = new AbortController();
   if (old.canStart(launch)) await old.start(launch, (why) => failed.abort(refusal(`ZooKeeper did not start: ${why}.`)));
   let hasRun = false;
-  for (const endMs = performance.now() + LOAD_MS; !(await gate.arrival(1000)); ) {
+  for (const endMs = performance.now() + LOAD_MS; !(await barrier.arrival(1000)); ) {
     for (const one of [signal, failed.signal]) one.throwIfAborted();
     const runs = await old.isRunning();
     if (hasRun && !runs) throw refusal("ZooKeeper has ended while it loaded the data. Its log says why.");
@@ -111,7 +111,7 @@ export async function abandon(disks: Disks, prepared?: Prepared): Promise<void> 
   const mayRun = !existsSync(join(logFolder(settings), BLOCKING_LOG));
   // The process goes first: the fence stays open until then, so a crash here is met again.
   if (mayRun) await old.stop();
-  await prepared?.gate?.close();
+  await prepared?.barrier?.close();
   await block(disks);
   await emptyFolders(disks);
 }
@@ -137,10 +137,10 @@ export async function giveBack(
     const accepted = Math.max(engine.meta.acceptedEpoch, epoch);
     if (!isAlone(settings)) await files.write(join(snapshotFolder(settings), "acceptedEpoch"), `${accepted}`);
     await lift(disks, epoch);
-    if (position === prepared?.position) await prepared.gate?.open();
+    if (position === prepared?.position) await prepared.barrier?.open();
   }
-  // A crash may have left a gate behind. ZooKeeper would wait there for ever.
-  if (await Gate.removeIn(disks, logFolder(settings))) await disks.old.stop();
+  // A crash may have left a barrier behind. ZooKeeper would wait there for ever.
+  if (await LoadBarrier.removeIn(disks, logFolder(settings))) await disks.old.stop();
   await startOld(disks, record);
   const returned = { ...record, stage: "returned" } as const;
   await writeRecord(files, settings.dataDir, returned);

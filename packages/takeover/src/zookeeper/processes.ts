@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { readdir, readFile, readlink, stat } from "node:fs/promises";
 import { basename, isAbsolute, join } from "node:path";
 import { promisify } from "node:util";
-import type { OldProcess } from "./host.ts";
+import type { OldProcess } from "../host.ts";
 
 /** A server within another program, such as Solr, has another main class. It is never killed. */
 const MAIN_CLASSES = [

@@ -1,17 +1,17 @@
 /** The stage `taken`: stands by a member until the takeover is finished. It answers questions, and carries out the way back. */
 import { connect } from "node:net";
 import type { StorageEngine } from "@rookery/storage";
-import { type Board, isOverdue, OVERDUE, type View } from "./board.ts";
-import { MAKE_LOGIN, needsLogin } from "./checks.ts";
-import { Gate } from "./gate.ts";
-import type { Member } from "./host.ts";
-import { type Order, sessionsOf } from "./order.ts";
-import { removeRecord } from "./record.ts";
-import { isUnanswered, type Seat } from "./seat.ts";
-import { idOf, isQuorum, localAddress, ownId, serversOf } from "./settings.ts";
-import { hex, messageOf } from "./takeover-error.ts";
-import { hasPromised } from "./vote.ts";
-import { loadEarly, type Prepared, prepare, removeOld } from "./way-back.ts";
+import { type Order, sessionsOf } from "../control-messages.ts";
+import { type ControlZnodes, isOverdue, OVERDUE, type View } from "../control-znodes.ts";
+import type { Member } from "../host.ts";
+import { idOf, isQuorum, localAddress, ownId, serversOf } from "../settings.ts";
+import { hex, messageOf } from "../takeover-error.ts";
+import { LoadBarrier } from "../zookeeper/load-barrier.ts";
+import { type AgentState, isUnanswered } from "./agent-state.ts";
+import { MAKE_LOGIN, needsLogin } from "./preflight.ts";
+import { loadEarly, type Prepared, prepare, removeOld } from "./rollback.ts";
+import { removeRecord } from "./stage-file.ts";
+import { hasPromised } from "./take-vote.ts";
 
 /** How often the orders are read without a reason, in milliseconds: usually, and while something is under way. Watches tell of changes. */
 const LOOK_MS = 5000;
@@ -51,7 +51,7 @@ interface Preparation {
 export class Attendant {
   /** The snapshot for ZooKeeper. The caller gives it back or abandons it. */
   prepared: Prepared | undefined;
-  readonly #seat: Seat;
+  readonly #agent: AgentState;
   readonly #member: Member;
   readonly #engine: StorageEngine;
   /** Orders up to this zxid are from before the vote was taken. */
@@ -69,8 +69,8 @@ export class Attendant {
     this.#wake();
   };
 
-  constructor(seat: Seat, member: Member, engine: StorageEngine) {
-    this.#seat = seat;
+  constructor(agent: AgentState, member: Member, engine: StorageEngine) {
+    this.#agent = agent;
     this.#member = member;
     this.#engine = engine;
     const { epoch, counter } = engine.log.last;
@@ -83,10 +83,10 @@ export class Attendant {
 
   /** No preparation runs any more when this resolves. */
   async attend(): Promise<Attended> {
-    const seat = this.#seat;
-    seat.board?.client.updateServers(this.#addresses());
+    const agent = this.#agent;
+    agent.control?.client.updateServers(this.#addresses());
     try {
-      while (!this.#hasEnded && !seat.signal.aborted) {
+      while (!this.#hasEnded && !agent.signal.aborted) {
         this.#isDue = false;
         const outcome = await this.#look().catch((error) => this.#failed(error));
         if (typeof outcome !== "number") return outcome;
@@ -100,7 +100,7 @@ export class Attendant {
   }
 
   #addresses(): readonly string[] {
-    return [...(this.#hasClosedPorts ? [] : [localAddress(this.#seat.host.settings)]), ...this.#seat.others];
+    return [...(this.#hasClosedPorts ? [] : [localAddress(this.#agent.host.settings)]), ...this.#agent.others];
   }
 
   #nextLook(ms: number): Promise<void> {
@@ -114,85 +114,85 @@ export class Attendant {
   }
 
   async #look(): Promise<Attended | number> {
-    const seat = this.#seat;
-    const board = await seat.connect(this.#addresses());
-    const view = await board.read(this.#onChange);
+    const agent = this.#agent;
+    const control = await agent.connect(this.#addresses());
+    const view = await control.read(this.#onChange);
     this.#heardMs = performance.now();
     const isServing = this.#member.facts().mode !== undefined;
     const isPromised = hasPromised(this.#engine);
-    if (!isPromised && (await this.#isReleased(board, view))) return { next: "release" };
+    if (!isPromised && (await this.#isReleased(control, view))) return { next: "release" };
     if (isServing && (view.mark === undefined || !this.#isOpen)) {
-      await board.open();
+      await control.open();
       this.#isOpen = true;
       return 0;
     }
     if (view.mark === undefined) return LOOK_MS;
     const preparation = this.#preparation;
-    if (preparation === undefined) seat.problem = undefined;
+    if (preparation === undefined) agent.problem = undefined;
     const order = this.#trusted(view.order);
     if (order?.kind === "go" && !isPromised && isOverdue(view, Date.now()))
-      await board.give({ kind: "release", id: order.id, why: OVERDUE }, view);
+      await control.give({ kind: "release", id: order.id, why: OVERDUE }, view);
     if (order?.kind === "finish" && (await this.#finish())) return { next: "finish" };
-    if (order?.kind === "return" && order.id === seat.record.doneWith) await this.#stay(board, view, order.id);
+    if (order?.kind === "return" && order.id === agent.record.doneWith) await this.#stay(control, view, order.id);
     else if (order?.kind === "return" && isPromised) {
-      await seat.pause(this.#member.facts().mode === "leader" ? SPREAD_MS.leader : SPREAD_MS.others);
+      await agent.pause(this.#member.facts().mode === "leader" ? SPREAD_MS.leader : SPREAD_MS.others);
       return { next: "return", order: order.id };
     }
     if (preparation !== undefined && (order?.kind !== "prepare" || order.id !== preparation.order.id))
       return { next: "restart" };
-    if (order?.kind === "prepare" && isServing && order.servers.includes(seat.id)) {
+    if (order?.kind === "prepare" && isServing && order.servers.includes(agent.id)) {
       if (preparation === undefined) this.#preparation = this.#prepare(order);
-      else await this.#goOn(board, view, preparation);
+      else await this.#goOn(control, view, preparation);
     }
-    if (view.question !== undefined && seat.answer?.question !== view.question) this.#answer(view.question);
+    if (view.question !== undefined && agent.answer?.question !== view.question) this.#answer(view.question);
     const state = this.#preparation?.state;
     const stage = state === undefined || state === "failed" ? (isServing ? "serving" : "member") : state;
-    await seat.say(stage, order?.id, view);
+    await agent.say(stage, order?.id, view);
     if (state === undefined && isServing) this.#guard();
     return state === undefined && isServing ? LOOK_MS : LOOK_MS_BUSY;
   }
 
   /** The tree may have got ACLs since a takeover without a login. */
   #trusted(order: Order | undefined): Order | undefined {
-    const seat = this.#seat;
-    if (this.#preparation !== undefined || !needsLogin(seat.host.settings, this.#engine.state)) return order;
-    seat.problem = `it takes no orders, since any client could give them. ${MAKE_LOGIN}, and restart Rookery.`;
+    const agent = this.#agent;
+    if (this.#preparation !== undefined || !needsLogin(agent.host.settings, this.#engine.state)) return order;
+    agent.problem = `it takes no orders, since any client could give them. ${MAKE_LOGIN}, and restart Rookery.`;
     return undefined;
   }
 
   /** A file that cannot be removed is no reason to stop serving. */
   async #finish(): Promise<boolean> {
-    const seat = this.#seat;
-    const { host } = seat;
+    const agent = this.#agent;
+    const { host } = agent;
     try {
       await removeOld(host, true);
       await removeRecord(host.files, host.settings.dataDir);
       return true;
     } catch (error) {
-      seat.problem = `ZooKeeper's old files cannot be removed: ${messageOf(error)}`;
+      agent.problem = `ZooKeeper's old files cannot be removed: ${messageOf(error)}`;
       return false;
     }
   }
 
   /** This member could not carry out the order to return. If a majority could not, the order is dead. */
-  async #stay(board: Board, view: View, id: string): Promise<void> {
-    const seat = this.#seat;
-    seat.problem = seat.failure ?? "its vote could not be given back";
+  async #stay(control: ControlZnodes, view: View, id: string): Promise<void> {
+    const agent = this.#agent;
+    agent.problem = agent.failure ?? "its vote could not be given back";
     const staying = [...view.statuses.values()].filter(
       ({ stage, order, problem }) => stage === "serving" && order === id && problem !== undefined,
     );
     if (
       isQuorum(
-        serversOf(seat.host.settings),
+        serversOf(agent.host.settings),
         staying.map((status) => status.id),
       )
     )
-      await board.give({ kind: "stay", id, why: `server ${seat.id}: ${seat.problem}` }, view);
+      await control.give({ kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
   }
 
   /** Whether ZooKeeper goes on without this server, and no order wants its vote. */
-  async #isReleased(board: Board, first: View): Promise<boolean> {
-    const { base, order: takenUnder } = this.#seat.record;
+  async #isReleased(control: ControlZnodes, first: View): Promise<boolean> {
+    const { base, order: takenUnder } = this.#agent.record;
     const isOver = ({ mark, order, orderZxid }: View): boolean => {
       if (base === undefined) return false;
       if (mark?.zxid !== base.mark.zxid) return true;
@@ -207,21 +207,21 @@ export class Attendant {
     if (order?.kind === "return" && base !== undefined) return true;
     if (!isOver(first)) return false;
     // The server that has answered may be behind.
-    await board.sync();
-    return isOver(await board.read());
+    await control.sync();
+    return isOver(await control.read());
   }
 
   #answer(question: string): void {
-    const seat = this.#seat;
-    const { host, record } = seat;
+    const agent = this.#agent;
+    const { host, record } = agent;
     const { mode, zxid, znodes, connections, sessions } = this.#member.facts();
     const role = mode === undefined ? "and waits for a majority" : mode === "standalone" ? "alone" : `as ${mode}`;
-    seat.answer = {
+    agent.answer = {
       question,
       mode,
       zxid: hex(zxid),
       clusterId: this.#engine.meta.clusterId,
-      text: `Rookery has the vote of server ${seat.id}, ${role}, at zxid ${hex(zxid)}.`,
+      text: `Rookery has the vote of server ${agent.id}, ${role}, at zxid ${hex(zxid)}.`,
       findings: [],
       canStart: host.old.canStart(record.launch),
       znodes,
@@ -232,24 +232,24 @@ export class Attendant {
   }
 
   #prepare(order: Prepare): Preparation {
-    const seat = this.#seat;
-    const { host, record } = seat;
+    const agent = this.#agent;
+    const { host, record } = agent;
     const abort = new AbortController();
     const run = async (): Promise<void> => {
       host.say("Rookery writes its data for ZooKeeper, and serves meanwhile.");
       await host.reread();
       await this.#member.commit();
       this.prepared = await prepare(host, this.#engine, record, abort.signal);
-      if (!order.early.includes(seat.id) || !(await Gate.isPossible())) return;
+      if (!order.early.includes(agent.id) || !(await LoadBarrier.isPossible())) return;
       this.#hasClosedPorts = true;
-      seat.board?.client.updateServers(this.#addresses());
+      agent.control?.client.updateServers(this.#addresses());
       await this.#member.closePorts();
-      await seat.pause(MOVE_MS);
+      await agent.pause(MOVE_MS);
       abort.signal.throwIfAborted();
       if (!host.old.canStart(record.launch))
-        seat.problem = "start ZooKeeper on this host now. It loads the data, and waits";
+        agent.problem = "start ZooKeeper on this host now. It loads the data, and waits";
       await loadEarly(host, this.prepared, record, abort.signal);
-      seat.problem = undefined;
+      agent.problem = undefined;
     };
     const preparation: Preparation = {
       order,
@@ -265,7 +265,7 @@ export class Attendant {
         },
         (error) => {
           preparation.state = "failed";
-          if (!abort.signal.aborted) seat.trouble(error);
+          if (!abort.signal.aborted) agent.trouble(error);
         },
       )
       .then(this.#onChange);
@@ -273,25 +273,25 @@ export class Attendant {
   }
 
   /** Any server turns the order into the next one. The first change of the znode decides between going and staying. */
-  async #goOn(board: Board, view: View, preparation: Preparation): Promise<void> {
-    const seat = this.#seat;
+  async #goOn(control: ControlZnodes, view: View, preparation: Preparation): Promise<void> {
+    const agent = this.#agent;
     const { id, servers } = preparation.order;
     const missing = servers.filter((one) => !view.statuses.has(one));
     preparation.missingSinceMs = missing.length === 0 ? undefined : (preparation.missingSinceMs ?? performance.now());
     const isPrepared = (one: number) =>
       view.statuses.get(one)?.stage === "prepared" && view.statuses.get(one)?.order === id;
     if (preparation.state === "failed") {
-      await board.give({ kind: "stay", id, why: `server ${seat.id}: ${seat.problem}` }, view);
+      await control.give({ kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
     } else if (performance.now() - (preparation.missingSinceMs ?? Number.POSITIVE_INFINITY) > MISSING_MS) {
-      await board.give({ kind: "stay", id, why: `server ${missing.join(", ")} does not answer` }, view);
+      await control.give({ kind: "stay", id, why: `server ${missing.join(", ")} does not answer` }, view);
     } else if (preparation.state === "prepared" && servers.every(isPrepared)) {
-      await board.give({ kind: "return", id, servers }, view);
+      await control.give({ kind: "return", id, servers }, view);
     }
   }
 
   #failed(error: unknown): Attended | number {
     if (!isUnanswered(error)) {
-      this.#seat.trouble(error);
+      this.#agent.trouble(error);
       return 1000;
     }
     const preparation = this.#preparation;
@@ -305,7 +305,7 @@ export class Attendant {
   #guard(): void {
     if (performance.now() - this.#guardedMs < GUARD_MS) return;
     this.#guardedMs = performance.now();
-    const { settings, logger } = this.#seat.host;
+    const { settings, logger } = this.#agent.host;
     for (const other of settings.members.filter((member) => idOf(member) !== ownId(settings))) {
       const { host, electionPort: port } = other;
       const socket = connect({ host, port, timeout: 2000 }, () => {

@@ -4,18 +4,18 @@
  */
 import { randomUUID } from "node:crypto";
 import { isCoordinationError } from "@rookery/client";
-import { Board, MARK, type View } from "./board.ts";
-import { checkRights, findingsOf, MAKE_LOGIN } from "./checks.ts";
+import { isUnanswered } from "../agent/agent-state.ts";
+import { checkRights, findingsOf, MAKE_LOGIN } from "../agent/preflight.ts";
+import { readRecord } from "../agent/stage-file.ts";
+import { isMember, objections, type Status, silenceOf } from "../control-messages.ts";
+import { ControlZnodes, MARK, type View } from "../control-znodes.ts";
+import type { Host } from "../host.ts";
+import { isAlone, localAddress, othersAddresses, ownId, serversOf } from "../settings.ts";
+import { messageOf, refusal } from "../takeover-error.ts";
+import { srvrOf, whoServes } from "../zookeeper/srvr.ts";
+import { ANSWER_MS, count, nobodyAt, refuseProblems, Watcher, type Wishes } from "./command-session.ts";
 import { go } from "./go.ts";
-import type { Host } from "./host.ts";
-import { isMember, objections, type Status, silenceOf } from "./order.ts";
-import { readRecord } from "./record.ts";
 import { giveBack } from "./return.ts";
-import { isUnanswered } from "./seat.ts";
-import { isAlone, localAddress, othersAddresses, ownId, serversOf } from "./settings.ts";
-import { srvrOf, whoServes } from "./srvr.ts";
-import { messageOf, refusal } from "./takeover-error.ts";
-import { ANSWER_MS, count, nobodyAt, refuseProblems, Watcher, type Wishes } from "./watcher.ts";
 
 const CONNECT_MS = 15_000;
 
@@ -31,16 +31,16 @@ export async function check(host: Host, signal: AbortSignal): Promise<boolean> {
   host.say(
     `ZooKeeper ${srvr.version}, ${place}; ${count(srvr.znodes, "znode")}, ${count(srvr.connections, "connection")}`,
   );
-  const board = await connectTo(host, [address], signal);
+  const control = await connectTo(host, [address], signal);
   try {
-    await board.read();
-    const findings = await findingsOf(host, srvr, board.client, undefined);
+    await control.read();
+    const findings = await findingsOf(host, srvr, control.client, undefined);
     for (const { level, text } of findings) host.say(`${level.padEnd(5)}${text}`);
     return findings.every(({ level }) => level !== "stop");
   } catch (error) {
     throw inWords(error);
   } finally {
-    await board.close();
+    await control.close();
   }
 }
 
@@ -52,13 +52,13 @@ export class Commands {
     const { settings } = host;
     const said = (await readRecord(settings.dataDir).catch(() => undefined))?.addresses;
     const addresses = [...new Set([localAddress(settings), ...(said ?? othersAddresses(settings))])];
-    const board = await connectTo(host, addresses, signal);
+    const control = await connectTo(host, addresses, signal);
     try {
-      return await act(new Commands(new Watcher(host, signal, board, addresses)));
+      return await act(new Commands(new Watcher(host, signal, control, addresses)));
     } catch (error) {
       throw inWords(error);
     } finally {
-      await board.close();
+      await control.close();
     }
   }
 
@@ -74,7 +74,7 @@ export class Commands {
     const before = await this.#watcher.read();
     if (before.mark === undefined && side !== "Rookery") {
       say(`The ensemble is ${side ?? "nobody"}'s. No takeover is under way.`);
-      const { client } = this.#watcher.board;
+      const { client } = this.#watcher.control;
       for (const { level, text } of await checkRights(this.#watcher.host.settings, client))
         say(`${level.padEnd(5)}${text}`);
       return false;
@@ -147,7 +147,7 @@ export class Commands {
   async #renew(): Promise<void> {
     const watcher = this.#watcher;
     const view = await watcher.read();
-    if (await watcher.patiently(() => watcher.board.renew(view))) return;
+    if (await watcher.patiently(() => watcher.control.renew(view))) return;
     // After a lost reply the second try meets the first.
     if ((await watcher.readNewest()).versions.mark === view.versions.mark)
       throw refusal("No new copies are made, since somebody else has given an order meanwhile. Run this again.");
@@ -176,7 +176,7 @@ export class Commands {
       () => undefined,
     );
     refuseProblems(last, [...last.statuses.keys()]);
-    await this.#watcher.patiently(() => this.#watcher.board.remove());
+    await this.#watcher.patiently(() => this.#watcher.control.remove());
     say("The takeover is finished. ZooKeeper's old files are removed on all servers.");
     return true;
   }
@@ -213,16 +213,16 @@ export class Commands {
     const isWhole = (await this.#watcher.countZooKeepers()) >= serversOf(this.#watcher.host.settings).length;
     const { mark, order, statuses } = await this.#watcher.read();
     if (mark !== undefined && (order?.kind === "return" ? isWhole : statuses.size === 0))
-      await this.#watcher.patiently(() => this.#watcher.board.remove());
+      await this.#watcher.patiently(() => this.#watcher.control.remove());
   }
 }
 
-async function connectTo(host: Host, addresses: readonly string[], signal: AbortSignal): Promise<Board> {
+async function connectTo(host: Host, addresses: readonly string[], signal: AbortSignal): Promise<ControlZnodes> {
   const patience = new AbortController();
   const timer = setTimeout(() => patience.abort(), CONNECT_MS);
   signal.addEventListener("abort", () => patience.abort(), { once: true });
   try {
-    return new Board(await host.connect(addresses, patience.signal), host.settings.login);
+    return new ControlZnodes(await host.connect(addresses, patience.signal), host.settings.login);
   } catch (error) {
     signal.throwIfAborted();
     throw isUnanswered(error) ? refusal(nobodyAt(addresses)) : inWords(error);

@@ -17,9 +17,9 @@ import {
 import { OpCode } from "@rookery/protocol/client";
 import { EPOCH_START, type LogEntry, type LogPosition, type StorageEngine, TRANSACTION } from "@rookery/storage";
 import { applyTransaction, decodeTransaction, Tree } from "@rookery/tree";
-import { QUESTION } from "./board.ts";
-import type { Settings } from "./settings.ts";
-import { codeOf, hex, messageOf, refusal, TakeoverError } from "./takeover-error.ts";
+import { QUESTION } from "../control-znodes.ts";
+import type { Settings } from "../settings.ts";
+import { codeOf, hex, messageOf, refusal, TakeoverError } from "../takeover-error.ts";
 
 const CACHE_BYTES = 64 << 20;
 /** How much goes into one append. */

@@ -2,18 +2,18 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { LogTail } from "@rookery/backup";
-import { Attendant } from "./attendant.ts";
-import { areAllZooKeeper, askOthers, beginMarking, makeMark } from "./blank.ts";
-import { block, fenceEpoch, isFenced, snapshotFolder } from "./fence.ts";
-import type { Disks, Host } from "./host.ts";
-import { type Base, readRecord, removeRecord, type TakeoverRecord, writeRecord } from "./record.ts";
-import { Seat } from "./seat.ts";
-import { isAlone, othersAddresses } from "./settings.ts";
-import { Shadow } from "./shadow.ts";
-import { isEnsembleOurs } from "./srvr.ts";
-import { codeOf, messageOf, refusal } from "./takeover-error.ts";
-import { beginTaking, found, hasPromised, release, stopForGood } from "./vote.ts";
-import { abandon, giveBack, removeOld } from "./way-back.ts";
+import type { Disks, Host } from "../host.ts";
+import { isAlone, othersAddresses } from "../settings.ts";
+import { codeOf, messageOf, refusal } from "../takeover-error.ts";
+import { block, fenceEpoch, isFenced, snapshotFolder } from "../zookeeper/fence.ts";
+import { isEnsembleOurs } from "../zookeeper/srvr.ts";
+import { AgentState } from "./agent-state.ts";
+import { areAllZooKeeper, askOthers, beginMarking, makeMark } from "./blank-voter.ts";
+import { Shadow } from "./following.ts";
+import { abandon, giveBack, removeOld } from "./rollback.ts";
+import { Attendant } from "./serving.ts";
+import { type Base, readRecord, removeRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
+import { beginTaking, found, hasPromised, release, stopForGood } from "./take-vote.ts";
 
 /** How often a server without a vote looks at the others, in milliseconds. */
 const WAIT_MS = 500;
@@ -31,18 +31,18 @@ const RETURNED =
 export async function runTakeover(host: Host, signal: AbortSignal): Promise<number> {
   const before = await recordOf(host);
   if (before?.stage === "returned") throw refusal(RETURNED);
-  const seat = new Seat(host, signal, before ?? { stage: "reading", isAlone: isAlone(host.settings) });
+  const agent = new AgentState(host, signal, before ?? { stage: "reading", isAlone: isAlone(host.settings) });
   try {
     for (;;) {
-      const code = await step(seat);
+      const code = await step(agent);
       if (code !== undefined) return code;
     }
   } catch (error) {
     if (signal.aborted && codeOf(error) === "ABORT_ERR") return 0;
     throw error;
   } finally {
-    await seat.disconnect();
-    await seat.closeEngine();
+    await agent.disconnect();
+    await agent.closeEngine();
   }
 }
 
@@ -104,30 +104,30 @@ async function recordOf({ settings }: Disks): Promise<TakeoverRecord | undefined
 }
 
 /** Resolves to the exit code, or to undefined when another stage has begun. */
-async function step(seat: Seat): Promise<number | undefined> {
-  const { host, record } = seat;
+async function step(agent: AgentState): Promise<number | undefined> {
+  const { host, record } = agent;
   switch (record.stage) {
     case "reading":
-      await begin(seat);
-      return seat.signal.aborted && seat.record.stage === "reading" ? 0 : undefined;
+      await begin(agent);
+      return agent.signal.aborted && agent.record.stage === "reading" ? 0 : undefined;
     case "marking":
-      await makeMark(seat);
-      return seat.signal.aborted && seat.record.stage === "reading" ? 0 : undefined;
+      await makeMark(agent);
+      return agent.signal.aborted && agent.record.stage === "reading" ? 0 : undefined;
     case "following":
-      return follow(seat);
+      return follow(agent);
     case "taking":
-      return take(seat, undefined);
+      return take(agent, undefined);
     case "taken":
       // Nothing may have removed the fence for good.
       await abandon(host);
       await block(host);
       await fenceEpoch(host);
-      return attend(seat);
+      return attend(agent);
     case "releasing":
-      seat.record = await release(host, record.base && (await seat.open()), record);
+      agent.record = await release(host, record.base && (await agent.open()), record);
       return undefined;
     case "returning":
-      seat.record = await giveBack(host, await seat.open(), record, undefined);
+      agent.record = await giveBack(host, await agent.open(), record, undefined);
       return undefined;
     case "returned":
       host.say("The vote is ZooKeeper's again. Rookery stops.");
@@ -136,30 +136,30 @@ async function step(seat: Seat): Promise<number | undefined> {
 }
 
 /** The folder has ZooKeeper's data and nothing else. */
-async function begin(seat: Seat): Promise<void> {
-  const { host, signal } = seat;
+async function begin(agent: AgentState): Promise<void> {
+  const { host, signal } = agent;
   const { settings } = host;
   const { dataDir } = settings;
   if (await isFenced(settings)) {
-    if (await isEnsembleOurs(host, othersAddresses(settings))) return joinEmpty(seat);
+    if (await isEnsembleOurs(host, othersAddresses(settings))) return joinEmpty(agent);
     throw refusal(
       `Rookery has taken the vote of ${dataDir} before, and its data is gone. ZooKeeper's old data must not vote again. ` +
         "Start this server when the others serve, and it takes the data from them. Otherwise restore a backup.",
     );
   }
   const following = { stage: "following" } as const;
-  if (await host.old.isRunning()) return seat.write(following);
+  if (await host.old.isRunning()) return agent.write(following);
   if (isAlone(settings)) {
     if (!existsSync(join(snapshotFolder(settings), "currentEpoch"))) {
-      seat.record = await beginTaking(host, seat.record);
+      agent.record = await beginTaking(host, agent.record);
       return;
     }
     throw refusal(
       `${dataDir} has the data of a server of an ensemble, and the settings name no other servers. Give it the ensemble's zoo.cfg, or use \`rookery import\`.`,
     );
   }
-  if (await isEnsembleOurs(host, othersAddresses(settings))) return joinEmpty(seat);
-  await seat.write({});
+  if (await isEnsembleOurs(host, othersAddresses(settings))) return joinEmpty(agent);
+  await agent.write({});
   await host.removeData();
   try {
     // Files without a mark are read to their end, too. So a tree that is too large shows on the first server, while ZooKeeper has a majority.
@@ -167,9 +167,9 @@ async function begin(seat: Seat): Promise<void> {
       if (codeOf(error) !== "STALE") throw error;
       return messageOf(error);
     });
-    while (!signal.aborted && !(await choose(seat, stored))) await seat.pause(WAIT_MS);
+    while (!signal.aborted && !(await choose(agent, stored))) await agent.pause(WAIT_MS);
   } catch (error) {
-    if (seat.record.stage !== "reading" || codeOf(error) !== "REFUSED") throw error;
+    if (agent.record.stage !== "reading" || codeOf(error) !== "REFUSED") throw error;
     await host.removeData();
     await removeRecord(host.files, dataDir);
     throw error;
@@ -180,20 +180,20 @@ async function begin(seat: Seat): Promise<void> {
  * Finds the next stage of a stopped server of an ensemble. Resolves to false while it must wait. Its vote stays ZooKeeper's meanwhile.
  * @param stored - The copy that its files have given, or why they give none.
  */
-async function choose(seat: Seat, stored: Base | string): Promise<boolean> {
-  const { host } = seat;
+async function choose(agent: AgentState, stored: Base | string): Promise<boolean> {
+  const { host } = agent;
   const { dataDir } = host.settings;
   // ZooKeeper may have been started meanwhile. Only its replies tell whether the mark counts.
-  if (await host.old.isRunning()) return seat.write({ stage: "following" }).then(() => true);
-  const others = await askOthers(seat);
+  if (await host.old.isRunning()) return agent.write({ stage: "following" }).then(() => true);
+  const others = await askOthers(agent);
   if (typeof stored !== "string") {
     // A mark that nobody uses may be so old that the others' files no longer lead from it.
-    if (areAllZooKeeper(others) && (await beginMarking(seat, others)) === undefined) return true;
-    seat.record = await beginTaking(host, { ...seat.record, base: stored });
+    if (areAllZooKeeper(others) && (await beginMarking(agent, others)) === undefined) return true;
+    agent.record = await beginTaking(host, { ...agent.record, base: stored });
     return true;
   }
-  if (await isEnsembleOurs(host, othersAddresses(host.settings))) return joinEmpty(seat).then(() => true);
-  const why = await beginMarking(seat, others);
+  if (await isEnsembleOurs(host, othersAddresses(host.settings))) return joinEmpty(agent).then(() => true);
+  const why = await beginMarking(agent, others);
   if (why === undefined) return true;
   if (others.every((one) => one === undefined) && !(await doesAnyRun(host))) {
     throw refusal(
@@ -201,7 +201,7 @@ async function choose(seat: Seat, stored: Base | string): Promise<boolean> {
         `Start ZooKeeper, and Rookery follows it. Or move with a pause: rookery import ${dataDir} --data-dir NEW, or ZOO_IMPORT_FROM in the image.`,
     );
   }
-  seat.trouble(
+  agent.trouble(
     `${stored} This server cannot make a mark: ${why}. It waits without a vote, until ZooKeeper is started here or the others are Rookery's.`,
   );
   return false;
@@ -213,110 +213,110 @@ async function doesAnyRun(host: Host): Promise<boolean> {
   return (await Promise.allSettled(answers)).some(({ status }) => status === "fulfilled");
 }
 
-async function follow(seat: Seat): Promise<number | undefined> {
-  const { host } = seat;
+async function follow(agent: AgentState): Promise<number | undefined> {
+  const { host } = agent;
   // A reply of another server must not count as one of this host's.
-  await seat.disconnect();
-  const followed = await new Shadow(seat).follow();
+  await agent.disconnect();
+  const followed = await new Shadow(agent).follow();
   if (followed.next === "stop") return 0;
-  if (followed.next === "join") return joinEmpty(seat).then(() => undefined);
+  if (followed.next === "join") return joinEmpty(agent).then(() => undefined);
   const { order, copy, view } = followed;
-  seat.failure = undefined;
-  seat.answer = undefined;
+  agent.failure = undefined;
+  agent.answer = undefined;
   try {
     await copy.commit();
-    seat.record = await beginTaking(host, { ...seat.record, order: order.id });
+    agent.record = await beginTaking(host, { ...agent.record, order: order.id });
   } catch (error) {
-    return giveUp(seat, { ...seat.record, order: order.id }, error);
+    return giveUp(agent, { ...agent.record, order: order.id }, error);
   }
-  await seat.say("taking", order.id, view, 300).catch(() => {});
-  return take(seat, copy.tail);
+  await agent.say("taking", order.id, view, 300).catch(() => {});
+  return take(agent, copy.tail);
 }
 
 /** A late server may be a copy of one that has promised things since. So it gets a new disk, whose vote the leader exchanges for the old one. */
-async function joinEmpty(seat: Seat): Promise<void> {
-  seat.host.say("The other servers are Rookery's. This one stops ZooKeeper, and takes the data from them.");
-  await seat.closeEngine();
-  seat.record = await beginTaking(seat.host, { ...seat.record, base: undefined, order: undefined });
+async function joinEmpty(agent: AgentState): Promise<void> {
+  agent.host.say("The other servers are Rookery's. This one stops ZooKeeper, and takes the data from them.");
+  await agent.closeEngine();
+  agent.record = await beginTaking(agent.host, { ...agent.record, base: undefined, order: undefined });
 }
 
-async function take(seat: Seat, tail: LogTail | undefined): Promise<number | undefined> {
-  const { host, signal } = seat;
+async function take(agent: AgentState, tail: LogTail | undefined): Promise<number | undefined> {
+  const { host, signal } = agent;
   try {
-    const isFounded = seat.record.base !== undefined && (await seat.open()).meta.belongs;
+    const isFounded = agent.record.base !== undefined && (await agent.open()).meta.belongs;
     if (!isFounded) await stopForGood(host);
-    if (seat.record.base === undefined) {
+    if (agent.record.base === undefined) {
       await host.removeData();
-      if (isAlone(host.settings)) await seat.write({ base: await host.importBase("end", signal) });
+      if (isAlone(host.settings)) await agent.write({ base: await host.importBase("end", signal) });
       // The new disk must not be removed again once it has promised something.
-      else await seat.write({ stage: "taken" });
+      else await agent.write({ stage: "taken" });
     }
-    const { base } = seat.record;
-    if (base !== undefined) await found(host, await seat.open(), base, tail);
+    const { base } = agent.record;
+    if (base !== undefined) await found(host, await agent.open(), base, tail);
   } catch (error) {
     // Without a copy there is nothing to follow with. An engine that does not open may have promised something.
-    if (signal.aborted || (seat.record.base === undefined ? !isAlone(host.settings) : seat.engine === undefined))
+    if (signal.aborted || (agent.record.base === undefined ? !isAlone(host.settings) : agent.engine === undefined))
       throw error;
-    await giveUp(seat, seat.record, error);
-    if (seat.record.doneWith !== undefined) return undefined;
+    await giveUp(agent, agent.record, error);
+    if (agent.record.doneWith !== undefined) return undefined;
     throw error;
   }
-  return attend(seat);
+  return attend(agent);
 }
 
 /** The vote could not be taken. It goes back, and the others are told why. */
-async function giveUp(seat: Seat, record: TakeoverRecord, error: unknown): Promise<undefined> {
-  seat.trouble(error);
-  seat.failure = messageOf(error);
-  seat.record = await release(seat.host, seat.engine, record);
-  await seat.closeEngine();
-  if (codeOf(error) === "STALE" || codeOf(error) === "DAMAGED") await seat.write({ base: undefined });
+async function giveUp(agent: AgentState, record: TakeoverRecord, error: unknown): Promise<undefined> {
+  agent.trouble(error);
+  agent.failure = messageOf(error);
+  agent.record = await release(agent.host, agent.engine, record);
+  await agent.closeEngine();
+  if (codeOf(error) === "STALE" || codeOf(error) === "DAMAGED") await agent.write({ base: undefined });
   return undefined;
 }
 
-async function attend(seat: Seat): Promise<number | undefined> {
-  const { host } = seat;
-  const engine = await seat.open();
+async function attend(agent: AgentState): Promise<number | undefined> {
+  const { host } = agent;
+  const engine = await agent.open();
   const member = await host.startMember(engine);
   if (typeof member === "number") {
-    if (seat.signal.aborted || hasPromised(engine) || seat.record.order === undefined) return member;
-    return giveUp(seat, seat.record, refusal("Rookery's server did not start. Its output says why."));
+    if (agent.signal.aborted || hasPromised(engine) || agent.record.order === undefined) return member;
+    return giveUp(agent, agent.record, refusal("Rookery's server did not start. Its output says why."));
   }
-  const attendant = new Attendant(seat, member, engine);
+  const attendant = new Attendant(agent, member, engine);
   let outcome: Awaited<ReturnType<Attendant["attend"]>> = { next: "end" };
   try {
-    if (seat.record.stage !== "taken") await seat.write({ stage: "taken" });
+    if (agent.record.stage !== "taken") await agent.write({ stage: "taken" });
     outcome = await attendant.attend();
     if (outcome.next === "finish") {
-      await seat.disconnect();
+      await agent.disconnect();
       host.say("The takeover is finished. ZooKeeper's old files are removed.");
     }
     if (outcome.next === "finish" || outcome.next === "end") await member.ended;
   } finally {
     await member.stop();
   }
-  seat.answer = undefined;
+  agent.answer = undefined;
   if (outcome.next === "release" && !hasPromised(engine)) {
-    seat.record = await release(host, engine, seat.record);
+    agent.record = await release(host, engine, agent.record);
     host.say("The vote is ZooKeeper's again. Rookery follows it.");
-    if (!host.old.canStart(seat.record.launch)) await tellReleased(seat).catch(() => {});
-  } else if (outcome.next === "return") await goBack(seat, attendant, outcome.order);
+    if (!host.old.canStart(agent.record.launch)) await tellReleased(agent).catch(() => {});
+  } else if (outcome.next === "return") await goBack(agent, attendant, outcome.order);
   else if (outcome.next !== "finish") await abandon(host, attendant.prepared);
   return outcome.next === "end" || outcome.next === "finish" ? member.ended : undefined;
 }
 
 /** A server that follows speaks through its own ZooKeeper. In a pod none will come before the image changes. */
-async function tellReleased(seat: Seat): Promise<void> {
-  if (seat.board === undefined) return;
-  seat.problem = "start ZooKeeper on this host";
-  await seat.say("following", seat.record.doneWith, await seat.board.read());
-  await seat.pause(TOLD_MS);
+async function tellReleased(agent: AgentState): Promise<void> {
+  if (agent.control === undefined) return;
+  agent.problem = "start ZooKeeper on this host";
+  await agent.say("following", agent.record.doneWith, await agent.control.read());
+  await agent.pause(TOLD_MS);
 }
 
-async function goBack(seat: Seat, { prepared }: Attendant, order: string): Promise<void> {
-  const { host } = seat;
+async function goBack(agent: AgentState, { prepared }: Attendant, order: string): Promise<void> {
+  const { host } = agent;
   try {
-    seat.record = await giveBack(host, await seat.open(), seat.record, prepared);
+    agent.record = await giveBack(host, await agent.open(), agent.record, prepared);
   } catch (error) {
     if ((await readRecord(host.settings.dataDir))?.stage !== "taken") throw error;
     host.logger.error(
@@ -324,7 +324,7 @@ async function goBack(seat: Seat, { prepared }: Attendant, order: string): Promi
       "the vote could not be given back to ZooKeeper, and the member goes on",
     );
     await abandon(host, prepared);
-    seat.failure = messageOf(error);
-    await seat.write({ doneWith: order });
+    agent.failure = messageOf(error);
+    await agent.write({ doneWith: order });
   }
 }

@@ -1,12 +1,12 @@
 /** A command's session at the ensemble: asks the servers, gives orders, and watches what they do. It outlasts elections and lost replies. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Board, View } from "./board.ts";
-import type { Host } from "./host.ts";
-import { type Answer, mostAnswered, type Order, type Status } from "./order.ts";
-import { isUnanswered } from "./seat.ts";
-import { idOf, serversOf } from "./settings.ts";
-import { srvrOf } from "./srvr.ts";
-import { refusal } from "./takeover-error.ts";
+import { isUnanswered } from "../agent/agent-state.ts";
+import { type Answer, mostAnswered, type Order, type Status } from "../control-messages.ts";
+import type { ControlZnodes, View } from "../control-znodes.ts";
+import type { Host } from "../host.ts";
+import { idOf, serversOf } from "../settings.ts";
+import { refusal } from "../takeover-error.ts";
+import { srvrOf } from "../zookeeper/srvr.ts";
 
 export const LOOK_MS = 50;
 const PROBE_MS = 20;
@@ -24,17 +24,23 @@ export interface Wishes {
 export class Watcher {
   readonly host: Host;
   readonly signal: AbortSignal;
-  readonly board: Board;
+  readonly control: ControlZnodes;
   /** One address for each server. `addresses` may have two addresses of one server. */
   readonly eachOnce: readonly string[];
   /** A command gives up when nothing has happened for so long. The servers go on. */
   readonly stillMs: number;
   #addresses: readonly string[];
 
-  constructor(host: Host, signal: AbortSignal, board: Board, addresses: readonly string[], stillMs = 120_000) {
+  constructor(
+    host: Host,
+    signal: AbortSignal,
+    control: ControlZnodes,
+    addresses: readonly string[],
+    stillMs = 120_000,
+  ) {
     this.host = host;
     this.signal = signal;
-    this.board = board;
+    this.control = control;
     this.#addresses = addresses;
     this.eachOnce = addresses;
     this.stillMs = stillMs;
@@ -48,7 +54,7 @@ export class Watcher {
   async measured(act: () => Promise<unknown>): Promise<number> {
     let [lastMs, longestMs, isOver] = [performance.now(), 0, false];
     const probe = async (): Promise<boolean> => {
-      const isAcknowledged = await this.board.probe().then(
+      const isAcknowledged = await this.control.probe().then(
         () => true,
         () => false,
       );
@@ -97,7 +103,7 @@ export class Watcher {
    * Servers answer only the last question. So `question` may be a later one, which another command has asked.
    */
   async ask(ids: readonly number[]): Promise<{ readonly view: View; readonly question: string }> {
-    const asked = await this.patiently(() => this.board.ask());
+    const asked = await this.patiently(() => this.control.ask());
     const endMs = performance.now() + ANSWER_MS;
     const isSettled = (status: Status | undefined, question: string) =>
       status === undefined ||
@@ -128,7 +134,7 @@ export class Watcher {
 
   /** Resolves to false if another command has just given such an order. That one stands then. */
   async give(order: Order, view: View): Promise<boolean> {
-    if (await this.patiently(() => this.board.give(order, view))) return true;
+    if (await this.patiently(() => this.control.give(order, view))) return true;
     const { order: standing, orderZxid } = await this.readNewest();
     // After a lost reply the second try meets the first.
     if (standing?.id === order.id) return true;
@@ -149,19 +155,19 @@ export class Watcher {
   }
 
   async read(): Promise<View> {
-    const view = await this.patiently(() => this.board.read());
+    const view = await this.patiently(() => this.control.read());
     const said = [...view.statuses.values()].map(({ address }) => address);
     if (said.some((address) => !this.#addresses.includes(address))) {
       const isAll = said.length >= serversOf(this.host.settings).length;
       this.#addresses = isAll ? said : [...new Set([...this.#addresses, ...said])];
-      this.board.client.updateServers(this.#addresses);
+      this.control.client.updateServers(this.#addresses);
     }
     return view;
   }
 
   /** Like `read`, also if the server that answers is behind. */
   async readNewest(): Promise<View> {
-    await this.patiently(() => this.board.sync());
+    await this.patiently(() => this.control.sync());
     return this.read();
   }
 

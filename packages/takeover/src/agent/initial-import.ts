@@ -14,10 +14,10 @@ import { type Founder, quorumSystemOf } from "@rookery/consensus";
 import { foundersId } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { STAT, Tree } from "@rookery/tree";
-import { MARK, markOf, newSecret } from "./board.ts";
-import type { Base, Mark } from "./record.ts";
-import { type Settings, serversOf, votesText } from "./settings.ts";
-import { codeOf, hex, messageOf, TakeoverError } from "./takeover-error.ts";
+import { MARK, markOf, newSecret } from "../control-znodes.ts";
+import { type Settings, serversOf, votesText } from "../settings.ts";
+import { codeOf, hex, messageOf, TakeoverError } from "../takeover-error.ts";
+import type { Base, Mark } from "./stage-file.ts";
 
 const CACHE_BYTES = 1 << 20;
 

@@ -1,7 +1,6 @@
 import { connect } from "@rookery/client";
 import { startTestServer } from "@rookery/server/testing";
 import { describe, expect, it } from "vitest";
-import { Board, MARK } from "./board.ts";
 import {
   type Answer,
   earlyOnes,
@@ -12,7 +11,8 @@ import {
   type Status,
   sessionsBelow,
   sessionsOf,
-} from "./order.ts";
+} from "./control-messages.ts";
+import { ControlZnodes, MARK } from "./control-znodes.ts";
 import type { Voter } from "./settings.ts";
 
 const voters = (...weights: number[]): Voter[] =>
@@ -98,7 +98,7 @@ describe("the way back", () => {
 describe("the znodes of a takeover", () => {
   const FINISH = { kind: "finish", id: "1" } as const;
   const boardOf = async (address: string, login: string | undefined) =>
-    new Board(
+    new ControlZnodes(
       await connect(address, { auth: login === undefined ? [] : [{ scheme: "digest", credentials: login }] }),
       login,
     );
@@ -119,13 +119,13 @@ describe("the znodes of a takeover", () => {
 
   it("take an order or a new mark, and never both from one look", async () => {
     await using server = await startTestServer();
-    const board = await boardOf(server.connectString, "ann:secret");
-    await board.open();
-    const first = await board.read();
-    expect([await board.give(FINISH, first), await board.renew(first)]).toEqual([true, false]);
-    const second = await board.read();
-    expect([await board.renew(second), await board.give(FINISH, second)]).toEqual([true, false]);
-    expect((await board.read()).mark?.secret).not.toBe(first.mark?.secret);
-    await board.close();
+    const control = await boardOf(server.connectString, "ann:secret");
+    await control.open();
+    const first = await control.read();
+    expect([await control.give(FINISH, first), await control.renew(first)]).toEqual([true, false]);
+    const second = await control.read();
+    expect([await control.renew(second), await control.give(FINISH, second)]).toEqual([true, false]);
+    expect((await control.read()).mark?.secret).not.toBe(first.mark?.secret);
+    await control.close();
   });
 });

@@ -1,16 +1,16 @@
 /** The stage `following`: keeps a copy of the ZooKeeper server of this host, answers questions, and waits for its turn. */
 import { isCoordinationError } from "@rookery/client";
-import { identityOf } from "./base.ts";
-import { type Board, isOverdue, MARK, OVERDUE, type View, viewOfTree } from "./board.ts";
-import { findingsOf, needsLogin } from "./checks.ts";
-import type { Progress } from "./host.ts";
+import { type Finding, type Go, isDue, serversIn, sessionsOf } from "../control-messages.ts";
+import { type ControlZnodes, isOverdue, MARK, OVERDUE, type View, viewOfTree } from "../control-znodes.ts";
+import type { Progress } from "../host.ts";
+import { localAddress, serversOf } from "../settings.ts";
+import { codeOf, hex, messageOf, refusal } from "../takeover-error.ts";
+import { isEnsembleOurs, srvrOf } from "../zookeeper/srvr.ts";
+import { type AgentState, isUnanswered } from "./agent-state.ts";
+import { identityOf } from "./initial-import.ts";
 import { LiveCopy } from "./live-copy.ts";
-import { type Finding, type Go, isDue, serversIn, sessionsOf } from "./order.ts";
-import type { Launch, Mark } from "./record.ts";
-import { isUnanswered, type Seat } from "./seat.ts";
-import { localAddress, serversOf } from "./settings.ts";
-import { isEnsembleOurs, srvrOf } from "./srvr.ts";
-import { codeOf, hex, messageOf, refusal } from "./takeover-error.ts";
+import { findingsOf, needsLogin } from "./preflight.ts";
+import type { Launch, Mark } from "./stage-file.ts";
 
 /** How often the log is read, in milliseconds: usually, and while votes are taken. */
 const LOOK_MS = 100;
@@ -38,7 +38,7 @@ export type Followed =
   | { readonly next: "join" };
 
 export class Shadow {
-  readonly #seat: Seat;
+  readonly #agent: AgentState;
   #copy: LiveCopy | undefined;
   #endOffer: (() => Promise<void>) | undefined;
   /** The highest zxid that the server beside this one is known to have applied. */
@@ -59,18 +59,18 @@ export class Shadow {
   #isOpen = false;
   #hasSaid = false;
 
-  constructor(seat: Seat) {
-    this.#seat = seat;
+  constructor(agent: AgentState) {
+    this.#agent = agent;
   }
 
   async follow(): Promise<Followed> {
-    const seat = this.#seat;
-    const endShow = await seat.host.show(() => this.#progress());
+    const agent = this.#agent;
+    const endShow = await agent.host.show(() => this.#progress());
     try {
-      while (!seat.signal.aborted) {
+      while (!agent.signal.aborted) {
         const outcome = await this.#look().catch((error) => this.#failed(error));
         if (typeof outcome !== "number") return outcome;
-        if (outcome > 0) await seat.pause(outcome);
+        if (outcome > 0) await agent.pause(outcome);
       }
       return { next: "stop" };
     } finally {
@@ -81,21 +81,21 @@ export class Shadow {
 
   /** Resolves to the pause before the next look, or to the end of following. */
   async #look(): Promise<Followed | number> {
-    const seat = this.#seat;
-    const { settings } = seat.host;
-    if (this.#copy === undefined && seat.record.base !== undefined) await this.#openCopy();
+    const agent = this.#agent;
+    const { settings } = agent.host;
+    if (this.#copy === undefined && agent.record.base !== undefined) await this.#openCopy();
     // The session is at this host's server alone. So the zxid of a reply is one that this server has applied, and its log has nothing else below.
-    const board = await seat.connect([localAddress(settings)]);
-    const stat = await board.client.exists(MARK, { timeoutMs: FENCED_MS });
+    const control = await agent.connect([localAddress(settings)]);
+    const stat = await control.client.exists(MARK, { timeoutMs: FENCED_MS });
     this.#heardMs = performance.now();
-    this.#applied = board.client.lastZxid;
+    this.#applied = control.client.lastZxid;
     if (stat === undefined || !this.#isOpen) {
-      await board.open();
+      await control.open();
       this.#isOpen = true;
       return 0;
     }
     const copy = this.#copy;
-    if (copy === undefined || hex(stat.mzxid) !== seat.record.base?.mark.zxid) return this.#begin(board);
+    if (copy === undefined || hex(stat.mzxid) !== agent.record.base?.mark.zxid) return this.#begin(control);
     const askedMs = this.#heardMs;
     if (await copy.readOn(this.#applied, askedMs)) return 0;
     this.#damagedMs = undefined;
@@ -105,14 +105,14 @@ export class Shadow {
     // Under load a follower's log is always a little behind what it has applied.
     else if (copy.zxid >> 32n === this.#applied >> 32n && this.#applied - copy.zxid < 1000n) this.#levelMs = askedMs;
     else return LOOK_MS;
-    return this.#act(board, copy);
+    return this.#act(control, copy);
   }
 
-  async #act(board: Board, copy: LiveCopy): Promise<Followed | number> {
-    const seat = this.#seat;
-    const { host } = seat;
+  async #act(control: ControlZnodes, copy: LiveCopy): Promise<Followed | number> {
+    const agent = this.#agent;
+    const { host } = agent;
     const view = viewOfTree(copy.tree, host.settings.login);
-    seat.problem = undefined;
+    agent.problem = undefined;
     if (!this.#hasSaid) {
       await this.#noteLaunch();
       host.say(this.#progress().text);
@@ -120,49 +120,49 @@ export class Shadow {
     this.#hasSaid = true;
     if (performance.now() - this.#openedMs > HELD_MS) [this.#renewals, this.#differences] = [0, 0];
     const order = this.#orderFor(view);
-    if (view.order?.kind === "go" && view.order.id === seat.record.doneWith && seat.failure !== undefined)
-      await this.#cancel(board, view, seat.failure);
-    else if (isOverdue(view, Date.now())) await this.#cancel(board, view, OVERDUE);
-    if (order === undefined && view.question !== undefined && seat.answer?.question !== view.question)
-      await this.#answer(board, copy, view.question);
-    await seat.say("following", this.#passed, view);
+    if (view.order?.kind === "go" && view.order.id === agent.record.doneWith && agent.failure !== undefined)
+      await this.#cancel(control, view, agent.failure);
+    else if (isOverdue(view, Date.now())) await this.#cancel(control, view, OVERDUE);
+    if (order === undefined && view.question !== undefined && agent.answer?.question !== view.question)
+      await this.#answer(control, copy, view.question);
+    await agent.say("following", this.#passed, view);
     if (order === undefined) return LOOK_MS;
-    if (isDue(order, seat.id, serversOf(host.settings), view.statuses)) return { next: "take", order, copy, view };
+    if (isDue(order, agent.id, serversOf(host.settings), view.statuses)) return { next: "take", order, copy, view };
     return LOOK_MS_ORDERED;
   }
 
   /** The last order under which the vote was taken, and went back without a failure. */
   get #passed(): string | undefined {
-    const { failure, record } = this.#seat;
+    const { failure, record } = this.#agent;
     return failure === undefined ? record.doneWith : undefined;
   }
 
   #orderFor(view: View): Go | undefined {
     const { order } = view;
-    const { id, record, host, engine } = this.#seat;
+    const { id, record, host, engine } = this.#agent;
     if (order?.kind !== "go" || order.id === record.doneWith || !serversIn(order).includes(id)) return undefined;
     return isOverdue(view, Date.now()) || needsLogin(host.settings, engine?.state) ? undefined : order;
   }
 
-  async #cancel(board: Board, view: View, why: string): Promise<void> {
+  async #cancel(control: ControlZnodes, view: View, why: string): Promise<void> {
     if (view.order?.kind === "go")
-      await board.give({ kind: "release", id: view.order.id, why: `server ${this.#seat.id}: ${why}` }, view);
+      await control.give({ kind: "release", id: view.order.id, why: `server ${this.#agent.id}: ${why}` }, view);
   }
 
-  async #answer(board: Board, copy: LiveCopy, question: string): Promise<void> {
-    const seat = this.#seat;
-    const { host, record } = seat;
+  async #answer(control: ControlZnodes, copy: LiveCopy, question: string): Promise<void> {
+    const agent = this.#agent;
+    const { host, record } = agent;
     const { atQuestion, tree } = copy;
     if (atQuestion === undefined || hex(atQuestion.zxid) !== question || record.base === undefined) return;
     const srvr = await srvrOf(host, localAddress(host.settings));
     if (srvr === undefined) return;
-    const engine = await seat.open();
+    const engine = await agent.open();
     await copy.commit();
     const findings = await host
       .reread()
-      .then(() => findingsOf(host, srvr, board.client, engine.state))
+      .then(() => findingsOf(host, srvr, control.client, engine.state))
       .catch((error): readonly Finding[] => [{ level: "stop", text: messageOf(error) }]);
-    seat.answer = {
+    agent.answer = {
       question,
       mode: srvr.mode,
       zxid: hex(copy.zxid),
@@ -180,48 +180,48 @@ export class Shadow {
 
   /** Writes down how ZooKeeper was started. Its process may be gone when the vote is taken, and the way back must start it. */
   async #noteLaunch(): Promise<Launch | undefined> {
-    const seat = this.#seat;
-    const launch = (await seat.host.old.find())?.launch;
-    if (launch !== undefined && JSON.stringify(launch) !== JSON.stringify(seat.record.launch))
-      await seat.write({ launch });
-    return seat.record.launch;
+    const agent = this.#agent;
+    const launch = (await agent.host.old.find())?.launch;
+    if (launch !== undefined && JSON.stringify(launch) !== JSON.stringify(agent.record.launch))
+      await agent.write({ launch });
+    return agent.record.launch;
   }
 
   /** Makes a copy from the mark, or sets a new mark. */
-  async #begin(board: Board): Promise<number> {
-    const seat = this.#seat;
+  async #begin(control: ControlZnodes): Promise<number> {
+    const agent = this.#agent;
     await this.#drop();
-    const view = await board.read();
+    const view = await control.read();
     const { mark, order } = view;
     // An ensemble that was given back has a new history.
     if (mark === undefined || mark.zxid === this.#useless || order?.kind === "return" || order?.kind === "finish") {
-      await seat.say("importing", this.#passed, view);
+      await agent.say("importing", this.#passed, view);
       if (performance.now() < this.#renewMs) return RETRY_MS;
       // The votes that are Rookery's must go back first. Nobody could join them any more.
       if (order?.kind === "go" && !(order.isDry && order.id === this.#passed))
-        await this.#cancel(board, view, seat.failure ?? seat.problem ?? "it has no copy");
-      else if (await board.renew(view)) {
+        await this.#cancel(control, view, agent.failure ?? agent.problem ?? "it has no copy");
+      else if (await control.renew(view)) {
         this.#renewMs = performance.now() + Math.min(RENEW_MS * 2 ** this.#renewals++, RENEW_MS_MAX);
       }
       return LOOK_MS;
     }
     if (performance.now() < this.#importMs) return RETRY_MS;
     // An import that has failed may well fail again.
-    if (this.#importMs === 0) seat.problem = undefined;
-    await seat.say("importing", this.#passed, view);
+    if (this.#importMs === 0) agent.problem = undefined;
+    await agent.say("importing", this.#passed, view);
     await this.#import(mark);
     return 0;
   }
 
   async #import(mark: Mark): Promise<void> {
-    const seat = this.#seat;
-    const { host } = seat;
+    const agent = this.#agent;
+    const { host } = agent;
     this.#isImporting = true;
     try {
       host.logger.info({ mark: mark.zxid }, "reads ZooKeeper's data up to the mark");
       await host.reread();
       await host.removeData();
-      await seat.write({ base: await host.importBase(mark, seat.signal) });
+      await agent.write({ base: await host.importBase(mark, agent.signal) });
       this.#importMs = 0;
     } catch (error) {
       if (codeOf(error) === "STALE" || codeOf(error) === "DIFFERS") this.#useless = mark.zxid;
@@ -234,32 +234,32 @@ export class Shadow {
   }
 
   async #openCopy(): Promise<void> {
-    const seat = this.#seat;
-    const engine = await seat.open();
-    const copy = await LiveCopy.open(engine, seat.host.settings);
+    const agent = this.#agent;
+    const engine = await agent.open();
+    const copy = await LiveCopy.open(engine, agent.host.settings);
     this.#copy = copy;
     this.#openedMs = performance.now();
     this.#levelMs = this.#openedMs;
     this.#hasSaid = false;
-    this.#endOffer = await seat.host.offer(engine, async () => {
+    this.#endOffer = await agent.host.offer(engine, async () => {
       await copy.commit();
       return performance.now() - this.#levelMs < RETRY_MS;
     });
   }
 
   async #drop(): Promise<void> {
-    const seat = this.#seat;
+    const agent = this.#agent;
     this.#copy = undefined;
     await this.#endOffer?.();
     this.#endOffer = undefined;
-    seat.answer = undefined;
-    await seat.closeEngine().catch(() => {});
-    if (seat.record.base !== undefined) await seat.write({ base: undefined });
+    agent.answer = undefined;
+    await agent.closeEngine().catch(() => {});
+    if (agent.record.base !== undefined) await agent.write({ base: undefined });
   }
 
   async #failed(error: unknown): Promise<Followed | number> {
-    const seat = this.#seat;
-    if (seat.signal.aborted) return 0;
+    const agent = this.#agent;
+    if (agent.signal.aborted) return 0;
     if (isUnanswered(error)) return this.#unanswered();
     const code = codeOf(error);
     if (code === "DAMAGED") {
@@ -268,40 +268,40 @@ export class Shadow {
     }
     if (code === "DIFFERS" && ++this.#differences >= 2) {
       throw refusal(
-        `${messageOf(error)} That is the second time. ZooKeeper goes on as it is, and Rookery's copy stays in ${seat.host.settings.dataDir} for a report. ` +
+        `${messageOf(error)} That is the second time. ZooKeeper goes on as it is, and Rookery's copy stays in ${agent.host.settings.dataDir} for a report. ` +
           "If ZooKeeper's own digest is wrong (digest_mismatches_count in its mntr), takeover.compareDigests=false goes on without.",
       );
     }
-    seat.trouble(error);
+    agent.trouble(error);
     if (["STALE", "DIFFERS", "DAMAGED"].includes(code ?? ""))
-      this.#useless = seat.record.base?.mark.zxid ?? this.#useless;
+      this.#useless = agent.record.base?.mark.zxid ?? this.#useless;
     // An engine that has failed must be opened anew, and a copy is quickly made again.
     if (["STALE", "DIFFERS", "DAMAGED", "FAILED", "CORRUPT", "FULL"].includes(code ?? "")) await this.#drop();
-    const board = isCoordinationError(error) ? undefined : seat.board;
-    await board
+    const control = isCoordinationError(error) ? undefined : agent.control;
+    await control
       ?.read()
-      .then((view) => seat.say(this.#copy === undefined ? "importing" : "following", this.#passed, view))
+      .then((view) => agent.say(this.#copy === undefined ? "importing" : "following", this.#passed, view))
       .catch(() => {});
     return code === "STALE" ? LOOK_MS : RETRY_MS;
   }
 
   /** The server beside this one does not serve. It may restart, or its ensemble may be Rookery's. */
   async #unanswered(): Promise<Followed | number> {
-    const seat = this.#seat;
+    const agent = this.#agent;
     const copy = this.#copy;
     if (performance.now() - this.#heardMs < FENCED_MS) return LOOK_MS;
     if (copy !== undefined) {
-      const view = viewOfTree(copy.tree, seat.host.settings.login);
+      const view = viewOfTree(copy.tree, agent.host.settings.login);
       const order = this.#orderFor(view);
       if (order?.isDry === false) return { next: "take", order, copy, view };
     }
-    if (await isEnsembleOurs(seat.host, seat.others)) return { next: "join" };
-    seat.trouble(`ZooKeeper does not serve at ${localAddress(seat.host.settings)}. Rookery waits for it.`);
+    if (await isEnsembleOurs(agent.host, agent.others)) return { next: "join" };
+    agent.trouble(`ZooKeeper does not serve at ${localAddress(agent.host.settings)}. Rookery waits for it.`);
     return RETRY_MS;
   }
 
   #progress(): Progress {
-    const { id, problem } = this.#seat;
+    const { id, problem } = this.#agent;
     const copy = this.#copy;
     if (copy === undefined) {
       const text = this.#isImporting

@@ -7,13 +7,13 @@ import { type Client, isCoordinationError } from "@rookery/client";
 import { acls, JuteReader } from "@rookery/protocol/client";
 import type { StateReader } from "@rookery/storage";
 import { TABLE } from "@rookery/tree";
-import { Board, MARK } from "./board.ts";
-import { logFolder, snapshotFolder } from "./fence.ts";
-import type { Host, OldProcess } from "./host.ts";
-import type { Finding } from "./order.ts";
-import { idOf, isAlone, type Settings, votesText } from "./settings.ts";
-import { membersOfConfig, type Srvr } from "./srvr.ts";
-import { hex, messageOf } from "./takeover-error.ts";
+import type { Finding } from "../control-messages.ts";
+import { ControlZnodes, MARK } from "../control-znodes.ts";
+import type { Host, OldProcess } from "../host.ts";
+import { idOf, isAlone, type Settings, votesText } from "../settings.ts";
+import { hex, messageOf } from "../takeover-error.ts";
+import { logFolder, snapshotFolder } from "../zookeeper/fence.ts";
+import { membersOfConfig, type Srvr } from "../zookeeper/srvr.ts";
 
 /** The engine's log with its default limit, the files that are written beforehand, and its reserve. */
 const ROOM_BYTES = 768 << 20;
@@ -189,7 +189,7 @@ async function checkMembers(settings: Settings, client: Client): Promise<readonl
 
 /** Whether the ACLs let Rookery create its znodes, and remove them again. */
 export async function checkRights(settings: Settings, client: Client): Promise<readonly Finding[]> {
-  const missing = await new Board(client, settings.login).missingRight();
+  const missing = await new ControlZnodes(client, settings.login).missingRight();
   if (missing === undefined) return [];
   const text = lacksRight(settings, missing.right, missing.path);
   return [missing.right === "create" ? stop(text) : note(`\`finish\` cannot remove ${MARK}: ${text}`)];
