@@ -42,6 +42,7 @@ export async function serveMember(
   logger: Logger,
   stopping?: Stopping,
   attended?: Attended,
+  onStarted?: Surroundings["onStarted"],
 ): Promise<number> {
   const { values, ensemble } = configuration;
   const folder = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
@@ -84,6 +85,7 @@ export async function serveMember(
     attended,
     // During a takeover the files are ZooKeeper's.
     sources: attended === undefined && values.reconfigEnabled === true ? configuration.sources : undefined,
+    onStarted,
   };
   try {
     // A server whose data is replaced stops, and starts again in the same process.
@@ -110,6 +112,7 @@ interface Surroundings {
   readonly attended: Attended | undefined;
   /** Set if a reconfig is written into the configuration files. */
   readonly sources: ReadSettings["sources"];
+  readonly onStarted: ((server: RunningServer, engine: StorageEngine) => void) | undefined;
 }
 
 /**
@@ -121,7 +124,7 @@ async function runOnce(
   { server: options, engine: engineOptions }: Wired,
   ensemble: EnsembleOptions | undefined,
   logger: Logger,
-  { admin, audit, storageEngine, stopping, attended, sources }: Surroundings,
+  { admin, audit, storageEngine, stopping, attended, sources, onStarted }: Surroundings,
   replacement: Replacement | undefined,
 ): Promise<number | Replacement | undefined> {
   const { DEFAULT_OPTIONS, STATE_TABLES, startServer } = await import("@rookery/server");
@@ -168,6 +171,7 @@ async function runOnce(
       return OK;
     }
     server = started;
+    onStarted?.(server, engine);
     const backed = new Backed(engine, (patienceMs) => started.commitConfirmed(patienceMs));
     control = await openControl(folder, backed).catch((error: Error) => {
       logger.warn({ error: error.message }, "backups of this server can only be taken while it is stopped");

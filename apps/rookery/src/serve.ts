@@ -37,5 +37,7 @@ export async function serve(request: ServeRequest): Promise<number> {
     complain(obstacle);
     return UNABLE_TO_ACCESS_DATADIR;
   }
+  if (configuration.file !== undefined && configuration.values["takeover.login"] !== undefined)
+    return (await import("./takeover/rejoin.ts")).serveOrRejoin(request, configuration, logger);
   return serveMember(configuration, logger);
 }

@@ -21,7 +21,7 @@ export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
 export { beginSlice, RUNTIME } from "./runtime.ts";
-export { kerberosOf, serviceAt } from "./sasl/peer-login.ts";
+export { kerberosOf, PeerLogin, serviceAt } from "./sasl/peer-login.ts";
 export { checkTlsSettings, loadMaterial } from "./secure/material.ts";
 export { peerTls } from "./server.ts";
 export { type ReservedPorts, reservePorts } from "./testing/reserved-ports.ts";

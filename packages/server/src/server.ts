@@ -59,6 +59,8 @@ export interface RunningServer extends AsyncDisposable {
   halt(): Promise<void>;
   /** Closes the ports for clients for good, and their connections. The member goes on to vote. */
   sendClientsAway(): void;
+  /** Multiplies `maxClientCnxns` and `maxCnxns` for new connections, while other servers' clients are here. 1 undoes it. */
+  scaleConnectionLimits(factor: number): void;
 }
 
 /** Takes the place of the connections to other Rookery servers. It is for Rookery's own packages, and promises nothing to others. */
@@ -254,6 +256,9 @@ function running(
     admin,
     stop,
     halt: () => end(false),
+    scaleConnectionLimits(factor) {
+      listener.limitFactor = factor;
+    },
     sendClientsAway() {
       listener.close();
       admin.shedConnections(100);

@@ -4,7 +4,9 @@ import { describe, expect, it } from "vitest";
 import {
   type Answer,
   earlyOnes,
+  fitOnEarly,
   type Go,
+  holdAllClients,
   isDue,
   objections,
   plan,
@@ -82,6 +84,14 @@ describe("the way back", () => {
   it("starts ZooKeeper early on a quorum without the leader, or nowhere", () => {
     expect(earlyOnes(voters(1, 1, 1, 1, 1), [1, 2, 3, 4, 5], 2)).toEqual([1, 3, 4]);
     expect(earlyOnes(voters(1, 1, 1), [1, 2], 2)).toEqual([]);
+  });
+
+  it("closes ports early only if the other servers can hold all clients, and tells when ZooKeeper's limits cannot", () => {
+    const three = (last: Partial<Answer>, all: Partial<Answer> = {}) =>
+      new Map([1, 2, 3].map((id) => [id, { connections: 30, ...all, ...(id === 3 && last) } as Answer]));
+    const holds = [undefined, 1000, 80, 0].map((connectionsMax) => holdAllClients(three({ connectionsMax }), [1, 2]));
+    expect(holds).toEqual([true, true, false, false]);
+    expect([0.5, 0.9].map((limitShare) => fitOnEarly(three({}, { limitShare }), [1, 2]))).toEqual([true, false]);
   });
 
   it("counts the sessions below a timeout, in a report of bounded size", () => {

@@ -31,6 +31,7 @@ export type Order =
   /** ZooKeeper's old files go, and the members take no more orders. */
   | { readonly kind: "finish"; readonly id: string };
 
+export type Prepare = Extract<Order, { kind: "prepare" }>;
 export type Go = Extract<Order, { kind: "go" }>;
 
 /** What a server says of itself. */
@@ -45,6 +46,27 @@ export interface Status {
   /** What is in the way, or what the operator must do. */
   readonly problem?: string | undefined;
   readonly answer?: Answer | undefined;
+  /** It takes part in trial connections. Releases up to 1.0 do not. */
+  readonly checksLinks?: boolean | undefined;
+  /** In the stage `preparing`: whether ZooKeeper is known to take its snapshot. Releases up to 1.0 do not say. */
+  readonly isProved?: boolean | undefined;
+  /** It sends entries to a server whose copy lacks them. Releases up to 1.0 do not. */
+  readonly relays?: boolean | undefined;
+  readonly missing?: Missing | undefined;
+}
+
+/** Asks the server `from` for its entries from `index` up to the zxid `until`, without their first `offset` bytes. */
+export interface Missing {
+  readonly from: number;
+  readonly index: number;
+  readonly offset: number;
+  readonly until: string;
+}
+
+/** A trial connection to the server `id`. It has succeeded unless there is a problem. */
+export interface Link {
+  readonly id: number;
+  readonly problem?: string | undefined;
 }
 
 export interface Finding {
@@ -72,6 +94,13 @@ export interface Answer {
   readonly stateBytes: number;
   readonly connections: number;
   readonly sessions: Sessions;
+  /** Of a server that follows: those that it has called. */
+  readonly links?: readonly Link[] | undefined;
+  /** Of a member: whether a real ZooKeeper will load its snapshot in a trial. */
+  readonly triesLoad?: boolean | undefined;
+  /** Of a member, as its `ConnectionFacts` have them. */
+  readonly connectionsMax?: number | undefined;
+  readonly limitShare?: number | undefined;
 }
 
 export interface Sessions {
@@ -170,6 +199,26 @@ export function earlyOnes(servers: readonly Voter[], present: readonly number[],
   return [];
 }
 
+/** Whether the servers that keep their ports open can hold the clients of all. */
+export function holdAllClients(answers: ReadonlyMap<number, Answer>, early: readonly number[]): boolean {
+  const open = [...answers].filter(([id]) => !early.includes(id));
+  const places = open.reduce((sum, [, { connectionsMax }]) => sum + (connectionsMax ?? Number.POSITIVE_INFINITY), 0);
+  return places > [...answers.values()].reduce((sum, { connections }) => sum + connections, 0);
+}
+
+/** Whether the limits of connections leave a place for every client while ZooKeeper serves on the early servers alone. */
+export function fitOnEarly(answers: ReadonlyMap<number, Answer>, early: readonly number[]): boolean {
+  return [...answers.values()].reduce((sum, { limitShare = 0 }) => sum + limitShare, 0) <= early.length;
+}
+
+/** Whether each of the servers has a snapshot that ZooKeeper takes. */
+export function areProved({ id, servers }: Prepare, statuses: ReadonlyMap<number, Status>): boolean {
+  return servers.every((one) => {
+    const { stage, order, isProved } = statuses.get(one) ?? {};
+    return order === id && (stage === "prepared" || (stage === "preparing" && isProved !== false));
+  });
+}
+
 /** Why the votes of these servers must not be taken now. Each reason names its remedy. */
 export function objections(
   servers: readonly Voter[],
@@ -193,7 +242,30 @@ export function objections(
       "the copies of the servers differ. Check that all have the same server lines and takeover.login, then begin anew: rookery takeover release --anew",
     );
   }
+  // mutation: links-before-cutover
+  found.push(...linkObjections(answers, statuses));
   if (!isQuorum(servers, present)) found.push(`the servers ${present.join(", ")} have no majority of the votes`);
+  return found;
+}
+
+/** Each pair of servers must have connected, and no call may have failed. */
+function linkObjections(
+  answers: ReadonlyMap<number, Answer>,
+  statuses: ReadonlyMap<number, Status>,
+): readonly string[] {
+  const linkOf = (from: number, to: number) => answers.get(from)?.links?.find(({ id }) => id === to);
+  const calls = (id: number) => answers.get(id)?.links !== undefined;
+  const found: string[] = [];
+  for (const from of [...answers.keys()].filter(calls)) {
+    for (const to of [...answers.keys()].filter((id) => id !== from)) {
+      const { problem } = linkOf(from, to) ?? {};
+      const isExpected = calls(to) ? from < to : isMember(statuses.get(to));
+      if (problem !== undefined)
+        found.push(`Rookery on server ${from} cannot connect to Rookery on server ${to}: ${problem}`);
+      else if (isExpected && (linkOf(from, to) ?? linkOf(to, from)) === undefined)
+        found.push(`Rookery has not connected between servers ${from} and ${to} yet. Try again`);
+    }
+  }
   return found;
 }
 

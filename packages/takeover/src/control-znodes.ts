@@ -11,14 +11,17 @@ import { hex } from "./takeover-error.ts";
 
 const SYSTEM = "/zookeeper";
 /** The last change of its data is the mark. */
-export const MARK = "/zookeeper/rookery";
+export const MARK: string = "/zookeeper/rookery";
 /** Each change of it asks all servers how they do. */
-export const QUESTION = `${MARK}/question`;
+export const QUESTION: string = `${MARK}/question`;
 const ORDER = `${MARK}/order`;
 /** A command writes it to see whether writes are acknowledged. */
 const PROBE = `${MARK}/probe`;
 /** Before the id of a server, in the name of its ephemeral. */
 const SERVER = "server-";
+
+/** Before the id of a server, in the name of the ephemeral through which it gets the entries that its copy lacks. */
+const ENTRIES = `${MARK}/entries-`;
 
 const CALL = { timeoutMs: 2000 };
 
@@ -99,7 +102,9 @@ export class ControlZnodes {
     const seen = new Map<string, Seen>();
     if ((await client.exists(MARK, options)) === undefined) return viewOf(seen, this.#login);
     const names = (await unlessGone(client.getChildren(MARK, options)))?.children ?? [];
-    const paths = [MARK, ...names.map((name) => `${MARK}/${name}`)].filter((path) => path !== PROBE);
+    const paths = [MARK, ...names.map((name) => `${MARK}/${name}`)].filter(
+      (path) => path !== PROBE && !path.startsWith(ENTRIES),
+    );
     const read = async (path: string) => {
       const got = await unlessGone(client.get(path, options));
       if (got === undefined) return;
@@ -197,6 +202,21 @@ export class ControlZnodes {
       await changes.commit({ timeoutMs });
     } else if (said !== this.#said) await client.set(path, text, { timeoutMs });
     this.#said = said;
+  }
+
+  /** Leaves bytes for the server `id`. @param key - Says which request they answer. */
+  async putChunk(id: number, key: string, bytes: Buffer): Promise<void> {
+    await unlessGone(this.client.delete(`${ENTRIES}${id}`, CALL));
+    const data = Buffer.concat([Buffer.from(`${key}\n`), bytes]);
+    await this.client.create(`${ENTRIES}${id}`, data, { ...CALL, mode: "ephemeral", acl: this.#acl });
+  }
+
+  /** Undefined unless the answer to this request is there. */
+  async takeChunk(id: number, key: string): Promise<Buffer | undefined> {
+    const data = (await unlessGone(this.client.get(`${ENTRIES}${id}`, CALL)))?.data;
+    if (data?.toString("latin1", 0, key.length + 1) !== `${key}\n`) return undefined;
+    await unlessGone(this.client.delete(`${ENTRIES}${id}`, CALL));
+    return data.subarray(key.length + 1);
   }
 
   async remove(): Promise<void> {

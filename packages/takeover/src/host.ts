@@ -1,4 +1,4 @@
-/** All that a takeover does to the world on one host. The program that runs a server hands it in. */
+/** What a takeover needs of one host. The program that runs a server hands it in. */
 import type { Client } from "@rookery/client";
 import type { Logger } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
@@ -37,6 +37,33 @@ export interface OldServer {
   canStart(launch: Launch | undefined): boolean;
   /** @param onFailure - Is told if the start fails. */
   start(launch: Launch | undefined, onFailure: (why: string) => void): Promise<void>;
+  /** Whether a server of an ensemble has loaded its data and takes part in elections. Without this, a start is not awaited. */
+  isUp?(): Promise<boolean>;
+  /** Starts the same JVM on a copy of this snapshot, apart from the real directories and ports. Rejects if it does not come to serve. */
+  tryLoad?(launch: Launch, snapshot: string, signal: AbortSignal): Promise<Loaded>;
+}
+
+/** What ZooKeeper holds after a trial load. */
+export interface Loaded {
+  readonly znodes: number;
+  /** Undefined if it writes no digests. */
+  readonly digest: bigint | undefined;
+}
+
+/** How a trial connection to another Rookery server has ended. */
+export type Reach =
+  | { readonly outcome: "connected" }
+  | { readonly outcome: "absent" | "refused"; readonly why: string };
+
+/** Connections between Rookery servers with a member's TLS and SASL settings, and without a member. */
+export interface PeerTrial {
+  /** Answers the trials of others on this server's quorum port. */
+  listen(): Promise<void>;
+  /** @param isMember - Whether a member listens there, and not a trial. */
+  call(sid: number, isMember: boolean): Promise<Reach>;
+  /** Connects this server to itself over loopback, under the host name of its server line. */
+  callSelf(): Promise<Reach>;
+  close(): Promise<void>;
 }
 
 /** What changes the owner of a vote on the disk. */
@@ -69,12 +96,23 @@ export interface Member {
   /** Resolves to the exit code of its program when it has stopped, for whatever reason. The engine is still open then. */
   readonly ended: Promise<number>;
   facts(): MemberFacts;
+  /** It looks at every connection. */
+  connectionFacts?(): ConnectionFacts;
   /** Resolves when the engine's state has all that is applied. */
   commit(): Promise<void>;
   /** Gives up the ports that ZooKeeper needs for its start. The member goes on to vote. */
   closePorts(): Promise<void>;
+  /** Multiplies `maxClientCnxns` and `maxCnxns`, so that the clients of servers that close their ports find a place. 1 undoes it. */
+  scaleConnectionLimits?(factor: number): void;
   /** Stops at once, without handing over the lead. */
   stop(): Promise<void>;
+}
+
+export interface ConnectionFacts {
+  /** How many connections a member could hold if its limits were lifted. */
+  readonly connectionsMax?: number | undefined;
+  /** The highest share of `maxClientCnxns` or `maxCnxns` that is in use. */
+  readonly limitShare?: number | undefined;
 }
 
 export interface MemberFacts {
@@ -97,6 +135,10 @@ export interface Host extends Disks, Network {
   offer(engine: StorageEngine, commit: () => Promise<boolean>): Promise<() => Promise<void>>;
   /** Resolves to an exit code if the member does not start. */
   startMember(engine: StorageEngine): Promise<Member | number>;
+  /** Loads all that a member needs for its clients, such as key stores and providers, and serves nobody. Rejects if that fails. */
+  tryStart?(): Promise<void>;
+  /** Resolves to undefined for a standalone server. Rejects if the TLS or SASL settings between servers cannot be used. */
+  openPeerTrial?(): Promise<PeerTrial | undefined>;
   /** Tells the operator of a step. */
   say(line: string): void;
 }

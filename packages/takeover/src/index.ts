@@ -1,12 +1,28 @@
 /**
  * Takes over a running Apache ZooKeeper ensemble, and gives it back. Each vote changes its owner on its own host, and consensus compares the
- * logs. The program that runs a server hands in all effects as a {@link Host}.
+ * logs. The program that runs a server hands in its settings, engine and member as a {@link Host}.
  */
 export { importBase } from "./agent/initial-import.ts";
+export { openPeerTrial, type PeerTrialOptions } from "./agent/peer-trial.ts";
+export { rejoinTakeover } from "./agent/rejoin.ts";
 export { type Base, type Launch, type Mark, readRecord, type Stage, type TakeoverRecord } from "./agent/stage-file.ts";
 export { finishHere, giveBackHere, runTakeover } from "./agent/stages.ts";
+export { MARK as MARK_PATH } from "./control-znodes.ts";
 export { type Files, REAL_FILES } from "./durable-files.ts";
-export type { Disks, Host, Member, MemberFacts, Network, OldProcess, OldServer, Progress } from "./host.ts";
+export type {
+  ConnectionFacts,
+  Disks,
+  Host,
+  Loaded,
+  Member,
+  MemberFacts,
+  Network,
+  OldProcess,
+  OldServer,
+  PeerTrial,
+  Progress,
+  Reach,
+} from "./host.ts";
 export { type ObserverHost, observe } from "./observer/observe.ts";
 export type { Wishes } from "./operator/command-session.ts";
 export { Commands, check } from "./operator/commands.ts";

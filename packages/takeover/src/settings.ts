@@ -23,6 +23,10 @@ export interface Settings {
   /** Commands for a shell. Without them, the process is killed, and later started as it was found. */
   readonly stopCommand: string | undefined;
   readonly startCommand: string | undefined;
+  /** Flags that ZooKeeper's JVM gets in addition to those that it had. */
+  readonly jvmFlags?: readonly string[] | undefined;
+  /** Whether a real ZooKeeper loads the snapshot in a trial before a rollback. Default: true. */
+  readonly triesLoad?: boolean | undefined;
   readonly comparesDigests: boolean;
   /** False with `forceSync=no`. */
   readonly flushes: boolean;
@@ -32,7 +36,7 @@ export interface Settings {
   readonly isQuorumSecure: boolean;
   /** The schemes of ACLs that this server knows. `*` stands for those of providers. */
   readonly schemes: readonly string[];
-  /** `jute.maxbuffer`. */
+  /** `jute.maxbuffer`, as far as the settings give it to ZooKeeper. */
   readonly frameBytesMax: number;
 }
 

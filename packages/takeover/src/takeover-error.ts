@@ -4,7 +4,9 @@ export type TakeoverErrorCode =
   /** The server's files do not lead from the mark to the present. A new mark is needed. */
   | "STALE"
   /** The copy is not what ZooKeeper has. */
-  | "DIFFERS";
+  | "DIFFERS"
+  /** The vote was handed to ZooKeeper, and ZooKeeper does not start. */
+  | "NOT_STARTED";
 
 /** Why a step of a takeover was not taken. Programs switch on `code`. `message` says what to do. */
 export class TakeoverError extends Error {

@@ -262,12 +262,16 @@ def failing_stop():
 
 @trial("short", "ways")
 def busy_dry_run():
-    """A dry run whose server comes back with the leader's whole state passes, and `go` can follow at once."""
+    """A dry run whose server comes back with the leader's whole state passes, and its copy gets what it lacks from another."""
     with ensemble_of(release="3.5", flags=["-Dzookeeper.forceSnapshotSync=true"]) as ensemble:
         ensemble.start()
         with Load(ensemble) as load:
             ensemble.follow()
-            ensemble[1].takeover("go", "--dry-run", says=r"(?s)make their copies anew.*The dry run has passed")
+            mark = load.own.exists("/zookeeper/rookery").mzxid
+            ensemble[1].takeover("go", "--dry-run", says="The dry run has passed")
+            ensemble.ready()
+            expect(any("asks another server" in host.output() for host in ensemble.hosts), "a copy has had a gap")
+            expect(load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid == mark, "no copy has started over")
             go(ensemble)
             print(f"  {load.works()} writes are all there")
 
@@ -332,7 +336,7 @@ def login():
 
 @trial("ways")
 def away():
-    """A server that has taken the full state from its leader makes a new mark. One that is down is left out and joins later, both ways."""
+    """A server that has taken the full state from its leader keeps its copy. One that is down is left out and joins later, both ways."""
     with ensemble_of(release="3.5", lines=["snapCount=300"],
                      flags=["-Dzookeeper.forceSnapshotSync=true", "-Dzookeeper.snapshotSizeFactor=-1"]) as ensemble:
         ensemble.start()
@@ -344,8 +348,9 @@ def away():
             count = len(load.made)
             until(lambda: len(load.made) > count + 700, "the others go on")
             late.start_zookeeper()
-            until(lambda: load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid != mark, "a new mark")
+            until(lambda: "asks another server" in late.output(), "the copy finds its gap")
             ensemble.ready()
+            expect(load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid == mark, "no copy has started over")
             others = [host for host in ensemble.hosts if host is not late]
             late.stop_rookery(), late.kill_zookeeper()
             others[0].takeover("go", "--without", str(late.id), says="The ensemble is Rookery's")
@@ -492,6 +497,46 @@ def hard_way_back():
             trees.append(sorted(client.get_children("/")))
             close(client)
         expect(trees == [["committed", "zookeeper"]] * 3, f"the servers have {trees}")
+
+
+@trial("ways")
+def failing_start():
+    """A ZooKeeper that cannot load the data calls the rollback off. One that does not start leaves the ensemble to Rookery."""
+    with ensemble_of(release="3.5") as ensemble:
+        ensemble.start()
+        for host in ensemble.hosts:
+            host.serve(ROOKERY_TAKEOVER_START_COMMAND="echo no such unit >&2; exit 5")
+        ensemble.ready()
+        go(ensemble)
+        client = connect(ensemble.addresses)
+        client.create("/precious")
+        config = ensemble[2].config.read_text()
+        ensemble[2].config.write_text(f"{config}takeover.jvmFlags=-Xmx1k\n")
+        ensemble[1].takeover("return", "--anyway", "--at-once", code=1, says="called off.*In a trial, ZooKeeper ended with code 1")
+        ensemble[2].config.write_text(config)
+        until(lambda: ensemble[1].takeover("return", "--dry-run", code=None) == 0, "all answer")
+        ensemble[1].takeover("return", "--anyway", "--at-once", code=1, says="called off.*did not start.*no such unit")
+        ensemble.served_by("Rookery")
+        expect(client.retry(client.exists, "/precious"), "the data is there")
+        close(client)
+
+
+@trial("ways")
+def replaced_disk():
+    """A server whose disk is replaced after `go` is fenced again, and takes part in `finish`."""
+    with ensemble_of(release="3.5") as ensemble:
+        ensemble.start()
+        ensemble.follow()
+        go(ensemble)
+        host = ensemble[3]
+        host.stop_rookery()
+        shutil.rmtree(host.data)
+        host.data.mkdir()
+        (host.data / "myid").write_text("3")
+        host.serve()
+        until(lambda: host.stage() == "taken" and ensemble[1].takeover("status", code=None) == 0, "it answers commands again")
+        expect((host.data / "version-2/log.7fffffffffffffff").exists(), "the fence is back")
+        ensemble[1].takeover("finish", says="The takeover is finished")
 
 
 def replace(host):

@@ -28,6 +28,24 @@ export const TAKEOVER = {
     help: "Starts ZooKeeper on this host when its vote goes back.",
     ours: true,
   }),
+  "takeover.jvmFlags": setting(
+    kind(z.string().regex(/^\s*-/), "flags of a JVM, such as -Djute.maxbuffer=4194304", "flags"),
+    {
+      group: "Takeover",
+      to: "program",
+      fallback: "none",
+      help: "Flags that ZooKeeper gets on a rollback, in addition to those that it had. With takeover.startCommand: those that this command adds.",
+      secret: true,
+      ours: true,
+    },
+  ),
+  "takeover.trialLoad": setting(trueOrFalse(), {
+    group: "Takeover",
+    to: "program",
+    fallback: "true",
+    help: "Whether ZooKeeper must load the data in a trial, with its recorded command line, before a rollback stops Rookery.",
+    ours: true,
+  }),
   "takeover.clientConfig": setting(kind(z.string().min(1), "the path of a file", "file"), {
     group: "Takeover",
     to: "program",

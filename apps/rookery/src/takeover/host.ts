@@ -4,25 +4,34 @@ import { connect } from "@rookery/client";
 import { DEFAULT_OPTIONS, type OwnPeers, type RunningServer, STATE_TABLES } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { removeLmdbData } from "@rookery/storage-lmdb";
-import { type Host, type Member, oldServer, REAL_FILES, type Settings, TakeoverError } from "@rookery/takeover";
+import {
+  type Host,
+  type Member,
+  oldServer,
+  openPeerTrial,
+  REAL_FILES,
+  type Settings,
+  TakeoverError,
+} from "@rookery/takeover";
 import type { Logger } from "pino";
 import type { OperatorPorts } from "../admin.ts";
 import { Backed, openControl } from "../backup/control.ts";
 import { openEngine, ownerOf } from "../engine.ts";
 import { isSetting } from "../given.ts";
-import { propertyOf } from "../jvm-flags.ts";
+import { propertyOf, wordsOf } from "../jvm-flags.ts";
 import { configurationOf, type ReadSettings, type SettingsRequest } from "../read-settings.ts";
 import { isSecret } from "../said.ts";
 import { serveMember } from "../serve-member.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { DEFAULT_DATA_DIR, DEFAULT_ENGINE } from "../settings/where.ts";
-import { wired } from "../settings.ts";
+import { type SettingKey, wired } from "../settings.ts";
 import { connectOptionsOf } from "../shell/client-configuration.ts";
 import { addressesOf, ask } from "../shell/four-letter.ts";
 import type { Signal } from "../signals.ts";
 import { isPropertyName } from "../system-properties.ts";
 import { importElsewhere } from "./importer.ts";
 import { showProgress } from "./ports.ts";
+import { connectionFactsOf, tryStart } from "./readiness.ts";
 
 const ANSWER_MS = 1500;
 /** Long enough to outlast the way back with a large tree, as far as the servers grant it. */
@@ -95,15 +104,24 @@ export async function hostOf(
       const control = await openControl(settings.dataDir, new Backed(engine, commit));
       return () => control.close();
     },
+    tryStart: () => tryStart(configuration),
+    async openPeerTrial() {
+      const { ensemble, logins } = configuration;
+      return ensemble && openPeerTrial({ ...ensemble, sasl: logins.peers });
+    },
     startMember: (engine) => startMember(configuration, engine, logger, stopping),
   };
 }
 
 /** @param isSecure - Whether Rookery speaks TLS as a client. */
-function settingsOf({ values, ensemble, logins }: ReadSettings, isSecure = false): Settings {
+function settingsOf({ values, ensemble, logins, origins }: ReadSettings, isSecure = false): Settings {
   const { clientPort = DEFAULT_OPTIONS.clientPort, clientPortAddress = "*", secureClientPort } = values;
   const hasTls = secureClientPort !== undefined || wired(values).server.clientPortUnification === true;
   const providers = logins.providers.length === 0 ? [] : ["*"];
+  const jvmFlags = wordsOf(values["takeover.jvmFlags"] ?? "");
+  // ZooKeeper reads neither Rookery's flags nor its environment variables, and jute.maxbuffer not from zoo.cfg.
+  const comesFrom = (key: SettingKey, ...sources: string[]) => sources.includes(origins.get(key)?.source ?? "");
+  const { frameBytesMax } = comesFrom("jute.maxbuffer", "jvm") ? wired(values).server : DEFAULT_OPTIONS;
   return {
     dataDir: resolve(values.dataDir ?? DEFAULT_DATA_DIR),
     dataLogDir: values.dataLogDir && resolve(values.dataLogDir),
@@ -117,9 +135,11 @@ function settingsOf({ values, ensemble, logins }: ReadSettings, isSecure = false
     login: values["takeover.login"],
     stopCommand: values["takeover.stopCommand"],
     startCommand: values["takeover.startCommand"],
+    jvmFlags,
+    triesLoad: values["takeover.trialLoad"],
     comparesDigests: values["takeover.compareDigests"] ?? true,
     flushes: values.forceSync !== "no",
-    hasTtl: values.extendedTypesEnabled === true,
+    hasTtl: values.extendedTypesEnabled === true && comesFrom("extendedTypesEnabled", "jvm", "file"),
     isQuorumSecure: ensemble?.secure === true,
     schemes: [
       "world",
@@ -129,7 +149,7 @@ function settingsOf({ values, ensemble, logins }: ReadSettings, isSecure = false
       ...(logins.sasl === undefined ? [] : ["sasl"]),
       ...providers,
     ],
-    frameBytesMax: wired(values).server.frameBytesMax ?? DEFAULT_OPTIONS.frameBytesMax,
+    frameBytesMax: frameBytesMax ?? DEFAULT_OPTIONS.frameBytesMax,
   };
 }
 
@@ -187,7 +207,9 @@ export async function startMember(
         sessions: admin.sessions(),
       };
     },
+    connectionFacts: () => connectionFactsOf(admin, configuration),
     commit: () => server.commit(),
+    scaleConnectionLimits: (factor) => server.scaleConnectionLimits(factor),
     async closePorts() {
       server.sendClientsAway();
       await ports.stop();

@@ -8,7 +8,7 @@ import { TAKEOVER_FOLDER } from "../data-folder.ts";
 import { FAILED, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import { complain } from "../messages.ts";
 import type { ReadSettings, SettingsRequest } from "../read-settings.ts";
-import { exitOnSurprise, firstSignal } from "../signals.ts";
+import { exitOnSurprise, firstSignal, type Signal } from "../signals.ts";
 import { codeOf, sentence } from "../start-failure.ts";
 import { hostOf } from "./host.ts";
 
@@ -17,8 +17,8 @@ export async function serveTakeover(
   request: SettingsRequest,
   configuration: ReadSettings,
   logger: Logger,
+  stopping: Promise<Signal> = firstSignal(),
 ): Promise<number> {
-  const stopping = firstSignal();
   const asked = new AbortController();
   void stopping.then(() => asked.abort());
   exitOnSurprise(logger);

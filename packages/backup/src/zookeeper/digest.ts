@@ -34,7 +34,7 @@ export class ZkDigest {
 
   static async of({ znodes }: Contents): Promise<ZkDigest> {
     const digest = new ZkDigest();
-    for await (const znode of znodes()) digest.add(znode.path, znode.data, storedOf(znode));
+    for await (const znode of znodes()) digest.addZnode(znode);
     return digest;
   }
 
@@ -51,6 +51,10 @@ export class ZkDigest {
   /** Whether a ZooKeeper server with this tree can have written that digest. Each leader uses the charset of its own JVM. */
   matches(written: bigint): boolean {
     return this.#offsets.some((offset) => BigInt.asUintN(64, this.#sum + offset) === written);
+  }
+
+  addZnode(znode: StoredZnode): void {
+    this.add(znode.path, znode.data, storedOf(znode));
   }
 
   /** Counts one znode, or takes it out again. @param stored - Its Stat as ZooKeeper stores it. */

@@ -1,7 +1,7 @@
 /**
  * ZooKeeper's transactions as entries of a Rookery log, and the other way round. Zxids stay. **Invariant**: an entry follows from the
  * transaction's effect alone, so the logs of all servers give the same entries, whichever release has written them.
- * Source: specification of ZooKeeper's peer protocol §5.
+ * Source: ZooKeeper 3.9, zookeeper.jute and SerializeUtils.
  */
 import { encodeEpochStart } from "@rookery/consensus";
 import { JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";

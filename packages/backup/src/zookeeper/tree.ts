@@ -2,7 +2,7 @@
  * The data tree of a ZooKeeper server, made from its snapshot and its transactions. The server goes on while it writes a snapshot.
  * So the snapshot may hold parts of transactions that the log repeats. The rules here make the tree exact once all transactions are
  * applied.
- * Source: specification of ZooKeeper's peer protocol §4 and §5; ZooKeeper 3.9, DataTree.
+ * Source: ZooKeeper 3.9, DataTree.
  */
 import { JuteReader, OpCode } from "@rookery/protocol/client";
 import { KIND, type Kind, type NewZnode, STAT, type StoredZnode } from "@rookery/tree";

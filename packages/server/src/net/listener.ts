@@ -37,6 +37,8 @@ export class Listener {
   /** The ports that a `reconfig` has given this server, without TLS and with it. */
   private readonly moved: { readonly plain: MovedPort; readonly secure: MovedPort };
   private readonly descriptors = new DescriptorBudget();
+  /** The limits of connections count so many times. */
+  limitFactor = 1;
 
   /** @param identity - The identity for TLS; undefined where no port uses TLS. */
   constructor(
@@ -195,8 +197,9 @@ export class Listener {
   /** The setting that leaves no room for another connection, with its value; undefined when there is room. */
   private limitFor(held: number): readonly [setting: string, limit: number] | undefined {
     const { maxClientConnections, maxConnections } = this.member.base.options;
-    if (maxClientConnections > 0 && held >= maxClientConnections) return ["maxClientCnxns", maxClientConnections];
-    if (maxConnections > 0 && this.open >= maxConnections) return ["maxCnxns", maxConnections];
+    if (maxClientConnections > 0 && held >= maxClientConnections * this.limitFactor)
+      return ["maxClientCnxns", maxClientConnections];
+    if (maxConnections > 0 && this.open >= maxConnections * this.limitFactor) return ["maxCnxns", maxConnections];
     return undefined;
   }
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isCoordinationError } from "@rookery/client";
 import type { StorageEngine } from "@rookery/storage";
-import type { Answer, Status } from "../control-messages.ts";
+import type { Answer, Missing, Status } from "../control-messages.ts";
 import { ControlZnodes, type View } from "../control-znodes.ts";
 import type { Host } from "../host.ts";
 import { othersAddresses, ownAddress, ownId } from "../settings.ts";
@@ -24,6 +24,9 @@ export class AgentState {
   /** Why the vote that was taken last went back by itself. */
   failure: string | undefined;
   answer: Answer | undefined;
+  /** While a rollback is prepared: whether ZooKeeper is known to take the snapshot. */
+  isProved: boolean | undefined;
+  missing: Missing | undefined;
 
   constructor(host: Host, signal: AbortSignal, record: TakeoverRecord) {
     this.host = host;
@@ -85,9 +88,11 @@ export class AgentState {
 
   /** Tells the other hosts how this server does, and notes where they are. */
   async say(stage: Status["stage"], order: string | undefined, view: View, timeoutMs?: number): Promise<void> {
-    const { id, problem, answer } = this;
+    const { id, problem, answer, isProved, missing } = this;
+    const checksLinks = this.host.openPeerTrial !== undefined;
     const address = ownAddress(this.host.settings);
-    await this.control?.say({ id, address, stage, order, problem, answer }, view, timeoutMs);
+    const status = { id, address, stage, order, problem, answer, checksLinks, isProved, relays: true, missing };
+    await this.control?.say(status, view, timeoutMs);
     const known = this.record.addresses ?? [];
     const said = [...view.statuses.values()].filter((status) => status.id !== id).map((status) => status.address);
     if (said.every((one) => known.includes(one))) return;

@@ -7,8 +7,8 @@
  */
 import { isCoordinationError } from "@rookery/client";
 import { markText, newSecret, type View } from "../control-znodes.ts";
-import { isQuorum, othersAddresses, serversOf } from "../settings.ts";
-import { refusal } from "../takeover-error.ts";
+import { idOf, isQuorum, othersAddresses, serversOf } from "../settings.ts";
+import { refusal, TakeoverError } from "../takeover-error.ts";
 import { lift } from "../zookeeper/fence.ts";
 import { type Srvr, srvrOf } from "../zookeeper/srvr.ts";
 import { type AgentState, isUnanswered } from "./agent-state.ts";
@@ -25,6 +25,29 @@ export type Others = readonly (Srvr | undefined)[];
 
 export function askOthers({ host }: AgentState): Promise<Others> {
   return Promise.all(othersAddresses(host.settings).map((address) => srvrOf(host, address)));
+}
+
+/**
+ * Why the members that wait for a quorum would not talk to this server. Undefined if one would, or if none listens. The vote of a stopped
+ * server stays ZooKeeper's while there is a reason.
+ */
+export async function refusalOfMembers({ host }: AgentState, others: Others): Promise<string | undefined> {
+  const { members, sid } = host.settings;
+  const lines = members.filter((member) => member.sid !== sid).filter((_, at) => others[at]?.isRookery !== false);
+  const trial = lines.length === 0 ? undefined : await host.openPeerTrial?.();
+  if (trial === undefined) return undefined;
+  const calls = lines.map(async (line) => {
+    const reach = await trial.call(line.sid, true);
+    if (reach.outcome === "connected") return;
+    const text = `Rookery cannot connect to Rookery on server ${idOf(line)}: ${reach.why}`;
+    throw reach.outcome === "refused" ? refusal(text) : new Error(text);
+  });
+  return Promise.any(calls)
+    .then(
+      () => undefined,
+      ({ errors }: AggregateError) => errors.find((one) => one instanceof TakeoverError)?.message,
+    )
+    .finally(() => trial.close());
 }
 
 /** Whether no other vote can be Rookery's. */

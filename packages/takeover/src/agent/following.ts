@@ -1,13 +1,15 @@
 /** The stage `following`: keeps a copy of the ZooKeeper server of this host, answers questions, and waits for its turn. */
 import { isCoordinationError } from "@rookery/client";
-import { type Finding, type Go, isDue, serversIn, sessionsOf } from "../control-messages.ts";
+import { type Answer, type Finding, type Go, isDue, serversIn, sessionsOf } from "../control-messages.ts";
 import { type ControlZnodes, isOverdue, MARK, OVERDUE, type View, viewOfTree } from "../control-znodes.ts";
 import type { Progress } from "../host.ts";
 import { localAddress, serversOf } from "../settings.ts";
 import { codeOf, hex, messageOf, refusal } from "../takeover-error.ts";
 import { isEnsembleOurs, srvrOf } from "../zookeeper/srvr.ts";
 import { type AgentState, isUnanswered } from "./agent-state.ts";
+import { GapRelay, GapRepair } from "./gap-repair.ts";
 import { identityOf } from "./initial-import.ts";
+import { LinkCheck } from "./link-check.ts";
 import { LiveCopy } from "./live-copy.ts";
 import { findingsOf, needsLogin } from "./preflight.ts";
 import type { Launch, Mark } from "./stage-file.ts";
@@ -58,6 +60,13 @@ export class Shadow {
   #isImporting = false;
   #isOpen = false;
   #hasSaid = false;
+  /** The trial connections for the last question, and the answer that waits for them. */
+  #asked: { readonly links: LinkCheck; readonly answer: Answer } | undefined;
+
+  /** While another server sends what ZooKeeper's log lacks. `gap` ends the copy if none can. */
+  #repair: { readonly repair: GapRepair; readonly gap: unknown } | undefined;
+  readonly #relay = new GapRelay();
+  readonly #freePort = (): void => void this.#asked?.links.close();
 
   constructor(agent: AgentState) {
     this.#agent = agent;
@@ -74,6 +83,9 @@ export class Shadow {
       }
       return { next: "stop" };
     } finally {
+      agent.missing = undefined;
+      agent.control?.client.events.off("state", this.#freePort);
+      await this.#asked?.links.close();
       await this.#endOffer?.();
       await endShow();
     }
@@ -97,7 +109,8 @@ export class Shadow {
     const copy = this.#copy;
     if (copy === undefined || hex(stat.mzxid) !== agent.record.base?.mark.zxid) return this.#begin(control);
     const askedMs = this.#heardMs;
-    if (await copy.readOn(this.#applied, askedMs)) return 0;
+    if (this.#repair !== undefined) return this.#repairGap(control, this.#repair.repair, this.#repair.gap);
+    if (await copy.readOn(this.#applied, askedMs).catch((error) => this.#beginRepair(copy, error))) return 0;
     this.#damagedMs = undefined;
     // A leader shows the first zxid of its epoch, which no transaction has.
     const isLevel = copy.zxid >= this.#applied || (this.#applied & 0xffff_ffffn) === 0n;
@@ -106,6 +119,32 @@ export class Shadow {
     else if (copy.zxid >> 32n === this.#applied >> 32n && this.#applied - copy.zxid < 1000n) this.#levelMs = askedMs;
     else return LOOK_MS;
     return this.#act(control, copy);
+  }
+
+  /** Rethrows the error, unless it is a gap that another copy may fill. */
+  async #beginRepair(copy: LiveCopy, gap: unknown): Promise<true> {
+    const { host } = this.#agent;
+    const isGap = gap instanceof Error && codeOf(gap.cause) === "GAP";
+    const repair = isGap ? await GapRepair.begin(host.settings, copy, this.#applied) : undefined;
+    if (repair === undefined) throw gap;
+    host.logger.info(
+      { problem: messageOf(gap) },
+      "asks another server for the transactions that ZooKeeper's log lacks",
+    );
+    this.#repair = { repair, gap };
+    return true;
+  }
+
+  async #repairGap(control: ControlZnodes, repair: GapRepair, gap: unknown): Promise<number> {
+    const agent = this.#agent;
+    const view = await control.read();
+    const state = await repair.step(control, view.statuses, performance.now());
+    agent.missing = state === "waiting" ? repair.missing : undefined;
+    if (state !== "waiting") this.#repair = undefined;
+    if (state === "failed") throw gap;
+    agent.problem = undefined;
+    await agent.say("following", this.#passed, view);
+    return state === "waiting" ? LOOK_MS / 2 : 0;
   }
 
   async #act(control: ControlZnodes, copy: LiveCopy): Promise<Followed | number> {
@@ -124,8 +163,10 @@ export class Shadow {
       await this.#cancel(control, view, agent.failure);
     else if (isOverdue(view, Date.now())) await this.#cancel(control, view, OVERDUE);
     if (order === undefined && view.question !== undefined && agent.answer?.question !== view.question)
-      await this.#answer(control, copy, view.question);
+      await this.#answer(control, copy, view, view.question);
+    if (order !== undefined || this.#asked?.links.isOver(view.statuses)) await this.#asked?.links.close();
     await agent.say("following", this.#passed, view);
+    await this.#relay.serve(control, host.settings, await agent.open(), view.statuses);
     if (order === undefined) return LOOK_MS;
     if (isDue(order, agent.id, serversOf(host.settings), view.statuses)) return { next: "take", order, copy, view };
     return LOOK_MS_ORDERED;
@@ -149,7 +190,19 @@ export class Shadow {
       await control.give({ kind: "release", id: view.order.id, why: `server ${this.#agent.id}: ${why}` }, view);
   }
 
-  async #answer(control: ControlZnodes, copy: LiveCopy, question: string): Promise<void> {
+  /** Is called with each look until the trial connections have ended. */
+  async #answer(control: ControlZnodes, copy: LiveCopy, view: View, question: string): Promise<void> {
+    if (this.#asked?.links.question !== question) await this.#examine(control, copy, view, question);
+    const { links, answer } = this.#asked ?? {};
+    if (links?.question !== question || links.result === undefined || answer === undefined) return;
+    const { failure } = links.result;
+    const stops = failure === undefined ? [] : [{ level: "stop", text: `no trial connections: ${failure}` } as const];
+    const called = this.#agent.host.openPeerTrial && links.result.links;
+    this.#agent.answer = { ...answer, findings: [...answer.findings, ...stops], links: called };
+  }
+
+  async #examine(control: ControlZnodes, copy: LiveCopy, view: View, question: string): Promise<void> {
+    await this.#asked?.links.close();
     const agent = this.#agent;
     const { host, record } = agent;
     const { atQuestion, tree } = copy;
@@ -162,7 +215,7 @@ export class Shadow {
       .reread()
       .then(() => findingsOf(host, srvr, control.client, engine.state))
       .catch((error): readonly Finding[] => [{ level: "stop", text: messageOf(error) }]);
-    agent.answer = {
+    const answer: Answer = {
       question,
       mode: srvr.mode,
       zxid: hex(copy.zxid),
@@ -176,6 +229,10 @@ export class Shadow {
       connections: srvr.connections,
       sessions: sessionsOf(tree.sessions.values()),
     };
+    const links = new LinkCheck(host, question, view.statuses, srvr.mode !== "leader");
+    this.#asked = { links, answer };
+    // ZooKeeper closes its clients' connections when an election begins, and needs the quorum port if it wins.
+    control.client.events.off("state", this.#freePort).on("state", this.#freePort);
   }
 
   /** Writes down how ZooKeeper was started. Its process may be gone when the vote is taken, and the way back must start it. */
@@ -250,6 +307,8 @@ export class Shadow {
   async #drop(): Promise<void> {
     const agent = this.#agent;
     this.#copy = undefined;
+    await this.#asked?.links.close();
+    [this.#asked, this.#repair, agent.missing] = [undefined, undefined, undefined];
     await this.#endOffer?.();
     this.#endOffer = undefined;
     agent.answer = undefined;

@@ -26,8 +26,8 @@ const CACHE_BYTES = 64 << 20;
 const BATCH = { entries: 2048, bytes: 4 << 20 };
 /** The state is committed after so long, or so many changed znodes or bytes. A member replays the rest when it starts. */
 const COMMIT = { ms: 1000, znodes: 4096, bytes: 8 << 20 };
-/** The first leader brings members in line from its log, also those whose votes were taken a while before. */
-const ENTRIES_KEPT = 100_000;
+/** The first leader brings members in line from its log, also those whose votes were taken a while before. Other copies fill their gaps from it. */
+const ENTRIES_KEPT = 500_000;
 
 export class LiveCopy {
   readonly tree: Tree;
@@ -36,7 +36,8 @@ export class LiveCopy {
   /** What the copy was when the last question was applied. Copies that fit together have the same text. */
   atQuestion: { readonly zxid: bigint; readonly fingerprint: string } | undefined;
   readonly #engine: StorageEngine;
-  readonly #tail: LogTail;
+  readonly #settings: Settings;
+  #tail: LogTail;
   /** ZooKeeper's digest of the tree. Undefined if none are compared. */
   #digest: ZkDigest | undefined;
   #committedMs = 0;
@@ -46,7 +47,7 @@ export class LiveCopy {
   /** The engine's log must have committed entries alone. */
   static async open(engine: StorageEngine, settings: Settings): Promise<LiveCopy> {
     await replay(engine, engine.log.last.index);
-    const copy = new LiveCopy(engine, await tailBehind(engine, settings));
+    const copy = new LiveCopy(engine, settings, await tailBehind(engine, settings));
     if (!settings.comparesDigests) return copy;
     const snapshot = engine.state.snapshot();
     try {
@@ -57,8 +58,9 @@ export class LiveCopy {
     return copy;
   }
 
-  private constructor(engine: StorageEngine, tail: LogTail) {
+  private constructor(engine: StorageEngine, settings: Settings, tail: LogTail) {
     this.#engine = engine;
+    this.#settings = settings;
     this.tree = new Tree(engine.state, { cacheBytesMax: CACHE_BYTES });
     this.#tail = tail;
   }
@@ -92,6 +94,22 @@ export class LiveCopy {
         await this.#commit();
       }
       return batch.isFull;
+    });
+  }
+
+  /** Takes entries of another copy that continue this one's log. ZooKeeper's log is read from behind them afterwards. */
+  takeRelayed(entries: readonly LogEntry[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const last = entries.at(-1);
+      if (last === undefined) return;
+      if (this.#engine.space !== "ok") throw new TakeoverError("STALE", "the disk has no space for the copy.");
+      await this.#engine.log.append(entries, last.index);
+      for (const entry of entries) {
+        if (entry.kind === EPOCH_START) applyEpochStart(this.tree, entry);
+        else this.#applyTransaction(entry);
+      }
+      this.#tail = await tailBehind(this.#engine, this.#settings);
+      await this.#commit();
     });
   }
 

@@ -55,6 +55,8 @@ export async function findingsOf(
           ),
         ]),
     ...(await checkRights(settings, client)),
+    // The calls between the copies count, so a server that cannot call itself is only worth a note then.
+    ...(await checkStart(host, state === undefined ? stop : note)),
     ...checkProcess(host, found),
     ...checkAccess(settings, state),
   ];
@@ -75,6 +77,19 @@ export async function findingsFromAfar(settings: Settings, srvr: Srvr, client: C
     ...(await checkMembers(settings, client)),
     ...(await checkRights(settings, client)),
   ];
+}
+
+/** Whether a member would start with these settings, and accept a server that has the same. */
+export async function checkStart(host: Host, onRefusal: (text: string) => Finding = stop): Promise<readonly Finding[]> {
+  try {
+    await host.tryStart?.();
+    const trial = await host.openPeerTrial?.();
+    const reach = await trial?.callSelf().finally(() => trial.close());
+    if (reach?.outcome !== "refused") return [];
+    return [onRefusal(`Rookery does not accept its own TLS and SASL settings between servers: ${reach.why}`)];
+  } catch (error) {
+    return [stop(`Rookery would not start: ${messageOf(error)}`)];
+  }
 }
 
 /** What is in the way, for an error `NO_AUTH`. */

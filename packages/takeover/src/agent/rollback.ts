@@ -5,7 +5,15 @@
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { BLOCKING_LOG, toZooKeeper, writeLog, writeSnapshot, type ZkTransaction, zxidOf } from "@rookery/backup";
+import {
+  BLOCKING_LOG,
+  toZooKeeper,
+  writeLog,
+  writeSnapshot,
+  ZkDigest,
+  type ZkTransaction,
+  zxidOf,
+} from "@rookery/backup";
 import { isChange, membersOf, newestOf, rowsOf } from "@rookery/server/internal";
 import { type LogPosition, type Pin, type StorageEngine, TRANSACTION } from "@rookery/storage";
 import { decodeTransaction, KIND, type StoredZnode, Tree } from "@rookery/tree";
@@ -14,9 +22,12 @@ import type { Disks } from "../host.ts";
 import { isAlone, type Settings, votesText } from "../settings.ts";
 import { hex, refusal } from "../takeover-error.ts";
 import { block, fenceEpoch, isFenced, lift, logFolder, snapshotFolder, unblock } from "../zookeeper/fence.ts";
+import type { Capacity } from "../zookeeper/launch.ts";
 import { LoadBarrier } from "../zookeeper/load-barrier.ts";
+import { trialDirectoryOf } from "../zookeeper/server-control.ts";
+import { capacityFor, proveLoad } from "./rollback-proof.ts";
 import { type TakeoverRecord, writeRecord } from "./stage-file.ts";
-import { startOld } from "./take-vote.ts";
+import { fingerprintOf, reclaim, startAndAwait } from "./zookeeper-start.ts";
 
 /** The folder in `version-2` that keeps ZooKeeper's files from before the takeover. Beside `version-2` it could be on another disk. */
 const ASIDE = "before-rookery";
@@ -35,11 +46,12 @@ export interface Prepared {
   readonly position: LogPosition;
   /** Keeps the log behind the snapshot. */
   readonly pin: Pin;
+  readonly capacity: Capacity;
   /** Where ZooKeeper waits, if it was started early. */
   barrier?: LoadBarrier | undefined;
 }
 
-/** Writes the engine's state as a snapshot. The member may serve meanwhile, and ZooKeeper still cannot start. */
+/** Writes the engine's state as a snapshot, and proves that ZooKeeper takes it. The member may serve meanwhile, and ZooKeeper still cannot start. */
 export async function prepare(
   disks: Disks,
   engine: StorageEngine,
@@ -51,12 +63,16 @@ export async function prepare(
   await block(disks);
   await fenceEpoch(disks);
   await emptyFolders(disks);
-  const hasTtl = takesTtl(settings, record);
-  const onZnode = ({ path, kind, data }: StoredZnode) => {
+  const capacity = await capacityFor(settings, record);
+  const digest = new ZkDigest();
+  let znodes = 0;
+  const onZnode = (znode: StoredZnode) => {
+    const { path, kind, data } = znode;
     signal.throwIfAborted();
-    if (kind === KIND.ttl && !hasTtl) throw noTtl(path);
-    if ((data?.length ?? 0) > settings.frameBytesMax)
-      throw refusal(`${path} has more data than ZooKeeper reads. Raise jute.maxbuffer for both, or remove the znode.`);
+    if (kind === KIND.ttl && !capacity.hasTtl) throw noTtl(path);
+    if ((data?.length ?? 0) > capacity.frameBytesMax) throw tooLarge(`${path} has more data`, capacity);
+    digest.addZnode(znode);
+    znodes++;
   };
   const snapshot = engine.state.snapshot();
   const position = snapshot.applied;
@@ -64,13 +80,14 @@ export async function prepare(
   try {
     // ZooKeeper checks its whole tree against the digest. A server that writes no digests cannot read one.
     const pieces = writeSnapshot(snapshot, { digest: record.base?.hasDigests === true, anyCharset: true, onZnode });
-    await files.write(join(snapshotFolder(settings), `snapshot.${zxidOf(position).toString(16)}`), pieces);
-    return { position, pin };
+    const path = join(snapshotFolder(settings), `snapshot.${zxidOf(position).toString(16)}`);
+    await files.write(path, pieces).finally(() => snapshot.close());
+    // mutation: trial-load
+    await proveLoad(disks, record, { path, znodes, digest }, signal);
+    return { position, pin, capacity };
   } catch (error) {
     pin.release();
     throw error;
-  } finally {
-    snapshot.close();
   }
 }
 
@@ -119,29 +136,33 @@ export async function abandon(disks: Disks, prepared?: Prepared): Promise<void> 
 /**
  * Ends the way back. The member must have stopped. If this rejects before the stage is `returning`, the member may start again.
  * @param prepared - Undefined if there is no snapshot yet.
+ * @throws {@link TakeoverError} `NOT_STARTED`, in the stage `returning`.
  */
 export async function giveBack(
   disks: Disks,
   engine: StorageEngine,
-  record: TakeoverRecord,
+  before: TakeoverRecord,
   prepared: Prepared | undefined,
+  signal?: AbortSignal,
 ): Promise<TakeoverRecord> {
   const { files, settings } = disks;
+  let record = before.isReclaiming === true ? await reclaim(disks, before) : before;
   // Once the fence is gone, ZooKeeper may have gone on. Its files must stay as they are.
   if (record.stage !== "returning" || (await isFenced(settings))) {
     const { position, pin } = await withLog(disks, engine, record, prepared);
     pin.release();
-    // mutation: record-rollback-first
-    await writeRecord(files, settings.dataDir, { ...record, stage: "returning" });
     const { epoch } = engine.log.last;
     const accepted = Math.max(engine.meta.acceptedEpoch, epoch);
+    record = { ...record, stage: "returning", handedOver: await fingerprintOf(settings, [accepted, epoch]) };
+    // mutation: record-rollback-first
+    await writeRecord(files, settings.dataDir, record);
     if (!isAlone(settings)) await files.write(join(snapshotFolder(settings), "acceptedEpoch"), `${accepted}`);
     await lift(disks, epoch);
     if (position === prepared?.position) await prepared.barrier?.open();
   }
   // A crash may have left a barrier behind. ZooKeeper would wait there for ever.
   if (await LoadBarrier.removeIn(disks, logFolder(settings))) await disks.old.stop();
-  await startOld(disks, record);
+  await startAndAwait(disks, record, signal);
   const returned = { ...record, stage: "returned" } as const;
   await writeRecord(files, settings.dataDir, returned);
   return returned;
@@ -150,6 +171,7 @@ export async function giveBack(
 /** Removes the files that ZooKeeper had before the takeover. @param isTaken - Whether the vote is Rookery's. The fence stays then. */
 export async function removeOld(disks: Disks, isTaken: boolean): Promise<void> {
   if (isTaken) await emptyFolders(disks, "remove");
+  await disks.files.remove(trialDirectoryOf(disks.settings));
   for (const folder of foldersOf(disks.settings)) await disks.files.remove(join(folder, ASIDE));
 }
 
@@ -163,7 +185,7 @@ async function withLog(
   const { files, settings } = disks;
   const write = async (from: Prepared): Promise<Prepared> => {
     await refuseOthersVote(settings, engine);
-    await files.write(logBehind(settings, from.position), writeLog(behind(engine, from.position, settings, record)));
+    await files.write(logBehind(settings, from.position), writeLog(behind(engine, from)));
     return from;
   };
   try {
@@ -175,13 +197,7 @@ async function withLog(
   return write(await prepare(disks, engine, record, new AbortController().signal));
 }
 
-async function* behind(
-  { log }: StorageEngine,
-  position: LogPosition,
-  settings: Settings,
-  record: TakeoverRecord,
-): AsyncGenerator<ZkTransaction, void> {
-  const hasTtl = takesTtl(settings, record);
+async function* behind({ log }: StorageEngine, { position, capacity }: Prepared): AsyncGenerator<ZkTransaction, void> {
   // ZooKeeper cuts a log behind the first record at or above a zxid. Without a record at the snapshot's own, it could not cut the next one.
   yield { session: 0n, cxid: 0, zxid: zxidOf(position), timeMs: 0n, type: FAILED, body: Buffer.alloc(4) };
   for (let next = position.index + 1; next <= log.last.index; ) {
@@ -190,17 +206,19 @@ async function* behind(
     for (const entry of entries) {
       const transaction = toZooKeeper(entry);
       if (transaction === undefined) continue;
-      if (transaction.body.length > settings.frameBytesMax + EXTRA_BYTES)
-        throw refusal(`The transaction ${hex(transaction.zxid)} is longer than ZooKeeper reads (jute.maxbuffer).`);
-      const ttl = hasTtl || entry.kind !== TRANSACTION ? undefined : ttlIn(entry.payload);
+      if (transaction.body.length > capacity.frameBytesMax + EXTRA_BYTES)
+        throw tooLarge(`The transaction ${hex(transaction.zxid)} is longer`, capacity);
+      const ttl = capacity.hasTtl || entry.kind !== TRANSACTION ? undefined : ttlIn(entry.payload);
       if (ttl !== undefined) throw noTtl(ttl);
       yield transaction;
     }
   }
 }
 
-function takesTtl({ hasTtl }: Settings, { launch }: TakeoverRecord): boolean {
-  return hasTtl || launch?.command.includes("-Dzookeeper.extendedTypesEnabled=true") === true;
+function tooLarge(what: string, { frameBytesMax }: Capacity): Error {
+  return refusal(
+    `${what} than ZooKeeper reads with its jute.maxbuffer of ${frameBytesMax}. Give ZooKeeper a higher one, and name that flag in takeover.jvmFlags, or remove the znode.`,
+  );
 }
 
 function ttlIn(payload: Uint8Array): string | undefined {

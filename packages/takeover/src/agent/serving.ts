@@ -1,7 +1,7 @@
 /** The stage `taken`: stands by a member until the takeover is finished. It answers questions, and carries out the way back. */
 import { connect } from "node:net";
 import type { StorageEngine } from "@rookery/storage";
-import { type Order, sessionsOf } from "../control-messages.ts";
+import { areProved, type Order, type Prepare, sessionsOf } from "../control-messages.ts";
 import { type ControlZnodes, isOverdue, OVERDUE, type View } from "../control-znodes.ts";
 import type { Member } from "../host.ts";
 import { idOf, isQuorum, localAddress, ownId, serversOf } from "../settings.ts";
@@ -9,7 +9,8 @@ import { hex, messageOf } from "../takeover-error.ts";
 import { LoadBarrier } from "../zookeeper/load-barrier.ts";
 import { type AgentState, isUnanswered } from "./agent-state.ts";
 import { MAKE_LOGIN, needsLogin } from "./preflight.ts";
-import { loadEarly, type Prepared, prepare, removeOld } from "./rollback.ts";
+import { abandon, loadEarly, type Prepared, prepare, removeOld } from "./rollback.ts";
+import { canTryLoad } from "./rollback-proof.ts";
 import { removeRecord } from "./stage-file.ts";
 import { hasPromised } from "./take-vote.ts";
 
@@ -18,6 +19,8 @@ const LOOK_MS = 5000;
 const LOOK_MS_BUSY = 100;
 /** A member whose ports are closed decides by itself when it has not reached the orders for this long. */
 const CUT_OFF_MS = 8000;
+/** A member that has promised nothing gives its vote back when neither side has served for this long. */
+const NO_QUORUM_MS = 30_000;
 /** A preparation is called off when one of its servers is missing for this long. */
 const MISSING_MS = 60_000;
 /** Clients that were sent away have this long to find another server, before ZooKeeper opens the port and lets them wait there. */
@@ -34,10 +37,10 @@ const GUARD_MS = 30_000;
 export type Attended =
   /** It has stopped by itself, or the takeover is finished and the member goes on without an attendant. */
   | { readonly next: "end" | "finish" }
-  | { readonly next: "release" | "restart" }
+  | { readonly next: "restart" }
+  /** `why` is there if no command has asked for it. */
+  | { readonly next: "release"; readonly why?: string }
   | { readonly next: "return"; readonly order: string };
-
-type Prepare = Extract<Order, { kind: "prepare" }>;
 
 interface Preparation {
   readonly order: Prepare;
@@ -46,6 +49,8 @@ interface Preparation {
   ended: Promise<void>;
   state: "preparing" | "prepared" | "failed";
   missingSinceMs: number | undefined;
+  /** Lets an early server close its ports. */
+  readonly onAllProved: () => void;
 }
 
 export class Attendant {
@@ -96,7 +101,19 @@ export class Attendant {
     } finally {
       this.#preparation?.abort.abort();
       await this.#preparation?.ended;
+      agent.isProved = undefined;
     }
+  }
+
+  /** The clients have noticed nothing so far, and the member goes on. */
+  async #callOff(preparation: Preparation): Promise<number> {
+    preparation.abort.abort();
+    await preparation.ended;
+    this.#member.scaleConnectionLimits?.(1);
+    const { prepared } = this;
+    [this.prepared, this.#preparation, this.#agent.isProved] = [undefined, undefined, undefined];
+    await abandon(this.#agent.host, prepared);
+    return 0;
   }
 
   #addresses(): readonly string[] {
@@ -139,7 +156,7 @@ export class Attendant {
       return { next: "return", order: order.id };
     }
     if (preparation !== undefined && (order?.kind !== "prepare" || order.id !== preparation.order.id))
-      return { next: "restart" };
+      return this.#hasClosedPorts ? { next: "restart" } : this.#callOff(preparation);
     if (order?.kind === "prepare" && isServing && order.servers.includes(agent.id)) {
       if (preparation === undefined) this.#preparation = this.#prepare(order);
       else await this.#goOn(control, view, preparation);
@@ -228,6 +245,8 @@ export class Attendant {
       stateBytes: this.#engine.sizes().stateBytes,
       connections,
       sessions: sessionsOf(sessions),
+      triesLoad: canTryLoad(host, record),
+      ...this.#member.connectionFacts?.(),
     };
   }
 
@@ -235,12 +254,24 @@ export class Attendant {
     const agent = this.#agent;
     const { host, record } = agent;
     const abort = new AbortController();
+    let onAllProved = (): void => {};
+    const allProved = new Promise<void>((resolve) => {
+      onAllProved = resolve;
+    });
+    abort.signal.addEventListener("abort", onAllProved);
+    agent.isProved = false;
+    // The clients of the early servers come here, and each of those servers had limits of its own.
+    // mutation: room-for-moved-clients
+    this.#member.scaleConnectionLimits?.(Math.ceil(order.servers.length / (order.servers.length - order.early.length)));
     const run = async (): Promise<void> => {
       host.say("Rookery writes its data for ZooKeeper, and serves meanwhile.");
       await host.reread();
       await this.#member.commit();
       this.prepared = await prepare(host, this.#engine, record, abort.signal);
+      agent.isProved = true;
       if (!order.early.includes(agent.id) || !(await LoadBarrier.isPossible())) return;
+      await allProved;
+      abort.signal.throwIfAborted();
       this.#hasClosedPorts = true;
       agent.control?.client.updateServers(this.#addresses());
       await this.#member.closePorts();
@@ -257,6 +288,7 @@ export class Attendant {
       ended: Promise.resolve(),
       state: "preparing",
       missingSinceMs: undefined,
+      onAllProved,
     };
     preparation.ended = run()
       .then(
@@ -280,6 +312,7 @@ export class Attendant {
     preparation.missingSinceMs = missing.length === 0 ? undefined : (preparation.missingSinceMs ?? performance.now());
     const isPrepared = (one: number) =>
       view.statuses.get(one)?.stage === "prepared" && view.statuses.get(one)?.order === id;
+    if (areProved(preparation.order, view.statuses)) preparation.onAllProved();
     if (preparation.state === "failed") {
       await control.give({ kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
     } else if (performance.now() - (preparation.missingSinceMs ?? Number.POSITIVE_INFINITY) > MISSING_MS) {
@@ -294,11 +327,21 @@ export class Attendant {
       this.#agent.trouble(error);
       return 1000;
     }
+    if (this.#isToAbort()) return { next: "release", why: `Rookery had no quorum within ${NO_QUORUM_MS / 1000} s` };
     const preparation = this.#preparation;
     if (preparation === undefined || performance.now() - this.#heardMs < CUT_OFF_MS) return LOOK_MS_BUSY;
     // With a leader, the servers whose ports are open have failed, and clients need these ports. Without one, the others have gone back.
     if (this.#member.facts().mode !== undefined) return this.#hasClosedPorts ? { next: "restart" } : LOOK_MS_BUSY;
     return preparation.state === "prepared" ? { next: "return", order: preparation.order.id } : { next: "restart" };
+  }
+
+  /** No quorum can call the takeover off then, so each host decides alone. That is safe as long as its disk has promised no epoch. */
+  #isToAbort(): boolean {
+    const { host, record } = this.#agent;
+    // A vote that was taken without a command is a pod's, or waits for one on purpose.
+    if (record.order === undefined || !host.old.canStart(record.launch)) return false;
+    // mutation: abort-without-quorum
+    return !hasPromised(this.#engine) && performance.now() - this.#heardMs > NO_QUORUM_MS;
   }
 
   /** Warns of a ZooKeeper server at the address of a member. Only ZooKeeper listens on the port for elections. */

@@ -5,7 +5,7 @@ import type { Files } from "../durable-files.ts";
 import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 
 /** The folder in the data folder. */
-const TAKEOVER_FOLDER = "takeover";
+export const TAKEOVER_FOLDER = "takeover";
 
 export type Stage =
   /** ZooKeeper did not run at the first look, and its files are being read. Nothing is decided. */
@@ -65,6 +65,8 @@ export interface Launch {
   readonly output: string | undefined;
   /** The unit of systemd that it belongs to. Only systemd should start it again. */
   readonly unit: string | undefined;
+  /** It ran under another root directory, as in a container. Its command line means nothing on this host. */
+  readonly isContained?: boolean | undefined;
 }
 
 export interface TakeoverRecord {
@@ -82,6 +84,10 @@ export interface TakeoverRecord {
   readonly order?: string | undefined;
   /** An order that this server is done with. */
   readonly doneWith?: string | undefined;
+  /** In the stage `returning`: a fingerprint of ZooKeeper's files as they were handed over. */
+  readonly handedOver?: string | undefined;
+  /** In the stage `returning`: ZooKeeper did not start, and the fence is being put back. */
+  readonly isReclaiming?: boolean | undefined;
 }
 
 export function isBlank(base: Base | undefined): boolean {

@@ -6,14 +6,16 @@ import type { Disks, Host } from "../host.ts";
 import { isAlone, othersAddresses } from "../settings.ts";
 import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 import { block, fenceEpoch, isFenced, snapshotFolder } from "../zookeeper/fence.ts";
-import { isEnsembleOurs } from "../zookeeper/srvr.ts";
+import { isEnsembleOurs, whoServes } from "../zookeeper/srvr.ts";
 import { AgentState } from "./agent-state.ts";
-import { areAllZooKeeper, askOthers, beginMarking, makeMark } from "./blank-voter.ts";
+import { areAllZooKeeper, askOthers, beginMarking, makeMark, refusalOfMembers } from "./blank-voter.ts";
 import { Shadow } from "./following.ts";
-import { abandon, giveBack, removeOld } from "./rollback.ts";
+import { checkStart } from "./preflight.ts";
+import { abandon, giveBack, type Prepared, removeOld } from "./rollback.ts";
 import { Attendant } from "./serving.ts";
 import { type Base, readRecord, removeRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
 import { beginTaking, found, hasPromised, release, stopForGood } from "./take-vote.ts";
+import { reclaim } from "./zookeeper-start.ts";
 
 /** How often a server without a vote looks at the others, in milliseconds. */
 const WAIT_MS = 500;
@@ -127,7 +129,8 @@ async function step(agent: AgentState): Promise<number | undefined> {
       agent.record = await release(host, record.base && (await agent.open()), record);
       return undefined;
     case "returning":
-      agent.record = await giveBack(host, await agent.open(), record, undefined);
+      if (record.isReclaiming === true) agent.record = await reclaim(host, record);
+      else await handOver(agent, record, undefined);
       return undefined;
     case "returned":
       host.say("The vote is ZooKeeper's again. Rookery stops.");
@@ -149,6 +152,9 @@ async function begin(agent: AgentState): Promise<void> {
   }
   const following = { stage: "following" } as const;
   if (await host.old.isRunning()) return agent.write(following);
+  // In a StatefulSet, this keeps the next pod from being replaced.
+  // mutation: start-before-vote
+  await refuseUnlessItStarts(host);
   if (isAlone(settings)) {
     if (!existsSync(join(snapshotFolder(settings), "currentEpoch"))) {
       agent.record = await beginTaking(host, agent.record);
@@ -176,6 +182,11 @@ async function begin(agent: AgentState): Promise<void> {
   }
 }
 
+async function refuseUnlessItStarts(host: Host): Promise<void> {
+  const stops = await checkStart(host);
+  if (stops.length > 0) throw refusal(`No vote is taken:\n${stops.map(({ text }) => `  ${text}`).join("\n")}`);
+}
+
 /**
  * Finds the next stage of a stopped server of an ensemble. Resolves to false while it must wait. Its vote stays ZooKeeper's meanwhile.
  * @param stored - The copy that its files have given, or why they give none.
@@ -189,6 +200,11 @@ async function choose(agent: AgentState, stored: Base | string): Promise<boolean
   if (typeof stored !== "string") {
     // A mark that nobody uses may be so old that the others' files no longer lead from it.
     if (areAllZooKeeper(others) && (await beginMarking(agent, others)) === undefined) return true;
+    const refused = await refusalOfMembers(agent, others);
+    if (refused !== undefined) {
+      agent.trouble(`${refused}. This server waits without a vote, and ZooKeeper can be started here.`);
+      return false;
+    }
     agent.record = await beginTaking(host, { ...agent.record, base: stored });
     return true;
   }
@@ -297,6 +313,7 @@ async function attend(agent: AgentState): Promise<number | undefined> {
   }
   agent.answer = undefined;
   if (outcome.next === "release" && !hasPromised(engine)) {
+    agent.failure = outcome.why ?? agent.failure;
     agent.record = await release(host, engine, agent.record);
     host.say("The vote is ZooKeeper's again. Rookery follows it.");
     if (!host.old.canStart(agent.record.launch)) await tellReleased(agent).catch(() => {});
@@ -316,7 +333,7 @@ async function tellReleased(agent: AgentState): Promise<void> {
 async function goBack(agent: AgentState, { prepared }: Attendant, order: string): Promise<void> {
   const { host } = agent;
   try {
-    agent.record = await giveBack(host, await agent.open(), agent.record, prepared);
+    await handOver(agent, { ...agent.record, doneWith: order }, prepared);
   } catch (error) {
     if ((await readRecord(host.settings.dataDir))?.stage !== "taken") throw error;
     host.logger.error(
@@ -326,5 +343,26 @@ async function goBack(agent: AgentState, { prepared }: Attendant, order: string)
     await abandon(host, prepared);
     agent.failure = messageOf(error);
     await agent.write({ doneWith: order });
+  }
+}
+
+/** Gives the vote to ZooKeeper. If ZooKeeper starts neither here nor as a quorum elsewhere, the member gets it again. */
+async function handOver(agent: AgentState, record: TakeoverRecord, prepared: Prepared | undefined): Promise<void> {
+  const { host, signal } = agent;
+  try {
+    agent.record = await giveBack(host, await agent.open(), record, prepared, signal);
+  } catch (error) {
+    if (codeOf(error) !== "NOT_STARTED") throw error;
+    agent.record = (await readRecord(host.settings.dataDir)) as TakeoverRecord;
+    // Without a command to be done with, the member would at once return its vote again.
+    const isOfUse = record.doneWith !== undefined && (await whoServes(host, agent.others)) !== "ZooKeeper";
+    if (isOfUse) agent.record = await reclaim(host, agent.record);
+    if (agent.record.stage !== "taken")
+      throw refusal(`${messageOf(error)} Fix that, and run \`rookery serve\` here again: it starts ZooKeeper.`);
+    agent.failure = messageOf(error);
+    host.logger.error(
+      { problem: agent.failure },
+      "the vote could not be given back to ZooKeeper, and the member goes on",
+    );
   }
 }

@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import { isCoordinationError } from "@rookery/client";
 import { isUnanswered } from "../agent/agent-state.ts";
 import { checkRights, findingsOf, MAKE_LOGIN } from "../agent/preflight.ts";
-import { readRecord } from "../agent/stage-file.ts";
+import { readRecord, type TakeoverRecord } from "../agent/stage-file.ts";
 import { isMember, objections, type Status, silenceOf } from "../control-messages.ts";
 import { ControlZnodes, MARK, type View } from "../control-znodes.ts";
 import type { Host } from "../host.ts";
@@ -50,9 +50,10 @@ export class Commands {
   /** Runs `act` with a session at the ensemble. */
   static async run<T>(host: Host, signal: AbortSignal, act: (commands: Commands) => Promise<T>): Promise<T> {
     const { settings } = host;
-    const said = (await readRecord(settings.dataDir).catch(() => undefined))?.addresses;
+    const record = await readRecord(settings.dataDir).catch(() => undefined);
+    const said = record?.addresses;
     const addresses = [...new Set([localAddress(settings), ...(said ?? othersAddresses(settings))])];
-    const control = await connectTo(host, addresses, signal);
+    const control = await connectTo(host, addresses, signal, remedyFor(record));
     try {
       return await act(new Commands(new Watcher(host, signal, control, addresses)));
     } catch (error) {
@@ -217,7 +218,21 @@ export class Commands {
   }
 }
 
-async function connectTo(host: Host, addresses: readonly string[], signal: AbortSignal): Promise<ControlZnodes> {
+/** The one command that helps on this host while neither side has a quorum. */
+function remedyFor(record: TakeoverRecord | undefined): string {
+  if (record?.stage === "taken")
+    return "\nThis server's vote is Rookery's. To give it to ZooKeeper, stop `rookery serve` here, and run: rookery takeover return --here";
+  if (record?.stage === "returning" || record?.stage === "releasing" || record?.stage === "taking")
+    return "\nThis server is between two steps. Unless it runs here, run: rookery serve";
+  return record === undefined ? "" : "\nThis server's vote is ZooKeeper's. Unless it runs here, start ZooKeeper.";
+}
+
+async function connectTo(
+  host: Host,
+  addresses: readonly string[],
+  signal: AbortSignal,
+  remedy = "",
+): Promise<ControlZnodes> {
   const patience = new AbortController();
   const timer = setTimeout(() => patience.abort(), CONNECT_MS);
   signal.addEventListener("abort", () => patience.abort(), { once: true });
@@ -225,7 +240,7 @@ async function connectTo(host: Host, addresses: readonly string[], signal: Abort
     return new ControlZnodes(await host.connect(addresses, patience.signal), host.settings.login);
   } catch (error) {
     signal.throwIfAborted();
-    throw isUnanswered(error) ? refusal(nobodyAt(addresses)) : inWords(error);
+    throw isUnanswered(error) ? refusal(`${nobodyAt(addresses)}${remedy}`) : inWords(error);
   } finally {
     clearTimeout(timer);
   }

@@ -4,6 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import {
   type Answer,
   earlyOnes,
+  fitOnEarly,
+  holdAllClients,
   leads,
   type Order,
   pauseOfReturn,
@@ -43,7 +45,10 @@ export async function giveBack(
   }
   if (leader === undefined || !isQuorum(servers, present))
     throw refusal(`The servers ${present.join(", ")} lack the leader or a majority.`);
-  const early = wishes.atOnce === true ? [] : earlyOnes(servers, present, leader);
+  const wanted = wishes.atOnce === true ? [] : earlyOnes(servers, present, leader);
+  const early = holdAllClients(answers, wanted) ? wanted : [];
+  if (early.length < wanted.length)
+    say("All servers keep their ports open to the end, since fewer cannot hold all clients.");
   const facts = answers.get(leader) as Answer;
   const pauseMs = pauseOfReturn(facts, early.length > 0);
   const meanwhile =
@@ -55,14 +60,26 @@ export async function giveBack(
   );
   const byHand = present.filter((id) => answers.get(id)?.canStart !== true);
   if (byHand.length > 0) say(`You start ZooKeeper yourself on server ${byHand.join(", ")}. This command says when.`);
+  const untried = present.filter((id) => answers.get(id)?.triesLoad !== true);
+  if (untried.length > 0)
+    say(
+      `note No ZooKeeper loads the data in a trial on server ${untried.join(", ")}. Only the settings are checked there.`,
+    );
   const limitMs = pauseMs + RECONNECT_MS;
   const short = sessionsBelow(facts.sessions, limitMs);
   const named = facts.sessions.shortest.filter(([, ms]) => ms < limitMs).map(([id, ms]) => `${id} (${ms / 1000} s)`);
-  if (short === 0) say(`All ${count(sessionsBelow(facts.sessions), "session")} have longer timeouts.`);
-  else say(`${count(short, "session")} may not outlast that: ${named.join(", ")}${short > named.length ? " …" : ""}`);
+  const isCrowded = early.length > 0 && !fitOnEarly(answers, early);
+  if (isCrowded) {
+    say(
+      "Sessions may end: maxClientCnxns or maxCnxns leaves no place for some clients until the last ZooKeeper has started. Raise the limit in zoo.cfg.",
+    );
+  }
+  if (short === 0 && !isCrowded) say(`All ${count(sessionsBelow(facts.sessions), "session")} have longer timeouts.`);
+  else if (short > 0)
+    say(`${count(short, "session")} may not outlast that: ${named.join(", ")}${short > named.length ? " …" : ""}`);
   if (wishes.dryRun === true) return;
-  if (short > 0 && wishes.anyway !== true)
-    throw refusal("Nothing is changed. Raise their timeouts, or go on with --anyway.");
+  if ((short > 0 || isCrowded) && wishes.anyway !== true)
+    throw refusal(`Nothing is changed. Raise ${short > 0 ? "their timeouts" : "the limit"}, or go on with --anyway.`);
   const order: Order = { kind: "prepare", id: randomUUID(), servers: present, early };
   if (await watcher.give(order, view)) await watchReturn(watcher, order);
   else await giveBack(watcher, wishes);
@@ -82,7 +99,7 @@ async function watchReturn(
       stage === "prepared"
         ? "is prepared"
         : stage === "preparing"
-          ? (problem ?? "writes its data for ZooKeeper")
+          ? (problem ?? "writes its data for ZooKeeper, and checks it")
           : undefined;
     const view = await watcher
       .watch(({ order }) => order?.kind !== "prepare", tell, Number.POSITIVE_INFINITY)

@@ -4,15 +4,11 @@ import { readdir, readFile, readlink, stat } from "node:fs/promises";
 import { basename, isAbsolute, join } from "node:path";
 import { promisify } from "node:util";
 import type { OldProcess } from "../host.ts";
+import { MAIN_CLASSES } from "./launch.ts";
 
-/** A server within another program, such as Solr, has another main class. It is never killed. */
-const MAIN_CLASSES = [
-  "org.apache.zookeeper.server.quorum.QuorumPeerMain",
-  "org.apache.zookeeper.server.ZooKeeperServerMain",
-];
 const SUPERVISORS = /^(supervisord|runsv|s6-supervise|supervise|daemon|circusd)$/;
 
-/** The pids of the servers whose `dataDir` is this folder. */
+/** The pids of the servers whose `dataDir` is this folder. One within another program is not found, and so never killed. */
 export async function serversOn(dataDir: string): Promise<readonly number[]> {
   const own = await identityOf(dataDir);
   const found: number[] = [];
@@ -56,6 +52,7 @@ export async function describeProcess(pid: number): Promise<OldProcess | undefin
     variables: Object.fromEntries(variables) as Record<string, string>,
     output: (await stat(output).catch(() => undefined))?.isFile() ? output : undefined,
     unit: unit?.name,
+    ...((await identityOf(`/proc/${pid}/root`)) !== (await identityOf("/")) && { isContained: true }),
   };
   const parentName = (await textOf(`/proc/${parent}/comm`)).trim();
   const isFirst = /^NSpid:.*\s1$/m.test(status) || /^(tini|dumb-init|docker-init)$/.test(parentName);

@@ -12,17 +12,19 @@ import {
   unlinkSync,
   writeFileSync,
 } from "node:fs";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
 import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Launch } from "../agent/stage-file.ts";
+import { type Launch, TAKEOVER_FOLDER } from "../agent/stage-file.ts";
 import type { OldServer } from "../host.ts";
 import { isEveryAddress, ownLine, type Place, placeText, type Settings } from "../settings.ts";
 import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 import { logFolder } from "./fence.ts";
+import { withFlags } from "./launch.ts";
 import { describeProcess, isAlive, isOpenInJava, serversOn } from "./processes.ts";
+import { trialLoad } from "./trial-load.ts";
 
 const STOP_MS = 30_000;
 const LOOK_MS = 5;
@@ -80,15 +82,40 @@ export function oldServer(settings: () => Settings, isSecret: (name: string) => 
       return settings().startCommand !== undefined || (launch !== undefined && launch.unit === undefined && !isService);
     },
     async start(launch, onFailure) {
-      const { startCommand, dataDir } = settings();
-      if (startCommand === undefined) return relaunch(launch as Launch, dataDir, onFailure);
+      const { startCommand, dataDir, jvmFlags } = settings();
+      if (startCommand === undefined) return relaunch(withFlags(launch as Launch, jvmFlags), dataDir, onFailure);
       const child = startDetached(startCommand, words, onFailure);
       // A supervisor may end the command together with this process. It may also be the server itself, and never end.
       const hasEnded = () => child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
       for (const endMs = Date.now() + STOP_MS; !hasEnded() && Date.now() < endMs; await sleep(50))
         if ((await serversOn(dataDir)).length > 0) return;
     },
+    async isUp() {
+      // A server opens its election port when it has loaded its data and read its epochs.
+      const line = ownLine(settings());
+      return (
+        line !== undefined &&
+        accepts({ host: isEveryAddress(line.host) ? "127.0.0.1" : line.host, port: line.electionPort })
+      );
+    },
+    tryLoad: (launch, snapshot, signal) => trialLoad(launch, snapshot, trialDirectoryOf(settings()), words, signal),
   };
+}
+
+/** A crash may leave it behind. */
+export function trialDirectoryOf({ dataDir }: Settings): string {
+  return join(dataDir, TAKEOVER_FOLDER, "trial");
+}
+
+function accepts(place: Place): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ ...place, timeout: SAID_MS }, () => {
+      resolve(true);
+      socket.destroy();
+    });
+    socket.on("timeout", () => socket.destroy()).on("error", () => {});
+    socket.on("close", () => resolve(false));
+  });
 }
 
 /** Whether something listens there. Only this host's addresses can be tried. */

@@ -1,0 +1,45 @@
+/** What this host can tell before a switch: whether a member would start, and how many clients it could hold. */
+import { type AdminPort, DEFAULT_OPTIONS, STATE_TABLES, startServer } from "@rookery/server";
+import { openMemoryEngine } from "@rookery/storage";
+import type { ConnectionFacts } from "@rookery/takeover";
+import { loadProviders } from "../providers.ts";
+import type { ReadSettings } from "../read-settings.ts";
+import { wired } from "../settings.ts";
+
+/** File descriptors that a server needs for itself. */
+const OWN_FILES = 128;
+
+/** Starts an empty server in memory with the settings for clients, on free ports of loopback, and stops it. */
+export async function tryStart({ values, logins }: ReadSettings): Promise<void> {
+  const { server: options } = wired(values);
+  const authenticationProviders = await loadProviders(logins.providers);
+  const server = await startServer(openMemoryEngine({ tables: STATE_TABLES }), {
+    ...options,
+    sasl: logins.sasl,
+    authenticationProviders,
+    clientPort: 0,
+    clientPortAddress: "127.0.0.1",
+    secureClientPort: options.secureClientPort === undefined ? undefined : 0,
+    secureClientPortAddress: "127.0.0.1",
+  });
+  await server.stop();
+}
+
+export function connectionFactsOf(admin: AdminPort, { values, ensemble }: ReadSettings): ConnectionFacts {
+  const { maxClientConnections, maxConnections } = { ...DEFAULT_OPTIONS, ...wired(values).server };
+  const { connections, mode } = admin.server();
+  const byAddress = new Map<string, number>();
+  let busiest = 0;
+  for (const { address } of admin.connections()) {
+    const count = (byAddress.get(address) ?? 0) + 1;
+    byAddress.set(address, count);
+    busiest = Math.max(busiest, count);
+  }
+  const shareOf = (count: number, limit: number) => (limit > 0 ? count / limit : 0);
+  const files = Number([...admin.metrics()].find(({ name }) => name === "max_file_descriptor_count")?.value);
+  const takesClients = mode !== "leader" || ensemble?.leaderServes !== false;
+  return {
+    connectionsMax: takesClients ? (files > 0 ? files - OWN_FILES : undefined) : 0,
+    limitShare: Math.max(shareOf(busiest, maxClientConnections), shareOf(connections, maxConnections)),
+  };
+}

@@ -1,0 +1,42 @@
+/** `rookery serve` on Rookery's own data, with ZooKeeper's zoo.cfg and the credentials of a takeover that may be unfinished. */
+import type { RunningServer } from "@rookery/server";
+import type { StorageEngine } from "@rookery/storage";
+import { MARK_PATH, rejoinTakeover } from "@rookery/takeover";
+import type { Logger } from "pino";
+import type { ReadSettings, SettingsRequest } from "../read-settings.ts";
+import { serveMember } from "../serve-member.ts";
+import { exitOnSurprise, firstSignal } from "../signals.ts";
+import { hostOf } from "./host.ts";
+import { alone, serveTakeover } from "./serve.ts";
+
+/** Serves as usual. If the tree shows an unfinished takeover, the member restarts once as a part of it. Resolves to the exit code. */
+export async function serveOrRejoin(
+  request: SettingsRequest,
+  configuration: ReadSettings,
+  logger: Logger,
+): Promise<number> {
+  const stopping = firstSignal();
+  exitOnSurprise(logger);
+  let onRejoined = (): void => {};
+  const rejoined = new Promise<"halt">((resolve) => {
+    onRejoined = () => resolve("halt");
+  });
+  const look = async (server: RunningServer, engine: StorageEngine): Promise<void> => {
+    await server.serving;
+    if (server.admin.console.znode(MARK_PATH) === undefined) return;
+    await server.commit();
+    const host = await hostOf(request, configuration, logger, stopping);
+    if (await alone(host.settings.dataDir, () => rejoinTakeover(host, engine.state))) onRejoined();
+  };
+  const ending = Promise.race([stopping, rejoined]);
+  let isRejoining = false;
+  void ending.then((why) => {
+    isRejoining = why === "halt";
+  });
+  const code = await serveMember(configuration, logger, ending, undefined, (server, engine) => {
+    look(server, engine).catch(({ message: problem }: Error) => logger.warn({ problem }, "the takeover is held up"));
+  });
+  if (code !== 0 || !isRejoining) return code;
+  process.stdout.write("The takeover of this ensemble is not finished. This server takes part in it again.\n");
+  return serveTakeover(request, configuration, logger, stopping);
+}

@@ -1,0 +1,88 @@
+import { writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { writeLog, type ZkTransaction } from "@rookery/backup";
+import { connect } from "@rookery/client";
+import { startTestServer } from "@rookery/server/testing";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { at, MARKED, StoppedHost, written } from "../../test/stopped-host.ts";
+import type { Status } from "../control-messages.ts";
+import { ControlZnodes } from "../control-znodes.ts";
+import { logFolder, snapshotFolder } from "../zookeeper/fence.ts";
+import { GapRelay, GapRepair } from "./gap-repair.ts";
+import { LiveCopy } from "./live-copy.ts";
+
+const BEFORE = [...MARKED, written(at(1, 3))];
+/** It has an election, and a znode that takes several chunks. */
+const MISSED = [written(at(1, 4)), written(at(2, 1), "/large", "x".repeat(2500)), written(at(2, 2))];
+const AFTER = [written(at(2, 3))];
+const LAST = at(2, 3);
+
+async function copyOf(sid: number, log: readonly ZkTransaction[]) {
+  const host = await StoppedHost.with(log, 2, { sid, frameBytesMax: 4000 });
+  await host.importBase("stored", new AbortController().signal);
+  const engine = await host.openEngine();
+  onTestFinished(() => engine.close());
+  return { host, engine, copy: await LiveCopy.open(engine, host.settings) };
+}
+
+/** Server 1 has taken a snapshot from its leader. The others have these logs, or never answer. */
+async function repaired(...logs: (readonly ZkTransaction[] | "silent")[]) {
+  const server = await startTestServer();
+  const control = new ControlZnodes(
+    await connect(server.connectString, { auth: [{ scheme: "digest", credentials: "a:b" }] }),
+    "a:b",
+  );
+  onTestFinished(() => control.close().then(() => server.stop()));
+  await control.open();
+  const late = await copyOf(1, BEFORE);
+  const { settings } = late.host;
+  writeFileSync(join(snapshotFolder(settings), "snapshot.200000002"), "");
+  await writeFile(join(logFolder(settings), "log.200000003"), writeLog(AFTER));
+  await expect(late.copy.readOn(LAST, 0)).rejects.toMatchObject({ code: "STALE" });
+  const others = [];
+  for (const [place, log] of logs.entries()) {
+    const other = log === "silent" ? undefined : await copyOf(place + 2, log);
+    await other?.copy.readOn(LAST, 0);
+    if (other !== undefined) others.push({ ...other, relay: new GapRelay() });
+  }
+  const statuses = new Map<number, Status>(
+    logs.map((_, place) => [place + 2, { id: place + 2, address: "", stage: "following", relays: true }]),
+  );
+  const repair = (await GapRepair.begin(settings, late.copy, LAST)) as GapRepair;
+  for (let nowMs = 0; ; nowMs += 5000) {
+    const state = await repair.step(control, statuses, nowMs);
+    if (state !== "waiting")
+      return { state, late, others, names: (await control.client.getChildren("/zookeeper/rookery")).children };
+    statuses.set(1, { id: 1, address: "", stage: "following", missing: repair.missing });
+    for (const { relay, host, engine } of others) await relay.serve(control, host.settings, engine, statuses);
+  }
+}
+
+describe("a copy whose ZooKeeper server has taken a snapshot from its leader", () => {
+  const COMPLETE = [...BEFORE, ...MISSED, ...AFTER];
+
+  it.each([
+    { asked: "the first", logs: [COMPLETE] },
+    { asked: "one that is silent", logs: ["silent", COMPLETE] as const },
+    { asked: "one that lacks them", logs: [BEFORE, COMPLETE] },
+  ])("gets the missing entries from another copy, and is the same as that: $asked", async ({ logs }) => {
+    const { state, late, others, names } = await repaired(...logs);
+    await late.copy.readOn(LAST, 0);
+    const donor = others.at(-1);
+    expect([state, late.copy.zxid, names.filter((name) => name.startsWith("entries"))]).toEqual(["repaired", LAST, []]);
+    expect([late.engine.log.last, late.copy.tree.digest]).toEqual([donor?.engine.log.last, donor?.copy.tree.digest]);
+  });
+
+  // kills mutation: relayed-chain
+  it("takes nothing from a copy with another history", async () => {
+    const { state, late } = await repaired([...MARKED, written(at(1, 3), "/other"), ...MISSED, ...AFTER]);
+    expect([state, late.copy.zxid]).toEqual(["failed", at(1, 3)]);
+  });
+
+  it("asks nobody without credentials", async () => {
+    const { host, copy } = await copyOf(1, BEFORE);
+    writeFileSync(join(snapshotFolder(host.settings), "snapshot.200000002"), "");
+    expect(await GapRepair.begin({ ...host.settings, login: undefined }, copy, LAST)).toBeUndefined();
+  });
+});

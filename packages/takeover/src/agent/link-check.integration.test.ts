@@ -1,0 +1,152 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createAuthority, issue, pemPair, toPem } from "@rookery/credentials";
+import { reservePorts } from "@rookery/testkit/ports";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { MARKED, membersOf, StoppedHost } from "../../test/stopped-host.ts";
+import { type Answer, objections, type Status } from "../control-messages.ts";
+import { isFenced } from "../zookeeper/fence.ts";
+import { LinkCheck } from "./link-check.ts";
+import { openPeerTrial, type PeerTrialOptions } from "./peer-trial.ts";
+import { readRecord } from "./stage-file.ts";
+import { runTakeover } from "./stages.ts";
+
+type Security = Omit<PeerTrialOptions, "sid" | "members" | "listenOnAllIps">;
+
+const IDS = [1, 2, 3];
+const VALID = { from: new Date(Date.now() - 86_400_000), to: new Date(Date.now() + 86_400_000) };
+const AUTHORITY = createAuthority({ commonName: "CA", ...VALID });
+
+function tlsFor(host: string, signer = AUTHORITY): Security {
+  const directory = testDirectory();
+  const [keyStore, trustStore] = [join(directory, "key.pem"), join(directory, "ca.pem")];
+  const { cert, key } = pemPair(issue(signer, { commonName: host, hosts: [host], ...VALID }));
+  writeFileSync(keyStore, cert + key);
+  writeFileSync(trustStore, toPem(AUTHORITY.certificate));
+  return { secure: true, tls: { keyStore, trustStore } };
+}
+
+function saslWith(password: string): Security {
+  const users = new Map([["peer", "secret"]]);
+  return { sasl: { server: { users }, learner: { user: "peer", password }, demanded: true } };
+}
+
+/** Three hosts whose ZooKeeper servers run, and server 3 leads. */
+async function hostsWith(securityOf: (sid: number) => Security) {
+  const { ports, release } = await reservePorts(3);
+  onTestFinished(release);
+  const members = membersOf(ports);
+  return Promise.all(
+    IDS.map(async (sid) => {
+      const security = securityOf(sid);
+      return Object.assign(await StoppedHost.with(MARKED, 1, { sid, members }), {
+        openPeerTrial: () => openPeerTrial({ ...security, sid, members, listenOnAllIps: false }),
+        ask: async (address = "") => `Zxid: 0x1\nMode: ${address === "server-3" ? "leader" : "follower"}\n`,
+      });
+    }),
+  );
+}
+
+/** What `go` would object to. @param callMs - How long a failed call is repeated. */
+async function objectionsWith(securityOf: (sid: number) => Security, callMs: number): Promise<readonly string[]> {
+  const hosts = await hostsWith(securityOf);
+  const statuses = new Map<number, Status>(
+    IDS.map((id) => [id, { id, address: `server-${id}`, stage: "following", checksLinks: true }]),
+  );
+  // No server calls before all listen, as happens with the time that a real check allows.
+  const trials = await Promise.all(hosts.map((host) => host.openPeerTrial()));
+  await Promise.all(trials.slice(0, 2).map((trial) => trial.listen()));
+  const checks = hosts.map((host) => new LinkCheck(host, "q", statuses, false, callMs));
+  onTestFinished(async () => void (await Promise.all([...checks, ...trials].map((one) => one.close()))));
+  await expect.poll(() => checks.every(({ result }) => result !== undefined), { timeout: 60_000 }).toBe(true);
+  for (const [at, { result }] of checks.entries()) {
+    const answer = { question: "q", findings: [], links: result?.links } as Partial<Answer> as Answer;
+    statuses.set(at + 1, { ...(statuses.get(at + 1) as Status), answer });
+  }
+  return objections(hosts[0]?.settings.members ?? [], IDS, statuses, "q");
+}
+
+describe("the trial connections before a cutover", () => {
+  it.each([
+    { how: "without TLS", securityOf: () => ({}) },
+    { how: "with TLS and SASL", securityOf: () => ({ ...tlsFor("127.0.0.1"), ...saslWith("secret") }) },
+  ])("leave no objection $how", async ({ securityOf }) => {
+    expect(await objectionsWith(securityOf, 30_000)).toEqual([]);
+  });
+
+  const but = (odd: number, security: () => Security, usual: () => Security) => (sid: number) =>
+    sid === odd ? security() : usual();
+  const goodTls = () => tlsFor("127.0.0.1");
+
+  // kills mutation: links-before-cutover
+  it.each([
+    { what: "a shared certificate", securityOf: () => tlsFor("zookeeper"), says: "is not for 127.0.0.1" },
+    {
+      what: "the leader's certificate for another host",
+      securityOf: but(3, () => tlsFor("elsewhere"), goodTls),
+      says: "the certificate of server 3 is not for 127.0.0.1",
+    },
+    {
+      what: "a certificate of another CA",
+      securityOf: but(3, () => tlsFor("127.0.0.1", createAuthority({ commonName: "Other", ...VALID })), goodTls),
+      says: "server 3 cannot connect to Rookery on server 1",
+    },
+    { what: "TLS on two servers only", securityOf: but(3, () => ({}), goodTls), says: "over TLS only" },
+    {
+      what: "a wrong SASL password",
+      securityOf: but(
+        2,
+        () => saslWith("wrong"),
+        () => saslWith("secret"),
+      ),
+      says: "server 2 cannot connect to Rookery on server 1",
+    },
+  ])("object to $what", async ({ securityOf, says }) => {
+    expect((await objectionsWith(securityOf, 0)).join("\n")).toContain(says);
+  });
+
+  it("hold the quorum port until the others have answered, and free it for ZooKeeper", async () => {
+    const [first, second] = (await hostsWith(() => ({}))) as Awaited<ReturnType<typeof hostsWith>>;
+    const check = new LinkCheck(first as StoppedHost, "q", new Map(), true);
+    await expect.poll(() => check.result, { timeout: 60_000 }).toEqual({ links: [] });
+    const caller = await second?.openPeerTrial();
+    const other = { id: 2, address: "", stage: "following", checksLinks: true } as const;
+    const answered = { ...other, answer: { question: "q" } as Answer };
+    expect([check.isOver(new Map([[2, other]])), check.isOver(new Map([[2, answered]]))]).toEqual([false, true]);
+    expect(await caller?.call(1, false)).toEqual({ outcome: "connected" });
+    await check.close();
+    expect(await caller?.call(1, false)).toMatchObject({ outcome: "absent" });
+  });
+});
+
+describe("a stopped server, as in a pod", () => {
+  // kills mutation: start-before-vote
+  it.each([
+    { what: "does not accept its own certificate", security: () => tlsFor("zookeeper"), says: "is not for 127.0.0.1" },
+    {
+      what: "cannot open its key store",
+      security: () => ({ secure: true, tls: { keyStore: "/nowhere" } }),
+      says: "would not start",
+    },
+  ])("leaves the vote to ZooKeeper if it $what", async ({ security, says }) => {
+    const [host] = (await hostsWith(security)) as StoppedHost[] as [StoppedHost];
+    await expect(runTakeover(host, new AbortController().signal)).rejects.toThrow(says);
+    expect([await isFenced(host.settings), await readRecord(host.settings.dataDir)]).toEqual([false, undefined]);
+  });
+
+  it("waits without a vote while it cannot connect to the member before it", async () => {
+    const [first, second] = await hostsWith((sid) => tlsFor(sid === 1 ? "elsewhere" : "127.0.0.1"));
+    const member = await first?.openPeerTrial();
+    onTestFinished(() => member?.close());
+    await member?.listen();
+    const stop = new AbortController();
+    const host = Object.assign(second as StoppedHost, {
+      ask: async () => "",
+      logger: { ...second?.logger, warn: ({ problem }: { problem: string }) => stop.abort(problem) },
+    });
+    await runTakeover(host, stop.signal);
+    expect(stop.signal.reason).toMatch(/cannot connect to Rookery on server 1: .* waits without a vote/);
+    expect(await isFenced(host.settings)).toBe(false);
+  });
+});

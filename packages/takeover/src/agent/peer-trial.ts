@@ -1,0 +1,194 @@
+/**
+ * Connects Rookery servers to each other with a member's TLS and SASL code and settings, before any of them is a member. No message of the
+ * consensus is sent, so a trial connection never counts as a vote.
+ */
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { encodePeerMessage, PEER_PROTO, PeerFrameSplitter, type WireMessage } from "@rookery/protocol/peer";
+import { type EnsembleMember, type EnsembleOptions, SILENT } from "@rookery/server";
+import { addressesOf, PeerLogin, peerTls } from "@rookery/server/internal";
+import type { PeerTrial, Reach } from "../host.ts";
+import { isEveryAddress, type Place, placeText } from "../settings.ts";
+import { messageOf } from "../takeover-error.ts";
+
+/** How long one connection may take, and how many may be open. */
+const CONNECTION_MS = 4000;
+const CONNECTIONS_MAX = 64;
+const HELLO_BYTES_MAX = 16_384;
+
+export type PeerTrialOptions = Pick<
+  EnsembleOptions,
+  "sid" | "members" | "listenOnAllIps" | "secure" | "secureAndPlain" | "tls" | "sasl"
+>;
+
+/** Rejects if a key store, a trust store or a keytab cannot be used. */
+export async function openPeerTrial(options: PeerTrialOptions): Promise<PeerTrial> {
+  const hosts = options.members.flatMap(addressesOf).map(({ host }) => host);
+  const login = options.sasl && (await PeerLogin.open(options.sasl, hosts));
+  return new Trial(options, await peerTls(options, SILENT), login);
+}
+
+class Trial implements PeerTrial {
+  readonly #options: PeerTrialOptions;
+  readonly #security: Awaited<ReturnType<typeof peerTls>>;
+  readonly #login: PeerLogin | undefined;
+  readonly #servers: Server[] = [];
+  readonly #sockets = new Set<Socket>();
+  #isClosed = false;
+
+  constructor(options: PeerTrialOptions, security: Awaited<ReturnType<typeof peerTls>>, login: PeerLogin | undefined) {
+    this.#options = options;
+    this.#security = security;
+    this.#login = login;
+  }
+
+  async listen(): Promise<void> {
+    const { sid, listenOnAllIps } = this.#options;
+    const attempts = addressesOf(this.#lineOf(sid)).map(({ host, peerPort }) =>
+      this.#listen(listenOnAllIps || isEveryAddress(host) ? undefined : host, peerPort),
+    );
+    // A member, too, starts with one of its addresses.
+    const outcomes = await Promise.allSettled(attempts);
+    if (!outcomes.some(({ status }) => status === "fulfilled")) await attempts[0];
+  }
+
+  async call(sid: number, isMember: boolean): Promise<Reach> {
+    const failures: Reach[] = [];
+    for (const { host, peerPort: port } of addressesOf(this.#lineOf(sid))) {
+      const reach = await this.#call({ host, port }, { sid, host }, isMember);
+      if (reach.outcome === "connected") return reach;
+      failures.push(reach);
+    }
+    return failures.find(({ outcome }) => outcome === "refused") ?? (failures[0] as Reach);
+  }
+
+  async callSelf(): Promise<Reach> {
+    const { sid } = this.#options;
+    const { host } = this.#lineOf(sid);
+    // Only the other servers know this one's name then.
+    if (isEveryAddress(host)) return { outcome: "absent", why: "its own server line has no host name" };
+    const server = await this.#listen("127.0.0.1", 0);
+    return this.#call({ host: "127.0.0.1", port: (server.address() as AddressInfo).port }, { sid, host }, false);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const socket of this.#sockets) socket.destroy();
+    this.#security?.close();
+    await Promise.all(this.#servers.splice(0).map((server) => new Promise((resolve) => server.close(resolve))));
+  }
+
+  #lineOf(sid: number): EnsembleMember {
+    const line = this.#options.members.find((member) => member.sid === sid);
+    if (line === undefined) throw new Error(`server ${sid} has no server line`);
+    return line;
+  }
+
+  async #listen(host: string | undefined, port: number): Promise<Server> {
+    const server = createServer((socket) => {
+      this.#answer(this.#track(socket)).catch(() => socket.end());
+    });
+    server.maxConnections = CONNECTIONS_MAX;
+    await once(server.listen({ port, ...(host !== undefined && { host }) }), "listening");
+    server.on("error", () => {});
+    if (this.#isClosed) server.close();
+    else this.#servers.push(server);
+    return server;
+  }
+
+  #track(socket: Socket): Socket {
+    const timer = setTimeout(() => socket.destroy(new Error("no answer in time")), CONNECTION_MS);
+    this.#sockets.add(socket);
+    return socket
+      .on("error", () => {})
+      .once("close", () => {
+        clearTimeout(timer);
+        this.#sockets.delete(socket);
+      });
+  }
+
+  async #secure(plain: Socket, dialled: { readonly sid: number; readonly host: string } | undefined) {
+    const secured = (await this.#security?.secure(plain, dialled)) ?? { socket: plain, proof: undefined };
+    secured.socket.on("error", () => {});
+    await this.#login?.authenticate(secured.socket, dialled);
+    return secured;
+  }
+
+  async #answer(plain: Socket): Promise<void> {
+    const { socket, proof } = await this.#secure(plain, undefined);
+    const hello = await firstMessage(socket);
+    // A member that waits for its quorum calls, too. It would log any answer as a refusal.
+    if (hello.type !== "hello" || hello.bootId !== TRIAL_BOOT_ID) return void plain.destroy();
+    const { sid } = this.#options;
+    const doubts = addressesOf(this.#lineOf(hello.fromSid)).map(
+      ({ host }) => proof && this.#security?.impostor(proof, { sid: hello.fromSid, host }),
+    );
+    const reason =
+      (proof && this.#security?.objectionTo(proof)) ??
+      (hello.toSid === sid ? undefined : `server ${sid} answers there, not server ${hello.toSid}`) ??
+      (doubts.includes(undefined) ? undefined : doubts[0]);
+    const proto = PEER_PROTO.max;
+    socket.end(encodePeerMessage(reason === undefined ? { type: "helloAck", proto } : { type: "helloReject", reason }));
+  }
+
+  /** @param isMember - A member would take a hello for that of this server's member, so the call ends after TLS and SASL. */
+  async #call(
+    place: Place,
+    dialled: { readonly sid: number; readonly host: string },
+    isMember: boolean,
+  ): Promise<Reach> {
+    const plain = this.#track(connect(place));
+    try {
+      await connected(plain);
+    } catch (error) {
+      return { outcome: "absent", why: `no connection to ${placeText(place)}: ${messageOf(error)}` };
+    }
+    try {
+      const { socket } = await this.#secure(plain, dialled);
+      if (isMember) return { outcome: "connected" };
+      socket.write(helloOf(this.#options.sid, dialled.sid));
+      const answer = await firstMessage(socket);
+      if (answer.type === "helloAck") return { outcome: "connected" };
+      return { outcome: "refused", why: answer.type === "helloReject" ? answer.reason : `it sends ${answer.type}` };
+    } catch (error) {
+      return { outcome: "refused", why: messageOf(error) };
+    } finally {
+      plain.destroy();
+    }
+  }
+}
+
+/** Members have random ids of 48 bits. */
+const TRIAL_BOOT_ID = 2 ** 48;
+
+function helloOf(fromSid: number, toSid: number): Buffer {
+  const { min: protoMin, max: protoMax } = PEER_PROTO;
+  const nobody = { clusterId: "0".repeat(16), configHash: 0, bootId: TRIAL_BOOT_ID };
+  return encodePeerMessage({ type: "hello", protoMin, protoMax, fromSid, toSid, plane: "control", ...nobody });
+}
+
+function connected(socket: Socket): Promise<void> {
+  return new Promise((resolve, reject) => {
+    socket.once("connect", resolve).once("close", () => reject(socket.errored ?? new Error("the trial has ended")));
+  });
+}
+
+function firstMessage(socket: Socket): Promise<WireMessage> {
+  const splitter = new PeerFrameSplitter(HELLO_BYTES_MAX);
+  return new Promise((resolve, reject) => {
+    const onClose = () => reject(new Error("it closed the connection: compare sslQuorum and quorum.auth.* of both"));
+    if (socket.destroyed) onClose();
+    socket.once("close", onClose).on("data", (chunk: Buffer) => {
+      try {
+        splitter.push(chunk, (message) => {
+          resolve(message);
+          return false;
+        });
+      } catch (error) {
+        reject(error);
+        socket.destroy();
+      }
+    });
+    socket.resume();
+  });
+}

@@ -1,0 +1,122 @@
+import { rmSync } from "node:fs";
+import { connect } from "@rookery/client";
+import { STATE_TABLES, startServer } from "@rookery/server";
+import { openMemoryEngine } from "@rookery/storage";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { MARKED, StoppedHost } from "../../test/stopped-host.ts";
+import type { Order } from "../control-messages.ts";
+import { ControlZnodes } from "../control-znodes.ts";
+import type { Member } from "../host.ts";
+import { isFenced, snapshotFolder } from "../zookeeper/fence.ts";
+import { AgentState } from "./agent-state.ts";
+import { rejoinTakeover } from "./rejoin.ts";
+import { Attendant } from "./serving.ts";
+import { readRecord, type TakeoverRecord } from "./stage-file.ts";
+import { runTakeover } from "./stages.ts";
+
+const GOES_ON = new AbortController().signal;
+const PATIENCE = { timeout: 60_000 };
+
+/** One real server holds the znodes. */
+async function ensemble(maxClientConnections = 0) {
+  const engine = openMemoryEngine({ tables: STATE_TABLES });
+  const server = await startServer(engine, { clientPort: 0, maxClientConnections });
+  const session = async () => {
+    const auth = [{ scheme: "digest", credentials: "a:b" }];
+    const client = await connect(`127.0.0.1:${server.address.port}`, { auth });
+    onTestFinished(() => client.close({ timeoutMs: 100 }));
+    // The played servers have no addresses.
+    return Object.assign(client, { updateServers() {} });
+  };
+  onTestFinished(() => server.stop());
+  const control = new ControlZnodes(await session(), "a:b");
+  const give = async (order: Order) => expect(await control.give(order, await control.read())).toBe(true);
+  return { engine, server, session, control, give };
+}
+
+describe("a member that prepares a rollback", () => {
+  async function attended(early: readonly number[]) {
+    const { session, control, give } = await ensemble();
+    await control.open();
+    const host = Object.assign(await StoppedHost.with(MARKED, 1), { connect: session });
+    await runTakeover(host, GOES_ON);
+    const stop = new AbortController();
+    const agent = new AgentState(host, stop.signal, (await readRecord(host.settings.dataDir)) as TakeoverRecord);
+    const engine = await agent.open();
+    await engine.writeMeta({ ...engine.meta, acceptedLeader: 2 });
+    const calls: string[] = [];
+    const member: Member = {
+      ended: new Promise((resolve) => stop.signal.addEventListener("abort", () => resolve(0))),
+      facts: () => ({ mode: "follower", zxid: 0n, znodes: 0, connections: 0, sessions: [] }),
+      commit: async () => {},
+      closePorts: async () => void calls.push("close ports"),
+      scaleConnectionLimits: (factor) => void calls.push(`limits × ${factor}`),
+      stop: async () => {},
+    };
+    await give({ kind: "prepare", id: "back", servers: [1, 2, 3], early });
+    const attending = new Attendant(agent, member, engine).attend().then(({ next }) => calls.push(next));
+    onTestFinished(async () => {
+      stop.abort();
+      await attending;
+    });
+    const own = async () => (await control.read()).statuses.get(1);
+    await expect.poll(async () => (await own())?.isProved, PATIENCE).toBe(true);
+    const say = async (id: number, isProved: boolean) =>
+      control.say({ id, address: `server-${id}`, stage: "preparing", order: "back", isProved }, await control.read());
+    return { calls, give, own, say };
+  }
+
+  // kills mutation: room-for-moved-clients
+  it("admits the clients of the early servers, and serves on without a restart when it is called off", async () => {
+    const { calls, give, own } = await attended([2, 3]);
+    await give({ kind: "stay", id: "back", why: "" });
+    await expect.poll(async () => (await own())?.stage, PATIENCE).toBe("serving");
+    expect(calls).toEqual(["limits × 3", "limits × 1"]);
+  });
+
+  it("closes its ports only when ZooKeeper has taken the data of all servers", async () => {
+    const { calls, say } = await attended([1, 2]);
+    await say(2, true);
+    await say(3, false);
+    expect(calls).not.toContain("close ports");
+    await say(3, true);
+    await expect.poll(() => calls, PATIENCE).toContain("close ports");
+  });
+
+  it("has a server whose limit of connections grows", async () => {
+    const { server, session } = await ensemble(1);
+    server.scaleConnectionLimits(2);
+    expect((await session()).state).toBe("connected");
+  });
+});
+
+describe("a server whose data directory was replaced or restored", () => {
+  const GO = { kind: "go", id: "go", first: [], rest: [], leader: 1, isDry: false } as const;
+
+  async function rejoins(order: Order | undefined, login: string | undefined, isReplaced = true) {
+    const { engine, server, control, give } = await ensemble();
+    if (order !== undefined) await control.open().then(() => give(order));
+    await server.commit();
+    const host = await StoppedHost.with(MARKED, 1, { login });
+    if (isReplaced) rmSync(snapshotFolder(host.settings), { recursive: true });
+    return { host, hasRejoined: await rejoinTakeover(host, engine.state) };
+  }
+
+  it("takes part in the takeover again, and keeps ZooKeeper from starting", async () => {
+    const { host, hasRejoined } = await rejoins(GO, "a:b");
+    await runTakeover(host, GOES_ON);
+    const stage = (await readRecord(host.settings.dataDir))?.stage;
+    expect([hasRejoined, stage, await isFenced(host.settings)]).toEqual([true, "taken", true]);
+  });
+
+  // kills mutation: no-rejoin-into-rollback
+  it.each<[string, Order | undefined, string | undefined, boolean?]>([
+    ["without a takeover", undefined, "a:b"],
+    ["after `finish --here`", GO, "a:b", false],
+    ["without credentials", GO, undefined],
+    ["with the command of an old rollback", { kind: "return", id: "back", servers: [1] }, "a:b"],
+  ])("stays an ordinary server %s", async (_, order, login, isReplaced) => {
+    const { host, hasRejoined } = await rejoins(order, login, isReplaced);
+    expect([hasRejoined, await readRecord(host.settings.dataDir)]).toEqual([false, undefined]);
+  });
+});
