@@ -41,7 +41,6 @@ describe("the backup of a deposed leader", () => {
     ),
   );
 
-  // kills mutation: backup-epoch-first
   it.each(cases)("never wins over a later epoch, nor pushes it out of --keep: %o", async (shape) => {
     const { ensemble, ofDeposed, ofLeader, restored, folder } = await crashed(shape.tail);
     for (let count = 0; count < shape.elections; count++) await ensemble.elect(2);
@@ -101,6 +100,7 @@ describe("the backup of a deposed leader", () => {
     await expect(restored()).rejects.toThrow(name);
   });
 
+  // kills mutation: backup-epoch-first
   it("is not written again and again by a timer", async () => {
     const { ensemble, ofDeposed, ofLeader, objects } = await crashed(30);
     await ensemble.elect(2);
