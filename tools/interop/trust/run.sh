@@ -5,8 +5,8 @@ case ${1:-} in
   '') ;;
   chains | memory)
     if [ "$1" = chains ]; then need_java; else need_target; fi
-    cd "$interop"
-    exec pnpm exec vitest run --config trust/vitest.config.ts "$1"
+    cd "$repo/packages/server"
+    exec pnpm exec vitest run --config test/trust/vitest.config.ts "$1"
     ;;
   *) echo "unknown part \"$1\": give chains, memory, or nothing" >&2 && exit 2 ;;
 esac

@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { Certificate, Extension, Revocation, readRevocationLists, Trust } from "@rookery/credentials/internal";
 import { outputOf } from "@rookery/testkit/process";
 import { expect, it } from "vitest";
-import type { Forged } from "../../../packages/server/test/forge.ts";
+import type { Forged } from "../forge.ts";
 import { type RandomChain, randomChain } from "./random-chain.ts";
 
 const FIRST = Number(process.env.SEED ?? 1);

@@ -14,7 +14,7 @@ import {
   subjectKeyId,
   text,
   usage,
-} from "../../../packages/server/test/forge.ts";
+} from "../forge.ts";
 
 export interface RandomChain {
   readonly side: "client" | "server";

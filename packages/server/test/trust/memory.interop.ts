@@ -10,7 +10,7 @@ import { temporaryDirectory } from "@rookery/testkit/cleanup";
 import { freePort, HOST } from "@rookery/testkit/ports";
 import { type Server, startServer } from "@rookery/testkit/server";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { authority, extension, type Forged, forge, text } from "../../../packages/server/test/forge.ts";
+import { authority, extension, type Forged, forge, text } from "../forge.ts";
 
 const CONNECTIONS = 100;
 /** Over that many connections. A leaked chain costs 50 MB, and a leaked socket 500 KB of heap. */

@@ -2,9 +2,9 @@ import { defineConfig } from "vitest/config";
 
 const conditions = ["@rookery/source"];
 
-/** Of `run.sh` beside it. */
+/** Of `tools/interop/trust/run.sh`. */
 export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
-  test: { include: ["trust/*.interop.ts"] },
+  test: { include: ["test/trust/*.interop.ts"] },
 });
