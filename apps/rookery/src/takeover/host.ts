@@ -22,7 +22,7 @@ import { propertyOf, wordsOf } from "../jvm-flags.ts";
 import { configurationOf, type ReadSettings, type SettingsRequest } from "../read-settings.ts";
 import { isSecret } from "../said.ts";
 import { serveMember } from "../serve-member.ts";
-import { listOfKey } from "../settings/sasl.ts";
+import { listOfKey, namesX509 } from "../settings/sasl.ts";
 import { DEFAULT_DATA_DIR, DEFAULT_ENGINE } from "../settings/where.ts";
 import { type SettingKey, wired } from "../settings.ts";
 import { connectOptionsOf } from "../shell/client-configuration.ts";
@@ -145,7 +145,7 @@ function settingsOf({ values, ensemble, logins, origins }: ReadSettings, isSecur
       "world",
       "digest",
       "ip",
-      ...(hasTls ? ["x509"] : []),
+      ...(hasTls || namesX509(values.authProvider) ? ["x509"] : []),
       ...(logins.sasl === undefined ? [] : ["sasl"]),
       ...providers,
     ],
