@@ -2,6 +2,7 @@
 import { Command, CommanderError, type Help, InvalidArgumentError, Option } from "commander";
 import manifest from "../package.json" with { type: "json" };
 import { addBackupCommands } from "./backup/commands.ts";
+import { addBootstrap } from "./bootstrap.ts";
 import { CERTS_DAYS_MAX, certs } from "./certs.ts";
 import { completion, SHELLS } from "./completion.ts";
 import { CLIENT_PORT_MAX, dev, SERVERS_MAX } from "./dev.ts";
@@ -47,6 +48,7 @@ function makeProgram(done: (code: number) => void): Command {
   addTakeover(program, done);
   addShell(program);
   addStatus(program, done);
+  addBootstrap(program, done);
   addDigest(program, done);
   addCerts(program, done);
   program

@@ -20,6 +20,7 @@ import { DEFAULT_DATA_DIR } from "./settings/where.ts";
 import { type Wired, wired } from "./settings.ts";
 import { exitOnSurprise, firstSignal, notifySystemd, type Signal } from "./signals.ts";
 import { sentence, whyNotStarted, whyRefused } from "./start-failure.ts";
+import { recordSuperseded, refuseSuperseded } from "./superseded.ts";
 
 /** ZooKeeper's name for the file by which an operator vouches that a server with an empty folder may vote. */
 const VOUCHED_FILE = "initialize";
@@ -151,6 +152,7 @@ async function runOnce(
         stateElsewhere,
         logger,
       }));
+    await refuseSuperseded(folder, engine, ensemble?.clusterId);
     const { tornAt, tornBytes, ...recovery } = engine.recovery;
     logger.info({ folder, ...recovery }, "storage is open");
     if (tornAt !== undefined) {
@@ -224,6 +226,7 @@ async function runOnce(
       );
       return close().then(none);
     }
+    await recordSuperseded(folder, ended.failure, logger);
     const refusal = whyRefused(ended.failure, folder);
     if (refusal !== undefined) {
       complain(refusal);

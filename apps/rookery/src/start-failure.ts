@@ -112,7 +112,7 @@ export function whyNotStarted(
 
 /** Why consensus does not let this server take part with its disk, for the operator. Undefined for any other failure. */
 export function whyRefused(error: unknown, folder: string): string | undefined {
-  return ["emptied", "rolledBack", "diverged"].includes(codeOf(error))
+  return ["emptied", "rolledBack", "diverged", "superseded", "UNUSABLE"].includes(codeOf(error))
     ? `The server cannot take part in its ensemble with its data in ${folder}.\n${sentence(error)}`
     : undefined;
 }

@@ -9,12 +9,13 @@ const PAGE = readFileSync(new URL("../../docs/pages/deploy.md", import.meta.url)
 const MANIFEST = /^```yaml\n(apiVersion[\s\S]+?)^```/m.exec(PAGE)?.[1] ?? "";
 const PROBE = /readinessProbe: \{ httpGet: \{ path: "([^"]+)"/.exec(MANIFEST)?.[1];
 const SERVERS = /name: ROOKERY_SERVERS\n\s+value: >-\n((?:\s+\S+;2181\n)+)/.exec(MANIFEST)?.[1] ?? "";
+const BOOTSTRAP = /args: \[(bootstrap, .+)\]/.exec(MANIFEST)?.[1] ?? "";
 const VARIABLES = [...MANIFEST.matchAll(/\{ name: (ROOKERY_\w+), value: "?([^" }]+)"? \}/g)].map(([, name, value]) => [
   name,
   value,
 ]);
 
-const { start } = useRookery();
+const { run, start } = useRookery();
 
 it("the StatefulSet of the manual begins, rolls, comes back, and grows and shrinks with its replicas", {
   timeout: 900_000,
@@ -26,7 +27,7 @@ it("the StatefulSet of the manual begins, rolls, comes back, and grows and shrin
   const clientPort = (sid: number) => base + 10 + sid;
   const pods: Started[] = [];
 
-  const startPod = async (sid: number) => {
+  const startPod = async (sid: number, meanwhile = () => {}) => {
     const servers = SERVERS.replaceAll("$(ROOKERY_MYID)", `${sid}`).replace(
       /rookery-(\d)\.rookery-peers:2888:3888;2181/g,
       (_, other) =>
@@ -45,6 +46,7 @@ it("the StatefulSet of the manual begins, rolls, comes back, and grows and shrin
       ROOKERY_SERVERS: servers,
     });
     pods[sid] = pod;
+    meanwhile();
     await until(async () => (await fetch(`http://127.0.0.1:${admin}${PROBE}`)).ok);
   };
   const stopPod = async (sid: number) => {
@@ -52,7 +54,10 @@ it("the StatefulSet of the manual begins, rolls, comes back, and grows and shrin
     expect(await pods[sid]?.ended).toMatchObject({ code: 0 });
   };
 
-  for (const sid of [1, 2, 3]) await startPod(sid);
+  // The bootstrap pod waits until the last server is there.
+  const job = BOOTSTRAP.replace(/rookery-(\d)\.rookery-peers/g, (_, sid) => `127.0.0.1:${base + 15 + Number(sid)}`);
+  for (const sid of [1, 2]) await startPod(sid);
+  await startPod(3, () => expect(run(...job.split(", ")).out).toMatch(/^The ensemble is bootstrapped/));
   const client = await connect([1, 2, 3].map((sid) => `127.0.0.1:${clientPort(sid)}`).join(","));
   await client.create("/kept", "yes");
 

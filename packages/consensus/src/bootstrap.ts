@@ -67,6 +67,12 @@ export class Bootstrap {
     for (const sid of context.links) this.linkUp(sid);
   }
 
+  setAllowed(isAllowed: boolean): void {
+    const { context } = this;
+    context.autocreate = isAllowed;
+    if (isAllowed && !context.belongs) this.consider();
+  }
+
   linkUp(sid: number): void {
     this.context.send(sid, this.hail());
   }

@@ -45,7 +45,8 @@ export class Context {
   readonly vouched: boolean;
   /** The operator vouches for this disk, and the disk was empty when the process started. */
   readonly vouchedEmpty: boolean;
-  readonly autocreate: boolean;
+  /** Whether this disk may bootstrap an ensemble although nobody vouches for it (§13.5). */
+  autocreate: boolean;
   /** This member has served since its start. By then it held everything that was committed. */
   level = false;
   readonly log: CoreLog;

@@ -340,6 +340,14 @@ export class Core {
     this.context.setFormat(format);
   }
 
+  /**
+   * Allows or forbids this member to bootstrap an ensemble with an empty disk (§13.5), in place of `BootState.autocreate`. A bootstrap
+   * that it has already recorded goes on.
+   */
+  setMayBootstrap(now: number, isAllowed: boolean): void {
+    if (this.at(now)) this.bootstrap.setAllowed(isAllowed);
+  }
+
   /** Reports whether this member's disk has room for new data. The member passes that on to its leader. */
   setRoom(now: number, hasRoom: boolean): void {
     if (!this.at(now) || hasRoom === !this.context.full) return;

@@ -104,6 +104,8 @@ const forwardReply = fc
 const is = <Type extends string>(type: Type): fc.Arbitrary<Type> => fc.constant(type);
 
 /** Of every type there is. */
+const memberSums = fc.array(uint32, { minLength: 1, maxLength: 9 });
+
 export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitrary<WireMessage & { type: Type }> } = {
   append: fc
     .record({ epoch: uint32, history, commit: safe, sentAt: safe })
@@ -253,13 +255,18 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
         fc.uint8Array({ minLength: 1, maxLength: 32 }).map((each) => Buffer.from(each)),
         { nil: undefined },
       ),
+      optional: fc.record(
+        { members: memberSums, serving: fc.constant(true), announces: fc.constant(true) },
+        { requiredKeys: [] },
+      ),
     })
-    .map(({ versions, clusterId, proof, ...rest }) => ({
+    .map(({ versions, clusterId, proof, optional, ...rest }) => ({
       type: "hello",
       protoMin: Math.min(...versions),
       protoMax: Math.max(...versions),
       clusterId: clusterId.toString(16).padStart(16, "0"),
       ...rest,
+      ...optional,
       ...(proof && { proof }),
     })),
   ping: fc.record(
@@ -272,6 +279,15 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
           maxLength: 3,
         }),
       }),
+      rival: fc.record(
+        {
+          fromSid: sid,
+          clusterId: fc.stringMatching(/^[0-9a-f]{16}$/),
+          members: memberSums,
+          serving: fc.constant(true),
+        },
+        { requiredKeys: ["fromSid", "clusterId"] },
+      ),
     },
     { requiredKeys: ["type"] },
   ),

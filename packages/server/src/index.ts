@@ -19,6 +19,7 @@ export {
 export type {
   AdminEvent,
   AdminPort,
+  ClusterPort,
   ConfigurationFacts,
   ConnectionFacts,
   LearnerFacts,

@@ -9,17 +9,23 @@ export { membersIn } from "./ensemble/ensemble-text.ts";
 export { membership, type Placed, sidOf } from "./ensemble/members.ts";
 export type { Bounds } from "./member/base/bounds.ts";
 export { IdentityReader } from "./member/base/identities.ts";
-export { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "./member/base/peers.ts";
+export {
+  NO_HANDLERS,
+  type PeerHandlers,
+  type PeerNetwork,
+} from "./member/base/peers.ts";
 export type { Runtime, Timer, Transport } from "./member/base/ports.ts";
 export type { Client } from "./member/clients/client.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
 export { othersIn } from "./member/state/belonging.ts";
 export { foundersId, readEpochs, rowsOf, writeEpochMembers, writeEpochs, writeMembers } from "./member/state/boot.ts";
+export { SupersededError } from "./member/state/cluster-identity.ts";
 export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
 export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
+export { Admission, type Caller } from "./peer/admission.ts";
 export { beginSlice, RUNTIME } from "./runtime.ts";
 export { kerberosOf, PeerLogin, serviceAt } from "./sasl/peer-login.ts";
 export { checkTlsSettings, loadMaterial } from "./secure/material.ts";

@@ -66,6 +66,16 @@ export interface EnsembleOptions {
   /** Whether empty disks may found an ensemble without being vouched for. Default: true. zookeeper.db.autocreate */
   readonly autocreate?: boolean;
   /**
+   * The only ensemble that this server joins, as 16 lower-case hexadecimal digits. The server then bootstraps none, and stops for no
+   * other. zoo.cfg: clusterId
+   */
+  readonly clusterId?: string | undefined;
+  /**
+   * A host whose peer port leads to any running server, such as a Kubernetes service. A server that has just started and finds no leader
+   * announces its address there, so that stale DNS answers do not delay the election. zoo.cfg: discoveryHost
+   */
+  readonly discoveryHost?: string | undefined;
+  /**
    * How often to try, a second apart, when a port is taken or this server's own name is not known yet; 0 means without end. Default: 3.
    * zookeeper.electionPortBindRetry
    */

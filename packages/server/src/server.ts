@@ -184,6 +184,7 @@ async function meshOf(
     guests: reconfigEnabled || autoJoin,
     bootId,
     clusterId: () => engine.meta.clusterId,
+    discoveryHost: ensemble.discoveryHost,
     founders: () => engine.meta.founders,
     configHash: configHash(configurationOf(members)),
     listenHost: listenOnAllIps ? "*" : self.host,

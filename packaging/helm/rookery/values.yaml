@@ -71,7 +71,7 @@ tls:
   plainPort: false
 
 networkPolicy:
-  # Only the servers reach each other's port, and no pod reaches the admin port, which shows znodes.
+  # Only the servers reach each other's port, and only the bootstrap job reaches the admin port, which shows znodes.
   enabled: true
   # Who may connect, as in `from` of a NetworkPolicy. Empty: everybody.
   clients: []

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The chart's options, and the pods of others' charts and operators with Rookery's image: cases.sh [tls|one|bitnami|kubeblocks|stackable|strimzi]...
+# The chart's options, and the pods of others' charts and operators with Rookery's image: cases.sh [tls|one|seven|bitnami|kubeblocks|stackable|strimzi]...
 # shellcheck source=tools/interop/kubernetes/lib.sh
 . "$(dirname "$0")/lib.sh"
 set -E
@@ -13,7 +13,7 @@ says() { on "$1" "$2" 2>&1 | grep -E "$3" >/dev/null; }
 zk='zkCli.sh -q -waitforconnection'
 right() { echo "right: $name: $1"; }
 install() { chart "$IMAGE" "$@" | k apply -f - >/dev/null && rolled_out rookery; }
-uninstall() { k delete statefulset,pvc --all --cascade=foreground >/dev/null; }
+uninstall() { k delete statefulset,job,pvc --all --cascade=foreground >/dev/null; }
 
 new_key=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90)
 "${new_key[@]}" -subj /CN=authority -keyout "$work/ca.key" -out "$work/secret/ca.crt" 2>/dev/null
@@ -56,6 +56,30 @@ one() {
   right "one server becomes three"
 }
 
+# The servers of the lines lose their volumes. Then all pods restart while DNS has their old addresses.
+seven() {
+  local pods n started written
+  install --set replicas=7
+  eventually says rookery-7 "$zk config | grep -c participant" '^7$'
+  says rookery-7 "$zk create /a one" Created
+  k delete pvc data-rookery-{1,2,3} --wait=false >/dev/null
+  k delete pod rookery-{1,2,3} >/dev/null
+  for n in 1 2 3; do eventually says rookery-$n 'zkServer.sh status' 'Mode: (leader|follower)'; done
+  for n in 1 2 3; do says rookery-$n "$zk get /a" '^one$'; done
+  [ "$(for n in {1..7}; do on rookery-$n 'curl -s localhost:8080/commands/cluster' | grep cluster_id; done | sort -u | wc -l)" = 1 ]
+  right "three of seven volumes are lost, and one ensemble remains with its data"
+  pods=(rookery-{1..7})
+  k delete pod "${pods[@]}" >/dev/null
+  eventually says rookery-1 "$zk create /b two" 'Created|exists'
+  # A majority has started with the fourth container.
+  started=$(k get pod "${pods[@]}" -o 'jsonpath={range .items[*]}{.status.containerStatuses[0].state.running.startedAt}{"\n"}{end}' | grep . | sort | sed -n 4p)
+  written=$(on rookery-1 "$zk stat /b" | sed -n 's/^ctime = //p')
+  n=$(($(date -d "$written" +%s) - $(date -d "$started" +%s)))
+  echo "the first write came $n s after a majority of the containers had started"
+  [ "$n" -le "${RESUME_SECONDS_MAX:-10}" ]
+  right "writes resume when all pods were deleted"
+}
+
 # family <port>: its three pods begin, and hold the same data.
 family() {
   sed "s|IMAGE|$IMAGE|; s|NAMESPACE|$namespace|" "$here/families/$name.yaml" | k apply -f - >/dev/null
@@ -92,7 +116,7 @@ strimzi() {
 }
 
 issue first
-[ $# -gt 0 ] || set -- tls one bitnami kubeblocks stackable strimzi
+[ $# -gt 0 ] || set -- tls one seven bitnami kubeblocks stackable strimzi
 for name; do
   $name
   uninstall

@@ -84,7 +84,7 @@ resolvConf: ""
 evictionHard: { nodefs.available: 1Gi }
 imageGCHighThresholdPercent: 100
 END
-# The TTL and the cache are kubeadm's defaults. Other names get NXDOMAIN: after SERVFAIL, a server cannot tell that a peer is absent.
+# The TTL and the cache are kubeadm's defaults. Other names get NXDOMAIN.
 cat >Corefile <<END
 cluster.local in-addr.arpa {
   kubernetes cluster.local in-addr.arpa {

@@ -8,7 +8,7 @@ import { type Plan, planOf } from "./plan.ts";
 import { run } from "./run.ts";
 import { parse, print } from "./script.ts";
 import { fixedRanges, parseRanges, seedsFor, seedsIn } from "./seeds.ts";
-import { SWARMS } from "./swarms.ts";
+import { MEMBERS_SWARM, SWARMS } from "./swarms.ts";
 import type { Violation } from "./violation.ts";
 import type { Result } from "./world.ts";
 
@@ -21,6 +21,7 @@ const HELP = `Runs whole ensembles under faults, on a clock, network and disk of
   --minutes M      fresh seeds for so long, from --seeds' first on
   --tier 1|2       1: cores alone, the default; 2: whole members, their clients and storage
   --swarm NAME     the plans of a family that looks for something: ${Object.keys(SWARMS).join(", ")}
+                   in tier 2: ${MEMBERS_SWARM} (duplicate ids, second ensembles, autoJoin)
   --events N       end each run without a verdict after so many events
   --minimize       cut each failing plan down, print it and write it to a file
   --twice N        run every Nth seed twice and compare, 50 by default; 0: never
@@ -70,8 +71,8 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  if (values.swarm !== undefined && swarm === undefined) {
-    console.error(`There is no swarm ${values.swarm}.`);
+  if (values.swarm !== undefined && (values.tier === "2" ? values.swarm !== MEMBERS_SWARM : swarm === undefined)) {
+    console.error(`There is no swarm ${values.swarm} in tier ${values.tier}.`);
     return 2;
   }
   if (values.tier !== "1" && values.tier !== "2") {
@@ -103,6 +104,7 @@ async function members(seeds: Iterable<number>): Promise<number> {
   const { membersCommand } = await import("./members/command.ts");
   return membersCommand({
     seeds,
+    ensembles: values.swarm === MEMBERS_SWARM,
     isSingle: values.seed !== undefined,
     twice: Number(values.twice),
     lines: Number(values.lines),

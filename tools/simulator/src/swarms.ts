@@ -251,3 +251,6 @@ export const SWARMS: Readonly<Record<string, Swarm>> = {
     every: { crash: 4 },
   },
 };
+
+/** The only swarm of tier 2. Its stories are in `ensembles/`. */
+export const MEMBERS_SWARM = "ensembles";

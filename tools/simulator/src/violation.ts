@@ -11,3 +11,10 @@ export class Violation extends Error {
     this.rule = rule;
   }
 }
+
+export function asViolation(error: unknown): Violation {
+  if (error instanceof Violation) return error;
+  return new Violation("assertion", error instanceof Error ? (error.stack ?? error.message) : String(error), {
+    cause: error,
+  });
+}

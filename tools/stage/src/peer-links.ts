@@ -15,6 +15,8 @@ interface Surroundings extends Time {
   isOpen(sid: number): boolean;
   /** Runs `call` in the member's process, or never if the process is gone by then. */
   inProcess(sid: number, at: number, call: () => void): void;
+  /** The handshake of two members: undefined if it succeeds, or else the time until the next attempt. By default all succeed. */
+  redialUs?(one: number, other: number): number | undefined;
   onArrival?(from: number, to: number, message: PeerMessage): void;
 }
 
@@ -173,6 +175,10 @@ export class PeerLinks extends Links<Control> {
 
   protected onBroken({ lanes }: Link<Control>): void {
     for (const lane of lanes) this.end(lane);
+  }
+
+  protected override redialUs({ lanes: [{ from, to }] }: Link<Control>): number | undefined {
+    return this.around.redialUs?.(from, to);
   }
 
   protected override hasLost(lane: Control): boolean {

@@ -1,7 +1,7 @@
 /** The part that this server takes in an ensemble. */
 import { DEFAULT_OPTIONS } from "@rookery/server";
 import * as z from "zod";
-import { anyCase, isYes, kind, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
+import { anyCase, hostName, isYes, kind, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { type EnsembleDefaults, setting } from "./setting.ts";
 
 /** The defaults of an ensemble. ZooKeeper has no defaults for the limits; these are from its sample file. */
@@ -17,6 +17,8 @@ export const ENSEMBLE_DEFAULTS: EnsembleDefaults = {
   standaloneEnabled: true,
   leaderServes: true,
   autocreate: true,
+  clusterId: undefined,
+  discoveryHost: undefined,
   listenAttempts: 3,
   secure: false,
   secureAndPlain: false,
@@ -25,12 +27,35 @@ export const ENSEMBLE_DEFAULTS: EnsembleDefaults = {
 /** With a shorter timeout, each pause of the leader would elect a new one. */
 export const ELECTION_TIMEOUT_MIN_MS = 100;
 
+const CLUSTER_ID = z
+  .string()
+  .regex(/^(?!0{16})[0-9a-f]{16}$/i)
+  .transform((text) => text.toLowerCase());
+
 export const ENSEMBLE = {
   "db.autocreate": setting(trueOrFalse(), {
     group: "Ensemble",
     to: "ensemble.autocreate",
     fallback: `${ENSEMBLE_DEFAULTS.autocreate}`,
-    help: "Whether servers with empty disks may found a new ensemble. Without it, each needs an empty file initialize in its dataDir.",
+    help:
+      "Whether empty servers bootstrap a new ensemble by themselves. If false, that takes `rookery bootstrap`, or an empty file " +
+      "initialize in each dataDir. Set it to false for an ensemble that may outgrow its server.N lines.",
+  }),
+  clusterId: setting(kind(CLUSTER_ID, "16 hexadecimal digits, as the admin command cluster shows them", "id"), {
+    group: "Ensemble",
+    to: "ensemble.clusterId",
+    fallback: "none",
+    help: "The only ensemble that this server joins. It then bootstraps none, and refuses to start with the data of another.",
+    ours: true,
+  }),
+  discoveryHost: setting(hostName(), {
+    group: "Ensemble",
+    to: "ensemble.discoveryHost",
+    fallback: "none",
+    help:
+      "A host whose peer port leads to any running server, such as a Kubernetes service. Servers that have all moved at once find " +
+      "each other there while DNS answers are stale.",
+    ours: true,
   }),
   electionPortBindRetry: setting(wholeNumber("attempts", 0), {
     group: "Ensemble",

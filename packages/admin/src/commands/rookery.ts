@@ -18,6 +18,9 @@ export const ROOKERY_COMMANDS: readonly Command[] = [
   changing(["close_connection"], closeConnection),
   changing(["finish_upgrade"], finishUpgrade),
   changing(["compact"], compact),
+  { ...telling(["cluster"], cluster), whileServing: false },
+  // An empty server has no ACL to check, and any other one refuses.
+  { ...changing(["bootstrap"], bootstrap), whileServing: false, restricted: false },
 ];
 
 /** Only for callers that may do everything at the root. */
@@ -137,6 +140,14 @@ function finishUpgrade({ port }: Asked): Answer {
 async function compact({ port }: Asked): Promise<Answer> {
   const objection = port.compact === undefined ? "this server has no compaction" : await port.compact();
   return objection === undefined ? {} : new Refusal(objection, 409);
+}
+
+function cluster({ port }: Asked): Answer {
+  return { cluster_id: port.cluster?.id() ?? null, exists: port.cluster?.exists() ?? true };
+}
+
+function bootstrap({ port }: Asked): Answer {
+  return port.cluster?.permitBootstrap() ? {} : new Refusal("an ensemble exists already", 409);
 }
 
 function closeConnection({ port, body }: Asked): Answer {

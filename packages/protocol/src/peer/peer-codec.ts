@@ -260,21 +260,24 @@ function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envel
     case "snapshotGone":
       return { snapshotGone: { position: shapeOf(message.position) } };
     case "hello": {
-      const { protoMin, protoMax, fromSid, toSid } = message;
+      const { protoMin, protoMax, toSid } = message;
       const plane = PLANES.indexOf(message.plane);
       const [configHash, bootId] = [longOfNumber(message.configHash), longOfNumber(message.bootId)];
-      const clusterId = longOfParts(
-        Number.parseInt(message.clusterId.slice(0, 8), 16),
-        Number.parseInt(message.clusterId.slice(8), 16),
-      );
-      const { proof } = message;
+      const { proof, announces } = message;
+      const optional = { ...(proof && { proof }), ...(announces && { announces }) };
       return {
-        hello: { protoMin, protoMax, clusterId, configHash, fromSid, toSid, bootId, plane, ...(proof && { proof }) },
+        hello: { protoMin, protoMax, configHash, toSid, bootId, plane, ...senderShapeOf(message), ...optional },
       };
     }
     case "ping": {
-      const { places = [], leader } = message;
-      return { ping: { places: [...places], leader: leader ? { ...leader, addresses: [...leader.addresses] } : null } };
+      const { places = [], leader, rival } = message;
+      return {
+        ping: {
+          places: [...places],
+          leader: leader ? { ...leader, addresses: [...leader.addresses] } : null,
+          rival: rival ? senderShapeOf(rival) : null,
+        },
+      };
     }
     case "helloAck":
       return { helloAck: { proto: message.proto } };
@@ -398,7 +401,7 @@ function messageOf(
 }
 
 function helloOf(hello: peer.Hello): Extract<WireMessage, { type: "hello" }> {
-  const { protoMin, protoMax, clusterId, fromSid, toSid, plane } = hello;
+  const { protoMin, protoMax, toSid, plane } = hello;
   const bootId = safeOf(hello.bootId);
   if (protoMin > protoMax) fail(`versions from ${protoMin} to ${protoMax}`);
   if (bootId === 0) fail("a hello without a boot id");
@@ -406,13 +409,30 @@ function helloOf(hello: peer.Hello): Extract<WireMessage, { type: "hello" }> {
     type: "hello",
     protoMin,
     protoMax,
-    clusterId: hex32(clusterId.high) + hex32(clusterId.low),
+    ...senderOf(hello),
     configHash: safeOf(hello.configHash),
-    fromSid: sidOf(fromSid, 1),
     toSid: sidOf(toSid, 1),
     bootId,
     plane: nameOf(PLANES, plane),
     ...(hello.proof.length > 0 && { proof: hello.proof }),
+    ...(hello.announces && { announces: true }),
+  };
+}
+
+/** The fields of a hello that name the sender and its ensemble. */
+type Sender = NonNullable<Ping["rival"]>;
+
+function senderShapeOf({ fromSid, clusterId, members = [], serving }: Sender): peer.Rival.$Shape {
+  const id = longOfParts(Number.parseInt(clusterId.slice(0, 8), 16), Number.parseInt(clusterId.slice(8), 16));
+  return { fromSid, clusterId: id, members: [...members], ...(serving && { serving }) };
+}
+
+function senderOf({ fromSid, clusterId, members, serving }: peer.Rival.$Shape): Sender {
+  return {
+    fromSid: sidOf(fromSid ?? 0, 1),
+    clusterId: hex32(clusterId?.high ?? 0) + hex32(clusterId?.low ?? 0),
+    ...(members && members.length > 0 && { members: members.slice(0, SID_MAX) }),
+    ...(serving && { serving }),
   };
 }
 
@@ -438,7 +458,7 @@ function safeOf(long: Long): number {
   return value <= Number.MAX_SAFE_INTEGER ? value : fail("an integer of more than 53 bits");
 }
 
-function pingOf({ places, leader }: peer.Ping): Ping {
+function pingOf({ places, leader, rival }: peer.Ping): Ping {
   const found = places.slice(0, SID_MAX).map(({ sid, address }) => ({
     sid: sidOf(sid ?? 0, 1),
     address: (address ?? "").slice(0, ADDRESS_CHARS_MAX),
@@ -451,6 +471,7 @@ function pingOf({ places, leader }: peer.Ping): Ping {
     type: "ping",
     ...(found.length > 0 && { places: found }),
     ...(leader && { leader: { sid: sidOf(leader.sid ?? 0, 1), addresses } }),
+    ...(rival && { rival: senderOf(rival) }),
   };
 }
 

@@ -32,6 +32,7 @@ import { Voteless } from "./roles/voteless.ts";
 import { Sessions } from "./sessions.ts";
 import { refuseOthersData, withMembersTold } from "./state/belonging.ts";
 import { bootOf, coreConfigOf, foundersId } from "./state/boot.ts";
+import { ClusterIdentity } from "./state/cluster-identity.ts";
 import { recountDigest } from "./state/digest-recount.ts";
 import { Formats } from "./state/formats.ts";
 import { isChange, Membership } from "./state/membership.ts";
@@ -66,6 +67,8 @@ export interface MemberPorts extends BasePorts {
 export class Member {
   readonly membership: Membership;
   readonly replication: Replication;
+  /** Undefined for a standalone server. */
+  readonly identity: ClusterIdentity | undefined;
   readonly formats: Formats;
   readonly role: Role;
   readonly connections: Connections;
@@ -100,7 +103,9 @@ export class Member {
   static async open(options: ServerOptions, ports: MemberPorts): Promise<Member> {
     const base = new Base(options, ports);
     const { engine, bootId, jitterSeed } = ports;
-    const { vouched = false, autocreate } = options.ensemble ?? {};
+    const vouched = options.ensemble?.vouched ?? false;
+    // In an ensemble, `identity` decides when a bootstrap is allowed.
+    const autocreate = options.ensemble === undefined;
     const found = await bootOf(engine, base.tree, { bootId, jitterSeed, vouched, autocreate });
     const told = withMembersTold(found.epochs, base.tree, engine.meta);
     const boot = { ...found, epochs: await withVotingFound(told, engine) };
@@ -128,6 +133,7 @@ export class Member {
     this.times = peers?.times;
     this.replication = new Replication(config, boot, { engine, runtime, logger, peers }, foundersId);
     const { membership, replication } = this;
+    this.identity = options.ensemble && new ClusterIdentity(base, options.ensemble, replication, membership);
     this.formats = new Formats(base, membership, replication);
     this.snapshots = new Snapshots(base, replication, () => this.commits.commitNow());
     this.spaceReports = new SpaceReports(base);
@@ -142,7 +148,7 @@ export class Member {
       : undefined;
     this.syncs = new Syncs(base, role, replication, connections, replies, inFlight);
     this.autoJoin = new AutoJoin(base, role, replication, membership);
-    this.leaderless = new Leaderless(base, role, replication);
+    this.leaderless = new Leaderless(base, role, replication, this.identity);
     this.voteless = new Voteless(base, role, replication);
 
     this.sessions = new Sessions(base, role, connections);
@@ -185,6 +191,7 @@ export class Member {
     this.membership.begin(replication.core.configurations);
     // An epoch may be opened before the first tick, and its start records the format.
     this.formats.tell();
+    this.identity?.look();
     const begunMs = runtime.monotonicMs();
     await replication.start(this.applying, this.events());
     if (options.ensemble !== undefined) return;
@@ -256,6 +263,7 @@ export class Member {
     this.lookAtLimits();
     lookAtFitness(base, role, replication, connections, commits.committingMs);
     this.leaderless.look();
+    this.identity?.look();
     this.autoJoin.look();
     this.voteless.look();
     commits.commitWhenDue();

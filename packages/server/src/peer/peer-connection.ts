@@ -14,6 +14,7 @@ import {
   ProtocolError,
   type WireMessage,
 } from "@rookery/protocol/peer";
+import type { Rival } from "../member/base/peers.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
 import { plainAddress } from "../net/connection.ts";
 import type { Proof } from "../secure/acceptor.ts";
@@ -62,6 +63,8 @@ export interface ConnectionOwner {
   onPlaces(places: readonly Place[]): void;
   /** The other side names its leader. */
   onLeader(connection: PeerConnection, leader: LeaderAddresses): void;
+  /** The other side stops for an older ensemble. */
+  onRival(rival: Rival): void;
   /** One of the two members has refused the other. `onClosed` follows. */
   onRefused(connection: PeerConnection, reason: string): void;
   /** Called once, and never from within a call by the owner. `reason` is for people. */
@@ -88,6 +91,8 @@ export class PeerConnection {
   malformed = false;
   /** Nobody is at the address, or nobody knows the name. */
   absent = false;
+  /** The name server has failed to answer for the name. */
+  unresolved = false;
   /** Nothing is sent or received any more. */
   ended = false;
   /** What the connection itself proves of the other side; undefined without TLS. */
@@ -186,6 +191,7 @@ export class PeerConnection {
   ) => {
     // A name with several addresses has an error for each.
     this.absent = (error.errors ?? [error]).every(({ code = "" }) => NOBODY.includes(code));
+    this.unresolved = error.code === "EAI_AGAIN";
     if (!this.ended) this.reason = error.message;
   };
 
@@ -286,6 +292,7 @@ export class PeerConnection {
       case "ping":
         if (this.established && message.places !== undefined) this.owner.onPlaces(message.places);
         if (this.established && message.leader !== undefined) this.owner.onLeader(this, message.leader);
+        if (this.established && message.rival !== undefined) this.owner.onRival(message.rival);
         break;
       default:
         if (!this.established) {

@@ -23,6 +23,7 @@ import {
   type Station,
   station,
 } from "../../test/stations.ts";
+import type { EnsembleGuard, Rival } from "../member/base/peers.ts";
 import type { EnsembleMember } from "../options.ts";
 import { peerBoundsFor } from "./peer-bounds.ts";
 import type { PeerMeshOptions } from "./peer-mesh.ts";
@@ -149,6 +150,19 @@ describe("members that are connected", () => {
     ];
     await started(one, two, three);
     await Promise.all([two.hears("up 3"), three.hears("up 2"), one.hears("up 3")]);
+  });
+
+  it("find each other at the discovery host while every name leads to an old address", async () => {
+    const [port = 0] = await freePorts(1);
+    const members = [1, 2].map((sid) => ({ ...member(sid, port), host: `server${sid}.example` }));
+    // Calls on the loopback come from 127.0.0.1, so server 1 is there.
+    const findAddresses: PeerMeshOptions["findAddresses"] = (name, done) =>
+      done(null, [{ address: name === "any.example" ? "127.0.0.2" : "127.0.0.9", family: 4 }]);
+    const one = station(1, members, { findAddresses, discoveryHost: "any.example" });
+    const two = station(2, members, { findAddresses, listenHost: "127.0.0.2" });
+    await started(two, one);
+    await Promise.all([one.hears("up 2"), two.hears("up 1")]);
+    expect(one.count(/^refused/) + two.count(/^refused/)).toBe(0);
   });
 
   it("have one control connection, opened by the lower id", async () => {
@@ -383,6 +397,28 @@ describe("a member that is known by a name", () => {
     await two.hears("1: touch");
   });
 
+  it.each([
+    ["an empty server, at once", "0".repeat(16), 0, true],
+    ["a server with data, not at once", ENSEMBLE, 0, false],
+    ["a server with data, after five minutes", ENSEMBLE, 300_000, true],
+  ])("is absent when the name server fails: for %s", async (_, clusterId, laterMs, isAbsent) => {
+    const lookups = new EventEmitter();
+    let skippedMs = 0;
+    const one = station(1, [member(1, 0), named(1)], {
+      clusterId: () => clusterId,
+      runtime: { ...BRISK, monotonicMs: () => BRISK.monotonicMs() + skippedMs },
+      findAddresses: (_, done) => {
+        lookups.emit("asked");
+        done(Object.assign(new Error("SERVFAIL"), { code: "EAI_AGAIN" }));
+      },
+    });
+    skippedMs = laterMs;
+    await one.mesh.start();
+    // The second call begins when the first has failed.
+    await once(lookups, "asked");
+    expect(one.mesh.isAbsent(2)).toBe(isAbsent);
+  });
+
   it("is found where it was last while its name cannot be looked up, or not in time", async () => {
     const server = await listening(0);
     const answers = [LOOPBACK, undefined, new Error("EAI_AGAIN")];
@@ -416,6 +452,27 @@ describe("a member that cannot be a peer", () => {
     const [one, two] = await pair({ clusterId: () => "00000000000000bb" });
     await Promise.all([one.hears(/^refused 2: .*ensemble/), two.hears(/^refused 1: .*ensemble/)]);
     expect(one.count(/^up/) + two.count(/^up/)).toBe(0);
+  });
+
+  it("belongs to an older ensemble: the members that this one is connected to hear of it", async () => {
+    const [one, two] = await pair();
+    await Promise.all([one.hears("up 2"), two.hears("up 1")]);
+    const rival = { fromSid: 7, clusterId: "00000000000000bb", members: [1, 2], serving: true };
+    const guardOf = (meet: (rival: Rival) => void): EnsembleGuard => ({
+      introduction: { clusterId: ENSEMBLE },
+      isNew: false,
+      objectionTo: () => undefined,
+      meet: (met) => {
+        meet(met);
+        return true;
+      },
+    });
+    const heard = new Promise((resolve) => one.mesh.guardWith(guardOf(resolve)));
+    two.mesh.guardWith(guardOf((met) => two.mesh.passOn(met)));
+    const wire = await Wire.to(two.mesh.port);
+    wire.write(hello(7, 2, rival));
+    expect((await wire.reads("helloReject")).reason).toMatch(/bootstrapped on the addresses of the other one/);
+    expect(await heard).toEqual(rival);
   });
 
   it("is called again, but seldom, and its refusal is told once", async () => {
@@ -547,7 +604,20 @@ describe("bytes that no member sends", () => {
 });
 
 describe("two connections of one kind", () => {
-  it("are one: a restarted member's replaces the old, and its bulk connection goes with it", async () => {
+  it("are one: another process with the same id is refused on every plane while the first is connected", async () => {
+    const [one, two, members] = await pair();
+    await Promise.all([one.hears("up 2"), two.hears("up 1")]);
+    const duplicate = station(1, [member(1, 0), ...members.slice(1)], { bootId: 5 });
+    await duplicate.mesh.start();
+    const refusal = /^refused \d: another process with id 1 is connected to server 2/;
+    await Promise.all([two.hears(refusal), duplicate.hears(refusal)]);
+    const bulk = await Wire.to(two.mesh.port);
+    bulk.write(hello(1, 2, { bootId: 5, plane: "bulk" }));
+    await bulk.reads("helloReject");
+    expect([two.count("up 1"), two.count("down 1"), duplicate.count("up 2")]).toEqual([1, 0, 0]);
+  });
+
+  it("are one: a restarted member's follows the end of the old, and its bulk connection goes with it", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const old = await shakenHands(two.mesh.port);
@@ -555,6 +625,8 @@ describe("two connections of one kind", () => {
     const oldBulk = await shakenHands(two.mesh.port, { plane: "bulk" });
     oldBulk.write(CREDIT);
     await two.hears("1: snapshotCredit");
+    old.socket.destroy();
+    await two.hears("down 1");
     const fresh = await shakenHands(two.mesh.port, { bootId: 5 });
     await two.hears("up 1", 2);
     await Promise.all([old.closed(), oldBulk.closed()]);

@@ -9,6 +9,9 @@
  * A member with several addresses listens on all of them. The others call one, and the next one when that fails.
  *
  * Nobody calls a server that is no member, and its own lines may lack the leader. So followers send it the leader's addresses.
+ *
+ * When all members have moved at once, the name servers may lead none of them to another for half a minute. So a member that has just
+ * started announces itself at the discovery host, if there is one. Whichever member answers there calls it back.
  */
 import { BlockList, connect as connectSocket, createServer, isIP, isIPv6, type Server, type Socket } from "node:net";
 import {
@@ -24,7 +27,14 @@ import {
 } from "@rookery/protocol/peer";
 import { addressesOf, hasSeveralAddresses, hostsOf } from "../ensemble/addresses.ts";
 import type { Logger } from "../logger.ts";
-import { NO_HANDLERS, type PeerHandlers, type PeerNetwork } from "../member/base/peers.ts";
+import {
+  type EnsembleGuard,
+  NO_CLUSTER,
+  NO_HANDLERS,
+  type PeerHandlers,
+  type PeerNetwork,
+  type Rival,
+} from "../member/base/peers.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
 import { DescriptorBudget } from "../net/descriptor-budget.ts";
 import { type ListenPlace, listen } from "../net/listen.ts";
@@ -32,6 +42,7 @@ import { MovedPort } from "../net/moved-port.ts";
 import { OtherPorts } from "../net/other-ports.ts";
 import type { EnsembleMember } from "../options.ts";
 import type { Proof } from "../secure/acceptor.ts";
+import { Admission } from "./admission.ts";
 import { Dialler } from "./dialler.ts";
 import { type Founder, ProofCheck } from "./ensemble-proof.ts";
 import { publicAddresses } from "./exposure.ts";
@@ -58,6 +69,8 @@ export interface PeerMeshOptions {
   readonly clusterId: () => string;
   /** The disks that founded the ensemble. They are known to its servers alone, so a server proves by them that it is one. */
   readonly founders?: () => readonly Founder[];
+  /** A host whose peer port leads to any running member. */
+  readonly discoveryHost?: string | undefined;
   readonly configHash: number;
   readonly listenHost: string;
   /** 0 lets the system choose. */
@@ -96,7 +109,6 @@ const STRANGERS_MAX = 64;
 const REPEAT_MS = 30_000;
 /** Errors for an address that is not this machine's. */
 const ELSEWHERE: readonly string[] = ["EADDRNOTAVAIL", "ENOTFOUND", "EAI_AGAIN"];
-const NO_CLUSTER = "0".repeat(16);
 const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet("127.0.0.0", 8);
 LOOPBACK.addAddress("::1", "ipv6");
@@ -109,6 +121,15 @@ const ADDRESS_MS = 1000;
 const DUEL_MS = 3000;
 /** How a server of an earlier release answers a call from a higher id. It calls by itself. */
 const CALLS_ITSELF = ", not the other way round: the lower id opens the ";
+/** How often a member without a leader announces itself, and for how long after its start, in milliseconds. */
+const ANNOUNCE_MS = 250;
+const ANNOUNCES_FOR_MS = 60_000;
+const ANNOUNCED = "an announcement opens no connection";
+/**
+ * How long after the start a failing name server counts as "no such name", in milliseconds, if this server has data. An outage of the name
+ * servers must not let a rolling restart go on at once. But some answer SERVFAIL for every name that they do not know.
+ */
+const UNRESOLVED_MS = 300_000;
 
 export class PeerMesh implements PeerNetwork {
   handlers: PeerHandlers = NO_HANDLERS;
@@ -116,6 +137,11 @@ export class PeerMesh implements PeerNetwork {
   private readonly options: PeerMeshOptions;
   private readonly owner: ConnectionOwner;
   private readonly names: Names;
+  private readonly admission: Admission;
+  /** Connections to the discovery host. */
+  private readonly announcements = new WeakSet<PeerConnection>();
+  private announcing: Timer | undefined;
+  private readonly startedMs: number;
   private readonly server: Server;
   /** The port that a `reconfig` has given this server while it runs. */
   private readonly moved: MovedPort;
@@ -140,6 +166,8 @@ export class PeerMesh implements PeerNetwork {
     this.options = options;
     const { runtime, bounds } = options;
     this.names = new Names(runtime, options.logger, options.findAddresses);
+    this.admission = new Admission(options.sid, options.clusterId, runtime);
+    this.startedMs = runtime.monotonicMs();
     const { security, authenticate } = options;
     this.owner = {
       runtime,
@@ -162,6 +190,7 @@ export class PeerMesh implements PeerNetwork {
       },
       onPlaces: (places) => this.onPlaces(places),
       onLeader: ({ sid }, leader) => this.onLeader(sid, leader),
+      onRival: (rival) => this.admission.guard?.meet(rival),
       onRefused: (connection, reason) => this.onRefused(connection, reason),
       onClosed: (connection, reason) => this.onClosed(connection, reason),
     };
@@ -205,6 +234,21 @@ export class PeerMesh implements PeerNetwork {
       this.sendLeader();
     });
     for (const peer of this.peers.all()) if (this.dials(peer.sid)) this.dialControl(peer);
+    const { discoveryHost } = this.options;
+    if (discoveryHost !== undefined) this.announcing = runtime.every(ANNOUNCE_MS, () => this.announce(discoveryHost));
+  }
+
+  guardWith(guard: EnsembleGuard): void {
+    this.admission.guard = guard;
+  }
+
+  disconnect(sid: number, reason: string): void {
+    for (const connection of this.connections) if (connection.sid === sid) connection.destroy(reason);
+  }
+
+  passOn(rival: Rival): void {
+    const frame = encodePeerMessage({ type: "ping", rival });
+    for (const { connections } of this.peers.all()) connections.control?.send(frame);
   }
 
   private get isHome(): boolean {
@@ -388,6 +432,7 @@ export class PeerMesh implements PeerNetwork {
   private async shut(): Promise<void> {
     this.handlers = NO_HANDLERS;
     this.checks?.stop();
+    this.announcing?.stop();
     this.options.security?.close();
     for (const { diallers } of this.peers.all()) {
       diallers.control.stop();
@@ -429,6 +474,29 @@ export class PeerMesh implements PeerNetwork {
     return connection;
   }
 
+  private announce(discoveryHost: string): void {
+    const { runtime, random } = this.options;
+    if (runtime.monotonicMs() - this.startedMs > ANNOUNCES_FOR_MS) this.announcing?.stop();
+    const missing = [...this.peers.all()].filter(({ member, connections }) => member && !connections.control);
+    const wanted = missing[Math.floor(random() * missing.length)]?.member;
+    if (wanted === undefined || this.admission.introduction.serving === true) return;
+    // TLS and authentication expect the wanted member. Where the members share their credentials, any other one passes too.
+    const { sid, host, peerPort: port } = wanted;
+    const socket = connectSocket({ host: discoveryHost, port, allowHalfOpen: false, lookup: this.names.lookup });
+    const connection = new PeerConnection(socket, { sid, plane: "control", host }, this.owner);
+    this.connections.add(connection);
+    this.announcements.add(connection);
+  }
+
+  /** Calls a member back at the address from which it has announced itself, if it has proven who it is. */
+  private onAnnounced({ fromSid, clusterId }: Hello, { proof, address }: PeerConnection): void {
+    const line = this.peers.get(fromSid)?.member;
+    if (line === undefined || (proof !== undefined && this.impostor(proof, line) !== undefined)) return;
+    const ours = this.admission.introduction.clusterId;
+    if (clusterId === ours || clusterId === NO_CLUSTER || ours === NO_CLUSTER)
+      this.onPlaces([{ sid: fromSid, address }]);
+  }
+
   private onAccepted(socket: Socket): void {
     let strangers = 0;
     for (const { established, dialled } of this.connections) {
@@ -444,14 +512,15 @@ export class PeerMesh implements PeerNetwork {
   }
 
   private helloTo(toSid: number, plane: Plane, connection: PeerConnection): Hello {
-    const { sid, clusterId, configHash, bootId, founders } = this.options;
+    const { sid, configHash, bootId, founders } = this.options;
     const proof = connection.dialled ? connection.proofOf(sid, founders?.() ?? []) : undefined;
     const { min, max } = PEER_PROTO;
     return {
       type: "hello",
       protoMin: min,
       protoMax: max,
-      clusterId: clusterId(),
+      ...this.admission.introduction,
+      ...(this.announcements.has(connection) && { announces: true }),
       configHash,
       fromSid: sid,
       toSid,
@@ -464,7 +533,7 @@ export class PeerMesh implements PeerNetwork {
   private objectionTo(hello: Hello, connection: PeerConnection): string | undefined {
     const { dialled, sid, proof } = connection;
     const { sid: self, security } = this.options;
-    const { protoMin, protoMax, clusterId, fromSid, toSid } = hello;
+    const { protoMin, protoMax, fromSid, toSid } = hello;
     // This comes first, because a stranger could learn something from the other objections.
     const stranger = dialled || proof === undefined ? undefined : security?.objectionTo(proof);
     if (stranger !== undefined) return stranger;
@@ -473,6 +542,8 @@ export class PeerMesh implements PeerNetwork {
       const ours = range(PEER_PROTO.min, PEER_PROTO.max);
       return `server ${fromSid} speaks version ${theirs} of the peer protocol and server ${self} version ${ours}: upgrade the older one step by step`;
     }
+    if (hello.announces === true) this.onAnnounced(hello, connection);
+    if (hello.announces === true || this.announcements.has(connection)) return ANNOUNCED;
     if (toSid !== self) {
       return `this is server ${self}, not server ${toSid}: the server lines and the myid files do not fit together`;
     }
@@ -483,18 +554,22 @@ export class PeerMesh implements PeerNetwork {
       return `two servers have the id ${self}: every server needs a myid of its own`;
     }
     const line = this.peers.members.find((member) => member.sid === fromSid);
+    const doubt = dialled || proof === undefined ? undefined : this.doubtOf(fromSid, line, proof);
+    // A caller that may be a mere client must not be able to stop this server.
+    const foreign = doubt === undefined ? this.admission.objectionToEnsemble(hello) : undefined;
+    if (foreign !== undefined) return foreign;
     // One that slept through a change may not know that the other has got a vote.
     if (this.peers.areObservers(fromSid) && !this.isOpen)
       return `servers ${fromSid} and ${self} are observers, which do not connect to each other: the server lines differ`;
     if (line === undefined && !this.isOpen)
       return `server ${fromSid} is not in the configuration of server ${self}: add its server line, or set reconfigEnabled on both`;
-    const doubt = dialled || proof === undefined ? undefined : this.doubtOf(fromSid, line, proof);
     if (doubt !== undefined && !this.isOfEnsemble(connection, hello)) return doubt;
-    const ours = this.options.clusterId();
-    if (clusterId !== ours && clusterId !== NO_CLUSTER && ours !== NO_CLUSTER) {
-      return `server ${fromSid} belongs to ensemble ${clusterId} and server ${self} to ensemble ${ours}: a server line or a data folder is another ensemble's`;
-    }
-    return undefined;
+    return this.objectionToProcess(hello, dialled);
+  }
+
+  private objectionToProcess(hello: Hello, dialled: boolean): string | undefined {
+    const control = this.peers.get(hello.fromSid)?.connections.control;
+    return this.admission.objectionToProcess(hello, dialled, control?.ended ? undefined : control?.hello?.bootId);
   }
 
   /**
@@ -528,6 +603,12 @@ export class PeerMesh implements PeerNetwork {
     const { sid, plane, hello } = connection;
     const { runtime } = this.options;
     if (hello === undefined) return;
+    // Another handshake may have ended since this one's hello.
+    const objection = this.admission.objectionToEnsemble(hello) ?? this.objectionToProcess(hello, connection.dialled);
+    if (objection !== undefined) {
+      connection.destroy(objection);
+      return;
+    }
     const peer = this.peers.guest(sid);
     const before = peer.connections[plane];
     if (before !== undefined) {
@@ -687,7 +768,7 @@ export class PeerMesh implements PeerNetwork {
 
   private onClosed(connection: PeerConnection, reason: string): void {
     this.connections.delete(connection);
-    if (this.closing !== undefined) return;
+    if (this.closing !== undefined || this.announcements.has(connection)) return;
     const { sid, plane, dialled, established, malformed } = connection;
     const { logger } = this.options;
     const peer = this.peers.get(sid);
@@ -701,12 +782,19 @@ export class PeerMesh implements PeerNetwork {
     if (hasFailed && peer.member !== undefined && this.routes.get(connection) === peer.route)
       peer.route = (peer.route + 1) % addressesOf(peer.member).length;
     this.onGone(connection);
-    if (dialled) peer.absent = connection.absent && !established;
+    if (dialled)
+      peer.absent = (connection.absent || (connection.unresolved && this.takesFailureForAbsence)) && !established;
     if (dialled) peer.diallers[plane].onDown(connection);
     this.peers.forget(peer);
     if (plane === "control" && this.dials(sid)) this.dialControl(peer);
     else if (plane === "pulse" && dialled) this.dialPulse(sid);
     else if (plane === "bulk" && dialled && !established) this.onBulkFailed(peer);
+  }
+
+  /** Whether a name that the name servers fail to resolve counts as one that does not exist. */
+  private get takesFailureForAbsence(): boolean {
+    const { runtime, clusterId } = this.options;
+    return clusterId() === NO_CLUSTER || runtime.monotonicMs() - this.startedMs >= UNRESOLVED_MS;
   }
 
   /** Reports that an established connection no longer counts. It does so once per connection. */
@@ -730,7 +818,13 @@ export class PeerMesh implements PeerNetwork {
     this.handlers.onBulkDown(peer.sid);
   }
 
-  private onRefused({ hello, sid, dialled, address, host }: PeerConnection, reason: string): void {
+  private onRefused(connection: PeerConnection, reason: string): void {
+    const { hello, sid, dialled, address, host } = connection;
+    if (reason === ANNOUNCED || this.announcements.has(connection)) return;
+    this.admission.onRefused(reason);
+    if (this.admission.isWaiting)
+      for (const other of this.connections)
+        if (other.established) other.destroy("another process has this server's id");
     const other = sid === 0 ? (hello?.fromSid ?? 0) : sid;
     if (host !== undefined) this.names.forget(host, address);
     if (dialled && reason.includes(CALLS_ITSELF)) return;

@@ -140,6 +140,16 @@ export interface ConfigurationFacts {
 /** What may become of the admin commands `snapshot` and `restore`: they fail, or come too soon after the last one. */
 export type AdminEvent = "snapshotErrors" | "snapshotsLimited" | "restoreErrors" | "restoresLimited";
 
+/** Which ensemble a server belongs to, and the one-time permit to bootstrap one. */
+export interface ClusterPort {
+  /** 16 hexadecimal digits. Undefined while the server belongs to no ensemble. */
+  id(): string | undefined;
+  /** Whether this server has data, or knows of an ensemble that has. */
+  exists(): boolean;
+  /** Lets this process bootstrap an ensemble although `autocreate` is false. Returns false if one exists. */
+  permitBootstrap(): boolean;
+}
+
 export interface AdminPort {
   /** What the web console asks in addition. */
   readonly console: ConsolePort;
@@ -194,6 +204,8 @@ export interface AdminPort {
   setLimits(target: unknown, changes: unknown): Promise<LimitsDocument>;
   /** Shrinks this server's state file. Resolves to what is in the way, if anything is. */
   compact?(): Promise<string | undefined>;
+  /** Optional, so that programs which implement this interface still compile. Every port of a server has it. */
+  readonly cluster?: ClusterPort;
   endSession(id: bigint): Ended;
   closeConnection(address: string, port: number): boolean;
   /** Closes this percentage of the connections. Returns how many that are. */
@@ -417,6 +429,15 @@ class ReportingPort implements AdminPort {
   async compact(): Promise<string | undefined> {
     const { engine } = this.member.base;
     return engine.compact === undefined ? "this storage engine has no compaction" : engine.compact();
+  }
+
+  get cluster(): ClusterPort {
+    const { identity, base } = this.member;
+    return {
+      id: () => (identity === undefined ? base.engine.meta.clusterId : identity.own),
+      exists: () => identity?.exists ?? true,
+      permitBootstrap: () => identity?.permit() ?? false,
+    };
   }
 
   endSession(id: bigint): Ended {

@@ -7,6 +7,10 @@
 {{- dict "app.kubernetes.io/name" "rookery" "app.kubernetes.io/instance" .Release.Name | toJson -}}
 {{- end }}
 
+{{- define "rookery.bootstrapSelector" -}}
+{{- dict "app.kubernetes.io/name" "rookery-bootstrap" "app.kubernetes.io/instance" .Release.Name | toJson -}}
+{{- end }}
+
 {{/* The rest of an object's metadata. It ends with the labels, so that more of them can follow. */}}
 {{- define "rookery.metadata" }}
   namespace: {{ .Release.Namespace | quote }}
@@ -88,6 +92,8 @@ dataDir: /data
 tickTime: 2000
 strictConfig: true
 standaloneEnabled: false
+db.autocreate: false
+discoveryHost: {{ include "rookery.name" . }}-discovery.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 autoJoin: true
 autoLeave: 60000
 quorumListenOnAllIPs: true

@@ -1,9 +1,12 @@
 /** Tier 2 of the command line: runs whole members. */
+import { type EnsemblesResult, runEnsembles, storyOf } from "../ensembles/run.ts";
 import { membersPlanOf } from "./plan.ts";
 import { type MembersResult, runMembers } from "./world.ts";
 
 export interface MembersCommand {
   readonly seeds: Iterable<number>;
+  /** Run the swarm `ensembles`. */
+  readonly ensembles: boolean;
   /** One seed was asked for, to replay it. */
   readonly isSingle: boolean;
   /** Every seed that is a multiple of this number runs twice, and the two runs are compared. 0: no seed does. */
@@ -18,21 +21,23 @@ export interface MembersCommand {
 
 /** Runs the seeds, prints failures, and returns the exit code. */
 export async function membersCommand(command: MembersCommand): Promise<number> {
-  const { seeds, isSingle, twice, failuresMax } = command;
+  const { seeds, isSingle, twice, failuresMax, ensembles } = command;
+  const run = ensembles ? runEnsembles : runMembers;
   const began = Date.now();
   const totals: Record<string, number> = { seeds: 0, events: 0, failures: 0 };
   for (const seed of seeds) {
-    const result = await runMembers(seed);
+    const result = await run(seed);
     count(totals, result);
     let failure = failureOf(result);
-    if (failure === undefined && twice > 0 && seed % twice === 0 && (await runMembers(seed)).hash !== result.hash)
+    if (failure === undefined && twice > 0 && seed % twice === 0 && (await run(seed)).hash !== result.hash)
       failure = "two runs differ";
     if (failure !== undefined) {
       totals.failures = (totals.failures ?? 0) + 1;
       console.log(`seed ${seed} FAILED at ${result.ms} ms: ${failure}`);
-      if (!isSingle) console.log(`replay: pnpm simulate --tier 2 --seed ${seed}`);
+      if (!isSingle)
+        console.log(`replay: pnpm simulate --tier 2 --seed ${seed}${ensembles ? " --swarm ensembles" : ""}`);
     }
-    if (command.transcript || (failure !== undefined && isSingle)) await showTranscript(seed, command.lines);
+    if (command.transcript || (failure !== undefined && isSingle)) await showTranscript(seed, command);
     if ((totals.failures ?? 0) >= failuresMax) break;
   }
   const seconds = Math.max(0.001, (Date.now() - began) / 1000);
@@ -41,15 +46,15 @@ export async function membersCommand(command: MembersCommand): Promise<number> {
   return totals.failures === 0 ? 0 : 1;
 }
 
-function failureOf({ violation }: MembersResult): string | undefined {
+function failureOf({ violation }: MembersResult | EnsemblesResult): string | undefined {
   return violation === undefined ? undefined : `${violation.rule}: ${violation.message}`;
 }
 
-async function showTranscript(seed: number, lines: number): Promise<void> {
+async function showTranscript(seed: number, { lines, ensembles }: MembersCommand): Promise<void> {
   // Keep only the end, since a transcript may be long.
   const kept: string[] = [];
   let dropped = 0;
-  await runMembers(seed, {
+  await (ensembles ? runEnsembles : runMembers)(seed, {
     trace: (line) => {
       kept.push(line);
       if (kept.length < 2 * lines) return;
@@ -57,12 +62,12 @@ async function showTranscript(seed: number, lines: number): Promise<void> {
       kept.splice(0, kept.length - lines);
     },
   });
-  console.log(`seed ${seed}: ${JSON.stringify(membersPlanOf(seed))}`);
+  console.log(`seed ${seed}: ${ensembles ? storyOf(seed).name : JSON.stringify(membersPlanOf(seed))}`);
   if (dropped > 0 || kept.length > lines) console.log(`… ${dropped + Math.max(0, kept.length - lines)} lines before`);
   console.log(kept.slice(-lines).join("\n"));
 }
 
-function count(totals: Record<string, number>, { events, counts }: MembersResult): void {
+function count(totals: Record<string, number>, { events, counts }: MembersResult | EnsemblesResult): void {
   totals.seeds = (totals.seeds ?? 0) + 1;
   totals.events = (totals.events ?? 0) + events;
   for (const [what, value] of Object.entries(counts)) totals[what] = (totals[what] ?? 0) + value;

@@ -21,6 +21,17 @@ export function askForMembers(
   open: (end: WireEnd) => Wire,
   told: (code: number | undefined) => void,
 ): void {
+  const request = { joiningServers: null, leavingServers: null, newMembers: lines, curConfigId: -1n };
+  askOnce(OpCode.reconfig, (out) => reconfigRequest.encode(out, request), open, told);
+}
+
+/** Like {@link askForMembers}, for any request. */
+export function askOnce(
+  opcode: number,
+  encode: (out: JuteWriter) => void,
+  open: (end: WireEnd) => Wire,
+  told: (code: number | undefined) => void,
+): void {
   let asked = false;
   const wire: Wire = open({
     onFrame: (frame) => {
@@ -29,13 +40,8 @@ export function askForMembers(
         asked = true;
         const out = new JuteWriter();
         out.int(1);
-        out.int(OpCode.reconfig);
-        reconfigRequest.encode(out, {
-          joiningServers: null,
-          leavingServers: null,
-          newMembers: lines,
-          curConfigId: -1n,
-        });
+        out.int(opcode);
+        encode(out);
         wire.send(Buffer.from(out.take()));
         return;
       }

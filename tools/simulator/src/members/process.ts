@@ -1,14 +1,16 @@
 /** The process of one member: its clock, its disk, and one {@link Member} after the other. */
-import { Member, NO_HANDLERS, type Runtime, type ServerOptions } from "@rookery/server/internal";
+import { Member, NO_HANDLERS, type PeerNetwork, type Runtime, type ServerOptions } from "@rookery/server/internal";
 import { type PeerLinks, type Stream, stream, timersOn } from "@rookery/stage";
 import { type Flush, type Lane, MemoryDisk, type MemoryEngine, openMemoryEngine, StorageError } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { Violation } from "../violation.ts";
 import type { MembersPlan } from "./plan.ts";
 
+export type ProcessPlan = Pick<MembersPlan, "seed" | "disk" | "appendsMax" | "logEntriesKept" | "limits" | "bounds">;
+
 /** What a process needs from the world around it. */
 export interface Host {
-  readonly plan: MembersPlan;
+  readonly plan: ProcessPlan;
   readonly links: PeerLinks;
   readonly now: number;
   /** The newest format that members hear their peers know. */
@@ -20,6 +22,8 @@ export interface Host {
   /** Called when a member or its disk was made to do something. All promises must settle before anything else happens. */
   touch(): void;
   optionsOf(sid: number): ServerOptions;
+  /** Replaces the plain links, over which every member reaches every other. */
+  networkOf?(process: Process, bootId: number, isAlive: () => boolean): PeerNetwork;
   onOpened(process: Process, member: Member): void;
   onGone(process: Process): void;
   onFailed(process: Process, error: Error): void;
@@ -66,7 +70,12 @@ export class Process {
   private readonly monotonicOffset: number;
   private wallOffset: number;
 
-  constructor(sid: number, host: Host) {
+  /** @param myid - The server's id, where that is not its number among the processes. */
+  constructor(
+    sid: number,
+    host: Host,
+    private readonly myid: number = sid,
+  ) {
     const { seed } = host.plan;
     this.sid = sid;
     this.host = host;
@@ -105,7 +114,9 @@ export class Process {
         `starts; log ${this.engine?.log.firstIndex}…${this.engine?.log.last.index}, state ${this.engine?.state.applied.index}`,
     );
     const { plan } = host;
-    const network = host.links.networkOf(sid, NO_HANDLERS, () => this.life === life);
+    const isAlive = () => this.life === life;
+    const bootId = 1 + this.chance.below(0xffff_ffff);
+    const network = host.networkOf?.(this, bootId, isAlive) ?? host.links.networkOf(sid, NO_HANDLERS, isAlive);
     const options = host.optionsOf(sid);
     const ensemble = options.ensemble && { ...options.ensemble, vouched: this.vouched };
     const ports = {
@@ -113,7 +124,7 @@ export class Process {
       runtime: this.runtime(life),
       logger: this.logger(),
       peers: Object.assign(network, { formatOf: () => host.format }),
-      bootId: 1 + this.chance.below(0xffff_ffff),
+      bootId,
       jitterSeed: this.chance.next(),
       logEntriesKept: plan.logEntriesKept,
       limits: plan.limits,
@@ -221,7 +232,7 @@ export class Process {
     return openMemoryEngine({
       tables: STATE_TABLES,
       disk: this.disk,
-      sid: this.sid,
+      sid: this.myid,
       ...(this.disk.meta === undefined ? {} : { clusterId: this.disk.meta.clusterId }),
       nonce: this.nonce,
       appendsMax: this.host.plan.appendsMax ?? 1,

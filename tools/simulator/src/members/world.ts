@@ -10,7 +10,7 @@ import { type MemoryDisk, StorageError } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { type Ballot, isNamed, isQuorumOfAll } from "../configurations.ts";
 import { Hash } from "../hash.ts";
-import { Violation } from "../violation.ts";
+import { asViolation, Violation } from "../violation.ts";
 import { Checker, told } from "./checker.ts";
 import { type Observer, type Operation, REGISTERS, SimulatedClient } from "./client.ts";
 import { judge } from "./linearizability.ts";
@@ -75,6 +75,7 @@ class World implements Host {
   private dirty = false;
   private over = false;
   private quiet = false;
+  private hasBootstrapped = false;
   /** Until this time, no fault strikes that would make members forget something. */
   private delicateUntil = 0;
   /** What ends each fault that still lasts. */
@@ -268,6 +269,8 @@ class World implements Host {
         localSessionsUpgrading: false,
         leaderServes: true,
         vouched: false,
+        // As the manual asks of an ensemble that may outgrow its lines.
+        autocreate: joiners === undefined,
       },
     };
   }
@@ -276,6 +279,8 @@ class World implements Host {
     const { sid } = process;
     const { checker } = this;
     const { replication } = member;
+    // The operator's `rookery bootstrap`, which runs until an ensemble exists.
+    if (!this.hasBootstrapped) member.identity?.permit();
     checker.onState(sid, member);
     this.overload?.onOpened(member);
     const apply = member.applying.apply.bind(member.applying);
@@ -303,6 +308,7 @@ class World implements Host {
       if (process.lacking && role.canServe && sid <= this.plan.voters)
         throw new Violation("I15", `${sid} takes part, and its disk is ${process.damaged}`);
       if (role.canServe) process.vouched = false;
+      this.hasBootstrapped ||= role.canServe;
       onRole(role);
     };
   }
@@ -952,11 +958,4 @@ function briefly(message: PeerMessage): string {
     return value;
   });
   return text.slice(0, 260);
-}
-
-function asViolation(error: unknown): Violation {
-  if (error instanceof Violation) return error;
-  return new Violation("assertion", error instanceof Error ? (error.stack ?? error.message) : String(error), {
-    cause: error,
-  });
 }

@@ -321,6 +321,15 @@ export namespace peer {
         /** Hello proof. */
         proof: Uint8Array;
 
+        /** Hello members. */
+        members: number[];
+
+        /** Hello serving. */
+        serving: boolean;
+
+        /** Hello announces. */
+        announces: boolean;
+
         /**
          * Creates a new Hello instance using the specified properties.
          * @param [properties] Properties to set
@@ -379,6 +388,15 @@ export namespace peer {
 
             /** Hello proof */
             proof?: (Uint8Array|null);
+
+            /** Hello members */
+            members?: (number[]|null);
+
+            /** Hello serving */
+            serving?: (boolean|null);
+
+            /** Hello announces */
+            announces?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -543,6 +561,9 @@ export namespace peer {
         /** Ping leader. */
         leader?: (peer.Leader.$Properties|null);
 
+        /** Ping rival. */
+        rival?: (peer.Rival.$Properties|null);
+
         /**
          * Creates a new Ping instance using the specified properties.
          * @param [properties] Properties to set
@@ -581,12 +602,98 @@ export namespace peer {
             /** Ping leader */
             leader?: (peer.Leader.$Properties|null);
 
+            /** Ping rival */
+            rival?: (peer.Rival.$Properties|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Ping. */
         type $Shape = peer.Ping.$Properties;
+    }
+
+    /**
+     * Properties of a Rival.
+     * @deprecated Use peer.Rival.$Properties instead.
+     */
+    interface IRival extends peer.Rival.$Properties {
+    }
+
+    /** Represents a Rival. */
+    class Rival {
+
+        /**
+         * Constructs a new Rival.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: peer.Rival.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Rival fromSid. */
+        fromSid: number;
+
+        /** Rival clusterId. */
+        clusterId: Long;
+
+        /** Rival members. */
+        members: number[];
+
+        /** Rival serving. */
+        serving: boolean;
+
+        /**
+         * Creates a new Rival instance using the specified properties.
+         * @param [properties] Properties to set
+         * @returns Rival instance
+         */
+        static create(properties: peer.Rival.$Shape): peer.Rival & peer.Rival.$Shape;
+        static create(properties?: peer.Rival.$Properties): peer.Rival;
+
+        /**
+         * Encodes the specified Rival message. Does not implicitly {@link peer.Rival.verify|verify} messages.
+         * @param message Rival message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: peer.Rival.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Rival message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {peer.Rival & peer.Rival.$Shape} Rival
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): peer.Rival & peer.Rival.$Shape;
+    }
+
+    namespace Rival {
+
+        /** Properties of a Rival. */
+        interface $Properties {
+
+            /** Rival fromSid */
+            fromSid?: (number|null);
+
+            /** Rival clusterId */
+            clusterId?: (Long|null);
+
+            /** Rival members */
+            members?: (number[]|null);
+
+            /** Rival serving */
+            serving?: (boolean|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Rival. */
+        type $Shape = peer.Rival.$Properties;
     }
 
     /**

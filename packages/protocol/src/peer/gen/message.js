@@ -372,6 +372,7 @@ export const peer = $root.peer = (() => {
     peer.Hello = (function() {
 
         const Hello = function (properties) {
+            this.members = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -387,6 +388,9 @@ export const peer = $root.peer = (() => {
         Hello.prototype.bootId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Hello.prototype.plane = 0;
         Hello.prototype.proof = $util.newBuffer([]);
+        Hello.prototype.members = $util.emptyArray;
+        Hello.prototype.serving = false;
+        Hello.prototype.announces = false;
 
         Hello.create = function(properties) {
             return new Hello(properties);
@@ -417,6 +421,12 @@ export const peer = $root.peer = (() => {
                 writer.uint32(64).int32(message.plane);
             if (message.proof != null && $Object.hasOwnProperty.call(message, "proof") && message.proof.length)
                 writer.uint32(74).bytes(message.proof);
+            if (message.members != null && message.members.length)
+                writer.uint32(82).fixed32s(message.members);
+            if (message.serving != null && $Object.hasOwnProperty.call(message, "serving") && message.serving !== false)
+                writer.uint32(88).bool(message.serving);
+            if (message.announces != null && $Object.hasOwnProperty.call(message, "announces") && message.announces !== false)
+                writer.uint32(96).bool(message.announces);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -529,6 +539,38 @@ export const peer = $root.peer = (() => {
                             message.proof = value;
                         else
                             delete message.proof;
+                        continue;
+                    }
+                case 10: {
+                        if (wireType === 2) {
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            reader.fixed32s(message.members);
+                            continue;
+                        }
+                        if (wireType !== 5)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push(reader.fixed32());
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.serving = value;
+                        else
+                            delete message.serving;
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.announces = value;
+                        else
+                            delete message.announces;
                         continue;
                     }
                 }
@@ -735,6 +777,7 @@ export const peer = $root.peer = (() => {
 
         Ping.prototype.places = $util.emptyArray;
         Ping.prototype.leader = null;
+        Ping.prototype.rival = null;
 
         Ping.create = function(properties) {
             return new Ping(properties);
@@ -752,6 +795,8 @@ export const peer = $root.peer = (() => {
                     $root.peer.Place.encode(message.places[i], writer.uint32(10).fork(), _depth + 1).ldelim();
             if (message.leader != null && $Object.hasOwnProperty.call(message, "leader"))
                 $root.peer.Leader.encode(message.leader, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.rival != null && $Object.hasOwnProperty.call(message, "rival"))
+                $root.peer.Rival.encode(message.rival, writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -799,6 +844,12 @@ export const peer = $root.peer = (() => {
                         message.leader = $root.peer.Leader.decode(reader, reader.size(), $undefined, _depth + 1, message.leader);
                         continue;
                     }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.rival = $root.peer.Rival.decode(reader, reader.size(), $undefined, _depth + 1, message.rival);
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -817,6 +868,134 @@ export const peer = $root.peer = (() => {
         };
 
         return Ping;
+    })();
+
+    peer.Rival = (function() {
+
+        const Rival = function (properties) {
+            this.members = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Rival.prototype.fromSid = 0;
+        Rival.prototype.clusterId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Rival.prototype.members = $util.emptyArray;
+        Rival.prototype.serving = false;
+
+        Rival.create = function(properties) {
+            return new Rival(properties);
+        };
+
+        Rival.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.fromSid != null && $Object.hasOwnProperty.call(message, "fromSid") && message.fromSid !== 0)
+                writer.uint32(8).uint32(message.fromSid);
+            if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && (typeof message.clusterId === "object" ? message.clusterId.low || message.clusterId.high : message.clusterId !== 0))
+                writer.uint32(17).fixed64(message.clusterId);
+            if (message.members != null && message.members.length)
+                writer.uint32(26).fixed32s(message.members);
+            if (message.serving != null && $Object.hasOwnProperty.call(message, "serving") && message.serving !== false)
+                writer.uint32(32).bool(message.serving);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Rival.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.peer.Rival();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.fromSid = value;
+                        else
+                            delete message.fromSid;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (typeof (value = reader.fixed64()) === "object" ? value.low || value.high : value !== 0)
+                            message.clusterId = value;
+                        else
+                            delete message.clusterId;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType === 2) {
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            reader.fixed32s(message.members);
+                            continue;
+                        }
+                        if (wireType !== 5)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push(reader.fixed32());
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.serving = value;
+                        else
+                            delete message.serving;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Rival;
     })();
 
     peer.Leader = (function() {

@@ -1,6 +1,25 @@
 /** The connections to the other members: messages to and from each, and whether it is connected. */
-import type { PeerMessage } from "@rookery/protocol/peer";
+import type { Hello, PeerMessage } from "@rookery/protocol/peer";
 import type { EnsembleMember } from "../../options.ts";
+
+/** The cluster id of a server that belongs to no ensemble. */
+export const NO_CLUSTER = "0".repeat(16);
+
+/** What a server reports of its ensemble in a handshake. */
+export type Introduction = Pick<Hello, "clusterId" | "members" | "serving">;
+/** The introduction of another server, which may belong to another ensemble. */
+export type Rival = Introduction & Pick<Hello, "fromSid">;
+
+/** What a handshake asks the member. */
+export interface EnsembleGuard {
+  readonly introduction: Introduction;
+  /** The disk was empty when the process started, and has no vote yet. */
+  readonly isNew: boolean;
+  /** Why this server may not join the other one's ensemble. @param dialled - Whether this server has opened the connection. */
+  objectionTo(other: Rival, dialled: boolean): string | undefined;
+  /** A server of another ensemble has called. Returns whether this server stops for it. */
+  meet(rival: Rival): boolean;
+}
 
 export interface PeerNetwork {
   /**
@@ -24,6 +43,12 @@ export interface PeerNetwork {
   follow?(leader: number): void;
   /** Why one of these members, as its connection has shown it, would be refused under its new line; for people. */
   objectionToMembers?(members: readonly EnsembleMember[]): string | undefined;
+  /** From now on, handshakes ask this guard. */
+  guardWith?(guard: EnsembleGuard): void;
+  /** Closes the connections to a server. Nothing more arrives over them. */
+  disconnect?(sid: number, reason: string): void;
+  /** Lets the guards of all connected servers {@link EnsembleGuard.meet} this rival. */
+  passOn?(rival: Rival): void;
   /** Must be set before {@link start}. */
   handlers: PeerHandlers;
   /** Resolves when this member can be reached; rejects with the system's error when it cannot listen. */

@@ -88,6 +88,7 @@ export class AutoJoin {
     for (const sid of this.awaySince.keys())
       if (!members.some((member) => member.sid === sid)) this.awaySince.delete(sid);
     for (const { sid } of members) {
+      // mutation: lines-stay
       const stays = options.ensemble?.members.some((member) => member.sid === sid) ?? true;
       if (stays || learners.get(sid)?.active === true) {
         this.awaySince.delete(sid);
@@ -95,6 +96,7 @@ export class AutoJoin {
       }
       const sinceMs = this.awaySince.get(sid) ?? nowMs;
       this.awaySince.set(sid, sinceMs);
+      // mutation: leave-late
       if (nowMs - sinceMs < this.leaveMs || leading.changeMembers({ leavingServers: `${sid}` }) !== ErrorCode.OK)
         continue;
       logger.info(

@@ -5,6 +5,7 @@
 import type { RoleState } from "@rookery/consensus";
 import { whyNoLeader } from "../../report/no-leader.ts";
 import type { Base } from "../base/base.ts";
+import type { ClusterIdentity } from "../state/cluster-identity.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Role } from "./role.ts";
 
@@ -22,6 +23,7 @@ export class Leaderless {
     private readonly base: Base,
     private readonly role: Role,
     private readonly replication: Replication,
+    private readonly identity: ClusterIdentity | undefined,
   ) {
     if (base.options.ensemble === undefined) return;
     // The member of an ensemble begins with a search.
@@ -32,7 +34,9 @@ export class Leaderless {
   /** Who is missing, since when, and what helps. Means nothing while there is a leader. */
   get why(): string {
     const { core, parted } = this.replication;
-    return whyNoLeader(core, { startedMs: this.base.startedMs, parted }, this.role.isReadOnly);
+    // Where disks are known to be lost, the remedy for that is more precise.
+    const waiting = core.lostDisks.length === 0 ? this.identity?.whyNoBootstrap : undefined;
+    return waiting ?? whyNoLeader(core, { startedMs: this.base.startedMs, parted }, this.role.isReadOnly);
   }
 
   /** Counts the searches for a leader, and how long they take. */

@@ -14,10 +14,11 @@ import { type Meta, type StorageEngine, StorageError } from "@rookery/storage";
 import { Tree } from "@rookery/tree";
 import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
 import { membersIn } from "../../ensemble/ensemble-text.ts";
+import type { EnsembleMember } from "../../options.ts";
 import { configurationOf, rowsOf } from "./boot.ts";
 
 /** A restored ensemble leaves at least so many epochs out. */
-const EPOCHS_SKIPPED = 1000;
+export const EPOCHS_SKIPPED = 1000;
 const CACHE_BYTES = 1 << 20;
 
 /** What a disk says of its ensemble. */
@@ -74,13 +75,19 @@ export function withMembersTold(epochs: readonly EpochRow[], tree: Tree, { sid, 
 /** The members as a leader has last told them to clients. */
 export function toldBy(tree: Tree): { readonly epoch: number; readonly configuration: Configuration } | undefined {
   const node = tree.find(CONFIG_PATH);
-  const text = node?.data()?.toString("utf8") ?? "";
+  const members = toldMembers(tree);
+  if (node === undefined || members.length === 0) return undefined;
+  return { epoch: node.modifiedIn, configuration: configurationOf(members) };
+}
+
+/** The lines in /zookeeper/config. */
+export function toldMembers(tree: Tree): readonly EnsembleMember[] {
+  const text = tree.find(CONFIG_PATH)?.data()?.toString("utf8") ?? "";
   const lines = text.split("\n").filter((line) => /^(server|group|weight)\./.test(line));
-  if (node === undefined || lines.length === 0) return undefined;
   try {
-    return { epoch: node.modifiedIn, configuration: configurationOf(membersIn(lines.join("\n"))) };
+    return lines.length === 0 ? [] : membersIn(lines.join("\n"));
   } catch {
     // A client with the right to do so has written something else.
-    return undefined;
+    return [];
   }
 }

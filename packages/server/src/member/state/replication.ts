@@ -17,6 +17,7 @@ import {
   type Entry,
   type EpochRow,
   type Fatal,
+  type Hail,
   type MayReconfigure,
   type MemberSpec,
   type Position,
@@ -73,6 +74,14 @@ export interface ReplicationEvents {
   onFlushed(ms: number, isAsked: boolean): void;
 }
 
+/** Keeps servers of other ensembles away from the consensus. */
+interface Screen {
+  admits(from: number, hail: Hail): boolean;
+  onLinkDown(sid: number): void;
+  /** The core has changed its persistent record. */
+  onPromises(): void;
+}
+
 /** Why consensus stopped this member. The message is for operators. */
 export class ConsensusError extends Error {
   override readonly name = "ConsensusError";
@@ -102,6 +111,8 @@ const RETRY_MS = 1000;
 export class Replication {
   readonly core: Core;
   readonly timeouts: Timeouts;
+  screen: Screen | undefined;
+  private mayBootstrap: boolean;
   private readonly ports: ReplicationPorts;
   private machine!: StateMachine;
   private events!: ReplicationEvents;
@@ -147,6 +158,7 @@ export class Replication {
         onLinkDown: (sid) => {
           this.input((now) => this.core.linkDown(now, sid));
           if (this.core.missing.includes(sid)) this.parted.set(sid, ports.runtime.wallMs());
+          this.screen?.onLinkDown(sid);
           this.events.onLinkDown(sid);
         },
         onMessage: (sid, message) => this.onMessage(sid, message),
@@ -158,12 +170,7 @@ export class Replication {
       };
     }
     this.core = new Core(config, boot, this.now());
-    if (boot.autocreate === false && !boot.vouched && boot.last.index === 0 && !boot.promises.belongs)
-      ports.logger.warn(
-        {},
-        "the data folder is empty and db.autocreate is false: to found an ensemble, put an empty file called initialize into it " +
-          "and start this server again",
-      );
+    this.mayBootstrap = boot.autocreate ?? true;
   }
 
   /** Connects to the peers and begins to take part. */
@@ -261,6 +268,12 @@ export class Replication {
   }
 
   private fit = true;
+
+  /** Tells the core whether it may bootstrap an ensemble. A repeated call is cheap. */
+  setMayBootstrap(isAllowed: boolean): void {
+    if (isAllowed !== this.mayBootstrap) this.input((now) => this.core.setMayBootstrap(now, isAllowed));
+    this.mayBootstrap = isAllowed;
+  }
 
   /** Tells the core which entries and messages may be written. A repeated call is cheap. */
   setFormat(format: number): void {
@@ -401,6 +414,7 @@ export class Replication {
   private onMessage(from: number, message: PeerMessage): void {
     if (this.stopped) return;
     if (isConsensus(message)) {
+      if (message.type === "hail" && this.screen?.admits(from, message) === false) return;
       if (message.type === "heartbeat" && message.digestIndex > 0 && from === this.core.role.leader)
         this.expectDigest(message.digestIndex, message.digest);
       this.guard(() => this.core.receive(this.now(), from, message));
@@ -511,6 +525,7 @@ export class Replication {
 
   /** An append joins one that waits directly before it. */
   private enqueue(operation: StoreOperation): void {
+    if (operation.type === "promise") this.screen?.onPromises();
     const before = this.operations.at(-1);
     if (operation.type !== "append" || before?.type !== "append") this.operations.push(operation);
     else this.operations.splice(-1, 1, { ...operation, entries: before.entries.concat(operation.entries) });

@@ -1,0 +1,61 @@
+/** How an ensemble of processes comes to exist, and what happens to a second one on its addresses. */
+import { setTimeout as after } from "node:timers/promises";
+import { describe, expect, it } from "vitest";
+import { ask, createZnode, freePorts, readZnode, type Started, useRookery } from "../test/processes.ts";
+
+const { run, start } = useRookery();
+
+describe("an ensemble that grows beyond its lines", { timeout: 300_000 }, () => {
+  it("is bootstrapped by a command, and stops a second one, which stays stopped until its operator chooses it", async () => {
+    const base = await freePorts();
+    const admin = `127.0.0.1:${base + 10}`;
+    const line = (sid: number) =>
+      `--server=${sid}=127.0.0.1:${base + sid}:${base + 3 + sid};127.0.0.1:${base + 6 + sid}`;
+    const shared = ["--auto-join", "--standalone-enabled=false", "--election-timeout=1000", line(1)];
+    const first = (directory: string) => [...shared, "--myid=1", `--data-dir=${directory}`];
+
+    const one = await start(...first("older"), "--db-autocreate=false", { ROOKERY_ADMIN_SERVER_PORT: `${base + 10}` });
+    expect(run("bootstrap", "--timeout=1", admin, `127.0.0.1:${base + 11}`)).toMatchObject({
+      code: 1,
+      problem: expect.stringContaining(`127.0.0.1:${base + 11} (ECONNREFUSED)`),
+    });
+    expect(await ask(one.port, "well")).toContain('run "rookery bootstrap"');
+    const [, older] =
+      /^The ensemble is bootstrapped\. Its cluster id is (\w{16})\./.exec(run("bootstrap", admin).out) ?? [];
+    expect(older).toBeDefined();
+    expect((await fetch(`http://${admin}/commands/bootstrap`, { method: "POST" })).status).toBe(409);
+    const two = await start(...shared, line(2), "--myid=2", "--data-dir=2", `--cluster-id=${older}`);
+    await reaches(two, "follower");
+
+    two.child.kill("SIGSTOP");
+    one.child.kill("SIGKILL");
+    await one.ended;
+    const younger = await start(...first("younger"));
+    await reaches(younger, "leader");
+    await createZnode(younger.port, "/kept", "yes");
+    two.child.kill("SIGCONT");
+    expect(await younger.ended).toMatchObject({ code: 1 });
+    const [, own] = /This server belongs to ensemble (\w{16})/.exec(younger.problems()) ?? [];
+    expect(younger.problems()).toContain(`start with clusterId=${older}`);
+    expect(run("serve", ...first("younger"))).toMatchObject({
+      code: 1,
+      problem: expect.stringContaining("Two ensembles have met"),
+    });
+
+    const chosen = await start(...first("younger"), `--cluster-id=${own}`);
+    await reaches(chosen, "leader");
+    expect(await readZnode(chosen.port, "/kept")).toBe("yes");
+    expect(run("serve", ...first("older"), `--cluster-id=${own}`)).toMatchObject({
+      code: 3,
+      problem: expect.stringContaining(`belongs to ensemble ${older}, and clusterId is ${own}`),
+    });
+  });
+});
+
+it("rookery bootstrap says what an address may be", { timeout: 60_000 }, () => {
+  expect(run("bootstrap", "zk-1/admin")).toMatchObject({ code: 2, problem: expect.stringContaining("host:port") });
+});
+
+async function reaches({ port }: Started, mode: string): Promise<void> {
+  while (!(await ask(port, "srvr")).includes(`Mode: ${mode}`)) await after(100);
+}

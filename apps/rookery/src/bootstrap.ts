@@ -1,0 +1,98 @@
+/** `rookery bootstrap`: gives empty servers the one-time permit to bootstrap their ensemble, unless one exists. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Command, InvalidArgumentError } from "commander";
+import { FAILED, OK } from "./exit-codes.ts";
+
+const ADMIN_PORT = 8080;
+const ANSWER_MS = 5000;
+const RETRY_MS = 500;
+
+/** What a server's admin port reports, or why it reports nothing. */
+type Report = { readonly exists: boolean; readonly id: string | null } | { readonly failure: string };
+
+export function addBootstrap(program: Command, done: (code: number) => void): void {
+  program
+    .command("bootstrap")
+    .description("bootstrap a new ensemble whose servers have db.autocreate=false")
+    .argument("<server...>", `the admin address of each server: host, host:port (default ${ADMIN_PORT}) or URL`, addUrl)
+    .option("--timeout <seconds>", "how long to wait for the servers; 0: without end", secondsOf, 60)
+    .addHelpText("after", NOTES)
+    .action(async (servers: readonly URL[], { timeout }: { readonly timeout: number }) => {
+      done(await bootstrap(servers, timeout === 0 ? Number.POSITIVE_INFINITY : timeout * 1000));
+    });
+}
+
+async function bootstrap(servers: readonly URL[], timeoutMs: number): Promise<number> {
+  const endMs = performance.now() + timeoutMs;
+  let isPermitted = false;
+  let printed = "";
+  for (;;) {
+    const reports = await Promise.all(servers.map((server) => ask(server, "GET", "cluster")));
+    const found = reports.flatMap((report) => ("exists" in report && report.exists ? [report.id] : []));
+    if (found.length > 0) {
+      const id = found.find((each) => each !== null);
+      const news = isPermitted ? "The ensemble is bootstrapped." : "An ensemble exists already. Nothing was changed.";
+      process.stdout.write(`${news}${id === undefined ? "" : ` Its cluster id is ${id}.`}\n`);
+      return OK;
+    }
+    let failures = failuresOf(servers, reports);
+    if (failures === "") {
+      // A server forgets the permit when it restarts, so it is repeated.
+      failures = failuresOf(servers, await Promise.all(servers.map((server) => ask(server, "POST", "bootstrap"))));
+      isPermitted = true;
+    }
+    const waiting = `Waiting for ${failures || "the servers to connect to each other"}.\n`;
+    if (waiting !== printed) process.stderr.write(waiting);
+    printed = waiting;
+    if (performance.now() + RETRY_MS > endMs) break;
+    await sleep(RETRY_MS);
+  }
+  process.stderr.write(`No ensemble was bootstrapped within ${timeoutMs / 1000} s. Check the servers' logs.\n`);
+  return FAILED;
+}
+
+async function ask(server: URL, method: "GET" | "POST", command: string): Promise<Report> {
+  try {
+    const response = await fetch(`${server.href}/${command}`, { method, signal: AbortSignal.timeout(ANSWER_MS) });
+    const body = (await response.json()) as { error?: string | null; exists?: boolean; cluster_id?: string | null };
+    if (body.error !== null) return { failure: body.error ?? `HTTP ${response.status}` };
+    return { exists: body.exists === true, id: body.cluster_id ?? null };
+  } catch (error) {
+    const { cause, message } = error as Error & { readonly cause?: NodeJS.ErrnoException };
+    return { failure: error instanceof SyntaxError ? "no admin port" : (cause?.code ?? cause?.message ?? message) };
+  }
+}
+
+function failuresOf(servers: readonly URL[], reports: readonly Report[]): string {
+  return reports
+    .flatMap((report, at) => ("failure" in report ? `${servers[at]?.host} (${report.failure})` : []))
+    .join(", ");
+}
+
+/** Adds the URL under which a server has its commands. */
+function addUrl(text: string, urls: readonly URL[] = []): readonly URL[] {
+  const hasScheme = /^https?:\/\//.test(text);
+  const full = hasScheme ? text : `http://${text}${/:\d+$/.test(text) ? "" : `:${ADMIN_PORT}`}`;
+  if (!URL.canParse(full) || (!hasScheme && text.includes("/")))
+    throw new InvalidArgumentError("Use host, host:port, or a URL such as https://host:8443/commands.");
+  const url = new URL(full);
+  url.pathname = url.pathname.replace(/\/$/, "") || "/commands";
+  return [...urls, url];
+}
+
+function secondsOf(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError("Use a whole number of seconds, or 0.");
+  return Number(text);
+}
+
+const NOTES = `
+Name every server that may hold data. The command changes nothing if one of them has data, and waits until all of them answer.
+So it is safe to run twice.
+
+Example:
+  rookery bootstrap 10.0.0.1 10.0.0.2 10.0.0.3
+
+Exit codes:
+  0 an ensemble exists, new or old
+  1 the time is up
+`;

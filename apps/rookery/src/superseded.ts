@@ -1,0 +1,40 @@
+/**
+ * The file by which a server remembers that its ensemble has stopped for an older one. Without it, a supervisor would restart the server,
+ * and it would serve until the next call of the older ensemble. The file holds the cluster id, and then the message for operators.
+ */
+import { readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { StorageEngine } from "@rookery/storage";
+import type { Logger } from "pino";
+import { codeOf } from "./start-failure.ts";
+
+const FILE = "superseded";
+
+/** Writes the file if that is why the server has failed. */
+export async function recordSuperseded(directory: string, failure: unknown, logger: Logger): Promise<void> {
+  if (codeOf(failure) !== "superseded") return;
+  const { clusterId, message } = failure as Error & { readonly clusterId: string };
+  try {
+    await writeFile(join(directory, FILE), `${clusterId}\n${message}\n`, { flush: true });
+  } catch (error) {
+    logger.error({ err: error }, "cannot record that this ensemble has stopped; do not restart this server as it is");
+  }
+}
+
+/**
+ * Closes the engine and rejects with the recorded message, unless the data has been replaced or the operator has chosen this ensemble.
+ * @param chosen - The setting `clusterId`.
+ */
+export async function refuseSuperseded(directory: string, engine: StorageEngine, chosen?: string): Promise<void> {
+  const path = join(directory, FILE);
+  const text = await readFile(path, "utf8").catch((error: unknown) => {
+    if (codeOf(error) !== "ENOENT") throw error;
+  });
+  if (text === undefined) return;
+  const [clusterId, message] = text.split("\n");
+  // A server without a vote has no cluster id in its metadata.
+  const isSame = engine.meta.clusterId === clusterId || (!engine.meta.belongs && engine.meta.founders.length > 0);
+  if (!isSame || chosen === clusterId) return rm(path);
+  await engine.close();
+  throw Object.assign(new Error(message), { code: "superseded" });
+}

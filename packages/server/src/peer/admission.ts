@@ -1,0 +1,76 @@
+/**
+ * Whether the process at the other end of a handshake is a server of this ensemble, and the only one with its id (DESIGN.md of the
+ * consensus, §13.5). It knows no sockets, so the simulator runs it too.
+ */
+import type { Hello } from "@rookery/protocol/peer";
+import { type EnsembleGuard, type Introduction, NO_CLUSTER } from "../member/base/peers.ts";
+import type { Runtime } from "../member/base/ports.ts";
+
+/**
+ * How long an empty server that was refused as a duplicate stays away from all servers, in milliseconds. Each refusal starts the time
+ * anew. The other process can restart or reconnect within it, and keeps its vote.
+ */
+const DUPLICATE_WAITS_MS = 10_000;
+
+/** The part of a hello that identifies a process and its ensemble. */
+export type Caller = Introduction & Pick<Hello, "fromSid" | "bootId">;
+
+export class Admission {
+  /** Undefined while no member runs behind the connections. */
+  guard: EnsembleGuard | undefined;
+  private waitsUntilMs = Number.NEGATIVE_INFINITY;
+
+  /** @param storedId - The cluster id in the data directory. It counts while there is no {@link guard}. */
+  constructor(
+    private readonly sid: number,
+    private readonly storedId: () => string,
+    private readonly clock: Pick<Runtime, "monotonicMs">,
+  ) {}
+
+  get introduction(): Introduction {
+    return this.guard?.introduction ?? { clusterId: this.storedId() };
+  }
+
+  /** Whether this server is a duplicate, and must have no connection. */
+  get isWaiting(): boolean {
+    return this.clock.monotonicMs() < this.waitsUntilMs;
+  }
+
+  /** Why the caller belongs to another ensemble, if it does. This server's ensemble may have to stop for that one. */
+  objectionToEnsemble(caller: Caller): string | undefined {
+    const { fromSid, clusterId } = caller;
+    const ours = this.introduction.clusterId;
+    // mutation: refuse-other-cluster
+    if (clusterId === ours || clusterId === NO_CLUSTER || ours === NO_CLUSTER) return undefined;
+    const advice = this.guard?.meet(caller)
+      ? `ensemble ${ours} was bootstrapped on the addresses of the other one, and stops`
+      : "a server line or a data folder is another ensemble's";
+    return `server ${fromSid} belongs to ensemble ${clusterId} and server ${this.sid} to ensemble ${ours}: ${advice}`;
+  }
+
+  /**
+   * The last check of a handshake.
+   * @param dialled - Whether this server has opened the connection.
+   * @param connectedBootId - That of the process which has the control connection under the caller's id, if one has.
+   */
+  objectionToProcess(caller: Caller, dialled: boolean, connectedBootId: number | undefined): string | undefined {
+    // mutation: refuse-duplicate
+    if (connectedBootId !== undefined && connectedBootId !== caller.bootId)
+      return `${duplicateOf(caller.fromSid)} to server ${this.sid}: every server needs a myid of its own, so stop one of the two`;
+    if (this.isWaiting)
+      return `server ${this.sid} is empty and waits until the other process with its id has been gone for ${DUPLICATE_WAITS_MS / 1000} s`;
+    return this.guard?.objectionTo(caller, dialled);
+  }
+
+  /** A handshake has ended with this refusal, by either side. */
+  onRefused(reason: string): void {
+    // mutation: duplicate-waits
+    if (this.guard?.isNew === true && reason.startsWith(duplicateOf(this.sid)))
+      this.waitsUntilMs = this.clock.monotonicMs() + DUPLICATE_WAITS_MS;
+  }
+}
+
+/** The refused server recognises these words, also in another release. */
+function duplicateOf(sid: number): string {
+  return `another process with id ${sid} is connected`;
+}

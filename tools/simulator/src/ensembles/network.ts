@@ -1,0 +1,188 @@
+/**
+ * Handshakes on top of the links between hosts. A server knows its peers by id, and two hosts may have the same one. Whether a connection
+ * is made is decided by the server's own `Admission`.
+ */
+import {
+  Admission,
+  type Caller,
+  type EnsembleMember,
+  NO_HANDLERS,
+  type PeerHandlers,
+  type PeerNetwork,
+  type Runtime,
+} from "@rookery/server/internal";
+import type { PeerLinks } from "@rookery/stage";
+
+/** What the endpoints need from the world around them. Hosts are numbered from 1. */
+export interface Hosts {
+  readonly links: PeerLinks;
+  /** The endpoint of each host whose server listens. */
+  readonly endpoints: Map<number, Endpoint>;
+  /** Runs `call` in the process on a host, soon. */
+  soon(host: number, call: () => void): void;
+  onRefused(host: number, reason: string): void;
+}
+
+export const hostName = (host: number): string => `host${host}`;
+
+/** The `PeerNetwork` of one life of a server. */
+export class Endpoint implements PeerNetwork {
+  handlers: PeerHandlers = NO_HANDLERS;
+  private readonly admission: Admission;
+  private readonly network: ReturnType<PeerLinks["networkOf"]>;
+  /** The established connections by server id. One that this end has closed stays until its end arrives. */
+  private readonly connected = new Map<number, { readonly host: number; readonly bootId: number; isClosed: boolean }>();
+  /** The hellos of connections whose beginning is still on its way, by host. */
+  private readonly pending = new Map<number, { readonly caller: Caller; readonly dialled: boolean }[]>();
+  private leader = 0;
+
+  constructor(
+    private readonly hosts: Hosts,
+    private readonly self: { readonly host: number; readonly sid: number; readonly bootId: number },
+    private members: readonly EnsembleMember[],
+    clock: Pick<Runtime, "monotonicMs">,
+    isAlive: () => boolean,
+  ) {
+    this.admission = new Admission(self.sid, () => "0".repeat(16), clock);
+    const from =
+      <A extends unknown[]>(call: (sid: number, ...rest: A) => void) =>
+      (host: number, ...rest: A) => {
+        const sid = this.sidAt(host);
+        if (sid !== undefined && this.hostOf(sid) !== undefined) call(sid, ...rest);
+      };
+    const handlers: PeerHandlers = {
+      ...NO_HANDLERS,
+      onLinkUp: (host) => this.onUp(host),
+      onLinkDown: (host) => this.onDown(host),
+      onMessage: from((sid, message) => this.handlers.onMessage(sid, message)),
+      onTurnEnd: () => this.handlers.onTurnEnd(),
+      onDrained: from((sid) => this.handlers.onDrained(sid)),
+      onBulkDown: from((sid) => this.handlers.onBulkDown(sid)),
+    };
+    this.network = hosts.links.networkOf(self.host, handlers, isAlive);
+  }
+
+  /** One of the two calls the other, if it knows where that is. Returns whether both accept. */
+  static shakeHands(one: Endpoint, other: Endpoint): boolean {
+    for (const [caller, callee] of [[one, other] as const, [other, one] as const]) {
+      if (!caller.calls(callee)) continue;
+      const reason =
+        callee.objectionTo(caller.hello, caller.self.host, false) ??
+        caller.objectionTo(callee.hello, callee.self.host, true);
+      if (reason === undefined) {
+        callee.expect(caller, false);
+        caller.expect(callee, true);
+        return true;
+      }
+      for (const end of [caller, callee]) end.onRefused(reason);
+    }
+    return false;
+  }
+
+  guardWith: NonNullable<PeerNetwork["guardWith"]> = (guard) => {
+    this.admission.guard = guard;
+  };
+
+  send: PeerNetwork["send"] = (to, message) => {
+    const host = this.hostOf(to);
+    if (host !== undefined) this.network.send(host, message);
+  };
+
+  passOn: NonNullable<PeerNetwork["passOn"]> = (rival) => {
+    const { endpoints } = this.hosts;
+    for (const { host } of this.connected.values())
+      this.hosts.soon(host, () => endpoints.get(host)?.admission.guard?.meet(rival));
+  };
+
+  congested(to: number): boolean {
+    const host = this.hostOf(to);
+    return host !== undefined && this.network.congested(host);
+  }
+
+  connectTo(members: readonly EnsembleMember[]): void {
+    this.members = members;
+  }
+
+  follow(leader: number): void {
+    this.leader = leader;
+  }
+
+  disconnect(sid: number): void {
+    const connection = this.connected.get(sid);
+    if (connection === undefined || connection.isClosed) return;
+    connection.isClosed = true;
+    this.hosts.links.flap(this.self.host, connection.host, 0);
+  }
+
+  start(): Promise<void> {
+    this.hosts.endpoints.set(this.self.host, this);
+    return this.network.start();
+  }
+
+  close(): Promise<void> {
+    return this.network.close();
+  }
+
+  private get hello(): Caller {
+    return { ...this.admission.introduction, fromSid: this.self.sid, bootId: this.self.bootId };
+  }
+
+  /** Whether a line leads to the other server, or a follower has passed its address on. */
+  private calls({ self }: Endpoint): boolean {
+    if (self.sid === this.self.sid || this.connected.has(self.sid)) return false;
+    const isLine = ({ sid, host }: EnsembleMember) => sid === self.sid && host === hostName(self.host);
+    const peers = [...this.connected.values()].map(({ host }) => this.hosts.endpoints.get(host));
+    return this.members.some(isLine) || peers.some((peer) => peer?.leader === self.sid && peer.members.some(isLine));
+  }
+
+  private objectionTo(caller: Caller, host: number, dialled: boolean): string | undefined {
+    const present = this.connected.get(caller.fromSid);
+    // A link has one connection at a time, so an earlier one from the same host has ended.
+    const bootId = present?.host === host ? undefined : present?.bootId;
+    return this.admission.objectionToEnsemble(caller) ?? this.admission.objectionToProcess(caller, dialled, bootId);
+  }
+
+  private expect({ self, hello }: Endpoint, dialled: boolean): void {
+    this.pending.set(self.host, [...(this.pending.get(self.host) ?? []), { caller: hello, dialled }]);
+  }
+
+  private onRefused(reason: string): void {
+    this.hosts.onRefused(this.self.host, reason);
+    this.admission.onRefused(reason);
+    if (this.admission.isWaiting) for (const sid of this.connected.keys()) this.disconnect(sid);
+  }
+
+  private onUp(host: number): void {
+    const next = this.pending.get(host)?.shift();
+    if (next === undefined) throw new Error(`a connection from host ${host} without a handshake`);
+    const { caller, dialled } = next;
+    if (this.objectionTo(caller, host, dialled) !== undefined) {
+      this.hosts.links.flap(this.self.host, host, 0);
+      return;
+    }
+    const before = this.connected.get(caller.fromSid);
+    if (before !== undefined) {
+      this.disconnect(caller.fromSid);
+      this.onDown(before.host);
+    }
+    this.connected.set(caller.fromSid, { host, bootId: caller.bootId, isClosed: false });
+    this.handlers.onLinkUp(caller.fromSid);
+  }
+
+  private onDown(host: number): void {
+    const sid = this.sidAt(host);
+    if (sid === undefined) return;
+    this.connected.delete(sid);
+    this.handlers.onLinkDown(sid);
+  }
+
+  private sidAt(host: number): number | undefined {
+    for (const [sid, connection] of this.connected) if (connection.host === host) return sid;
+    return undefined;
+  }
+
+  private hostOf(sid: number): number | undefined {
+    const connection = this.connected.get(sid);
+    return connection?.isClosed === false ? connection.host : undefined;
+  }
+}

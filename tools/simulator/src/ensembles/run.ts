@@ -1,0 +1,29 @@
+/** The swarm `ensembles` of tier 2. */
+import type { Violation } from "../violation.ts";
+import { STORIES } from "./stories.ts";
+import { World } from "./world.ts";
+
+export interface EnsemblesResult {
+  readonly violation: Violation | undefined;
+  readonly events: number;
+  /** How long the run was, in virtual milliseconds. */
+  readonly ms: number;
+  /** Equal for two runs of one seed. */
+  readonly hash: number;
+  readonly counts: World["counts"];
+}
+
+/** Runs the story of a seed to its end or to the first violation. Never rejects. */
+export async function runEnsembles(
+  seed: number,
+  { trace }: { readonly trace?: (line: string) => void } = {},
+): Promise<EnsemblesResult> {
+  const world = new World(seed, trace);
+  await world.run(storyOf(seed)(world));
+  const { violation, events, now, hash, counts } = world;
+  return { violation, events, ms: Math.floor(now / 1000), hash: hash.value, counts };
+}
+
+export function storyOf(seed: number): (typeof STORIES)[number] {
+  return STORIES[seed % STORIES.length] as (typeof STORIES)[number];
+}

@@ -1,0 +1,260 @@
+/** What operators do to ensembles, on purpose or by mistake, and what must follow (DESIGN.md of the consensus, §13.5). */
+import { AUTO_LEAVE_MS, HOSTS, type Story, type World } from "./world.ts";
+
+/** How long an ensemble may take to elect, or to take a server in, in milliseconds. */
+const SETTLE_MS = 15_000;
+/** How long two ensembles may both serve once they can reach each other: one pause between calls, and a little more. */
+const MEET_MS = 1000;
+/** Long enough for empty servers to bootstrap, and for every server to call every other several times. */
+const WATCH_MS = 3000;
+
+/** A seed's story is the one at its remainder. */
+export const STORIES: readonly ((world: World) => Story)[] = [
+  initialMembersReturnEmpty,
+  secondEnsemble,
+  duplicateId,
+  foreignCaller,
+  strayDisk,
+  comeAndGo,
+];
+
+/** An ensemble in which server n runs on host n. */
+interface Ensemble {
+  readonly id: string;
+  /** The servers of the lines, those that have joined by `autoJoin`, and both. */
+  readonly initial: readonly number[];
+  readonly later: readonly number[];
+  readonly all: readonly number[];
+  /** Whether the later servers are a majority. */
+  readonly survives: boolean;
+}
+
+/** The servers of the lines lose their disks at once. Something keeps them from bootstrapping: a setting, or a call of the others. */
+function* initialMembersReturnEmpty(world: World): Story {
+  const { chance, links } = world;
+  const guard = chance.one(["permit", "clusterId", "call"] as const);
+  const ensemble = yield* grown(world, guard === "permit");
+  const { id, initial, later, all } = ensemble;
+  world.invariants.set("I20", () => othersThan(world, id, all));
+  for (const host of initial) world.process(host).renew();
+  // A server that has not served since its start invites nobody.
+  if (chance.happens(0.5)) for (const host of later) world.start(host);
+  if (guard !== "call") links.cut(initial, later, true);
+  // The others call again after a pause, which a new process does not cut short.
+  else for (const a of initial) for (const b of later) links.flap(a, b, chance.between(1, 800_000));
+  for (const host of initial) world.start(host, guard === "clusterId" ? { clusterId: id } : {});
+  yield* world.wait(WATCH_MS);
+  links.heal();
+  yield* world.wait(MEET_MS);
+  // The bootstrap job runs a second time.
+  for (const host of initial) world.member(host)?.identity?.permit();
+  yield* recovers(world, ensemble);
+}
+
+/** The empty servers hear nobody, and bootstrap. Then the network heals. */
+function* secondEnsemble(world: World): Story {
+  const { chance, links } = world;
+  const isDeliberate = chance.happens(0.35);
+  const ensemble = yield* grown(world, isDeliberate);
+  const { id, initial, later, survives } = ensemble;
+  const bystander = HOSTS;
+  for (const host of initial) world.process(host).renew();
+  links.cut([...initial, bystander], later, true);
+  for (const host of initial) world.start(host);
+  world.start(bystander, { sid: bystander, lines: linesOf([...initial, bystander]), clusterId: id });
+  world.invariants.set("I22", () => othersThan(world, id, [bystander]));
+  yield* bootstraps(world, initial);
+  yield* world.write(1, "/younger");
+  if (survives) yield* world.write(later[0] as number, "/older");
+  world.invariants.set("I21", () => stopped(world, later));
+  // One server is enough to stop the whole ensemble.
+  links.mend(chance.happens(0.5) ? [chance.one(initial)] : initial, later);
+  if (isDeliberate && !survives) {
+    yield* world.wait(WATCH_MS);
+    world.check("I21", stopped(world, initial));
+    yield* world.write(1, "/goes-on");
+    return;
+  }
+  yield* world.until("I21", "the younger stops", MEET_MS, () => initial.every((host) => world.superseded.has(host)));
+  // The operator looks at the younger ensemble's data, with the older one out of reach.
+  world.process(bystander).crash("is stopped");
+  links.cut(initial, later, true);
+  for (const host of initial) world.start(host);
+  yield* world.until("I21", "the younger has its data", SETTLE_MS, () => initial.every(has(world, "/younger")));
+  for (const host of initial) world.process(host).renew();
+  links.heal();
+  for (const host of initial) world.start(host, { clusterId: id });
+  yield* recovers(world, ensemble);
+}
+
+/** An empty server starts elsewhere with the id of one that runs. It gets the vote only when that one is gone. */
+function* duplicateId(world: World): Story {
+  const { chance, links } = world;
+  const { initial, all } = yield* grown(world, false, [3, chance.one([3, 4])]);
+  const original = chance.one(initial);
+  const others = all.filter((host) => host !== original);
+  const duplicate = HOSTS;
+  world.invariants.set("I23", () => world.serves(duplicate) && `a second server ${original} takes part`);
+  const process = world.start(duplicate, { sid: original, lines: linesOf(initial).set(original, duplicate) });
+  if (chance.happens(0.3)) {
+    process.vouched = true;
+    world.start(duplicate);
+  }
+  yield* world.until("I23", "both ends log the refusal", MEET_MS, () =>
+    [duplicate, ...initial.filter((host) => host !== original)].every((host) =>
+      /another process/.test(world.refusals.get(host) ?? ""),
+    ),
+  );
+  for (let faults = chance.between(1, 3); faults > 0; faults--) {
+    const host = chance.happens(0.7) ? original : chance.one(others);
+    if (chance.happens(0.5)) world.process(host).crash("is killed");
+    else for (const other of all) links.flap(host, other, chance.between(1, 1_500_000));
+    yield* world.wait(chance.between(1, 1500));
+    world.process(host).start();
+    yield* world.until("I23", "all keep their votes", SETTLE_MS, () => all.every((each) => world.votes(each)));
+    yield* world.wait(MEET_MS);
+  }
+  world.invariants.clear();
+  world.process(original).crash("is gone for good");
+  yield* world.until("L7", "the duplicate gets the vote", 10_000 + SETTLE_MS, () => world.votes(duplicate));
+  yield* world.until("L2", "it has the data", SETTLE_MS, () => has(world, "/data")(duplicate));
+}
+
+/** A line of another ensemble leads to one of our servers, which then loses its disk. */
+function* foreignCaller(world: World): Story {
+  const { chance, links } = world;
+  const ensemble = yield* grown(world, chance.happens(0.5), chance.one([[3, 3] as const, [1, 3] as const]));
+  const { id, initial, all } = ensemble;
+  // A server whose lines name nobody else has only itself to compare.
+  const victim = chance.one(initial.length === 1 ? ensemble.later : initial);
+  const foreign = [HOSTS - 2, HOSTS - 1];
+  const lines = linesOf(foreign).set(victim, HOSTS);
+  for (const [sid, host] of lines) world.start(host, { sid, lines });
+  yield* bootstraps(world, [...foreign, HOSTS]);
+  world.process(HOSTS).crash("is gone for good");
+  world.invariants.set("I21", () => stopped(world, [...all, ...foreign]));
+  world.invariants.set("I22", () => othersThan(world, id, all));
+  for (const host of foreign) world.start(host, { lines: linesOf([...foreign, victim]) });
+  yield* world.write(HOSTS - 1, "/foreign");
+  yield* world.wait(MEET_MS);
+  world.process(victim).renew();
+  links.cut([victim], all, true);
+  world.start(victim, chance.happens(0.3) ? { clusterId: id } : {});
+  yield* world.wait(WATCH_MS);
+  links.heal();
+  yield* recovers(world, { ...ensemble, survives: true });
+}
+
+/** All disks are replaced to start over. Then somebody puts one of the old disks back. */
+function* strayDisk(world: World): Story {
+  const { all } = yield* grown(world, false, [3, 3]);
+  const stray = world.chance.one(all);
+  const others = all.filter((host) => host !== stray);
+  const disk = world.process(stray).copyDisk();
+  for (const host of all) world.process(host).renew();
+  for (const host of all) world.start(host);
+  yield* bootstraps(world, all);
+  yield* world.write(stray, "/new");
+  world.invariants.set("I21", () => stopped(world, all));
+  world.process(stray).putBack(disk, false);
+  world.start(stray);
+  yield* world.wait(WATCH_MS);
+  world.check("I22", world.serves(stray) && "the old disk takes part");
+  yield* world.write(others[0] as number, "/goes-on");
+}
+
+/** Servers join by `autoJoin`, are away until `autoLeave` removes them, and return with their disks or without. */
+function* comeAndGo(world: World): Story {
+  const { chance } = world;
+  const { id, initial, later, all } = yield* grown(world, chance.happens(0.5), [3, 5]);
+  world.invariants.set("I20", () => othersThan(world, id, all));
+  for (let rounds = 2; rounds > 0; rounds--) {
+    const away = [chance.one(later), chance.one(all)];
+    const present = all.filter((host) => !away.includes(host));
+    const members = all.filter((host) => initial.includes(host) || !away.includes(host));
+    for (const host of away) world.process(host).crash("is away");
+    yield* world.wait(AUTO_LEAVE_MS / 2);
+    world.check("L8", present.some((host) => !hasMembers(world, host, all)) && "a server is removed early");
+    const areMembers = () => present.every((host) => world.serves(host) && hasMembers(world, host, members));
+    yield* world.until("L8", `the members are ${members}`, 2 * AUTO_LEAVE_MS + SETTLE_MS, areMembers);
+    yield* world.wait(WATCH_MS);
+    world.check("L8", !areMembers() && "a server of the lines is removed");
+    for (const host of away) if (chance.happens(0.5)) world.process(host).renew();
+    for (const host of away) world.start(host);
+    yield* allVote(world, all);
+  }
+}
+
+// ── Steps that stories share ─────────────────────────────────────────────────────────────────────────────────
+
+/**
+ * Bootstraps an ensemble, lets it grow, and writes /data.
+ * @param needsPermit - The servers have `db.autocreate=false`.
+ * @param size - How many servers the lines name, and how many there are in the end.
+ */
+function* grown(world: World, needsPermit: boolean, size?: readonly [number, number]): Story<Ensemble> {
+  const [first, count] = size ?? world.chance.one([[1, 2] as const, [1, 3] as const, [3, 5] as const, [3, 7] as const]);
+  const all = Array.from({ length: count }, (_, at) => at + 1);
+  const initial = all.slice(0, first);
+  for (const sid of all) world.start(sid, { sid, lines: linesOf([...initial, sid]), autocreate: !needsPermit });
+  yield* bootstraps(world, initial);
+  yield* allVote(world, all);
+  yield* world.write(count, "/data");
+  yield* world.until("L2", "all have the data", SETTLE_MS, () => all.every(has(world, "/data")));
+  // The disks of the followers may lag a little behind their trees.
+  yield* world.wait(200);
+  const id = world.clusterId(1) as string;
+  return { id, initial, later: all.slice(first), all, survives: 2 * (count - first) > count };
+}
+
+function* bootstraps(world: World, hosts: readonly number[]): Story {
+  yield* world.until("L1", `hosts ${hosts} bootstrap`, SETTLE_MS, () => {
+    for (const member of hosts.map((host) => world.member(host)))
+      if (member?.base.options.ensemble?.autocreate === false) member.identity?.permit();
+    return hosts.every((host) => world.votes(host));
+  });
+}
+
+function* allVote(world: World, all: readonly number[]): Story {
+  const isSettled = (host: number) =>
+    world.votes(host) &&
+    hasMembers(world, host, all) &&
+    world.member(host)?.replication.core.configurations.length === 1;
+  yield* world.until("L8", `servers ${all} vote`, 2 * SETTLE_MS, () => all.every(isSettled));
+}
+
+/** With a majority of its disks, the ensemble takes the empty servers in. Without, nobody serves. */
+function* recovers(world: World, { all, survives }: Ensemble): Story {
+  if (survives) {
+    yield* allVote(world, all);
+    yield* world.until("L2", "all have the data", SETTLE_MS, () => all.every(has(world, "/data")));
+    return;
+  }
+  yield* world.wait(WATCH_MS);
+  world.check(
+    "I20",
+    all.some((host) => world.serves(host)) && "a server serves although a majority of the disks is lost",
+  );
+}
+
+function linesOf(sids: readonly number[]): Map<number, number> {
+  return new Map(sids.map((sid) => [sid, sid]));
+}
+
+function has(world: World, path: string): (host: number) => boolean {
+  return (host) => world.serves(host) && world.member(host)?.base.tree.find(path) !== undefined;
+}
+
+function hasMembers(world: World, host: number, sids: readonly number[]): boolean {
+  return `${world.member(host)?.membership.ensemble?.members.map(({ sid }) => sid)}` === `${sids}`;
+}
+
+function othersThan(world: World, id: string, hosts: readonly number[]): string | false {
+  const host = hosts.find((each) => (world.clusterId(each) ?? id) !== id);
+  return host !== undefined && `host ${host} belongs to another ensemble than ${id}`;
+}
+
+function stopped(world: World, hosts: readonly number[]): string | false {
+  const host = hosts.find((each) => world.superseded.has(each));
+  return host !== undefined && `host ${host} has stopped for another ensemble`;
+}

@@ -1,0 +1,290 @@
+/**
+ * Hosts with whole members, whose settings an operator writes. Unlike in `../members`, servers may share an id, and belong to different
+ * ensembles. A story acts as the operator and checks what follows.
+ */
+import { createRequest, OpCode } from "@rookery/protocol/client";
+import { FORMAT } from "@rookery/protocol/peer";
+import {
+  DEFAULT_OPTIONS,
+  type EnsembleOptions,
+  type Member,
+  type PeerNetwork,
+  type ServerOptions,
+  SupersededError,
+} from "@rookery/server/internal";
+import { Clock, diceOf, PeerLinks, type Stream, stream } from "@rookery/stage";
+import { Hash } from "../hash.ts";
+import { OPEN } from "../members/model.ts";
+import { askOnce } from "../members/operator.ts";
+import { type Host, Process, type ProcessPlan } from "../members/process.ts";
+import { Wire } from "../members/wire.ts";
+import { asViolation, Violation } from "../violation.ts";
+import { Endpoint, type Hosts, hostName } from "./network.ts";
+
+/** Each `yield` lets {@link STEP_MS} pass. */
+export type Story<Result = void> = Generator<void, Result, void>;
+
+/** A server's settings. `lines` has the host of each server id. */
+export interface Settings extends Pick<EnsembleOptions, "sid" | "autocreate" | "clusterId"> {
+  readonly lines: ReadonlyMap<number, number>;
+}
+
+export const HOSTS = 10;
+export const AUTO_LEAVE_MS = 4000;
+const ELECTION_MS = 1000;
+const STEP_MS = 25;
+/** The longest pause between two calls. It is as much shorter than a real server's as the election timeout is. */
+const REDIAL_US = 800_000;
+
+export class World implements Host, Hosts {
+  readonly plan: ProcessPlan;
+  readonly links: PeerLinks;
+  readonly endpoints = new Map<number, Endpoint>();
+  readonly format = FORMAT;
+  readonly chance: Stream;
+  readonly counts = { refusals: 0, superseded: 0, writes: 0 };
+  /** Checked at every step. Each returns what is wrong, under the name of its rule. */
+  readonly invariants = new Map<string, () => string | false>();
+  /** The newest refusal that each host has logged. */
+  readonly refusals = new Map<number, string>();
+  /** The hosts whose ensemble has stopped for an older one. */
+  readonly superseded = new Set<number>();
+  readonly hash = new Hash();
+  violation: Violation | undefined;
+  events = 0;
+  private readonly clock = new Clock<() => void>();
+  private readonly processes = new Map<number, Process>();
+  private readonly settings = new Map<number, Settings>();
+  private wires = 0;
+  private isOver = false;
+  private dirty = false;
+
+  constructor(
+    seed: number,
+    private readonly trace: ((line: string) => void) | undefined,
+  ) {
+    const chance = stream(seed, "ensembles");
+    this.chance = chance;
+    const disk = { leastUs: 50, meanUs: chance.one([50, 5000]) };
+    this.plan = { seed, disk, logEntriesKept: chance.one([0, 100_000]), limits: {}, bounds: {} };
+    const rates = { leastUs: 100, meanUs: chance.one([50, 3000]), breaking: 0 };
+    this.links = new PeerLinks(diceOf(seed), HOSTS, rates, false, {
+      now: () => this.now,
+      isOpen: (host) => (this.processes.get(host)?.state ?? "down") !== "down",
+      after: (us, call) => this.after(us, call),
+      inProcess: (host, at, call) => this.inProcess(host, at, call),
+      redialUs: (a, b) => {
+        this.dirty = true;
+        const [one, other] = [a, b].map((host) => this.endpoints.get(host)) as [Endpoint, Endpoint];
+        return Endpoint.shakeHands(one, other) ? undefined : chance.between(REDIAL_US / 4, REDIAL_US);
+      },
+    });
+  }
+
+  async run(story: Story): Promise<void> {
+    const step = (): void => {
+      for (const [rule, broken] of this.invariants) this.check(rule, broken());
+      this.isOver = story.next().done === true;
+      this.after(STEP_MS * 1000, step);
+    };
+    const onRejection = (error: unknown) => this.fail(asViolation(error));
+    process.on("unhandledRejection", onRejection);
+    this.after(0, step);
+    while (!this.isOver && this.violation === undefined) {
+      const event = this.clock.next();
+      this.events++;
+      this.hash.add(this.now);
+      try {
+        event?.();
+      } catch (error) {
+        this.fail(asViolation(error));
+      }
+      if (!this.dirty) continue;
+      this.dirty = false;
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    process.off("unhandledRejection", onRejection);
+  }
+
+  // ── What a story does ──────────────────────────────────────────────────────────────────────────────────────
+
+  /** Starts or restarts the server on a host. A host keeps its server id. */
+  start(host: number, settings: Partial<Settings> = {}): Process {
+    const all = { ...this.settings.get(host), ...settings } as Settings;
+    this.settings.set(host, all);
+    const process = this.processes.get(host) ?? new Process(host, this, all.sid);
+    this.processes.set(host, process);
+    process.crash("is killed");
+    process.start();
+    return process;
+  }
+
+  process(host: number): Process {
+    return this.processes.get(host) as Process;
+  }
+
+  member(host: number): Member | undefined {
+    return this.processes.get(host)?.serving;
+  }
+
+  serves(host: number): boolean {
+    return this.member(host)?.role.serving === true;
+  }
+
+  /** Whether the server serves and has a vote. */
+  votes(host: number): boolean {
+    return this.serves(host) && this.member(host)?.role.mode !== "observer";
+  }
+
+  clusterId(host: number): string | undefined {
+    return this.member(host)?.identity?.own;
+  }
+
+  /** @param what - What is wrong, or false. */
+  check(rule: string, what: string | false): void {
+    if (what !== false) throw new Violation(rule, `${what}; ${this.roles()}`);
+  }
+
+  *wait(ms: number): Story {
+    for (let left = ms; left > 0; left -= STEP_MS) yield;
+  }
+
+  *until(rule: string, what: string, limitMs: number, isDone: () => boolean): Story {
+    for (let left = limitMs; !isDone(); left -= STEP_MS) {
+      this.check(rule, left <= 0 && `not reached in ${limitMs} ms: ${what}`);
+      yield;
+    }
+    this.say(0, () => `reached: ${what}`);
+  }
+
+  /** Creates a znode through a host, and tries until that is acknowledged. */
+  *write(host: number, path: string): Story {
+    let isAsking = false;
+    let code: number | undefined;
+    const open = (end: ConstructorParameters<typeof Wire>[6]) =>
+      new Wire(this, this.process(host), 0, ++this.wires, 300, this.plan.seed, end);
+    yield* this.until("L1", `${path} is written through host ${host}`, 10_000, () => {
+      if (code === 0 || code === NODE_EXISTS) return true;
+      if (isAsking) return false;
+      isAsking = true;
+      const request = { path, data: null, acl: OPEN, flags: 0 };
+      askOnce(
+        OpCode.create,
+        (out) => createRequest.encode(out, request),
+        open,
+        (answer) => {
+          code ??= answer === 0 || answer === NODE_EXISTS ? answer : undefined;
+          isAsking = false;
+        },
+      );
+      return false;
+    });
+    this.counts.writes++;
+  }
+
+  // ── What processes and endpoints need ──────────────────────────────────────────────────────────────────────
+
+  get now(): number {
+    return this.clock.now;
+  }
+
+  after(delayUs: number, call: () => void): void {
+    this.clock.after(Math.max(0, Math.floor(delayUs)), call);
+  }
+
+  inProcess(host: number, at: number, call: () => void): void {
+    const process = this.process(host);
+    const { life } = process;
+    this.clock.at(Math.floor(at), () => {
+      if (process.life !== life || process.state === "down") return;
+      this.hash.add(host);
+      this.dirty = true;
+      call();
+    });
+  }
+
+  soon(host: number, call: () => void): void {
+    this.inProcess(host, this.now + this.links.rates.leastUs, call);
+  }
+
+  say(host: number, text: () => string): void {
+    this.trace?.(`${(this.now / 1000).toFixed(3).padStart(10)} ${host === 0 ? "-" : host} ${text()}`);
+  }
+
+  touch(): void {
+    this.dirty = true;
+  }
+
+  optionsOf(host: number): ServerOptions {
+    const { lines, ...settings } = this.settings.get(host) as Settings;
+    const members = [...lines].sort(([a], [b]) => a - b).map(([sid, at]) => ({ ...LINE, sid, host: hostName(at) }));
+    return {
+      ...DEFAULT_OPTIONS,
+      tickTimeMs: 1000,
+      autoJoin: true,
+      autoLeaveMs: AUTO_LEAVE_MS,
+      ensemble: { ...ENSEMBLE, ...settings, members },
+    };
+  }
+
+  networkOf(process: Process, bootId: number, isAlive: () => boolean): PeerNetwork {
+    const host = process.sid;
+    const { sid, members } = this.optionsOf(host).ensemble as EnsembleOptions;
+    return new Endpoint(this, { host, sid, bootId }, members, process, isAlive);
+  }
+
+  onOpened(): void {}
+
+  onGone(): void {}
+
+  onRefused(host: number, reason: string): void {
+    this.counts.refusals++;
+    if (this.refusals.get(host) !== reason) this.say(host, () => `refusal: ${reason}`);
+    this.refusals.set(host, reason);
+  }
+
+  onFailed(process: Process, error: Error): void {
+    if (!(error instanceof SupersededError)) {
+      this.fail(new Violation("assertion", `host ${process.sid} fails: ${error.stack}`, { cause: error }));
+      return;
+    }
+    this.counts.superseded++;
+    this.superseded.add(process.sid);
+    this.after(0, () => process.crash(error.message));
+  }
+
+  fail(violation: Violation): void {
+    this.violation ??= violation;
+    this.say(0, () => `VIOLATION ${violation.rule}: ${violation.message}`);
+  }
+
+  private roles(): string {
+    const roleOf = (host: number) => (this.serves(host) ? this.member(host)?.role.mode : "does not serve");
+    return [...this.processes.keys()]
+      .map((host) => `host ${host} ${roleOf(host)} (${this.clusterId(host)})`)
+      .join("; ");
+  }
+}
+
+const NODE_EXISTS = -110;
+const LINE = {
+  role: "participant",
+  peerPort: 2888,
+  electionPort: 3888,
+  clientHost: undefined,
+  clientPort: 2181,
+  weight: 1,
+  group: 0,
+} as const;
+const ENSEMBLE = {
+  initLimit: 10,
+  syncLimit: 5,
+  electionTimeoutMs: ELECTION_MS,
+  listenOnAllIps: false,
+  readOnly: false,
+  localSessions: false,
+  localSessionsUpgrading: false,
+  standaloneEnabled: false,
+  leaderServes: true,
+  vouched: false,
+};
