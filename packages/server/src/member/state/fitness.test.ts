@@ -142,6 +142,7 @@ describe("a leader with a hung disk that no healthy quorum can replace", () => {
     return { cluster, leader, healthy, reader };
   }
 
+  // kills mutation: stale-leader
   it("disconnects its clients once its data is older than syncLimit, and they keep their sessions on a follower", async () => {
     const { cluster, leader, healthy, reader } = await behind();
     await cluster.until(() => reader.closed !== "", 6000);
