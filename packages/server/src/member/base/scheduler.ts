@@ -83,6 +83,7 @@ export class Scheduler<Item extends Scheduled> {
 
   /** The item that is being served, or else the next one. Undefined if there is none, or if all wait for a window. */
   peek(): Item | undefined {
+    // mutation: finish-forwarded-batch
     return this.current ?? (this.nextFlow()?.items ?? this.reserved).peek();
   }
 

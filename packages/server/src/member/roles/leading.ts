@@ -399,7 +399,6 @@ export class Leading {
 
   /** The request that was just queued is decided in part. Any other would take that part back, so it stays the first. */
   private continueLater(): void {
-    // mutation: finish-forwarded-batch
     this.scheduler.begin();
     this.resumeLater();
   }
