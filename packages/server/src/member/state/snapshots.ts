@@ -91,7 +91,7 @@ interface Receiving {
 }
 
 /** Ends a member that has given up its state. Its owner must open the engine again, and start a new member on it. */
-export class StateDiscarded extends Error {
+class StateDiscarded extends Error {
   override readonly name = "StateDiscarded";
 
   constructor() {
