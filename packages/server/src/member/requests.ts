@@ -81,7 +81,8 @@ export class Requests {
         else if (this.role.isReadOnly)
           this.replies.answerLater(client, xid, opcode, ErrorCode.NOTREADONLY, "applied", false);
         else if (kind === "sync") this.syncs.take(client, xid, opcode, buffer, start, end);
-        else this.writes.take(client, session, xid, opcode, buffer, start, end);
+        else if (!this.limits.isOn || this.limits.admitsEphemerals(client, buffer, start, end))
+          this.writes.take(client, session, xid, opcode, buffer, start, end);
         return this.connections.hasRoom(client);
       case "close":
         if (!this.authentication.maySpeak(client, xid)) return false;

@@ -161,6 +161,32 @@ it("ephemerals are limited, also those on their way and those in a multi", async
   expect(codes(client)).toEqual([0, 0, -1, 0, -1, 0, 0, 0, -1]);
 });
 
+describe("a refused ephemeral", () => {
+  it("keeps the session alive, since a client that sends requests sends no pings", async () => {
+    const { open, send, runtime, member } = await start({ "address:*": { ephemerals: 1 } });
+    const client = await open("10.0.0.1", ephemeral(1));
+    for (let xid = 2; xid <= 30; xid++) {
+      send(client, ephemeral(xid));
+      await runtime.advance(1000);
+    }
+    expect([client.closed, member.base.tree.ephemeralCount]).toEqual(["", 1]);
+  });
+
+  it("is answered behind the requests that the request throttle holds, and those count", async () => {
+    const { open, send, runtime } = await start({ "address:*": { ephemerals: 2 } }, { throttledRequestsMax: 1 });
+    const client = await open();
+    send(client, ask.create(1, "/a"), ...times(4, (n) => ephemeral(n + 1)));
+    await runtime.advance(1000);
+    expect(client.take().map((line) => /^(\d+).*err (\S+)/.exec(line)?.slice(1).map(Number))).toEqual([
+      [1, 0],
+      [2, 0],
+      [3, 0],
+      [4, -1],
+      [5, -1],
+    ]);
+  });
+});
+
 describe("a connection above the limit", () => {
   it("of an address gets no session, but a session may replace its own connection", async () => {
     const { open, connect, set, member } = await start({});

@@ -244,9 +244,7 @@ export class ClientLimits {
     const { client } = share;
     if (!isFree(frame)) for (const allowance of share.allowances) allowance.charge(1, 4 + frame.length);
     const { position } = client.out;
-    const goesOn = this.admitsEphemerals(share, frame)
-      ? this.pass(client, frame, 0, frame.length)
-      : this.connections.hasRoom(client);
+    const goesOn = this.pass(client, frame, 0, frame.length);
     // The reply is charged when it is sent. The next request must find that debt.
     if (client.out.position - position > CHARGED_AT_ONCE_BYTES) this.connections.flush(client);
     if (client.state === "closed") return false;
@@ -257,17 +255,21 @@ export class ClientLimits {
     return (share.identities === client.identities || this.regroup(share)) && goesOn;
   }
 
-  /** If not, the request has been refused. */
-  private admitsEphemerals(share: Share, frame: Buffer): boolean {
-    if (frame.length < 8 || share.allowances.every(({ limits }) => limits.ephemerals === undefined)) return true;
-    const [xid, opcode] = [frame.readInt32BE(0), frame.readInt32BE(4)];
+  /**
+   * Whether the limits on ephemerals allow a write. If not, it has been refused. Call it just before the write is proposed or forwarded:
+   * only then are all earlier requests of the client answered or in `Client.waiting`.
+   */
+  admitsEphemerals(client: Client, buffer: Buffer, start: number, end: number): boolean {
+    const share = this.shares.get(client);
+    if (share === undefined || share.allowances.every(({ limits }) => limits.ephemerals === undefined)) return true;
+    const [xid, opcode] = [buffer.readInt32BE(start), buffer.readInt32BE(start + 4)];
     // Only Keeper's decoder knows all that ClickHouse puts into a multi.
-    const meant = opcode === OpCode.multi && share.client.dialect === "keeper" ? KeeperOpCode.multi : opcode;
-    const count = ephemeralsIn(meant, this.input.reset(frame, 8, frame.length));
+    const meant = opcode === OpCode.multi && client.dialect === "keeper" ? KeeperOpCode.multi : opcode;
+    const count = ephemeralsIn(meant, this.input.reset(buffer, start + 8, end));
     if (count === 0) return true;
     if (!share.take("ephemerals", count)) {
       this.base.stats.metrics.throttled_ops++;
-      this.replies.answerLater(share.client, xid, opcode, ErrorCode.SYSTEMERROR, "applied", false);
+      this.replies.answerLater(client, xid, opcode, ErrorCode.SYSTEMERROR, "applied", false);
       return false;
     }
     if (share.creating.size > 2 * this.base.bounds.waitingMax) share.count("ephemerals");
