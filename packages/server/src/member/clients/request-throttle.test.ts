@@ -31,6 +31,17 @@ describe("a request that waits for its turn", () => {
     expect(stats.metrics).toMatchObject({ throttled_ops: 1, request_throttle_wait_count: 3 });
   });
 
+  it("keeps its session alive when it is refused, since a client that sends requests sends no pings", async () => {
+    const { send, runtime, connect } = await rig({ throttledOpWaitMs: 100 });
+    const late = await connect();
+    for (let xid = 1; xid <= 15; xid++) {
+      late.client.arrivedMs = runtime.monotonicMs();
+      await runtime.advance(1000);
+      send(late, ask.get(xid, "/"));
+    }
+    expect([late.closed, late.take().map(outcome).at(-1)]).toEqual(["", "15 -127"]);
+  });
+
   it("is dropped with its connection when it has waited longer than its session lives", async () => {
     const { send, runtime, engine, other, stats } = await busy({ staleByLatency: true });
     send(other, ask.get(1, "/"));

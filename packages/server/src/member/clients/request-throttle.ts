@@ -119,6 +119,7 @@ export class RequestThrottle {
         // Its client would ignore the refusal, and wait for events that never come.
         !isSetWatches(opcode)
       ) {
+        if (client.session !== undefined) client.session.heardMs = turn.nowMs;
         stats.metrics.throttled_ops++;
         tellRefused(this.base, client, "throttled_op_wait_time");
         this.replies.answerLater(client, frame.readInt32BE(start), opcode, ErrorCode.THROTTLEDOP, "applied", false);
