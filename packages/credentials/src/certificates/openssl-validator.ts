@@ -22,7 +22,12 @@ export class OpensslValidator {
   /** Resolves with OpenSSL's error, or with undefined if the path is valid. */
   errorOf(path: Path, side: Side): Promise<string | undefined> {
     const id = `${side} ${path.map((certificate) => certificate.id).join(" ")}`;
-    const verdict = this.verdicts.get(id) ?? this.handshake(path, side).catch(({ message }: Error) => message);
+    // A handshake that fails gives no verdict. It may have timed out while the process was paused, and the next one may succeed.
+    const onFailure = ({ message }: Error) => {
+      this.verdicts.delete(id);
+      return message;
+    };
+    const verdict = this.verdicts.get(id) ?? this.handshake(path, side).catch(onFailure);
     this.verdicts.delete(id);
     this.verdicts.set(id, verdict);
     const [oldest = ""] = this.verdicts.keys();

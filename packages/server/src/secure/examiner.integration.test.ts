@@ -501,6 +501,15 @@ describe("a server with TLS", () => {
     expect(await unordered()).toBe(SERVED);
   });
 
+  it("serves a chain that is out of order once the trust store has its root", async () => {
+    const knock = await CLIENT_PORT.open({ ...trusting([twin]), reload: true });
+    const chain: Chain = [forge("deep", lower), issuing, lower];
+    expect((await knock(chain)).verdict).toContain("no authority");
+    files.file(`${count}.pem`, toPem(root.certificate));
+    await expect.poll(async () => (await knock([bob])).verdict, { timeout: 20_000, interval: 200 }).toBe(SERVED);
+    expect((await knock(chain)).verdict).toBe(SERVED);
+  });
+
   it("gives up on authorities that all sign each other", async () => {
     const maze = Array.from({ length: 9 }, () => forge("root", twin, CA, { key: twin.key }));
     expect(await atClientPort(trusting([issuing]), [carol, ...maze])).toContain("no authority");

@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { Server } from "node:tls";
 import {
   Certificate,
   Extension,
@@ -9,7 +10,7 @@ import {
   sequence,
   tagged,
 } from "@rookery/credentials/internal";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { authority, extension, type Forged, forge, purpose, text } from "../../test/forge.ts";
 
 const CA = [authority()];
@@ -55,4 +56,14 @@ it.each([
 it("keeps the verdicts of the two sides apart", async () => {
   const path = [forge("x", root, [purpose(Purpose.server)]), root];
   expect([await errorOf(path, "client"), await errorOf(path, "server")]).toEqual(["INVALID_PURPOSE", undefined]);
+});
+
+it("does not keep the failure of its handshake as a verdict", async () => {
+  const path = below(issuing, root);
+  const creating = vi.spyOn(Server.prototype, "setSecureContext").mockImplementationOnce(() => {
+    throw new Error("out of memory");
+  });
+  const verdicts = [await errorOf(path, "client"), await errorOf(path, "client")];
+  creating.mockRestore();
+  expect(verdicts).toEqual(["out of memory", undefined]);
 });

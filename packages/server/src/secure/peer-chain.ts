@@ -33,8 +33,11 @@ export function peerChainOf(socket: TLSSocket): PeerChain | undefined {
 
 /** Gives a chain that may be out of order a second chance. Each port has its own budget. */
 export class UnorderedChains {
-  /** The leaves whose whole chain was read to no avail. A client that keeps retrying uses the budget once. */
-  private readonly hopeless = new Set<string>();
+  /**
+   * The chains that were read and gave no valid path, by their leaves. A client that keeps retrying uses the budget once. Its chain is validated
+   * each time, because the trust store or the time may have changed.
+   */
+  private readonly refused = new Map<string, readonly Certificate[]>();
   /** The chains that gave a valid path. Other leaves of the same authorities then cost nothing. */
   private readonly useful: (readonly Certificate[])[] = [];
   private leakedBytes = 0;
@@ -49,19 +52,24 @@ export class UnorderedChains {
       const path = await validate(authorities);
       if (typeof path !== "string") return path;
     }
-    if (this.hopeless.has(leaf.id) || this.leakedBytes >= LEAKED_BYTES_MAX) return undefined;
+    const authorities = this.refused.get(leaf.id) ?? this.read(socket);
+    if (authorities.length === 0) return undefined;
+    this.refused.set(leaf.id, authorities);
+    const path = await validate(authorities);
+    if (typeof path === "string") return undefined;
+    // Another connection with this leaf may have been faster.
+    if (this.refused.delete(leaf.id)) this.useful.push(path.slice(1, -1));
+    return path;
+  }
+
+  /** Empty once the budget is used up. */
+  private read(socket: TLSSocket): readonly Certificate[] {
+    if (this.leakedBytes >= LEAKED_BYTES_MAX) return [];
     const shown: X509Certificate[] = [];
     for (let next = socket.getPeerX509Certificate()?.issuerCertificate; next; next = next.issuerCertificate) {
       this.leakedBytes += next.raw.length;
       shown.push(next);
     }
-    if (shown.length === 0) return undefined;
-    const path = await validate(shown.slice(0, CHAIN_LENGTH_MAX).map((one) => new Certificate(one)));
-    if (typeof path === "string") {
-      this.hopeless.add(leaf.id);
-      return undefined;
-    }
-    this.useful.push(path.slice(1, -1));
-    return path;
+    return shown.slice(0, CHAIN_LENGTH_MAX).map((one) => new Certificate(one));
   }
 }
