@@ -1,5 +1,5 @@
 /** When a server was last backed up. The command records it as the time of a file in the data directory, and the server reports it. */
-import { rename, stat, writeFile } from "node:fs/promises";
+import { rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 const FILE = "last-backup";
@@ -8,9 +8,11 @@ const POLL_MS = 2000;
 /** A backup is good without the record, so a full disk or a missing right to write is no error. The alert on the age then fires. */
 export async function recordBackup(folder: string): Promise<void> {
   const path = join(folder, FILE);
-  // A rename also replaces the file of another user.
-  await writeFile(`${path}.new`, "")
-    .then(() => rename(`${path}.new`, path))
+  const draft = `${path}.new`;
+  // Root may run this in a directory of the server's user, so it follows no link. A rename also replaces the file of another user.
+  await rm(draft, { force: true })
+    .then(() => writeFile(draft, "", { flag: "wx" }))
+    .then(() => rename(draft, path))
     .catch(() => {});
 }
 
