@@ -1,0 +1,18 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+
+it("passes the flags of pnpm start on, to a process that has replaced the shell", () => {
+  const { scripts } = JSON.parse(readFileSync(new URL("../../../package.json", import.meta.url), "utf8"));
+  const cwd = mkdtempSync(join(tmpdir(), "start-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  mkdirSync(join(cwd, "tools/release/src"), { recursive: true });
+  writeFileSync(
+    join(cwd, "tools/release/src/start.mjs"),
+    "console.log(JSON.stringify([process.pid, ...process.argv.slice(2)]))",
+  );
+  const { pid, stdout } = spawnSync("sh", ["-c", `${scripts.start} --data-dir 'a b'`], { cwd, encoding: "utf8" });
+  expect(JSON.parse(stdout)).toEqual([pid, "--data-dir", "a b"]);
+});
