@@ -65,3 +65,12 @@ describe("a start command that fails", () => {
     expect(why).toBe("takeover.startCommand ended with code 4: A=java -Dssl.keyStore.password=(hidden) failed");
   });
 });
+
+describe("a server that ran in a container", () => {
+  it("can only be started with a start command, since its command line means nothing on this host", async () => {
+    const launch = { command: ["java"], folder: "/", variables: {}, output: undefined, unit: undefined };
+    const contained = { ...launch, isContained: true };
+    expect((await running("true")).old.canStart(contained)).toBe(false);
+    expect((await running("true", "true")).old.canStart(contained)).toBe(true);
+  });
+});

@@ -79,7 +79,8 @@ export function oldServer(settings: () => Settings, isSecret: (name: string) => 
     canStart(launch) {
       // systemd ends the children of a service with it.
       const isService = process.env.INVOCATION_ID !== undefined && process.ppid === 1;
-      return settings().startCommand !== undefined || (launch !== undefined && launch.unit === undefined && !isService);
+      const isRepeatable = launch !== undefined && launch.unit === undefined && launch.isContained !== true;
+      return settings().startCommand !== undefined || (isRepeatable && !isService);
     },
     async start(launch, onFailure) {
       const { startCommand, dataDir, jvmFlags } = settings();
