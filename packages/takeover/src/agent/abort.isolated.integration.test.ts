@@ -112,6 +112,45 @@ describe("a cutover after which neither side has a quorum", () => {
   });
 });
 
+describe("a member that has served, and whose data was removed from beside its stage", () => {
+  async function emptied(): Promise<StoppedHost> {
+    const host = await serving({ order: "go" });
+    await host.removeData();
+    return host;
+  }
+
+  async function expectFence(host: StoppedHost): Promise<void> {
+    expect([(await recordOf(host)).stage, await isFenced(host.settings), host.starts]).toEqual(["taken", true, 0]);
+  }
+
+  // kills mutation: lost-disk-keeps-vote
+  it.each(["finds no quorum", "does not start"])("leaves ZooKeeper's old data fenced if it %s", async (fault) => {
+    const host = await emptied();
+    vi.useFakeTimers({ toFake: ["performance"] });
+    const stop = new AbortController();
+    let looks = 0;
+    const connect = async (): Promise<never> => {
+      vi.advanceTimersByTime(31_000);
+      if (++looks === 2) stop.abort();
+      throw new CoordinationError("TIMEOUT", "no quorum");
+    };
+    const ended = new Promise<number>((resolve) => stop.signal.addEventListener("abort", () => resolve(0)));
+    const startMember = async () => (fault === "does not start" ? 1 : { ended, stop: async () => {} });
+    const show = () => {
+      stop.abort();
+      return host.offer();
+    };
+    await runTakeover(Object.assign(host, { connect, startMember, show }), stop.signal);
+    await expectFence(host);
+  });
+
+  it("refuses `return --here`", async () => {
+    const host = await emptied();
+    await expect(giveBackHere(host, "return")).rejects.toThrow("empty disk");
+    await expectFence(host);
+  });
+});
+
 describe("a rollback after which ZooKeeper does not start", () => {
   /** Plays a rollback whose command has arrived. A supervisor may get ZooKeeper going at one of the disk's writes. */
   async function play(failures: number, supervisorAt: number | undefined, cutAt: number, othersServe = false) {

@@ -14,7 +14,7 @@ import { checkStart } from "./preflight.ts";
 import { abandon, giveBack, type Prepared, removeOld } from "./rollback.ts";
 import { Attendant } from "./serving.ts";
 import { type Base, readRecord, removeRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
-import { beginTaking, found, hasPromised, release, stopForGood } from "./take-vote.ts";
+import { beginTaking, found, hasPromised, noteLostData, release, stopForGood } from "./take-vote.ts";
 import { reclaim } from "./zookeeper-start.ts";
 
 /** How often a server without a vote looks at the others, in milliseconds. */
@@ -54,10 +54,11 @@ export async function giveBackHere(disks: Disks, how: "release" | "return"): Pro
   // After `finish` there is no record, and the member's data can still go back.
   if (written === undefined && (how === "release" || !disks.hasData()))
     throw refusal(`No takeover has begun in ${disks.settings.dataDir}.`);
-  const record = written ?? { stage: "taken", isAlone: isAlone(disks.settings) };
-  if (!mayBeTaken(record)) throw refusal("The vote of this server is ZooKeeper's already.");
+  const before = written ?? { stage: "taken", isAlone: isAlone(disks.settings) };
+  if (!mayBeTaken(before)) throw refusal("The vote of this server is ZooKeeper's already.");
   const engine = await disks.openEngine();
   try {
+    const record = await noteLostData(disks, engine, before);
     const isOurs = record.stage === "returning" || hasPromised(engine);
     if (isOurs && how === "return") return (await giveBack(disks, engine, record, undefined)).stage;
     if (record.stage === "taken" && record.base === undefined && how === "return")
@@ -293,6 +294,8 @@ async function giveUp(agent: AgentState, record: TakeoverRecord, error: unknown)
 async function attend(agent: AgentState): Promise<number | undefined> {
   const { host } = agent;
   const engine = await agent.open();
+  // mutation: lost-disk-keeps-vote
+  agent.record = await noteLostData(host, engine, agent.record);
   const member = await host.startMember(engine);
   if (typeof member === "number") {
     if (agent.signal.aborted || hasPromised(engine) || agent.record.order === undefined) return member;

@@ -58,6 +58,21 @@ export function hasPromised({ meta }: StorageEngine): boolean {
 }
 
 /**
+ * Treats a member whose data was removed or restored like one that has begun with an empty disk. The earlier data may have promised an epoch,
+ * so the vote must not go back by itself with ZooKeeper's old files. Call it before the member starts, since a new disk comes to belong, too.
+ */
+export async function noteLostData(
+  { files, settings }: Disks,
+  engine: StorageEngine,
+  record: TakeoverRecord,
+): Promise<TakeoverRecord> {
+  if (record.stage !== "taken" || record.base === undefined || engine.meta.belongs) return record;
+  const emptied = { ...record, base: undefined, order: undefined };
+  await writeRecord(files, settings.dataDir, emptied);
+  return emptied;
+}
+
+/**
  * Gives the vote back to ZooKeeper as it was, and starts it. The member must have stopped. The engine is a copy again, if it was one.
  * @param engine - Undefined if there is no copy.
  */
