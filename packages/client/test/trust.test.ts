@@ -13,7 +13,7 @@ const TIMEOUT_MS = 3000;
 /** Within this time a machine that wakes sees that it slept, ms: its timers slept, too. */
 const LOOK_MS = TIMEOUT_MS / 30;
 
-type Fault = "sending" | "receiving" | "both" | "held" | "asleep" | "wall";
+type Fault = "sending" | "receiving" | "both" | "held" | "asleep" | "wall" | "move";
 
 /** Runs a client that reads now and then, and finds the moments at which it believes in a session that is over. */
 async function run(faults: readonly (readonly [atMs: number, fault: Fault, ms: number])[], seed = 1) {
@@ -50,6 +50,7 @@ async function run(faults: readonly (readonly [atMs: number, fault: Fault, ms: n
       if (fault === "held") world.hold(ms);
       else if (fault === "asleep") world.sleep(ms);
       else if (fault === "wall") world.setWallClock(ms);
+      else if (fault === "move") zk.updateServers(`server-${atMs}`);
       if (fault === "sending" || fault === "both") world.toServer.stillUntilMs = world.nowMs + ms;
       if (fault === "receiving" || fault === "both") world.toClient.stillUntilMs = world.nowMs + ms;
     });
@@ -84,6 +85,21 @@ describe("a session is not relied on any more when its server may have ended it"
         [1000, "sending", 9000],
       ],
     ],
+    [
+      "it moves to a server that never answers",
+      [
+        [1000, "move", 0],
+        [1045, "both", 10_000],
+      ],
+    ],
+    [
+      "its machine sleeps while it moves",
+      [
+        [1000, "move", 0],
+        [1045, "asleep", 4000],
+        [1045, "both", 9000],
+      ],
+    ],
   ])("although %s", async (_, faults) => {
     const { states, wrong } = await run(faults, 2);
     expect(wrong).toEqual([]);
@@ -95,7 +111,7 @@ describe("a session is not relied on any more when its server may have ended it"
     // Nobody can tell a sleep whose length the wall clock was put back by meanwhile: here it is only put forward.
     const fault = fc.tuple(
       fc.integer({ min: 50, max: 5000 }),
-      fc.constantFrom<Fault[]>("sending", "receiving", "both", "held", "asleep", "wall"),
+      fc.constantFrom<Fault[]>("sending", "receiving", "both", "held", "asleep", "wall", "move"),
       fc.integer({ min: 10, max: 4500 }),
     );
     await fc.assert(
@@ -136,6 +152,7 @@ describe("a session goes on", () => {
     ["while nothing is wrong", []],
     ["when the process was held up for less than the timeout", [[1000, "held", 1900]]],
     ["when the machine slept for less than the timeout", [[1000, "asleep", 1900]]],
+    ["when the client moves to another server", [[1000, "move", 0]]],
     ["when the wall clock is put back", [[1000, "wall", -100_000]]],
   ])("%s", async (_, faults) => {
     const { states, answers } = await run(faults);
