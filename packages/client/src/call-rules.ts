@@ -15,11 +15,13 @@ import type {
   WatchableOptions,
   WatchOptions,
 } from "./types.ts";
-import { INT32_MAX, type OptionRules, rules } from "./validation.ts";
+import { INT32_MAX, type OptionRules, rules, SIGNAL_OF_HOLDER } from "./validation.ts";
 
 const { ignored } = rules;
 
 const LIMITS: OptionRules<CallOptions> = { signal: rules.signal, timeoutMs: rules.timeoutMs };
+/** Not for `create`, `set` and `delete`, where a misspelt option beside the holder's fields would do harm. */
+const LIMITS_OR_HOLDER: OptionRules<CallOptions> = { ...LIMITS, signal: SIGNAL_OF_HOLDER };
 
 /**
  * The types let a program give one object to several calls, such as the options of a `create` to the `exists` before it. A read cannot do
@@ -39,7 +41,7 @@ const OF_WRITES = {
   guaranteed: ignored,
 };
 
-export const CALL_RULES: OptionRules<CallOptions> = { ...OF_WRITES, ...LIMITS };
+export const CALL_RULES: OptionRules<CallOptions> = { ...OF_WRITES, ...LIMITS_OR_HOLDER };
 
 export const READ_RULES: OptionRules<WatchableOptions> = {
   ...CALL_RULES,
@@ -89,13 +91,13 @@ export const TRANSACTION_SET_RULES = { ...TRANSACTION_VERSION_RULES, ...GZIP_RUL
 
 export const ENSURE_RULES: OptionRules<EnsureOptions> = {
   ...OF_WRITES,
-  ...LIMITS,
+  ...LIMITS_OR_HOLDER,
   container: rules.boolean,
   acl: rules.acl,
 };
 
 /** A `version` is refused, since the caller would rely on it. */
-export const DELETE_RECURSIVE_RULES = LIMITS;
+export const DELETE_RECURSIVE_RULES = LIMITS_OR_HOLDER;
 
 export const WATCH_RULES: OptionRules<WatchOptions> = {
   ...LIMITS,

@@ -25,6 +25,24 @@ it("names a required option that is missing", () => {
   );
 });
 
+it("lets a controller, a lease or a job's context stand for the signal of a read", async () => {
+  await using server = await startTestServer();
+  await using zk = await connect(server.connectString);
+  const controller = new AbortController();
+  const context = { path: "/queue/qn-0000000000", attempt: 1, token: 1n, signal: controller.signal };
+  for (const holder of [controller, context]) {
+    await zk.ensurePath("/a", holder);
+    expect((await zk.get("/a", holder)).data).toHaveLength(0);
+    expect(await zk.deleteRecursive("/a", holder)).toBe(1);
+  }
+  const misspelt = { ...context, vesion: 3 };
+  await expect(zk.delete("/a", misspelt)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+  const malformed = { ...context, timeoutMs: -1 };
+  await expect(zk.get("/a", malformed)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+  controller.abort();
+  await expect(zk.get("/a", context)).rejects.toMatchObject({ code: "ABORTED" });
+});
+
 it("lets a program give the options of a write to the reads around it", async () => {
   await using server = await startTestServer();
   await using zk = await connect(server.connectString);

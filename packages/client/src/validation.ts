@@ -82,7 +82,18 @@ export function checkCall(
 ): void {
   if (options === undefined) return;
   const problem = optionsProblem(what, options, optionRules);
-  if (problem !== undefined) throw badArgument(problem, path);
+  if (problem === undefined) return;
+  if (optionRules.signal !== SIGNAL_OF_HOLDER || !isHolder(options)) throw badArgument(problem, path);
+  const known = Object.keys(optionRules).map((name) => [name, Object(options)[name]]);
+  checkOptions(what, Object.fromEntries(known), optionRules, path);
+}
+
+/** As the rule for `signal`, it lets an AbortController, a lease or a job's context stand for the options of a call. */
+export const SIGNAL_OF_HOLDER: Rule = { ...rules.signal };
+
+function isHolder(options: unknown): boolean {
+  const { signal, abort, token } = Object(options);
+  return signal !== undefined && (typeof abort === "function" || typeof token === "bigint");
 }
 
 /** @throws CoordinationError `BAD_ARGUMENTS` unless the rule allows the value. */

@@ -175,6 +175,14 @@ it("a refused release keeps the lease, and a lease or an AbortController may sta
   expect(lease.signal.aborted).toBe(false);
 });
 
+it("a SharedCount may stand for the limit of a Semaphore", async () => {
+  await using limit = new recipes.SharedCount(zk, "/limit", { initial: 1 });
+  await limit.start();
+  const semaphore = new recipes.Semaphore(zk, "/limited", { limit });
+  await using _ = await semaphore.acquire();
+  expect(await semaphore.tryAcquire()).toBeUndefined();
+});
+
 it("an item that is no bytes needs a codec", async () => {
   await expect(new recipes.Queue(zk, "/a").offer({} as never)).rejects.toEqual(refusal("jsonCodec"));
 });

@@ -261,6 +261,9 @@ function digits(data: Buffer): number {
 /** @throws CoordinationError `BAD_ARGUMENTS` */
 function countOption(count: number | SemaphoreCount): number | CheckedCount {
   if (typeof count === "number") return count;
-  checkOptions("the limit of Semaphore", count, COUNT_RULES);
-  return { path: count.path, format: count.format ?? "int32" };
+  const { path, format } = count;
+  // A SharedCount or a Counter may stand for its path.
+  const isRecipe = typeof Object(count).set === "function";
+  checkOptions("the limit of Semaphore", isRecipe ? { path, format } : count, COUNT_RULES);
+  return { path, format: format ?? "int32" };
 }
