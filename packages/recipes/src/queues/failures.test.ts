@@ -63,6 +63,21 @@ describe("an item whose handler throws", () => {
     expect(times).toBe(3);
   });
 
+  it("is tried again in a queue whose ACL lets nobody write", async () => {
+    const { client } = await worldOfTest();
+    const acl = [{ scheme: "world", id: "anyone", perms: Permission.READ | Permission.CREATE | Permission.DELETE }];
+    const zk = await client();
+    const queue = new Queue(zk, "/queue", { codec: textCodec, acl });
+    await zk.create("/queue");
+    await zk.create("/queue/qn-", "bad", { sequential: true, acl });
+    const stop = new AbortController();
+    let times = 0;
+    const work = () => (++times < 3 ? Promise.reject(new Error("no")) : stop.abort());
+    await queue.consume(work, { signal: stop.signal, failurePauseMs: 1, onFailure: () => "retry" });
+    expect(times).toBe(3);
+    expect((await zk.getChildren("/queue")).children).toEqual([]);
+  });
+
   it("stays in its place, is counted, and rests for longer each time, whoever works on it", async () => {
     const { client } = await worldOfTest();
     const queue = new Queue(await client(), "/queue", { codec: textCodec });

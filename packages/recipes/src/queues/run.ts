@@ -40,6 +40,8 @@ export class Run {
   private readonly id = randomUUID();
   /** Undefined if the znodes must be read before the next step. */
   private view: View | undefined;
+  /** False once an ACL has forbidden to write the state. It is then deleted and created again, which a consumer may always do. */
+  private maySetState = true;
 
   constructor(host: QueueHost, name: string) {
     this.host = host;
@@ -71,6 +73,7 @@ export class Run {
         await this.lock(state, signal);
         return undefined;
       } catch (error) {
+        if (this.noteForbiddenSet(error)) continue;
         if (isConflict(error)) {
           if (error.index === 0) return { reason: "gone" };
           if (error.index === 1 && error.code === "NODE_EXISTS") return { reason: "locked" };
@@ -120,7 +123,7 @@ export class Run {
     const { stat } = (await withGrace(client, signal, (late) => all.commit({ signal: late })))[1] as CreateResult;
     this.token = stat.czxid;
     this.session = stat.ephemeralOwner;
-    const version = state === undefined || state.isVoid ? 0 : state.version + 1;
+    const version = state === undefined || state.isVoid || !this.maySetState ? 0 : state.version + 1;
     const idPath = idPathOf(this.host, this.name);
     this.view = { lock: "ours", state: { ...next, version, isVoid: false }, hasItem: true, idPath };
   }
@@ -159,11 +162,18 @@ export class Run {
         return;
       } catch (error) {
         mayBeDone ||= isCoordinationError(error) && error.outcome === "unknown";
-        if (isInterruption(error)) continue;
+        if (isInterruption(error) || this.noteForbiddenSet(error)) continue;
         if (!isConflict(error) || !this.isOwnPath(error.path)) throw error;
         if (error.code === "NO_NODE" && error.operation === "create") await this.ensureLocks();
       }
     }
+  }
+
+  /** Returns whether the step is to be planned again. */
+  private noteForbiddenSet(error: unknown): boolean {
+    if (!this.maySetState || !isCoordinationError(error, "NO_AUTH") || error.operation !== "setData") return false;
+    this.maySetState = false;
+    return true;
   }
 
   private isOwnPath(path: string | undefined): boolean {
@@ -207,7 +217,7 @@ export class Run {
 
   private writeState(all: AnyTransaction, from: StoredState | undefined, to: JobState | undefined): AnyTransaction {
     const path = statePath(this.host, this.name);
-    if (from !== undefined && to !== undefined && !from.isVoid)
+    if (from !== undefined && to !== undefined && !from.isVoid && this.maySetState)
       return all.set(path, encodeState(to), { version: from.version });
     const without = from === undefined ? all : all.delete(path, { version: from.version });
     return to === undefined ? without : without.create(path, encodeState(to), { acl: this.host.acl });
