@@ -75,8 +75,10 @@ async function deleteUntilGone(client: Writer, path: string, version: number): P
   let meant: bigint | undefined;
   let isUncertain = false;
   const isStillThere = async () => {
-    // This server may be behind the one that has the znode, or that got the first attempt.
-    const [, stat] = await Promise.all([client.sync(path), client.exists(path)]);
+    // This server may be behind the one that has the znode, or that got the first attempt. A retry policy could reorder the two calls
+    // if they were sent together.
+    await client.sync(path);
+    const stat = await client.exists(path);
     if (stat === undefined) return false;
     const hasExpired = session !== 0n && client.sessionId !== session;
     if (meant === undefined && hasExpired && stat.ephemeralOwner !== 0n && stat.ephemeralOwner !== session)

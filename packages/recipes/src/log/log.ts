@@ -729,8 +729,9 @@ export class Log<T = unknown> {
   private async openHead(signal: AbortSignal): Promise<Head> {
     const { client, layout, acl, segmentEntries } = this;
     for (;;) {
-      // Both are sent at once and in this order, so the head is no older than this moment.
-      const [, head] = await Promise.all([client.sync(this.path, { signal }), this.readHead(signal)]);
+      // The head must be no older than this moment. A retry policy could reorder the two calls if they were sent together.
+      await client.sync(this.path, { signal });
+      const head = await this.readHead(signal);
       if (head !== undefined) {
         this.known = head;
         return head;
