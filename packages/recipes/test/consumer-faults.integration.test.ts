@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@rookery/client";
 import { FAULTS, type Run } from "@rookery/testkit/fault-injection";
-import { expect } from "vitest";
+import { describe, expect } from "vitest";
 import { type ItemContext, Queue, textCodec } from "../src/index.ts";
 import { follow } from "../src/support/waiting.ts";
 import { below, dataBelow, ensurePaths, faultCases } from "./fault-cases.ts";
@@ -48,30 +48,36 @@ async function consumeHealthy(run: Run<Client>) {
   return seen;
 }
 
-survives("a healthy job is done, uses up no attempt, and is counted as no crash", {
-  prepare,
-  faults,
-  inGate: ["lost-reply", "expiry"],
-  act: consumeHealthy,
-  async check({ tree, injected }, { told }) {
-    const { done, failures } = (told as PromiseFulfilledResult<{ done: number; failures: number }>).value;
-    expect({ failures, deadLetters: below(await tree(), "/q-failed") }).toEqual({ failures: 0, deadLetters: [] });
-    if (!injected.includes("abort")) expect(done).toBe(1);
-    await expect.poll(async () => below(await tree(), "/q-locks")).toEqual([]);
-    expect((await tree()).get(ITEM)?.version).toBe(done === 1 ? undefined : 0);
-  },
+// kills mutation: job-interruption
+describe("an interruption", () => {
+  survives("a healthy job is done, uses up no attempt, and is counted as no crash", {
+    prepare,
+    faults,
+    inGate: ["lost-reply", "expiry"],
+    act: consumeHealthy,
+    async check({ tree, injected }, { told }) {
+      const { done, failures } = (told as PromiseFulfilledResult<{ done: number; failures: number }>).value;
+      expect({ failures, deadLetters: below(await tree(), "/q-failed") }).toEqual({ failures: 0, deadLetters: [] });
+      if (!injected.includes("abort")) expect(done).toBe(1);
+      await expect.poll(async () => below(await tree(), "/q-locks")).toEqual([]);
+      expect((await tree()).get(ITEM)?.version).toBe(done === 1 ? undefined : 0);
+    },
+  });
 });
 
-survives("a job whose lock was deleted is told so at once, and is done in the end", {
-  prepare,
-  faults: [],
-  inGate: [],
-  ownFaults,
-  act: consumeHealthy,
-  check(_, { told, atEnd }) {
-    expect(told).toMatchObject({ value: { unnoticed: 0, done: 1, failures: 0 } });
-    expect([...below(atEnd, "/q"), ...below(atEnd, "/q-locks"), ...below(atEnd, "/q-failed")]).toEqual([]);
-  },
+// kills mutation: job-lock-deleted
+describe("a deleted lock", () => {
+  survives("a job whose lock was deleted is told so at once, and is done in the end", {
+    prepare,
+    faults: [],
+    inGate: [],
+    ownFaults,
+    act: consumeHealthy,
+    check(_, { told, atEnd }) {
+      expect(told).toMatchObject({ value: { unnoticed: 0, done: 1, failures: 0 } });
+      expect([...below(atEnd, "/q"), ...below(atEnd, "/q-locks"), ...below(atEnd, "/q-failed")]).toEqual([]);
+    },
+  });
 });
 
 survives("a job that always fails is tried attemptsMax times, and becomes one dead letter", {

@@ -14,7 +14,7 @@ const HELP = `Usage: pnpm mutate [core|members] [words] [--remake]
 Applies each mutation in tools/simulator/mutations.txt, and checks that its seeds, script or test kill it.
 
   core       only the mutations of packages/consensus
-  members    only the others: server, storage, backup and takeover
+  members    only the others: server, storage, backup, takeover and recipes
   words      only those with one of the words in their name or markers
   --remake   regenerate scripts that no longer fail with their mutation
 `;

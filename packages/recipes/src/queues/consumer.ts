@@ -103,6 +103,7 @@ export class Consumer<T> implements Worker<T> {
       throw error;
     }
     if (refusal !== undefined) return this.onRefusal(name, refusal);
+    // mutation: job-alone
     if (isSuspect(run.crashes)) this.suspect = name;
     const job = new Job(this, run);
     const handled = job.handle();

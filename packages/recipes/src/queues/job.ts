@@ -117,6 +117,7 @@ export class Job<T> {
         for (const payload of host.layout.unframe(item.data)) await this.call(host.codec.decode(payload), context);
       });
     } catch (error) {
+      // mutation: job-interruption
       if (!this.isInterruption(error)) return this.decide(item, error, context);
       return async () => {
         await run.release();
@@ -287,6 +288,7 @@ export class Job<T> {
     this.host.client.exists(this.run.lockPath).catch((error) => {
       if (isCoordinationError(error, "CLOSED")) this.lose("CLOSED", "closed");
     });
+    // mutation: job-lock-deleted
     setTimeout(() => this.lose("NO_NODE", "it was deleted"), 0);
   }
 

@@ -102,6 +102,7 @@ describe("an interruption", () => {
     expect(await take(first, 1, { crashesMax: 1 })).toEqual(["job"]);
   });
 
+  // kills mutation: job-fence
   it("lets no late success delete the item or the lock of the consumer that took over", async () => {
     const { client } = await worldOfTest();
     const [a, b] = [await client(), await client()];
@@ -143,6 +144,7 @@ describe("a job that kills its workers", () => {
     expect(await queue.failures()).toMatchObject([{ item: "huge", attempts: 0, crashes: 5, error }]);
   });
 
+  // kills mutation: job-alone
   it("takes none of its neighbours along", async () => {
     const world = await worldOfTest();
     const queue = new Queue(await world.client(), "/q", text);
@@ -365,6 +367,7 @@ describe("a job queue", () => {
     expect([await queue.remove("b"), await queue.add("b", { jobId: "b" })]).toEqual([false, true]);
   });
 
+  // kills mutation: schedule-once
   it("fires a schedule once for all workers, and once for all times that were missed", async () => {
     const { client } = await worldOfTest();
     const queues = await Promise.all([1, 2, 3].map(async () => new JobQueue(await client(), "/q", text)));

@@ -219,6 +219,7 @@ export class Run {
     const path = statePath(this.host, this.name);
     if (from !== undefined && to !== undefined && !from.isVoid && this.maySetState)
       return all.set(path, encodeState(to), { version: from.version });
+    // mutation: job-fence
     const without = from === undefined ? all : all.delete(path, { version: from.version });
     return to === undefined ? without : without.create(path, encodeState(to), { acl: this.host.acl });
   }

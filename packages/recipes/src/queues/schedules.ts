@@ -109,6 +109,7 @@ export class Schedules {
       const parent = await client.exists(this.path, { signal });
       const { schedule, stat } = (await this.read(path, signal)) ?? {};
       if (parent === undefined || schedule === undefined || stat === undefined) return Number.POSITIVE_INFINITY;
+      // mutation: schedule-once
       if (schedule.nextMs > Date.now()) return schedule.nextMs;
       const nextMs = nextTime(schedule, schedule.nextMs, Date.now());
       const { version } = stat;
