@@ -8,7 +8,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { duplexPair } from "node:stream";
 import { connect, createServer, type TLSSocket } from "node:tls";
-import { copyOfPath } from "./path-copy.ts";
+import { copyOfPath, shapeOfPath } from "./path-copy.ts";
 import type { Path, Side } from "./x509.ts";
 
 const VERDICTS_MAX = 10_000;
@@ -16,12 +16,12 @@ const VERDICTS_MAX = 10_000;
 export class OpensslValidator {
   private readonly key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
   private readonly keyPem = this.key.export({ type: "pkcs8", format: "pem" });
-  /** A verdict does not depend on the time, so a path costs one more handshake only when it is first seen. */
+  /** A verdict does not depend on the time, so only the first path of a shape costs one more handshake. */
   private readonly verdicts = new Map<string, Promise<string | undefined>>();
 
   /** Resolves with OpenSSL's error, or with undefined if the path is valid. */
   errorOf(path: Path, side: Side): Promise<string | undefined> {
-    const id = `${side} ${path.map((certificate) => certificate.id).join(" ")}`;
+    const id = `${side} ${shapeOfPath(path)}`;
     // A handshake that fails gives no verdict. It may have timed out while the process was paused, and the next one may succeed.
     const onFailure = ({ message }: Error) => {
       this.verdicts.delete(id);

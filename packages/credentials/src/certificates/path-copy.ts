@@ -10,8 +10,8 @@
  * - Only the signature tells apart authorities of one name. The copies are linked by key identifiers.
  * - `anyExtendedKeyUsage` allows TLS. The copy has no extended key usage then.
  */
-import { createPublicKey, type KeyObject, sign } from "node:crypto";
-import { bits, child, der, integer, octets, oid, oidOf, sequence, Tag, tagged } from "../der.ts";
+import { createHash, createPublicKey, type KeyObject, sign } from "node:crypto";
+import { bits, child, der, integer, octets, oid, oidOf, readDer, sequence, Tag, tagged } from "../der.ts";
 import { toPem } from "../stores/pem.ts";
 import { type Certificate, Extension, type Path, Purpose } from "./x509.ts";
 
@@ -51,6 +51,19 @@ export function copyOfPath(path: Path, key: KeyObject): readonly string[] {
     );
     return toPem(sequence(content, ECDSA_SHA256, bits(sign("sha256", content, key))));
   });
+}
+
+/**
+ * Equal for paths on which OpenSSL's verdict is the same. Without name constraints a leaf's names do not count, so the thousand clients of
+ * one authority share a verdict.
+ */
+export function shapeOfPath([leaf, ...authorities]: Path): string {
+  const ids = authorities.map(({ id }) => id).join(" ");
+  const isConstrained = authorities.some(({ extensions }) => extensions.find(Extension.nameConstraints) !== undefined);
+  if (authorities.length === 0 || isConstrained || leaf.isSelfIssued) return `${leaf.id} ${ids}`;
+  const hash = createHash("sha256").update(leaf.issuer.raw);
+  for (const raw of keptExtensions(leaf)) if (oidOf(child(readDer(raw), 0)) !== Extension.hosts) hash.update(raw);
+  return `${hash.digest("hex")} ${ids}`;
 }
 
 function keptExtensions({ extensions, purposes }: Certificate): readonly Buffer[] {

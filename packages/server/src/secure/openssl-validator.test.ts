@@ -67,3 +67,14 @@ it("does not keep the failure of its handshake as a verdict", async () => {
   creating.mockRestore();
   expect(verdicts).toEqual(["out of memory", undefined]);
 });
+
+it("shares a verdict only among leaves that differ in nothing that counts", async () => {
+  const by = forge("by", root, CA);
+  const verdicts = [errorOf([forge("a", by), by], "client"), errorOf([forge("b", by), by], "client")];
+  expect(verdicts[0]).toBe(verdicts[1]);
+  expect(await verdicts[0]).toBeUndefined();
+  expect(await errorOf([forge("a", by, [purpose(Purpose.server)]), by], "client")).toBe("INVALID_PURPOSE");
+  const constrained = forge("constrained", root, [...CA, onlyExample]);
+  expect(await errorOf([forge("zk.example.org", constrained), constrained], "client")).toBeUndefined();
+  expect(await errorOf([forge("zk.example.com", constrained), constrained], "client")).toBeDefined();
+});
