@@ -145,7 +145,7 @@ function* foreignCaller(world: World): Story {
   yield* recovers(world, { ...ensemble, survives: true });
 }
 
-/** All disks are replaced to start over. Then somebody puts one of the old disks back. */
+/** All disks are replaced to start over. Then somebody puts one of the old disks back, and starts a restored backup as a new server. */
 function* strayDisk(world: World): Story {
   const { all } = yield* grown(world, false, [3, 3]);
   const stray = world.chance.one(all);
@@ -161,9 +161,21 @@ function* strayDisk(world: World): Story {
   yield* world.wait(WATCH_MS);
   world.check("I22", world.serves(stray) && "the old disk takes part");
   yield* world.write(others[0] as number, "/goes-on");
+  // A restore applies the whole log. So does a server that stops in order.
+  const source = world.process(others[0] as number);
+  source.restart(MEET_MS);
+  yield* world.until("L1", "a server stops", SETTLE_MS, () => source.state === "down");
+  const backup = source.copyDisk();
+  world.start(HOSTS, { sid: HOSTS, lines: linesOf([...all, HOSTS]) }).restoreFrom(backup);
+  world.start(HOSTS);
+  yield* world.until("I22", "the restored server is refused", SETTLE_MS, () => world.refusals.has(HOSTS));
+  yield* world.wait(MEET_MS);
 }
 
-/** Servers join by `autoJoin`, are away until `autoLeave` removes them, and return with their disks or without. */
+/**
+ * Servers join by `autoJoin`, are away until `autoLeave` removes them, and return with their disks or without. In the end a fixed ensemble
+ * replaces theirs, and one of them is switched on again.
+ */
 function* comeAndGo(world: World): Story {
   const { chance } = world;
   const { id, initial, later, all } = yield* grown(world, chance.happens(0.5), [3, 5]);
@@ -183,6 +195,17 @@ function* comeAndGo(world: World): Story {
     for (const host of away) world.start(host);
     yield* allVote(world, all);
   }
+  world.invariants.clear();
+  for (const host of later) world.process(host).crash("is switched off");
+  for (const host of initial) world.process(host).renew();
+  for (const host of initial) world.start(host, { autoJoin: false, autocreate: true });
+  yield* bootstraps(world, initial);
+  world.invariants.set("I21", () => stopped(world, all));
+  const leftover = chance.one(later);
+  world.refusals.delete(leftover);
+  world.start(leftover);
+  yield* world.until("I22", "the old server is refused", SETTLE_MS, () => world.refusals.has(leftover));
+  yield* world.wait(MEET_MS);
 }
 
 // ── Steps that stories share ─────────────────────────────────────────────────────────────────────────────────

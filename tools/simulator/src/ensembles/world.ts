@@ -27,6 +27,8 @@ export type Story<Result = void> = Generator<void, Result, void>;
 /** A server's settings. `lines` has the host of each server id. */
 export interface Settings extends Pick<EnsembleOptions, "sid" | "autocreate" | "clusterId"> {
   readonly lines: ReadonlyMap<number, number>;
+  /** Default: true. */
+  readonly autoJoin?: boolean;
 }
 
 export const HOSTS = 10;
@@ -216,12 +218,12 @@ export class World implements Host, Hosts {
   }
 
   optionsOf(host: number): ServerOptions {
-    const { lines, ...settings } = this.settings.get(host) as Settings;
+    const { lines, autoJoin = true, ...settings } = this.settings.get(host) as Settings;
     const members = [...lines].sort(([a], [b]) => a - b).map(([sid, at]) => ({ ...LINE, sid, host: hostName(at) }));
     return {
       ...DEFAULT_OPTIONS,
       tickTimeMs: 1000,
-      autoJoin: true,
+      autoJoin,
       autoLeaveMs: AUTO_LEAVE_MS,
       ensemble: { ...ENSEMBLE, ...settings, members },
     };

@@ -328,6 +328,14 @@ export class Process {
     return copy;
   }
 
+  /** Takes the copy of another server's disk as a restore leaves it: with the data, in no ensemble, and with a much later epoch. */
+  restoreFrom(copy: MemoryDisk): void {
+    this.renew();
+    const { meta } = this.openDisk();
+    copy.meta = { ...meta, acceptedEpoch: 1_000_000 };
+    this.disk = copy;
+  }
+
   putBack(copy: MemoryDisk, lacking: boolean): void {
     this.crash("is killed, and its disk is put back to an older day");
     this.disk = copy;

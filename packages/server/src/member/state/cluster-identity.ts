@@ -55,6 +55,8 @@ export class ClusterIdentity implements EnsembleGuard {
   private isPermitted = false;
   private isSuperseded = false;
   private readonly wasEmpty: boolean;
+  /** Whether the ensemble can outgrow its lines. */
+  private readonly canGrow: boolean;
   private readonly listensUntilMs: number;
 
   /** @throws {@link StorageError} `UNUSABLE` if the data belongs to another ensemble than the settings name. */
@@ -65,8 +67,8 @@ export class ClusterIdentity implements EnsembleGuard {
     private readonly membership: Membership,
   ) {
     this.wasEmpty = replication.core.last.index === 0 && !replication.core.promises.belongs;
-    const canGrow = base.options.reconfigEnabled || base.options.autoJoin === true;
-    this.listensUntilMs = base.turn.nowMs + (canGrow ? LISTENS_FOR * replication.timeouts.electionMs : 0);
+    this.canGrow = base.options.reconfigEnabled || base.options.autoJoin === true;
+    this.listensUntilMs = base.turn.nowMs + (this.canGrow ? LISTENS_FOR * replication.timeouts.electionMs : 0);
     const mismatch = this.mismatch();
     if (mismatch !== undefined) throw mismatch;
     replication.screen = this;
@@ -173,6 +175,9 @@ export class ClusterIdentity implements EnsembleGuard {
     if (!coversMost(rival.members ?? [], this.membership.ensemble?.members ?? [])) return false;
     // An operator has bootstrapped or restored this ensemble on purpose, so leftovers of an earlier one must not stop it.
     const isDeliberate = settings.autocreate === false || promises.acceptedEpoch >= EPOCHS_SKIPPED;
+    // No ensemble with these settings can have outgrown its lines, so the caller is left over from one that was replaced.
+    // mutation: leftovers-stop-no-fixed-ensemble
+    if (!this.canGrow && rival.serving !== true) return false;
     // mutation: leftovers-stop-nobody
     if (isDeliberate && rival.serving !== true) return false;
     if (this.isSuperseded) return true;
@@ -236,8 +241,13 @@ export class ClusterIdentity implements EnsembleGuard {
 
   /** The members as a leader has recorded them. The settings prove nothing: anybody may have copied them. */
   private loggedMembers(): readonly EnsembleMember[] {
-    const newest = this.replication.core.configurations.at(-1);
-    return newest !== undefined && newest.version.epoch > 0 ? membersOf(newest) : (this.told?.members ?? []);
+    const { core, role } = this.replication;
+    const newest = core.configurations.at(-1);
+    if (newest !== undefined && newest.version.epoch > 0) return membersOf(newest);
+    // Restored or imported data has one initial member. Until it has a leader, its /zookeeper/config is that of the original ensemble.
+    // mutation: restored-copy-stops-nobody
+    if (core.promises.founders.length <= 1 && !role.canServe) return [];
+    return this.told?.members ?? [];
   }
 
   private readTold(): void {
