@@ -93,7 +93,6 @@ tickTime: 2000
 strictConfig: true
 standaloneEnabled: false
 db.autocreate: false
-discoveryHost: {{ include "rookery.name" . }}-discovery.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 autoJoin: true
 autoLeave: 60000
 quorumListenOnAllIPs: true

@@ -40,6 +40,13 @@ describe("the chart", { timeout: 700_000 }, () => {
     expect(text).not.toMatch(/\de\+\d|(: |- )(no|123)( ?[,}]|$)|"(scrape|value)":true|"pool":\d/m);
   });
 
+  it("keeps discoveryHost out of zoo.cfg, which containers of 1.0 read during an upgrade", async () => {
+    const text = await rendered("{}");
+    expect(text).not.toContain("discoveryHost=");
+    expect(text).toMatch(/name: ROOKERY_DISCOVERY_HOST, value: "zk-rookery-discovery\.default\.svc\./);
+    expect(await rendered("settings: { discoveryHost: other }")).not.toContain("ROOKERY_DISCOVERY_HOST");
+  });
+
   it("refuses a number that has lost digits", async () => {
     await expect(rendered("image: { tag: 1234e56 }")).rejects.toThrow(/image\.tag.*quotes/);
     await expect(rendered("image: { tag: 1.10 }")).rejects.toThrow(/tag/);
