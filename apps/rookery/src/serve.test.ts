@@ -73,7 +73,9 @@ describe("a secret", () => {
   }
 
   it("is a setting that says so", () => {
-    expect(secrets).toEqual(SETTING_KEYS.filter((key) => /password$|^takeover\.login$|superDigest$/i.test(key)));
+    expect(secrets).toEqual(
+      SETTING_KEYS.filter((key) => /password$|^takeover\.(login|jvmFlags)$|superDigest$/i.test(key)),
+    );
   });
 
   it.each(secrets)("%s is never shown, whoever gives it, right or wrong", (key) => {

@@ -37,7 +37,7 @@ function member(folder: string, sources: Record<string, string>, manifest: Parti
         ".": { "@rookery/source": "s", types: "t", default: "d" },
         "./package.json": { types: "./package.json", default: "./package.json" },
       },
-      scripts: { build: "", types: "" },
+      scripts: { build: "", types: "", prepack: "" },
       ...manifest,
     },
     readme: `# @rookery/${short}\n`,

@@ -59,7 +59,7 @@ it("keeps the verdicts of the two sides apart", async () => {
 });
 
 it("does not keep the failure of its handshake as a verdict", async () => {
-  const path = below(issuing, root);
+  const path = below(forge("unseen", root, CA), root);
   const creating = vi.spyOn(Server.prototype, "setSecureContext").mockImplementationOnce(() => {
     throw new Error("out of memory");
   });
