@@ -1,9 +1,10 @@
+import { readdirSync, statSync } from "node:fs";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { type EnsembleMember, type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
-import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { type LmdbEngineOptions, openLmdbEngine, realFiles } from "@rookery/storage-lmdb";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
@@ -22,7 +23,11 @@ afterEach(async () => {
   servers.clear();
 });
 
-async function start(sid: number, members: readonly EnsembleMember[]): Promise<void> {
+async function start(
+  sid: number,
+  members: readonly EnsembleMember[],
+  options?: Partial<LmdbEngineOptions>,
+): Promise<void> {
   const engine = await openLmdbEngine({
     folder: join(folder, `${sid}`),
     tables: STATE_TABLES,
@@ -30,6 +35,7 @@ async function start(sid: number, members: readonly EnsembleMember[]): Promise<v
     segmentBytes: 65_536,
     logBytesMax: 131_072,
     stateElsewhere: true,
+    ...options,
   });
   engines.set(sid, engine);
   const ensemble = { ...ENSEMBLE_DEFAULTS, sid, members };
@@ -44,7 +50,17 @@ async function flip(path: string, text: string): Promise<void> {
   await writeFile(path, bytes);
 }
 
-it("a server whose state is damaged takes it from another one, and keeps its log", { timeout: 60_000 }, async () => {
+/** The engine may remove files meanwhile. */
+function bytesIn(path: string): number {
+  try {
+    const stat = statSync(path);
+    return stat.isDirectory() ? readdirSync(path).reduce((sum, name) => sum + bytesIn(join(path, name)), 0) : stat.size;
+  } catch {
+    return 0;
+  }
+}
+
+async function startThree(): Promise<EnsembleMember[]> {
   const members: EnsembleMember[] = [];
   const { ports, release } = await reservePorts(3);
   onTestFinished(release);
@@ -60,7 +76,13 @@ it("a server whose state is damaged takes it from another one, and keeps its log
   }
   await Promise.all([1, 2, 3].map((sid) => start(sid, members)));
   await Promise.all([...servers.values()].map(({ serving }) => serving));
-  const address = (sid: number) => `127.0.0.1:${(servers.get(sid) as RunningServer).address.port}`;
+  return members;
+}
+
+const address = (sid: number) => `127.0.0.1:${(servers.get(sid) as RunningServer).address.port}`;
+
+it("a server whose state is damaged takes it from another one, and keeps its log", { timeout: 60_000 }, async () => {
+  const members = await startThree();
   const leader = (engines.get(1) as StorageEngine).meta.acceptedLeader;
   const sid = leader === 3 ? 2 : 3;
   const client = await connect(address(leader));
@@ -94,4 +116,39 @@ it("a server whose state is damaged takes it from another one, and keeps its log
   }
   await client.close();
   expect((await readdir(join(folder, `${sid}`))).filter((name) => name.startsWith("state"))).toHaveLength(1);
+});
+
+it("a follower that has discarded its state comes back although the leader is gone", { timeout: 60_000 }, async () => {
+  const members = await startThree();
+  const server = (sid: number) => servers.get(sid) as RunningServer;
+  const leader = (engines.get(1) as StorageEngine).meta.acceptedLeader;
+  const sid = leader === 3 ? 2 : 3;
+  const client = await connect(address(leader));
+  for (let n = 0; n < 80; n++) await client.create(`/n${n}`, Buffer.alloc(50_000));
+  await server(sid).commit();
+  await server(sid).stop();
+  for (let n = 0; n < 80; n++) await client.set(`/n${n}`, Buffer.alloc(50_000, 1));
+  await client.close();
+  // A leader sends what its memory holds, so only a new process needs a snapshot.
+  const others = [1, 2, 3].filter((other) => other !== sid);
+  for (const other of others) await server(other).commit();
+  for (const other of others) await server(other).stop();
+  await Promise.all(others.map((other) => start(other, members)));
+  await Promise.all(others.map((other) => server(other).serving));
+
+  const own = join(folder, `${sid}`);
+  const diskBytes = bytesIn(own) + 3 * 2 ** 20;
+  const small = { lowBytes: 2 ** 20, files: { ...realFiles, freeBytes: async () => diskBytes - bytesIn(own) } };
+  await start(sid, members, small);
+  await expect(server(sid).stopped).rejects.toMatchObject({ name: "StateDiscarded" });
+  await server(sid).stop();
+  await server((engines.get(others[0] as number) as StorageEngine).meta.acceptedLeader).halt();
+
+  await start(sid, members, small);
+  expect(engines.get(sid)?.recovery.stateLost).toContain("discarded");
+  await server(sid).serving;
+  const there = await connect(address(sid));
+  expect((await there.get("/n79")).data).toEqual(Buffer.alloc(50_000, 1));
+  await there.create("/after");
+  await there.close();
 });

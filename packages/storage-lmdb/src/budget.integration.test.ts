@@ -87,6 +87,22 @@ describe("a full disk", () => {
     expect(disk.engine.state.applied.index).toBe(last.index + 5);
   });
 
+  it("has space to install the largest state for which it gives up its own", async () => {
+    await using disk = await diskOf(24).open({ stateElsewhere: true });
+    await disk.fill(10_000);
+    const { last } = disk.engine.log;
+    let rows = 96;
+    while (rows > 0 && !(await disk.engine.discardState?.((rows * MIB) / 4))) rows--;
+    expect(rows).toBeGreaterThan(48);
+    await disk.engine.close();
+    await disk.open({ stateElsewhere: true });
+    const installation = await disk.engine.install({ index: last.index + 5, epoch: 2, counter: 1, chain: 7 });
+    for (let at = 0; at < rows; at++)
+      await installation.put([{ table: 0, key: Buffer.from(keyOf(at)), value: Buffer.alloc(MIB / 4 - 100) }]);
+    await installation.finish();
+    expect(disk.engine.state.applied.index).toBe(last.index + 5);
+  });
+
   it("never gives up a state that no other member has", async () => {
     await using disk = await diskOf(24).open();
     expect(await disk.engine.discardState?.(1)).toBe(false);
@@ -119,6 +135,21 @@ describe("a stalled reader", () => {
     expect(stateBytes).toBeLessThan(16 * MIB);
     expect(() => snapshot.get(0, Buffer.from(keyOf(1)))).toThrow(expect.objectContaining({ code: "FULL" }));
     expect(disk.logged.filter((line) => line.startsWith("room in"))).toEqual([]);
+  });
+
+  it("expires when it is opened during a commit that needs the pages it holds", async () => {
+    await using disk = await diskOf(24).open({ lowBytes: 8 * MIB });
+    await disk.fill(400);
+    const { state } = disk.engine;
+    const gone = [...disk.rows.keys()].filter((_, at) => at % 8 > 0);
+    const writing = disk.write(gone.map((key) => [key, undefined]));
+    // A commit in small parts is visible from its first part on.
+    while (state.get(0, Buffer.from(gone[0] as string)) !== undefined) await new Promise(setImmediate);
+    let hasExpired = false;
+    state.snapshot({ onExpired: () => (hasExpired = true) });
+    await writing;
+    expect(hasExpired).toBe(true);
+    expect(differences(state, disk.rows)).toEqual([]);
   });
 
   // kills mutation: pins-expire

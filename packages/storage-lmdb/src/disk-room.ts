@@ -2,7 +2,16 @@
  * Holds the log, the state, its readers and its copies to the disk budget (`budget.ts`). Before anything is refused, it takes back what
  * can be spared: entries that the state holds, a compaction's copy, the log's preallocated space, and what slow readers hold.
  */
-import { type LogPosition, type Meta, type Space, type StateChange, StorageError, type Write } from "@rookery/storage";
+import { join } from "node:path";
+import {
+  INSTALL_BYTES_MAX,
+  type LogPosition,
+  type Meta,
+  type Space,
+  type StateChange,
+  StorageError,
+  type Write,
+} from "@rookery/storage";
 import type { EngineOn, EngineWrite, Room } from "@rookery/storage/internal";
 import {
   floorOf,
@@ -157,10 +166,15 @@ export class DiskRoom implements Room {
     return free - bytes >= BOOKS_BYTES + stepOf(this.#options);
   }
 
-  /** Whether another member's state of `bytes` would fit if this member's were gone. */
+  /** Whether another member's state of `bytes` would fit if this member's were gone. A wrong yes leaves the member without any state. */
   async fitsInPlaceOfState(bytes: number): Promise<boolean> {
-    await this.#measure();
-    return this.freeBytes + this.stateBytes + this.#releasableBytes >= bytes + floorOf(this.#options);
+    if (!(await this.#measure())) return false;
+    const { files, isOneDisk } = this.#options;
+    // The last rows need this much, and the log begins a new segment.
+    const spareBytes = this.#spaceToStage(INSTALL_BYTES_MAX) + smallSegmentOf(this.#options);
+    // Removing the state frees nothing on a disk that only the log is on.
+    if (!isOneDisk && (await files.freeBytes(join(this.#medium.name, "log"))) < spareBytes) return false;
+    return this.freeBytes + this.stateBytes + this.#releasableBytes >= bytes + spareBytes;
   }
 
   logRefusal(write: Write): StorageError | undefined {
@@ -246,7 +260,7 @@ export class DiskRoom implements Room {
   async #refusalOfRows(rows: readonly StateChange[]): Promise<StorageError | undefined> {
     let bytes = 0;
     for (const { key, value } of rows) bytes += key.length + (value?.length ?? 0);
-    const needed = Math.max(NEW_FOLDER_BYTES_MIN, 2 * bytes) + floorOf(this.#options);
+    const needed = this.#spaceToStage(bytes);
     // Measure each time: an installation writes so fast that a figure from a second ago says nothing.
     const lack = async () => needed - (await this.#freeNow()) + this.#medium.state.claimedBytes;
     const fits = await reclaim(lack, [
@@ -256,6 +270,11 @@ export class DiskRoom implements Room {
       (bytes) => this.#release(bytes),
     ]);
     return fits ? undefined : this.#full("the state of another member");
+  }
+
+  /** The free space without which an installation may not write rows of `bytes`. */
+  #spaceToStage(bytes: number): number {
+    return Math.max(NEW_FOLDER_BYTES_MIN, 2 * bytes) + floorOf(this.#options);
   }
 
   async #refusalOfRestart(position: LogPosition): Promise<StorageError | undefined> {

@@ -198,6 +198,7 @@ async function openLocked(
       copiesOnWrite: (await files.copiesOnWrite?.(folder)) ?? false,
       hasSums: () => (metaFile?.format ?? FORMAT_WITH_SUMS) >= FORMAT_WITH_SUMS,
       onDamage: (error: StorageError) => medium?.damaged(error),
+      onShortage: () => medium?.readers.expireAll(),
     };
     // Do not give LMDB a damaged file: it would crash.
     let opened = broken === undefined ? openState({ ...stateOptions, path: statePath }, false) : undefined;

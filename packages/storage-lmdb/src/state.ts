@@ -64,6 +64,8 @@ export interface StateOptions {
   readonly hasSums: () => boolean;
   /** Called when a record is not what was written. The read that found it throws the same error. */
   readonly onDamage: (error: StorageError) => void;
+  /** Called when a commit that can no longer be refused lacks disk space. Snapshots that may expire should do so. */
+  readonly onShortage?: () => void;
 }
 
 /** The pages of the state's file. Open snapshots may still read free ones. */
@@ -466,6 +468,7 @@ export class LmdbState implements MediumReader {
       // A snapshot that was opened since the plan holds the pages that the parts free.
       for (let looks = 0; (await this.#lackOf(needOf(part, [...this.shapes, shapeOf(this.#control)]))) > 0; looks++) {
         if (looks === SPACE_LOOKS) throw new Error("the disk space that it began with is gone");
+        this.#options.onShortage?.();
         await new Promise((resolve) => setTimeout(resolve, SPACE_PAUSE_MS));
       }
       await committed(this.#root.batch(act));
