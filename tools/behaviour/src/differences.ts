@@ -248,7 +248,7 @@ export const DIFFERENCES = {
     title: "New voters in a reconfig",
     zookeeper:
       "takes a voter that has never connected, if enough others are in line, and writes the new members into files beside zoo.cfg",
-    rookery: "takes such a voter too, and keeps the new members with the data",
+    rookery: "takes such a voter too, and writes the same files, but the members in its data count",
     why: "files can differ from what was agreed",
     untested: ENSEMBLE,
   },

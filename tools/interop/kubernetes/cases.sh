@@ -66,7 +66,7 @@ seven() {
   k delete pod rookery-{1,2,3} >/dev/null
   for n in 1 2 3; do eventually says rookery-$n 'zkServer.sh status' 'Mode: (leader|follower)'; done
   for n in 1 2 3; do says rookery-$n "$zk get /a" '^one$'; done
-  [ "$(for n in {1..7}; do on rookery-$n 'curl -s localhost:8080/commands/cluster' | grep cluster_id; done | sort -u | wc -l)" = 1 ]
+  [ "$(for n in {1..7}; do on "rookery-$n" 'curl -s localhost:8080/commands/cluster' | grep cluster_id; done | sort -u | wc -l)" = 1 ]
   right "three of seven volumes are lost, and one ensemble remains with its data"
   pods=(rookery-{1..7})
   k delete pod "${pods[@]}" >/dev/null
