@@ -44,7 +44,10 @@ async function watchOnce(): Promise<void> {
 
 async function cutOff<T>(act: (cut: Client) => Promise<T>): Promise<T> {
   await using cut = await connect(address);
+  // A client that moves stays connected until the move has failed.
+  const changed = new Promise((resolve) => cut.events.on("state", resolve));
   cut.updateServers(closedAddress);
+  await changed;
   if (cut.state !== "suspended") throw new Error(`the session is ${cut.state}`);
   return await act(cut);
 }
