@@ -141,13 +141,6 @@ const requests: { readonly [O in RequestOpCode]: fc.Arbitrary<RequestOf<O>> } = 
   [OpCode.setWatches]: fc.record(watches),
   [OpCode.sasl]: token,
   [OpCode.getEphemerals]: fc.record({ prefixPath: nullableText }),
-  [OpCode.getChildrenPaginated]: fc.record({
-    path: nullableText,
-    maxReturned: int,
-    minCzxid: long,
-    czxidOffset: int,
-    watch: bool,
-  }),
   [OpCode.getAllChildrenNumber]: pathOnly,
   [OpCode.setWatches2]: fc.record({
     ...watches,
@@ -185,12 +178,6 @@ const responses: { readonly [O in RequestOpCode]: fc.Arbitrary<ResponseOf<O>> } 
   [OpCode.setWatches]: nothing,
   [OpCode.sasl]: token,
   [OpCode.getEphemerals]: fc.record({ ephemerals: texts }),
-  [OpCode.getChildrenPaginated]: fc.record({
-    children: texts,
-    stat: statValue,
-    nextPageCzxid: long,
-    nextPageCzxidOffset: int,
-  }),
   [OpCode.getAllChildrenNumber]: fc.record({ totalNumber: int }),
   [OpCode.setWatches2]: nothing,
   [OpCode.addWatch]: fc.record({ err: int }),

@@ -10,7 +10,7 @@ export const ROOKERY_COMMANDS: readonly Command[] = [
   telling(["hot_paths"], hotPaths),
   telling(["slow_requests"], slowRequests),
   telling(["largest_znodes"], largestZnodes),
-  telling(["limits"], ({ port }) => ({ limits: port.limits() })),
+  telling(["limits"], ({ port }) => ({ limits: port.limits?.() ?? {} })),
   changing(["set_limits"], setLimits),
   // ZooKeeper 3.10 has the same names.
   changing(["shed_connections", "shed"], shedConnections),
@@ -124,6 +124,7 @@ async function setLimits({ port, body }: Asked): Promise<Answer> {
       'the body must be {"target": "address:10.0.0.7", "limits": {"requestsPerSecond": 500}}; null removes',
       400,
     );
+  if (port.setLimits === undefined) return new Refusal("this server has no run-time limits", 503);
   try {
     return { limits: await port.setLimits(target, limits) };
   } catch (error) {

@@ -147,7 +147,7 @@ export function addConsole(app: Hono<AdminEnv>, attached: Attached, { consoleFol
     return {};
   });
 
-  get("limits", () => ({ limits: serving().limits() }));
+  get("limits", () => ({ limits: serving().limits?.() ?? {} }));
   post("limits", (context, body) => setLimits(serving(), visitorOf(context), addressOf(context), body));
 
   post("login", (context, body) => {

@@ -13,6 +13,7 @@ export async function setLimits(
 ): Promise<LimitsAnswer> {
   const { target, limits } = fieldsOf(body);
   demandOperator(port, visitor, address);
+  if (port.setLimits === undefined) throw new Refused("not serving", "this server has no run-time limits");
   try {
     return { limits: await port.setLimits(target, limits) };
   } catch (error) {

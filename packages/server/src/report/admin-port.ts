@@ -199,9 +199,9 @@ export interface AdminPort {
    */
   finishUpgrade(): string | undefined;
   /** The run-time limits that are in force on this server. */
-  limits(): LimitsDocument;
+  limits?(): LimitsDocument;
   /** Changes them on all servers, as `changeLimits` does. Rejects with a `LimitsError` if the change is not allowed. */
-  setLimits(target: unknown, changes: unknown): Promise<LimitsDocument>;
+  setLimits?(target: unknown, changes: unknown): Promise<LimitsDocument>;
   /** Shrinks this server's state file. Resolves to what is in the way, if anything is. */
   compact?(): Promise<string | undefined>;
   /** Optional, so that programs which implement this interface still compile. Every port of a server has it. */

@@ -22,8 +22,11 @@ const PRINT_EXPORTS = `
 
 export async function packages(context: Context, names: Names, releases: readonly Release[]): Promise<void> {
   const exports = await compare(context, names, releases, entriesOfCheckout(context.root), (entry) => entry);
-  // These numbers are on the wire.
-  for (const [name, numbers] of Object.entries(exports["@rookery/protocol/client"] ?? {}))
+  addWireNumbers(names, exports["@rookery/protocol/client"]);
+}
+
+function addWireNumbers(names: Names, exports: Record<string, [string, number][]> = {}): void {
+  for (const [name, numbers] of Object.entries(exports))
     names.add("@rookery/protocol/client", ...numbers.map(([member, number]) => `${name}.${member} = ${number}`));
 }
 
@@ -47,7 +50,10 @@ export async function gitInstall(context: Context, names: Names, releases: reado
       names.add("git install", `command ${command}`);
   const current = Object.fromEntries(entries.map(([entry, file]) => [`@${entry}`, file]));
   const declared = new Names();
-  await compare(context, declared, releases, current, (entry) => (entry in current ? entry.slice(1) : undefined));
+  const exports = await compare(context, declared, releases, current, (entry) =>
+    entry in current ? entry.slice(1) : undefined,
+  );
+  addWireNumbers(declared, exports["rookery/protocol/client"]);
   const isOffered = (entry: string, line: string) => entry in current && line !== EXPORTS_MANIFEST;
   for (const release of releases) {
     const listed = listOf(release, { name: "api/packages" }).filter(isOffered);

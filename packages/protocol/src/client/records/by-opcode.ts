@@ -39,8 +39,11 @@ import {
   setDataResponse,
 } from "./write.ts";
 
-/** An operation that clients may send, but that has no record here, does not compile. */
-type FromClient = OpCodeOf<Exclude<OperationKind, "internal">>;
+/**
+ * An operation that clients may send, but that has no record here, does not compile. The tables have only Apache ZooKeeper's operations,
+ * because released programs enumerate their keys.
+ */
+type FromClient = Exclude<OpCodeOf<Exclude<OperationKind, "internal">>, typeof OpCode.getChildrenPaginated>;
 
 /** The request record of each opcode that a client may send. `empty` means that nothing follows the header. */
 export const requestCodecs = {
@@ -66,7 +69,6 @@ export const requestCodecs = {
   [OpCode.deleteContainer]: deleteContainerRequest,
   [OpCode.createTTL]: createTTLRequest,
   [OpCode.multiRead]: multiRequest,
-  [OpCode.getChildrenPaginated]: getChildrenPaginatedRequest,
   [OpCode.auth]: authPacket,
   [OpCode.setWatches]: setWatches,
   [OpCode.sasl]: getSASLRequest,
@@ -101,7 +103,6 @@ export const responseCodecs = {
   [OpCode.deleteContainer]: empty,
   [OpCode.createTTL]: create2Response,
   [OpCode.multiRead]: multiResponse,
-  [OpCode.getChildrenPaginated]: getChildrenPaginatedResponse,
   [OpCode.auth]: empty,
   [OpCode.setWatches]: empty,
   [OpCode.sasl]: setSASLResponse,
@@ -129,8 +130,8 @@ export function responseCodec(op: number): Codec<unknown> | undefined {
   return responses.get(op);
 }
 
-const requests = byNumber(requestCodecs);
-const responses = byNumber(responseCodecs);
+const requests = byNumber({ ...requestCodecs, [OpCode.getChildrenPaginated]: getChildrenPaginatedRequest });
+const responses = byNumber({ ...responseCodecs, [OpCode.getChildrenPaginated]: getChildrenPaginatedResponse });
 
 function byNumber(codecs: Readonly<Record<number, Codec<unknown>>>): ReadonlyMap<number, Codec<unknown>> {
   return new Map(Object.entries(codecs).map(([op, codec]) => [Number(op), codec]));
