@@ -118,8 +118,12 @@ async function upgradeStandalone(context: Context, earlier: Program, current: Pr
   const flags = ["--admin-enable-server=true", `--admin-server-port=${port + 1}`, "--log-level=info"];
   await server.start(...flags).serving();
   const headers = { authorization: `digest ${SUPER}` };
-  const response = await fetch(`http://127.0.0.1:${port + 1}/commands/finish_upgrade`, { method: "POST", headers });
-  if (!response.ok) throw new Error(`the answer is ${response.status}: ${await response.text()}`);
+  // The client port serves a moment before the admin port does. Until then, as in ZooKeeper, a command gets status 200 and an error.
+  await until("finish_upgrade to be accepted", [server.process], async () => {
+    const response = await fetch(`http://127.0.0.1:${port + 1}/commands/finish_upgrade`, { method: "POST", headers });
+    if (!response.ok) throw new Error(`the answer is ${response.status}: ${await response.text()}`);
+    return ((await response.json()) as { readonly error: unknown }).error === null;
+  });
   await create(await context.client(port), "/last");
   await until(`format ${newest}`, [server.process], async () => (await formatOf(port)) === newest);
   await server.stop();
