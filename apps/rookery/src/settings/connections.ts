@@ -73,7 +73,7 @@ export const CONNECTIONS = {
   unreadBytesMax: setting(byteCount(), {
     group: "Sessions and connections",
     to: "unreadBytesMax",
-    fallback: `${inBytes(DEFAULT_OPTIONS.unreadBytesMax)}, or its share of a small memory`,
+    fallback: `${inBytes(DEFAULT_OPTIONS.unreadBytesMax)} (less if memory is small)`,
     help:
       "Bytes that all clients together may leave unread. Above half of it, clients with unread replies are not read; above it, the " +
       "client with the most unread is closed.",

@@ -251,7 +251,8 @@ function idCases(): void {
     const consumer = await world.curator.open("id-queue", path, locksPath, "consumer");
     await ours.offer("free", "b");
     await eventually(() => consumer.tell("received"), "free");
-    expect(await ours.size()).toBe(1);
+    // Curator deletes an item only after its consumer has returned.
+    await eventually(() => ours.size(), 1);
     await work.finish();
     await eventually(() => ours.size(), 0);
     expect(await consumer.tell("received")).toBe("free");
