@@ -36,6 +36,7 @@ export function permitsNames(
     const against = (all: readonly DerNode[]) =>
       all.filter(({ tag }) => (tag & 31) === (name.tag & 31)).map((base) => isWithin(name, base));
     const inside = against(permitted);
+    if (!isAnchor && excluded.some((base) => beginsWithin(name, base))) return false;
     return (inside.length === 0 || inside.includes(true)) && against(excluded).every((within) => within === false);
   });
 }
@@ -56,6 +57,12 @@ function namesOf({ subject, extensions }: Certificate, isLeaf: boolean, isAnchor
     if (isHost(text) && lacks(Form.host)) add(Form.host, Buffer.from(text));
   }
   return names;
+}
+
+/** Java compares the first four bytes of an IPv6 address with an excluded IPv4 subnet. */
+function beginsWithin(name: DerNode, base: DerNode): boolean {
+  if (name.tag !== Form.address || name.body.length !== 16) return false;
+  return isWithin({ ...name, body: name.body.subarray(0, 4) }, base) === true;
 }
 
 /** Undefined if the two cannot be compared. */

@@ -168,6 +168,12 @@ const BAD: readonly [what: string, tls: TlsOptions, chain: Chain, reason: string
     [ofOldKey],
     "been revoked",
   ],
+  [
+    "an IPv6 address below an excluded 0.0.0.0/0",
+    trusting([root]),
+    [forge("::1", noAddresses), noAddresses],
+    "name constr",
+  ],
   ["what a client has signed", trusting([root]), below(bob), "may not sign others"],
   ["a pinned name with another key", trusting([bob]), [forge("bob", root), root], "no authority"],
   ["a stranger who encloses a pinned certificate", trusting([self]), [forge("self"), self], "signed by itself"],

@@ -48,8 +48,8 @@ it(`accepts none of ${COUNT} chains that Java refuses`, { timeout: 60_000 + 100 
     const chain = randomChain(seed);
     const verdict = await rookeryVerdict(chain);
     ours.push(typeof verdict === "string" ? verdict : ACCEPTED);
-    // TLS 1.3 allows any order, and Java finds the path in only some of them. So it is asked about the path itself.
-    const isReordered = chain.isUnordered && typeof verdict !== "string";
+    // TLS 1.3 allows any order and unneeded certificates. Java fails on some of both, so it is then asked about the path itself.
+    const isReordered = typeof verdict !== "string" && (chain.isUnordered || chain.shown.length > verdict.length);
     lines.push(javaLine(chain, isReordered ? verdict : chain.shown.map(({ certificate }) => certificate)));
   }
   const command = ["java", "-Xss512k", "-XX:TieredStopAtLevel=1", `${import.meta.dirname}/Verdicts.java`] as const;
