@@ -44,7 +44,7 @@ export class Admission {
     if (clusterId === ours || clusterId === NO_CLUSTER || ours === NO_CLUSTER) return undefined;
     const advice = this.guard?.meet(caller)
       ? `ensemble ${ours} was bootstrapped on the addresses of the other one, and stops`
-      : "a server line or a data folder is another ensemble's";
+      : "a server line or a data directory is another ensemble's";
     return `server ${fromSid} belongs to ensemble ${clusterId} and server ${this.sid} to ensemble ${ours}: ${advice}`;
   }
 

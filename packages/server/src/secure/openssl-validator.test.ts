@@ -76,5 +76,7 @@ it("shares a verdict only among leaves that differ in nothing that counts", asyn
   expect(await errorOf([forge("a", by, [purpose(Purpose.server)]), by], "client")).toBe("INVALID_PURPOSE");
   const constrained = forge("constrained", root, [...CA, onlyExample]);
   expect(await errorOf([forge("zk.example.org", constrained), constrained], "client")).toBeUndefined();
-  expect(await errorOf([forge("zk.example.com", constrained), constrained], "client")).toBeDefined();
+  expect(await errorOf([forge("zk.example.com", constrained), constrained], "client")).toMatch(
+    /^(UNSPECIFIED|PERMITTED_VIOLATION)$/,
+  );
 });
