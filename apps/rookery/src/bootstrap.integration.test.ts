@@ -24,16 +24,20 @@ describe("an ensemble that grows beyond its lines", { timeout: 300_000 }, () => 
       /^The ensemble is bootstrapped\. Its cluster id is (\w{16})\./.exec(run("bootstrap", admin).out) ?? [];
     expect(older).toBeDefined();
     expect((await fetch(`http://${admin}/commands/bootstrap`, { method: "POST" })).status).toBe(409);
-    const two = await start(...shared, line(2), "--myid=2", "--data-dir=2", `--cluster-id=${older}`);
-    await reaches(two, "follower");
+    const later = await Promise.all(
+      [2, 3].map((sid) => start(...shared, line(sid), `--myid=${sid}`, `--data-dir=${sid}`, `--cluster-id=${older}`)),
+    );
+    for (const server of later) await reaches(server, "follower");
+    // This write follows both changes of the members in the log of both servers.
+    for (const { port } of later) await createZnode(port, `/through-${port}`, "");
 
-    two.child.kill("SIGSTOP");
+    for (const { child } of later) child.kill("SIGSTOP");
     one.child.kill("SIGKILL");
     await one.ended;
     const younger = await start(...first("younger"));
     await reaches(younger, "leader");
     await createZnode(younger.port, "/kept", "yes");
-    two.child.kill("SIGCONT");
+    for (const { child } of later) child.kill("SIGCONT");
     expect(await younger.ended).toMatchObject({ code: 1 });
     const [, own] = /This server belongs to ensemble (\w{16})/.exec(younger.problems()) ?? [];
     expect(younger.problems()).toContain(`start with clusterId=${older}`);

@@ -256,7 +256,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
         { nil: undefined },
       ),
       optional: fc.record(
-        { members: memberSums, serving: fc.constant(true), announces: fc.constant(true) },
+        { members: memberSums, missing: memberSums, serving: fc.constant(true), announces: fc.constant(true) },
         { requiredKeys: [] },
       ),
     })
@@ -283,8 +283,6 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
         {
           fromSid: sid,
           clusterId: fc.stringMatching(/^[0-9a-f]{16}$/),
-          members: memberSums,
-          serving: fc.constant(true),
         },
         { requiredKeys: ["fromSid", "clusterId"] },
       ),

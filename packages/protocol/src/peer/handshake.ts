@@ -34,6 +34,8 @@ export interface Hello {
   readonly proof?: Uint8Array | undefined;
   /** A 32-bit checksum of id, host and port for each member that the sender's log names. Releases up to 1.0 do not send it. */
   readonly members?: readonly number[] | undefined;
+  /** Those of {@link members} that have a vote and no connection to the sender. */
+  readonly missing?: readonly number[] | undefined;
   /** The sender has a leader. */
   readonly serving?: boolean | undefined;
   /** The sender only shows its address to whichever server answers, and wants to be called. `toSid` means nothing then. */
@@ -62,7 +64,7 @@ export interface Ping {
   /** The sender's leader, for a server that is no member: nobody calls such a server. Releases up to 1.0 neither send nor read it. */
   readonly leader?: LeaderAddresses;
   /** A server of an older ensemble on the same addresses has called the sender, which stops. Releases up to 1.0 do not read it. */
-  readonly rival?: Pick<Hello, "fromSid" | "clusterId" | "members" | "serving">;
+  readonly rival?: Pick<Hello, "fromSid" | "clusterId">;
 }
 
 export interface LeaderAddresses {

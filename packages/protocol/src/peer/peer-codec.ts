@@ -263,8 +263,9 @@ function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envel
       const { protoMin, protoMax, toSid } = message;
       const plane = PLANES.indexOf(message.plane);
       const [configHash, bootId] = [longOfNumber(message.configHash), longOfNumber(message.bootId)];
-      const { proof, announces } = message;
-      const optional = { ...(proof && { proof }), ...(announces && { announces }) };
+      const { proof, announces, members = [], missing = [], serving } = message;
+      const flags = { ...(serving && { serving }), ...(announces && { announces }) };
+      const optional = { members: [...members], missing: [...missing], ...(proof && { proof }), ...flags };
       return {
         hello: { protoMin, protoMax, configHash, toSid, bootId, plane, ...senderShapeOf(message), ...optional },
       };
@@ -415,6 +416,9 @@ function helloOf(hello: peer.Hello): Extract<WireMessage, { type: "hello" }> {
     bootId,
     plane: nameOf(PLANES, plane),
     ...(hello.proof.length > 0 && { proof: hello.proof }),
+    ...(hello.members.length > 0 && { members: hello.members.slice(0, SID_MAX) }),
+    ...(hello.missing.length > 0 && { missing: hello.missing.slice(0, SID_MAX) }),
+    ...(hello.serving && { serving: true }),
     ...(hello.announces && { announces: true }),
   };
 }
@@ -422,17 +426,15 @@ function helloOf(hello: peer.Hello): Extract<WireMessage, { type: "hello" }> {
 /** The fields of a hello that name the sender and its ensemble. */
 type Sender = NonNullable<Ping["rival"]>;
 
-function senderShapeOf({ fromSid, clusterId, members = [], serving }: Sender): peer.Rival.$Shape {
+function senderShapeOf({ fromSid, clusterId }: Sender): peer.Rival.$Shape {
   const id = longOfParts(Number.parseInt(clusterId.slice(0, 8), 16), Number.parseInt(clusterId.slice(8), 16));
-  return { fromSid, clusterId: id, members: [...members], ...(serving && { serving }) };
+  return { fromSid, clusterId: id };
 }
 
-function senderOf({ fromSid, clusterId, members, serving }: peer.Rival.$Shape): Sender {
+function senderOf({ fromSid, clusterId }: peer.Rival.$Shape): Sender {
   return {
     fromSid: sidOf(fromSid ?? 0, 1),
     clusterId: hex32(clusterId?.high ?? 0) + hex32(clusterId?.low ?? 0),
-    ...(members && members.length > 0 && { members: members.slice(0, SID_MAX) }),
-    ...(serving && { serving }),
   };
 }
 

@@ -3,7 +3,7 @@
  * consensus, §13.5). It knows no sockets, so the simulator runs it too.
  */
 import type { Hello } from "@rookery/protocol/peer";
-import { type EnsembleGuard, type Introduction, NO_CLUSTER } from "../member/base/peers.ts";
+import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../member/base/peers.ts";
 import type { Runtime } from "../member/base/ports.ts";
 
 /**
@@ -42,9 +42,7 @@ export class Admission {
     const ours = this.introduction.clusterId;
     // mutation: refuse-other-cluster
     if (clusterId === ours || clusterId === NO_CLUSTER || ours === NO_CLUSTER) return undefined;
-    const advice = this.guard?.meet(caller)
-      ? `ensemble ${ours} was bootstrapped on the addresses of the other one, and stops`
-      : "a server line or a data directory is another ensemble's";
+    const advice = this.guard?.meet(caller) ?? FOREIGN;
     return `server ${fromSid} belongs to ensemble ${clusterId} and server ${this.sid} to ensemble ${ours}: ${advice}`;
   }
 

@@ -14,7 +14,7 @@ import {
   ProtocolError,
   type WireMessage,
 } from "@rookery/protocol/peer";
-import type { Rival } from "../member/base/peers.ts";
+import type { Older } from "../member/base/peers.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
 import { plainAddress } from "../net/connection.ts";
 import type { Proof } from "../secure/acceptor.ts";
@@ -64,7 +64,7 @@ export interface ConnectionOwner {
   /** The other side names its leader. */
   onLeader(connection: PeerConnection, leader: LeaderAddresses): void;
   /** The other side stops for an older ensemble. */
-  onRival(rival: Rival): void;
+  onRival(connection: PeerConnection, older: Older): void;
   /** One of the two members has refused the other. `onClosed` follows. */
   onRefused(connection: PeerConnection, reason: string): void;
   /** Called once, and never from within a call by the owner. `reason` is for people. */
@@ -292,7 +292,7 @@ export class PeerConnection {
       case "ping":
         if (this.established && message.places !== undefined) this.owner.onPlaces(message.places);
         if (this.established && message.leader !== undefined) this.owner.onLeader(this, message.leader);
-        if (this.established && message.rival !== undefined) this.owner.onRival(message.rival);
+        if (this.established && message.rival !== undefined) this.owner.onRival(this, message.rival);
         break;
       default:
         if (!this.established) {

@@ -23,7 +23,7 @@ import {
   type Station,
   station,
 } from "../../test/stations.ts";
-import type { EnsembleGuard, Rival } from "../member/base/peers.ts";
+import type { EnsembleGuard } from "../member/base/peers.ts";
 import type { EnsembleMember } from "../options.ts";
 import { peerBoundsFor } from "./peer-bounds.ts";
 import type { PeerMeshOptions } from "./peer-mesh.ts";
@@ -457,22 +457,24 @@ describe("a member that cannot be a peer", () => {
   it("belongs to an older ensemble: the members that this one is connected to hear of it", async () => {
     const [one, two] = await pair();
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
-    const rival = { fromSid: 7, clusterId: "00000000000000bb", members: [1, 2], serving: true };
-    const guardOf = (meet: (rival: Rival) => void): EnsembleGuard => ({
+    const older = { fromSid: 7, clusterId: "00000000000000bb" };
+    const rival = { ...older, members: [1, 2, 7], missing: [1, 2], serving: true };
+    const guard: EnsembleGuard = {
       introduction: { clusterId: ENSEMBLE },
       isNew: false,
       objectionTo: () => undefined,
-      meet: (met) => {
-        meet(met);
-        return true;
+      meet: ({ fromSid, clusterId, missing }) => {
+        two.mesh.passOn({ fromSid, clusterId });
+        return `it misses ${missing}`;
       },
-    });
-    const heard = new Promise((resolve) => one.mesh.guardWith(guardOf(resolve)));
-    two.mesh.guardWith(guardOf((met) => two.mesh.passOn(met)));
+      onStopping: () => {},
+    };
+    const heard = new Promise((resolve) => one.mesh.guardWith({ ...guard, onStopping: (...all) => resolve(all) }));
+    two.mesh.guardWith(guard);
     const wire = await Wire.to(two.mesh.port);
     wire.write(hello(7, 2, rival));
-    expect((await wire.reads("helloReject")).reason).toMatch(/bootstrapped on the addresses of the other one/);
-    expect(await heard).toEqual(rival);
+    expect((await wire.reads("helloReject")).reason).toMatch(/it misses 1,2$/);
+    expect(await heard).toEqual([2, older]);
   });
 
   it("is called again, but seldom, and its refusal is told once", async () => {

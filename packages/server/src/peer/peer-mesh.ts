@@ -31,9 +31,9 @@ import {
   type EnsembleGuard,
   NO_CLUSTER,
   NO_HANDLERS,
+  type Older,
   type PeerHandlers,
   type PeerNetwork,
-  type Rival,
 } from "../member/base/peers.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
 import { DescriptorBudget } from "../net/descriptor-budget.ts";
@@ -190,7 +190,7 @@ export class PeerMesh implements PeerNetwork {
       },
       onPlaces: (places) => this.onPlaces(places),
       onLeader: ({ sid }, leader) => this.onLeader(sid, leader),
-      onRival: (rival) => this.admission.guard?.meet(rival),
+      onRival: ({ sid }, older) => this.admission.guard?.onStopping(sid, older),
       onRefused: (connection, reason) => this.onRefused(connection, reason),
       onClosed: (connection, reason) => this.onClosed(connection, reason),
     };
@@ -246,7 +246,7 @@ export class PeerMesh implements PeerNetwork {
     for (const connection of this.connections) if (connection.sid === sid) connection.destroy(reason);
   }
 
-  passOn(rival: Rival): void {
+  passOn(rival: Older): void {
     const frame = encodePeerMessage({ type: "ping", rival });
     for (const { connections } of this.peers.all()) connections.control?.send(frame);
   }

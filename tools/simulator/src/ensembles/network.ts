@@ -21,9 +21,12 @@ export interface Hosts {
   /** Runs `call` in the process on a host, soon. */
   soon(host: number, call: () => void): void;
   onRefused(host: number, reason: string): void;
+  /** The host to which a name leads, for the server on host `from`. */
+  resolve(from: number, name: string): number;
 }
 
 export const hostName = (host: number): string => `host${host}`;
+export const numberIn = (name: string): number => Number(name.slice("host".length));
 
 /** The `PeerNetwork` of one life of a server. */
 export class Endpoint implements PeerNetwork {
@@ -88,10 +91,10 @@ export class Endpoint implements PeerNetwork {
     if (host !== undefined) this.network.send(host, message);
   };
 
-  passOn: NonNullable<PeerNetwork["passOn"]> = (rival) => {
+  passOn: NonNullable<PeerNetwork["passOn"]> = (older) => {
     const { endpoints } = this.hosts;
     for (const { host } of this.connected.values())
-      this.hosts.soon(host, () => endpoints.get(host)?.admission.guard?.meet(rival));
+      this.hosts.soon(host, () => endpoints.get(host)?.admission.guard?.onStopping(this.self.sid, older));
   };
 
   congested(to: number): boolean {
@@ -130,7 +133,8 @@ export class Endpoint implements PeerNetwork {
   /** Whether a line leads to the other server, or a follower has passed its address on. */
   private calls({ self }: Endpoint): boolean {
     if (self.sid === this.self.sid || this.connected.has(self.sid)) return false;
-    const isLine = ({ sid, host }: EnsembleMember) => sid === self.sid && host === hostName(self.host);
+    const isLine = ({ sid, host }: EnsembleMember) =>
+      sid === self.sid && this.hosts.resolve(this.self.host, host) === self.host;
     const peers = [...this.connected.values()].map(({ host }) => this.hosts.endpoints.get(host));
     return this.members.some(isLine) || peers.some((peer) => peer?.leader === self.sid && peer.members.some(isLine));
   }

@@ -5,6 +5,8 @@ import { AUTO_LEAVE_MS, HOSTS, type Story, type World } from "./world.ts";
 const SETTLE_MS = 15_000;
 /** How long two ensembles may both serve once they can reach each other: one pause between calls, and a little more. */
 const MEET_MS = 1000;
+/** The same, for an ensemble of which one server is heard: it must call again after an election timeout. */
+const CONFIRM_MS = 3 * MEET_MS;
 /** Long enough for empty servers to bootstrap, and for every server to call every other several times. */
 const WATCH_MS = 3000;
 
@@ -16,6 +18,8 @@ export const STORIES: readonly ((world: World) => Story)[] = [
   foreignCaller,
   strayDisk,
   comeAndGo,
+  sameNames,
+  restoredElsewhere,
 ];
 
 /** An ensemble in which server n runs on host n. */
@@ -67,15 +71,18 @@ function* secondEnsemble(world: World): Story {
   yield* world.write(1, "/younger");
   if (survives) yield* world.write(later[0] as number, "/older");
   world.invariants.set("I21", () => stopped(world, later));
-  // One server is enough to stop the whole ensemble.
-  links.mend(chance.happens(0.5) ? [chance.one(initial)] : initial, later);
-  if (isDeliberate && !survives) {
+  if (survives) yield* cutOffServerCalls(world, ensemble);
+  // One server is enough to stop the whole ensemble. So is one caller.
+  const callers = chance.happens(0.3) ? [chance.one(later)] : later;
+  links.mend(chance.happens(0.5) ? [chance.one(initial)] : initial, callers);
+  if (!survives) {
     yield* world.wait(WATCH_MS);
     world.check("I21", stopped(world, initial));
     yield* world.write(1, "/goes-on");
     return;
   }
-  yield* world.until("I21", "the younger stops", MEET_MS, () => initial.every((host) => world.superseded.has(host)));
+  const limitMs = callers.length > 1 ? MEET_MS : CONFIRM_MS;
+  yield* world.until("I21", "the younger stops", limitMs, () => initial.every((host) => world.superseded.has(host)));
   // The operator looks at the younger ensemble's data, with the older one out of reach.
   world.process(bystander).crash("is stopped");
   links.cut(initial, later, true);
@@ -85,6 +92,74 @@ function* secondEnsemble(world: World): Story {
   links.heal();
   for (const host of initial) world.start(host, { clusterId: id });
   yield* recovers(world, ensemble);
+}
+
+/** A server of the older ensemble loses its quorum, and reaches the younger one before it has noticed that. */
+function* cutOffServerCalls(world: World, { initial, later }: Ensemble): Story {
+  const { links } = world;
+  const caller = later.find((host) => world.member(host)?.role.mode === "follower") as number;
+  const rest = later.filter((host) => host !== caller);
+  links.cut([caller], rest, false);
+  links.cut(rest, [caller], false);
+  links.mend(initial, [caller]);
+  yield* world.wait(WATCH_MS);
+  world.check("I21", stopped(world, initial));
+  links.cut(initial, [caller], true);
+  links.mend([caller], rest);
+  links.mend(rest, [caller]);
+  for (const host of rest) links.flap(caller, host, 0);
+  // The younger ensemble forgets the call.
+  yield* world.wait(10_000);
+  yield* world.write(caller, "/together");
+}
+
+/** Two ensembles in different namespaces have the same host names. A server of one goes away, and the other gets its address. */
+function* sameNames(world: World): Story {
+  const { chance, links } = world;
+  const { initial, later, all } = yield* grown(world, chance.happens(0.5), [3, 5]);
+  const namespace = all.length;
+  const neighbours = initial.map((sid) => sid + namespace);
+  for (const sid of initial) world.start(sid + namespace, { sid, lines: linesOf(initial), namespace });
+  yield* bootstraps(world, neighbours);
+  world.invariants.set("I21", () => stopped(world, [...all, ...neighbours]));
+  const gone = chance.one(initial);
+  world.process(gone).crash("is deleted");
+  world.reusedAddresses.set(gone, gone + namespace);
+  const isRefused = (host: number) => /belongs to ensemble/.test(world.refusals.get(host) ?? "");
+  yield* world.until("I22", "the calls are refused", SETTLE_MS, () => later.every(isRefused));
+  yield* world.wait(CONFIRM_MS);
+  world.reusedAddresses.clear();
+  links.heal();
+  world.start(gone);
+  yield* allVote(world, all);
+  yield* world.write(gone + namespace, "/goes-on");
+}
+
+/** A backup is restored on other hosts, beside the ensemble from which it was taken. Empty servers get their data from the restored one. */
+function* restoredElsewhere(world: World): Story {
+  const { chance } = world;
+  const { id, all } = yield* grown(world, false, [3, 3]);
+  const source = world.process(chance.one(all));
+  source.restart(MEET_MS);
+  yield* world.until("L1", "a server stops", SETTLE_MS, () => source.state === "down");
+  const backup = source.copyDisk();
+  const lines = new Map(all.map((sid) => [sid, sid + all.length]));
+  const hosts = [...lines.values()];
+  const restored = chance.one(hosts);
+  world.invariants.set("I21", () => stopped(world, [...all, ...hosts]));
+  world.invariants.set("I22", () => hosts.some((host) => world.refusals.has(host)) && "the restored server is refused");
+  for (const [sid, host] of lines) {
+    const process = world.start(host, { sid, lines, autoJoin: false });
+    process.crash("is not started yet");
+    if (host === restored) process.restoreFrom(backup);
+    else process.vouched = true;
+  }
+  for (const host of [restored, ...hosts.filter((other) => other !== restored)]) world.start(host);
+  yield* world.until("L2", "all have the data", SETTLE_MS, () => hosts.every(has(world, "/data")));
+  world.check("I22", hosts.some((host) => world.clusterId(host) === id) && "the restored ensemble has the old id");
+  yield* world.write(chance.one(hosts), "/restored");
+  yield* world.write(chance.one(all), "/original");
+  world.check("I22", all.some(has(world, "/restored")) && "the original ensemble has a write of the restored one");
 }
 
 /** An empty server starts elsewhere with the id of one that runs. It gets the vote only when that one is gone. */
@@ -173,7 +248,7 @@ function* strayDisk(world: World): Story {
 }
 
 /**
- * Servers join by `autoJoin`, are away until `autoLeave` removes them, and return with their disks or without. In the end a fixed ensemble
+ * Servers join by `autoJoin`, are away until `autoLeave` removes them, and return with their disks or without. In the end another ensemble
  * replaces theirs, and one of them is switched on again.
  */
 function* comeAndGo(world: World): Story {
@@ -198,14 +273,15 @@ function* comeAndGo(world: World): Story {
   world.invariants.clear();
   for (const host of later) world.process(host).crash("is switched off");
   for (const host of initial) world.process(host).renew();
-  for (const host of initial) world.start(host, { autoJoin: false, autocreate: true });
+  const autoJoin = chance.happens(0.7);
+  for (const host of initial) world.start(host, { autoJoin, autocreate: true });
   yield* bootstraps(world, initial);
   world.invariants.set("I21", () => stopped(world, all));
   const leftover = chance.one(later);
   world.refusals.delete(leftover);
   world.start(leftover);
   yield* world.until("I22", "the old server is refused", SETTLE_MS, () => world.refusals.has(leftover));
-  yield* world.wait(MEET_MS);
+  yield* world.wait(CONFIRM_MS);
 }
 
 // ── Steps that stories share ─────────────────────────────────────────────────────────────────────────────────

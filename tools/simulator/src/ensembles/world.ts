@@ -19,7 +19,7 @@ import { askOnce } from "../members/operator.ts";
 import { type Host, Process, type ProcessPlan } from "../members/process.ts";
 import { Wire } from "../members/wire.ts";
 import { asViolation, Violation } from "../violation.ts";
-import { Endpoint, type Hosts, hostName } from "./network.ts";
+import { Endpoint, type Hosts, hostName, numberIn } from "./network.ts";
 
 /** Each `yield` lets {@link STEP_MS} pass. */
 export type Story<Result = void> = Generator<void, Result, void>;
@@ -29,6 +29,8 @@ export interface Settings extends Pick<EnsembleOptions, "sid" | "autocreate" | "
   readonly lines: ReadonlyMap<number, number>;
   /** Default: true. */
   readonly autoJoin?: boolean;
+  /** The names in the lines lead to hosts with so much higher numbers, as the same short names do in another namespace. Default: 0. */
+  readonly namespace?: number;
 }
 
 export const HOSTS = 10;
@@ -51,6 +53,8 @@ export class World implements Host, Hosts {
   readonly refusals = new Map<number, string>();
   /** The hosts whose ensemble has stopped for an older one. */
   readonly superseded = new Set<number>();
+  /** Hosts whose address another host has got, while DNS still answers with it. */
+  readonly reusedAddresses = new Map<number, number>();
   readonly hash = new Hash();
   violation: Violation | undefined;
   events = 0;
@@ -218,7 +222,7 @@ export class World implements Host, Hosts {
   }
 
   optionsOf(host: number): ServerOptions {
-    const { lines, autoJoin = true, ...settings } = this.settings.get(host) as Settings;
+    const { lines, autoJoin = true, namespace: _, ...settings } = this.settings.get(host) as Settings;
     const members = [...lines].sort(([a], [b]) => a - b).map(([sid, at]) => ({ ...LINE, sid, host: hostName(at) }));
     return {
       ...DEFAULT_OPTIONS,
@@ -233,6 +237,11 @@ export class World implements Host, Hosts {
     const host = process.sid;
     const { sid, members } = this.optionsOf(host).ensemble as EnsembleOptions;
     return new Endpoint(this, { host, sid, bootId }, members, process, isAlive);
+  }
+
+  resolve(from: number, name: string): number {
+    const host = numberIn(name) + (this.settings.get(from)?.namespace ?? 0);
+    return this.reusedAddresses.get(host) ?? host;
   }
 
   onOpened(): void {}

@@ -330,6 +330,9 @@ export namespace peer {
         /** Hello announces. */
         announces: boolean;
 
+        /** Hello missing. */
+        missing: number[];
+
         /**
          * Creates a new Hello instance using the specified properties.
          * @param [properties] Properties to set
@@ -397,6 +400,9 @@ export namespace peer {
 
             /** Hello announces */
             announces?: (boolean|null);
+
+            /** Hello missing */
+            missing?: (number[]|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -638,12 +644,6 @@ export namespace peer {
         /** Rival clusterId. */
         clusterId: Long;
 
-        /** Rival members. */
-        members: number[];
-
-        /** Rival serving. */
-        serving: boolean;
-
         /**
          * Creates a new Rival instance using the specified properties.
          * @param [properties] Properties to set
@@ -681,12 +681,6 @@ export namespace peer {
 
             /** Rival clusterId */
             clusterId?: (Long|null);
-
-            /** Rival members */
-            members?: (number[]|null);
-
-            /** Rival serving */
-            serving?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -373,6 +373,7 @@ export const peer = $root.peer = (() => {
 
         const Hello = function (properties) {
             this.members = [];
+            this.missing = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -391,6 +392,7 @@ export const peer = $root.peer = (() => {
         Hello.prototype.members = $util.emptyArray;
         Hello.prototype.serving = false;
         Hello.prototype.announces = false;
+        Hello.prototype.missing = $util.emptyArray;
 
         Hello.create = function(properties) {
             return new Hello(properties);
@@ -427,6 +429,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(88).bool(message.serving);
             if (message.announces != null && $Object.hasOwnProperty.call(message, "announces") && message.announces !== false)
                 writer.uint32(96).bool(message.announces);
+            if (message.missing != null && message.missing.length)
+                writer.uint32(106).fixed32s(message.missing);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -571,6 +575,20 @@ export const peer = $root.peer = (() => {
                             message.announces = value;
                         else
                             delete message.announces;
+                        continue;
+                    }
+                case 13: {
+                        if (wireType === 2) {
+                            if (!(message.missing && message.missing.length))
+                                message.missing = [];
+                            reader.fixed32s(message.missing);
+                            continue;
+                        }
+                        if (wireType !== 5)
+                            break;
+                        if (!(message.missing && message.missing.length))
+                            message.missing = [];
+                        message.missing.push(reader.fixed32());
                         continue;
                     }
                 }
@@ -873,7 +891,6 @@ export const peer = $root.peer = (() => {
     peer.Rival = (function() {
 
         const Rival = function (properties) {
-            this.members = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -882,8 +899,6 @@ export const peer = $root.peer = (() => {
 
         Rival.prototype.fromSid = 0;
         Rival.prototype.clusterId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-        Rival.prototype.members = $util.emptyArray;
-        Rival.prototype.serving = false;
 
         Rival.create = function(properties) {
             return new Rival(properties);
@@ -900,10 +915,6 @@ export const peer = $root.peer = (() => {
                 writer.uint32(8).uint32(message.fromSid);
             if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && (typeof message.clusterId === "object" ? message.clusterId.low || message.clusterId.high : message.clusterId !== 0))
                 writer.uint32(17).fixed64(message.clusterId);
-            if (message.members != null && message.members.length)
-                writer.uint32(26).fixed32s(message.members);
-            if (message.serving != null && $Object.hasOwnProperty.call(message, "serving") && message.serving !== false)
-                writer.uint32(32).bool(message.serving);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -953,29 +964,6 @@ export const peer = $root.peer = (() => {
                             message.clusterId = value;
                         else
                             delete message.clusterId;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType === 2) {
-                            if (!(message.members && message.members.length))
-                                message.members = [];
-                            reader.fixed32s(message.members);
-                            continue;
-                        }
-                        if (wireType !== 5)
-                            break;
-                        if (!(message.members && message.members.length))
-                            message.members = [];
-                        message.members.push(reader.fixed32());
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.bool())
-                            message.serving = value;
-                        else
-                            delete message.serving;
                         continue;
                     }
                 }

@@ -4,11 +4,15 @@ import type { EnsembleMember } from "../../options.ts";
 
 /** The cluster id of a server that belongs to no ensemble. */
 export const NO_CLUSTER = "0".repeat(16);
+/** The usual reason why servers of two ensembles meet. */
+export const FOREIGN = "a server line or a data directory is another ensemble's";
 
 /** What a server reports of its ensemble in a handshake. */
-export type Introduction = Pick<Hello, "clusterId" | "members" | "serving">;
+export type Introduction = Pick<Hello, "clusterId" | "members" | "missing" | "serving">;
 /** The introduction of another server, which may belong to another ensemble. */
 export type Rival = Introduction & Pick<Hello, "fromSid">;
+/** An ensemble for which this server's ensemble stops, and the server of it that has called. */
+export type Older = Pick<Hello, "fromSid" | "clusterId">;
 
 /** What a handshake asks the member. */
 export interface EnsembleGuard {
@@ -17,8 +21,10 @@ export interface EnsembleGuard {
   readonly isNew: boolean;
   /** Why this server may not join the other one's ensemble. @param dialled - Whether this server has opened the connection. */
   objectionTo(other: Rival, dialled: boolean): string | undefined;
-  /** A server of another ensemble has called. Returns whether this server stops for it. */
-  meet(rival: Rival): boolean;
+  /** A server of another ensemble has called. Returns what follows from that, for operators. */
+  meet(rival: Rival): string;
+  /** Server `from` reports that it stops for an older ensemble. */
+  onStopping(from: number, older: Older): void;
 }
 
 export interface PeerNetwork {
@@ -47,8 +53,8 @@ export interface PeerNetwork {
   guardWith?(guard: EnsembleGuard): void;
   /** Closes the connections to a server. Nothing more arrives over them. */
   disconnect?(sid: number, reason: string): void;
-  /** Lets the guards of all connected servers {@link EnsembleGuard.meet} this rival. */
-  passOn?(rival: Rival): void;
+  /** Calls {@link EnsembleGuard.onStopping} on all connected servers. */
+  passOn?(older: Older): void;
   /** Must be set before {@link start}. */
   handlers: PeerHandlers;
   /** Resolves when this member can be reached; rejects with the system's error when it cannot listen. */

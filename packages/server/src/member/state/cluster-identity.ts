@@ -7,11 +7,11 @@
 import type { Hail, Promises } from "@rookery/consensus";
 import { StorageError } from "@rookery/storage";
 import { checksumOf } from "@rookery/storage/internal";
-import { membersOf } from "../../ensemble/configuration-data.ts";
+import { CONFIG_PATH, membersOf } from "../../ensemble/configuration-data.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { Base } from "../base/base.ts";
-import { type EnsembleGuard, type Introduction, NO_CLUSTER, type Rival } from "../base/peers.ts";
-import { EPOCHS_SKIPPED, toldMembers } from "./belonging.ts";
+import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER, type Older, type Rival } from "../base/peers.ts";
+import { toldMembers } from "./belonging.ts";
 import { foundersId } from "./boot.ts";
 import type { Membership } from "./membership.ts";
 import type { Replication } from "./replication.ts";
@@ -23,6 +23,9 @@ import type { Replication } from "./replication.ts";
 const LISTENS_FOR = 1.25;
 /** How many ensembles an empty server remembers. */
 const KNOWN_MAX = 16;
+/** How long a call of an older ensemble waits for a second one that confirms it, in election timeouts, and in milliseconds at least. */
+const CONFIRMED_WITHIN = 5;
+const CONFIRMED_WITHIN_MS = 10_000;
 
 /** This server's ensemble has stopped for an older one on the same addresses. The message is for operators. */
 export class SupersededError extends Error {
@@ -32,7 +35,7 @@ export class SupersededError extends Error {
   /** @param clusterId - The ensemble that has stopped. */
   constructor(
     readonly clusterId: string,
-    { fromSid, clusterId: older }: Rival,
+    { fromSid, clusterId: older }: Older,
   ) {
     super(
       `Two ensembles have met. This server belongs to ensemble ${clusterId}, which was bootstrapped on the addresses of the older ` +
@@ -50,13 +53,13 @@ export class ClusterIdentity implements EnsembleGuard {
   private readonly linked = new Map<number, string>();
   /** A server with data that this one has been connected to. From then on, this process bootstraps nothing. */
   private witness: number | undefined;
-  /** The lines in /zookeeper/config, and the index at which they were read. A handshake may come while the tree cannot be read. */
-  private told: { readonly index: number; readonly members: readonly EnsembleMember[] } | undefined;
+  /** The text of /zookeeper/config and its lines, as of an index. A handshake may come while the tree cannot be read. */
+  private told: { index: number; readonly text: string; readonly members: readonly EnsembleMember[] } | undefined;
+  /** The call of an older ensemble that no other has confirmed yet. */
+  private unconfirmed: (Older & { readonly atMs: number }) | undefined;
   private isPermitted = false;
   private isSuperseded = false;
   private readonly wasEmpty: boolean;
-  /** Whether the ensemble can outgrow its lines. */
-  private readonly canGrow: boolean;
   private readonly listensUntilMs: number;
 
   /** @throws {@link StorageError} `UNUSABLE` if the data belongs to another ensemble than the settings name. */
@@ -67,8 +70,8 @@ export class ClusterIdentity implements EnsembleGuard {
     private readonly membership: Membership,
   ) {
     this.wasEmpty = replication.core.last.index === 0 && !replication.core.promises.belongs;
-    this.canGrow = base.options.reconfigEnabled || base.options.autoJoin === true;
-    this.listensUntilMs = base.turn.nowMs + (this.canGrow ? LISTENS_FOR * replication.timeouts.electionMs : 0);
+    const canGrow = base.options.reconfigEnabled || base.options.autoJoin === true;
+    this.listensUntilMs = base.turn.nowMs + (canGrow ? LISTENS_FOR * replication.timeouts.electionMs : 0);
     const mismatch = this.mismatch();
     if (mismatch !== undefined) throw mismatch;
     replication.screen = this;
@@ -91,10 +94,13 @@ export class ClusterIdentity implements EnsembleGuard {
   }
 
   get introduction(): Introduction {
-    const members = this.loggedMembers().map(seatOf);
+    const members = this.loggedMembers();
+    const unconnected = this.replication.core.missing;
+    const missing = members.filter(({ sid }) => unconnected.includes(sid));
     return {
       clusterId: this.own ?? this.settings.clusterId ?? NO_CLUSTER,
-      ...(members.length > 0 && { members }),
+      ...(members.length > 0 && { members: members.map(seatOf) }),
+      ...(missing.length > 0 && { missing: missing.map(seatOf) }),
       ...(this.replication.role.canServe && { serving: true }),
     };
   }
@@ -162,32 +168,54 @@ export class ClusterIdentity implements EnsembleGuard {
   }
 
   /**
-   * The caller's ensemble is the older one if it has members at most of this one's addresses, and the caller is unknown
-   * here: the bootstrap has passed it over. No clock takes part, since a wrong one would stop the wrong ensemble.
+   * The caller's ensemble is the older one if it misses its voters at most of this one's addresses: the bootstrap has passed it
+   * over. Ages take no part, since a wrong clock would stop the wrong ensemble.
    */
-  meet(rival: Rival): boolean {
-    const { base, settings, own } = this;
-    const { promises, configurations } = this.replication.core;
-    if (own === undefined || rival.clusterId === own || settings.clusterId !== undefined) return false;
-    // mutation: stray-disk-stops-nobody
-    if (configurations.some(({ members }) => members.some(({ sid }) => sid === rival.fromSid))) return false;
+  meet(rival: Rival): string {
+    const { own } = this;
+    if (own === undefined || this.settings.clusterId !== undefined) return FOREIGN;
+    // An ensemble that is connected to its members under these names is somewhere else, as in another namespace of Kubernetes.
     // mutation: other-addresses-stop-nobody
-    if (!coversMost(rival.members ?? [], this.membership.ensemble?.members ?? [])) return false;
-    // An operator has bootstrapped or restored this ensemble on purpose, so leftovers of an earlier one must not stop it.
-    const isDeliberate = settings.autocreate === false || promises.acceptedEpoch >= EPOCHS_SKIPPED;
-    // No ensemble with these settings can have outgrown its lines, so the caller is left over from one that was replaced.
-    // mutation: leftovers-stop-no-fixed-ensemble
-    if (!this.canGrow && rival.serving !== true) return false;
+    if (!coversMost(rival.missing ?? [], this.membership.ensemble?.members ?? [])) return FOREIGN;
+    const overlap = `ensemble ${own} runs on the addresses of the other one`;
     // mutation: leftovers-stop-nobody
-    if (isDeliberate && rival.serving !== true) return false;
-    if (this.isSuperseded) return true;
+    if (rival.serving !== true || !this.isConfirmed(rival))
+      return `${overlap}, and stops if that one has a quorum: keep one of the two, and set clusterId on its servers`;
+    this.stopFor(own, rival);
+    return `${overlap}, and stops`;
+  }
+
+  onStopping(from: number, older: Older): void {
+    const { own, replication } = this;
+    const isMember = replication.core.configurations.some(({ members }) => members.some(({ sid }) => sid === from));
+    if (own !== undefined && isMember && this.settings.clusterId === undefined) this.stopFor(own, older);
+  }
+
+  /**
+   * One call proves no quorum: a server that is cut off goes on serving for an election timeout. So another server of that ensemble must
+   * report the same, or this one again after that time.
+   */
+  private isConfirmed({ fromSid, clusterId }: Older): boolean {
+    const { electionMs } = this.replication.timeouts;
+    const nowMs = this.base.runtime.monotonicMs();
+    const first = this.unconfirmed;
+    const ageMs = nowMs - (first?.atMs ?? 0);
+    if (first?.clusterId === clusterId && ageMs <= Math.max(CONFIRMED_WITHIN * electionMs, CONFIRMED_WITHIN_MS))
+      // mutation: one-call-stops-nobody
+      return first.fromSid !== fromSid || ageMs > electionMs;
+    this.unconfirmed = { fromSid, clusterId, atMs: nowMs };
+    return false;
+  }
+
+  private stopFor(own: string, { fromSid, clusterId }: Older): void {
+    const { base } = this;
+    if (this.isSuperseded) return;
     this.isSuperseded = true;
     // mutation: pass-rival-on
-    base.peers?.passOn?.(rival);
+    base.peers?.passOn?.({ fromSid, clusterId });
     // The messages above and the refusal leave in this turn.
     // mutation: younger-stops
-    base.runtime.defer(() => base.fail(new SupersededError(own, rival)));
-    return true;
+    base.runtime.defer(() => base.fail(new SupersededError(own, { fromSid, clusterId })));
   }
 
   // ── Connections that stand ─────────────────────────────────────────────────────────────────────────────────
@@ -245,7 +273,7 @@ export class ClusterIdentity implements EnsembleGuard {
     const newest = core.configurations.at(-1);
     if (newest !== undefined && newest.version.epoch > 0) return membersOf(newest);
     // Restored or imported data has one initial member. Until it has a leader, its /zookeeper/config is that of the original ensemble.
-    // mutation: restored-copy-stops-nobody
+    // mutation: restored-copy-names-nobody
     if (core.promises.founders.length <= 1 && !role.canServe) return [];
     return this.told?.members ?? [];
   }
@@ -254,7 +282,9 @@ export class ClusterIdentity implements EnsembleGuard {
     const { tree } = this.base;
     const { index } = tree.applied;
     if (index === this.told?.index || tree.busy || this.replication.installing) return;
-    this.told = { index, members: toldMembers(tree) };
+    const text = tree.find(CONFIG_PATH)?.data()?.toString("utf8") ?? "";
+    if (text === this.told?.text) this.told.index = index;
+    else this.told = { index, text, members: toldMembers(tree) };
   }
 }
 
