@@ -48,16 +48,17 @@ export function* metrics(report: Report): Generator<Metric> {
   for (const [name, value] of Object.entries(ensembleGauges(report))) yield { name, kind: "gauge", value };
   yield* quotaGauges(report);
   yield* measured(stats);
-  for (const [name, value] of operationCounters(stats)) yield { name, kind: "counter", value };
+  for (const [name, value] of operationCounters(stats)) yield { name, kind: "counter", value, help: OPERATION_COUNT };
   for (const [key, value] of stats.quotaExceeded)
     yield { name: "quota_exceeded_error_per_namespace", key, kind: "counter", value };
   for (const [key, value] of stats.refusals)
     yield { name: "refusals", key, kind: "counter", value, help: "Refused requests and connections, by limit." };
   for (const [name, value] of Object.entries(summaries(report))) yield { name, kind: "summary", value };
   yield* summarySets(report);
-  for (const name of ZERO_COUNTERS) yield { name, kind: "counter", value: 0 };
-  for (const name of ZERO_SUMMARIES) yield { name, kind: "summary", value: NO_SUMMARY };
-  for (const name of ZERO_LATENCIES) yield { name, kind: "summary", value: NO_LATENCY, quantiles: NO_LATENCY };
+  for (const name of ZERO_COUNTERS) yield { name, help: ALWAYS_ZERO, kind: "counter", value: 0 };
+  for (const name of ZERO_SUMMARIES) yield { name, help: ALWAYS_ZERO, kind: "summary", value: NO_SUMMARY };
+  for (const name of ZERO_LATENCIES)
+    yield { name, help: ALWAYS_ZERO, kind: "summary", value: NO_LATENCY, quantiles: NO_LATENCY };
 }
 
 function* measured(stats: Stats): Generator<Metric> {
@@ -232,6 +233,8 @@ function once(value: number): Summary {
   return summary;
 }
 
+const ALWAYS_ZERO = "Always 0. Exported for compatibility with ZooKeeper.";
+const OPERATION_COUNT = "Requests that this server has received, by operation.";
 const NO_SUMMARY = new Summary();
 const NO_LATENCY = new Latency();
 /** Opcodes by the name of their counter, in the order of the names. */
