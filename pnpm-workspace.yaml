@@ -21,7 +21,9 @@ catalog:
   protobufjs: 8.8.1
   protobufjs-cli: 2.7.1
   publint: 0.3.25
+  stemmer: 2.0.1
   tsup: 8.5.1
+  typedoc: 0.28.20
   typescript: 6.0.3
   uplot: 1.6.32
   vite: 8.3.8

@@ -1,7 +1,7 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig([
-  { entry: ["src/build.ts"], format: "esm", target: "es2022", clean: true },
+  { entry: ["src/build.ts"], format: "esm", target: "es2022", clean: true, external: ["typedoc", /^@rookery\//] },
   // What a page runs in a browser: one file, with all that it needs.
   {
     entry: { site: "src/browser/main.ts" },

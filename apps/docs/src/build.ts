@@ -1,14 +1,25 @@
-/** Writes the site to `dist/site`. It opens from disk, and from any server of files. */
+/** Writes the site to `dist/site`, with the generated references. It opens from disk, and from any web server. Needs the built binary. */
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { outputOf } from "@rookery/testkit/process";
+import { rookeryCommand } from "@rookery/testkit/server";
 import { sourcesIn } from "./files.ts";
+import { writeApiReference } from "./references/api.ts";
+import { commandReference } from "./references/commands.ts";
+import { metricsReference } from "./references/metrics.ts";
+import { scrapeMetrics } from "./references/scrape.ts";
 import { documentOf, entriesOf, readSite } from "./site.ts";
 
 const repository = fileURLToPath(new URL("../../../", import.meta.url));
 const target = fileURLToPath(new URL("../dist/site/", import.meta.url));
 
-const site = readSite(sourcesIn(repository));
+const site = readSite(sourcesIn(repository), {
+  commands: await commandReference((args) => outputOf(rookeryCommand(args))),
+  metrics: metricsReference(await scrapeMetrics()),
+  api: await writeApiReference(repository, target),
+});
+if (site.dead.length > 0) throw new Error(`These links are broken:\n${site.dead.join("\n")}`);
 
 function write(url: string, content: string | Buffer): void {
   const file = join(target, url);
@@ -22,3 +33,4 @@ for (const [url, content] of site.files) write(url, content);
 write("search.js", `globalThis.searchEntries = ${JSON.stringify(entriesOf(site))};\n`);
 copyFileSync(new URL("../src/browser/site.css", import.meta.url), join(target, "site.css"));
 copyFileSync(new URL("../dist/site.js", import.meta.url), join(target, "site.js"));
+console.log(join(target, "index.html"));

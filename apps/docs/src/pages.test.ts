@@ -57,8 +57,8 @@ describe("the pages", () => {
     expect(idle).toEqual([]);
   });
 
-  it("and the README repeat figures as the benchmarks have them", () => {
-    const paragraph = /^\*\*Figures\*\*[\s\S]*?\n\n/m.exec(
+  it("and the README repeat the results of the benchmarks", () => {
+    const paragraph = /^\*\*Performance\*\*[\s\S]*?\n\n/m.exec(
       readFileSync(new URL("../../../README.md", import.meta.url), "utf8"),
     );
     const figures = paragraph?.[0].match(/(?<![\d.])\d+\.\d+(?![\d.])/g) ?? [];

@@ -1,5 +1,6 @@
 /** The site's search: one entry for each section of each page. */
 import MiniSearch from "minisearch";
+import { stemmer } from "stemmer";
 
 export interface Entry {
   /** Relative to the site's root, with the section's id. */
@@ -28,7 +29,9 @@ export class Search {
       fields: ["page", "heading", "text"],
       // Settings and words of commands are found whole, and by their parts.
       tokenize: (text) => [...text.matchAll(/[\p{L}\p{N}_]+(?:[.-][\p{L}\p{N}_]+)*/gu)].flatMap(partsOf),
-      processTerm: (term) => (SMALL_WORDS.has(term.toLowerCase()) ? null : stemOf(term.toLowerCase())),
+      // The stem matches other forms of a word. The word itself matches a query that is still being typed.
+      processTerm: (term) => (isSmall(term) ? null : [...new Set([stemmer(term), term.toLowerCase()])]),
+      searchOptions: { processTerm: (term) => (isSmall(term) ? null : stemmer(term)) },
     });
     this.index.addAll(entries.map((entry, id) => ({ id, ...entry })));
   }
@@ -51,9 +54,8 @@ export class Search {
   }
 }
 
-/** One word for "server" and "servers". */
-function stemOf(word: string): string {
-  return word.length > 3 ? word.replace(/(?<![su])s$/, "") : word;
+function isSmall(word: string): boolean {
+  return SMALL_WORDS.has(word.toLowerCase());
 }
 
 function partsOf([word]: readonly string[]): readonly string[] {

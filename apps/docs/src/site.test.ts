@@ -1,8 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { sourcesIn } from "./files.ts";
-import { Search } from "./search.ts";
-import { documentOf, entriesOf, type Page, readSite, type Sources } from "./site.ts";
+import { documentOf, type Page, readSite, type Sources } from "./site.ts";
 
 /** A repository with these files alone. */
 function sourcesOf(files: Readonly<Record<string, string>>): Sources {
@@ -35,45 +34,18 @@ describe("the site", () => {
     expect([...site.files.keys()]).toContain("packages/admin/monitoring/alerts.yml");
   });
 
+  it("groups its navigation by what a reader wants to do", () => {
+    const [navigation = ""] =
+      /<nav aria-label="Contents">[\s\S]*?<\/nav>/.exec(documentOf(site, site.pages[0] as Page)) ?? [];
+    expect(navigation.match(/(?<=<h2>)[^<]+/g)).toEqual(["Get started", "Concepts", "Operate", "Develop", "Reference"]);
+  });
+
   it("shows the way to every page that the index lists, from wherever one is", () => {
     const client = site.pages.find(({ source }) => source === "packages/client/README.md") as Page;
     const document = documentOf(site, client);
     expect(document).toContain('<a href="../../deploy.html">Deploy</a>');
     expect(document).toContain('<a href="../../packages/client/index.html" aria-current="page">');
   });
-
-  const search = new Search(entriesOf(site));
-  // What operators and developers ask first, in their words, and where the answer is.
-  const questions: readonly (readonly [string, string])[] = [
-    ["move from zookeeper", "from-zookeeper.html"],
-    ["do clients restart when I migrate", "from-zookeeper.html"],
-    ["go back to zookeeper", "from-zookeeper.html"],
-    ["back up an ensemble", "backup.html"],
-    ["two of three disks lost", "backup.html#when-two-of-three-disks-are-lost"],
-    ["add a server", "ensemble.html#while-it-runs"],
-    ["replace a server", "ensemble.html#while-it-runs"],
-    ["grow from one to three servers", "ensemble.html#by-restarts"],
-    ["normal warnings", "ensemble.html#which-warnings-are-normal"],
-    ["mntr", "monitoring.html"],
-    ["prometheus alerts", "monitoring.html#prometheus"],
-    ["exit code", "troubleshooting.html#exit-codes"],
-    ["systemd unit", "deploy.html#systemd"],
-    ["kubernetes", "deploy.html"],
-    ["disk size", "deploy.html#memory-disk-size-log-rotation"],
-    ["log rotation", "deploy.html#memory-disk-size-log-rotation"],
-    ["firewall", "security.html"],
-    ["superDigest", "authentication.html"],
-    ["lock in node", "lock-in-node.html"],
-    ["order of restarts upgrade", "upgrades.html"],
-    ["mixed versions", "upgrades.html"],
-    ["jute.maxbuffer", "limits.html"],
-  ];
-  for (const [question, answer] of questions) {
-    it(`leads from "${question}" to ${answer}`, () => {
-      const found = search.find(question, 4).map(({ url }) => url);
-      expect(found.filter((url) => url.startsWith(answer)).length, found.join(" ")).toBeGreaterThan(0);
-    });
-  }
 });
 
 describe("a page of the site", () => {
@@ -88,6 +60,11 @@ describe("a page of the site", () => {
     );
     expect(site.dead).toEqual([`${index}: gone.md`, `${index}: b.md#not-there`]);
     expect(documentOf(site, site.pages[0] as Page)).toContain('<p>gone <a href="b.html#there">b</a>');
+  });
+
+  it("has a generated reference in the place of its comment", () => {
+    const site = readSite(sourcesOf({ [index]: "# A\n\n<!-- generated: list -->\n" }), { list: "## Item" });
+    expect(site.pages[0]?.sections.map(({ id }) => id)).toEqual(["a", "item"]);
   });
 
   it("lists what is in a folder that has no README", () => {

@@ -4,6 +4,7 @@
  */
 import { posix } from "node:path";
 import { escapeHtml, type Section, sectionsOf } from "./markdown.ts";
+import { settingsAsSections } from "./references/settings.ts";
 import type { Entry } from "./search.ts";
 
 export interface Sources {
@@ -33,7 +34,8 @@ export interface Site {
 const MANUAL = "apps/docs/pages/";
 const INDEX = `${MANUAL}index.md`;
 
-export function readSite(sources: Sources): Site {
+/** @param generated - Markdown that replaces the comment `<!-- generated: NAME -->` in a page, by name. */
+export function readSite(sources: Sources, generated: Readonly<Record<string, string>> = {}): Site {
   const pages: Page[] = [];
   const files = new Map<string, Buffer>();
   const dead: string[] = [];
@@ -60,7 +62,9 @@ export function readSite(sources: Sources): Site {
       const way = posix.relative(posix.dirname(url), urlOf(target));
       return id === "" ? way : `${way}#${id}`;
     };
-    const sections = sectionsOf(sources.read(from)?.toString() ?? listingOf(posix.dirname(from), sources), linkTo);
+    const written = sources.read(from)?.toString() ?? listingOf(posix.dirname(from), sources);
+    const markdown = written.replace(/^<!-- generated: (\w+) -->$/gm, (comment, name) => generated[name] ?? comment);
+    const sections = sectionsOf(settingsAsSections(markdown), linkTo);
     pages.push({ source: from, url, title: sections.find(({ depth }) => depth === 1)?.heading ?? from, sections });
   }
   const ids = new Map(pages.map((page) => [page.source, new Set(page.sections.map(({ id }) => id))]));
@@ -96,7 +100,7 @@ export function entriesOf({ pages }: Site): readonly Entry[] {
         url: id === "" ? url : `${url}#${id}`,
         page: title,
         heading,
-        text: text.slice(0, 5000),
+        text,
         weight: source.startsWith(MANUAL)
           ? 2
           : /(?:SPECIFICATION|DESIGN|ARCHITECTURE)\.md$|^tools\//.test(source)
@@ -106,20 +110,17 @@ export function entriesOf({ pages }: Site): readonly Entry[] {
     );
 }
 
-/** The pages that the index lists, below the headings that it gives them: the way through the site. */
+/** The navigation: the index's headings, each with the links in the first column of its table. */
 function contentsOf({ pages }: Site): readonly { readonly title: string; readonly links: readonly string[] }[] {
   const index = pages.find(({ source }) => source === INDEX) as Page;
-  return [
-    ...index.sections
-      .map(({ html }) => html)
-      .join("")
-      .matchAll(/<table>[\s\S]*?<\/table>/g),
-  ].map(([table]) => ({
-    title: /<th>(.*?)<\/th>/.exec(table)?.[1] ?? "",
-    links: [...table.matchAll(/<tr>\s*<td>([\s\S]*?)<\/td>/g)].flatMap(
-      ([, cell = ""]) => cell.match(/<a .*?<\/a>/g) ?? [],
-    ),
-  }));
+  return index.sections
+    .filter(({ depth }) => depth === 2)
+    .map(({ heading, html }) => ({
+      title: escapeHtml(heading),
+      links: [...html.matchAll(/<tr>\s*<td>([\s\S]*?)<\/td>/g)].flatMap(
+        ([, cell = ""]) => cell.match(/<a .*?<\/a>/g) ?? [],
+      ),
+    }));
 }
 
 /** The whole document of a page. */
@@ -150,7 +151,7 @@ export function documentOf(site: Site, page: Page): string {
 <script defer src="${root}/site.js"></script>
 </head>
 <body>
-<a class="skip" href="#page">To the text</a>
+<a class="skip" href="#page">Skip to content</a>
 <header>
 <a class="name" href="${root}/index.html">Rookery</a>
 <div class="search" role="search" hidden>

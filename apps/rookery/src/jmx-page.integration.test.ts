@@ -27,7 +27,7 @@ it("a leader has every metric and command that the page on JMX names, and those 
     ROOKERY_ADMIN_SERVER_PORT: `${base + 3}`,
   });
   const get = async (path: string) => (await fetch(`http://127.0.0.1:${base + 3}${path}`)).text();
-  const lastCells = PAGE.slice(PAGE.indexOf("## Figures")).match(/[^|\n]+\|$/gm) ?? [];
+  const lastCells = PAGE.slice(PAGE.indexOf("## MBean attributes")).match(/[^|\n]+\|$/gm) ?? [];
   const names = [...lastCells.join().matchAll(/`([^`]+)`/g)].map(([, name = ""]) => name);
   expect(names.length).toBeGreaterThan(40);
   const missing = async () => {

@@ -38,39 +38,43 @@ function capitalised(text: string): string {
 
 const INTRODUCTION = `<!-- Made by \`rookery settings\` from src/settings.ts; \`pnpm generate\` writes it. -->
 
-# Configuration of \`rookery serve\`
+# Settings
 
-A setting can come from four places. The first of them wins:
+This is the configuration reference of \`rookery serve\`.
+
+## Flags, environment variables and zoo.cfg
+
+A setting can come from four sources, in this order of precedence:
 
 1. a flag: \`--tick-time 2000\`
-2. a variable: \`ROOKERY_TICK_TIME=2000\`
+2. an environment variable: \`ROOKERY_TICK_TIME=2000\`
 3. a line in ZooKeeper's \`zoo.cfg\`, named by \`--config FILE\` or \`ROOKERY_CONFIG=FILE\`: \`tickTime=2000\`
 4. a flag for ZooKeeper's JVM: \`-Djute.maxbuffer=4194304\`
 
 \`rookery serve --show-config\` prints the values in force, their origins, and the warnings of a start.
 
-- A switch without a value, such as \`--enforce-quota\`, means \`true\` or \`yes\`. An empty variable sets nothing.
-- All values are checked, even overridden ones. A start reports all wrong values together, and ends with exit code 2.
+- A switch without a value, such as \`--enforce-quota\`, means \`true\` or \`yes\`. An empty environment variable sets nothing.
+- All values are checked, even overridden ones. The server reports all invalid values together, and exits with code 2.
 - An unknown key, variable or four-letter word causes a warning. \`--strict-config\` refuses it.
 - Quotes around a value are removed. Variables, \`~\` and trailing comments are not interpreted. A \`dataDir\` with one of them is refused,
   unless it holds data already. A trailing comment then still causes a warning.
 - Settings marked ◆ are Rookery's own.
 `;
 
-const ZOOKEEPER = `## Ensembles
+const ZOOKEEPER = `## Server lines
 
 Every server gets the same \`server.N\` lines, including its own. The file \`myid\` in its \`dataDir\`, or that setting, says which is its own.
-[An ensemble](../docs/pages/ensemble.md) covers the first start, changes and lost disks.
+[Ensembles](../docs/pages/ensemble.md) covers the first start, changes and lost disks.
 
-- The lines can be in the configuration file, in \`dynamicConfigFile\`, in repeated flags \`--server\`, or in one variable:
-  \`ROOKERY_SERVERS="1=10.0.0.1:2888:3888;2181 2=10.0.0.2:2888:3888;2181"\`. Only the lines of the strongest place count.
+- The lines can be in the configuration file, in \`dynamicConfigFile\`, in repeated flags \`--server\`, or in one environment variable:
+  \`ROOKERY_SERVERS="1=10.0.0.1:2888:3888;2181 2=10.0.0.2:2888:3888;2181"\`. Only the source with the highest precedence counts.
 - The server's own line gives its client port. A different \`clientPort\` is refused.
 - A single line describes a standalone server, unless \`standaloneEnabled\` is false.
 - A start refuses an ensemble that cannot work: no voter, two lines for one id, two servers at one address, a \`myid\` without a line,
   weights that are all 0, or a voter in no group. An even number of voters causes a warning.
 - Ids should be 1 to 255. Any other id gets another number in log lines, which a warning names.
 - The server deletes the file \`initialize\` once the ensemble has let it in.
-- Anybody who may speak on a line's first port can do anything to the data. Set \`sslQuorum\` or \`quorum.auth.serverRequireSasl\`, or keep
+- Anyone who can reach a line's first port has full access to the data. Set \`sslQuorum\` or \`quorum.auth.serverRequireSasl\`, or keep
   these ports on their own network.
 
 ## ZooKeeper's other keys
@@ -90,7 +94,7 @@ An existing \`zoo.cfg\` works as it is.
 The file has the format of \`java.util.Properties\`: \`key=value\`, \`key: value\` or \`key value\`. A line that begins with \`#\` or \`!\` is a comment.
 A backslash joins lines or begins an escape, so write \`C:/data\`. The encoding is UTF-8 or UTF-16. Any other line is read as ISO-8859-1.
 
-## Flags for a JVM
+## JVM flags
 
 System properties count in \`JAVA_TOOL_OPTIONS\`, \`JDK_JAVA_OPTIONS\`, \`KAFKA_OPTS\`, \`EXTRA_ARGS\`, \`SERVER_JVMFLAGS\`, \`JVMFLAGS\` and
 \`_JAVA_OPTIONS\`. The later variable wins. One line at the start names the flags that have no effect.

@@ -29,9 +29,11 @@ it("the README's example runs", async () => {
   expect(reports).toEqual([{ signal: expect.any(AbortSignal), fencingToken: expect.any(BigInt) }]);
 });
 
-const families = [...readme.matchAll(/^\*\*([^*]+)\.\*\*[\s\S]*?```ts\n([\s\S]*?)```/gm)].map(
-  ([, name = "", code = ""]) => ({ name, code }),
-);
+const [, examples = ""] = /\n## Examples\n([\s\S]*?)\n## /.exec(readme) ?? [];
+const families = [...examples.matchAll(/^### (.+)[\s\S]*?```ts\n([\s\S]*?)```/gm)].map(([, name = "", code = ""]) => ({
+  name,
+  code,
+}));
 
 it("the README has an example of every family", () => {
   expect(families).toHaveLength(14);

@@ -15,6 +15,10 @@ const fold = (): void => {
 };
 isWide.addEventListener("change", fold);
 fold();
+// The navigation is longer than the window, and scrolls by itself.
+const current = contents?.querySelector<HTMLElement>("[aria-current]");
+if (contents && current && current.offsetTop > contents.clientHeight * 0.8)
+  contents.scrollTop = current.offsetTop - contents.clientHeight / 2;
 
 const search = document.querySelector<HTMLElement>(".search");
 const input = search?.querySelector("input");
@@ -34,7 +38,7 @@ function begin(search: HTMLElement, input: HTMLInputElement, found: HTMLElement)
     // Another letter was typed while the search was loading.
     if (query !== input.value.trim()) return;
     found.hidden = query === "";
-    found.replaceChildren(...(results.length === 0 ? ["Nothing is found."] : results.map(resultOf(query))));
+    found.replaceChildren(...(results.length === 0 ? ["No results."] : results.map(resultOf(query))));
   };
   input.addEventListener("focus", load);
   input.addEventListener("input", show);
