@@ -19,9 +19,9 @@ function sourcesBelow(folder: string): readonly string[] {
     .map((name) => readFileSync(join(ROOT, folder, name), "utf8"));
 }
 
-/** What the tables below "It says" hold, as patterns: an ellipsis stands for anything. */
+/** What the columns named "Message" hold, as patterns: an ellipsis stands for anything. */
 function rowsOf(page: string): ReadonlyMap<string, RegExp> {
-  const tables = page.split(/^(?=\| It says)/m).slice(1);
+  const tables = page.split(/^(?=\| Message )/m).slice(1);
   const cells = tables.flatMap((table) => [...(table.split("\n\n")[0] ?? "").matchAll(/^\| (.+?) \|/gm)].slice(2));
   return new Map(
     cells.map(([, cell = ""]) => [

@@ -73,7 +73,7 @@ export const DIFFERENCES = {
     zookeeper: "standalone, begins with zxid 1 and goes on counting after a restart, all in epoch 0",
     rookery:
       "opens an epoch at each start: the first zxid of a fresh server is 0x100000001, and a restart goes on at 0x200000000",
-    why: "a server alone is an ensemble of one and takes the same path; clients rely on the order of zxids only",
+    why: "a standalone server is an ensemble of one and takes the same path; clients rely on the order of zxids only",
   },
   deleteContainer: {
     subject: "znodes",
@@ -263,9 +263,9 @@ export const DIFFERENCES = {
   "typed-path": {
     subject: "configuration",
     title: "A dataDir with quotes, ~ or variables",
-    zookeeper: "makes a folder with these letters in its name",
+    zookeeper: "makes a directory with these letters in its name",
     rookery: "takes the quotes off, and refuses ~, variables and lost backslashes unless data is there already",
-    why: "data must not go to another folder than the operator thinks",
+    why: "data must not go to another directory than the operator thinks",
     untested: CONFIGURATION,
   },
   dataLogDir: {
@@ -281,7 +281,7 @@ export const DIFFERENCES = {
     subject: "configuration",
     title: "The admin command restore",
     zookeeper: "replaces the tree of the server that is asked, while the others of the ensemble keep theirs",
-    rookery: "does so for a server that runs alone, and refuses it in an ensemble",
+    rookery: "does so for a standalone server, and refuses it in an ensemble",
     why: "members of one ensemble must not differ",
     untested: "the tests of the admin port ask for it",
   },
@@ -378,8 +378,9 @@ export const DIFFERENCES = {
   scripts: {
     subject: "tools",
     title: "zkServer.sh and zkServer-initialize.sh",
-    zookeeper: "starts and stops a server in the background, with a file for its process id, and makes its folders",
-    rookery: "runs in the foreground, and makes missing folders. The archive and the Debian package have a zkServer.sh",
+    zookeeper: "starts and stops a server in the background, with a file for its process id, and makes its directories",
+    rookery:
+      "runs in the foreground, and makes missing directories. The archive and the Debian package have a zkServer.sh",
     why: "systemd, containers and other supervisors start, stop and restart services",
     untested: TOOLS,
   },
@@ -412,7 +413,7 @@ export const DIFFERENCES = {
   },
   contrib: {
     subject: "tools",
-    title: "Programs of ZooKeeper's contrib folder",
+    title: "Programs of ZooKeeper's contrib directory",
     zookeeper: "has a REST gateway, a mounted file system, a desktop browser and an XML exporter in its sources",
     rookery:
       "has a web console, and JSON files with `rookery shell cp`; those programs work with it as with any ZooKeeper",

@@ -11,6 +11,7 @@ import { importCircles } from "./circles.mjs";
 import { citationsLead } from "./citations.mjs";
 import { declarationProblems } from "./declarations.mjs";
 import { entriesOf, published, root } from "./published.mjs";
+import { usualTerms } from "./wording.mjs";
 
 /** @import { Manifest, Member } from "./checks.mjs" */
 
@@ -36,6 +37,7 @@ const problems = [
   ...versionsAgree(members, rootManifest, text("pnpm-workspace.yaml") ?? ""),
   ...mapNamesAll(members, text("ARCHITECTURE.md")),
   ...citationsLead(members, documents),
+  ...usualTerms(documents),
   ...documentsHold(documents, (path) => existsSync(join(root, path)), rootManifest),
   ...declarationProblems(
     published()
