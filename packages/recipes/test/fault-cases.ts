@@ -10,6 +10,8 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 type Case<Result, Prepared> = Omit<Scenario<Client, Result, Prepared>, "server" | "connect"> & {
   /** The faults of the merge gate. Default: `abort`, which finds most misreported outcomes. */
   readonly inGate?: readonly Fault[];
+  /** How many runs of the merge gate get two of these faults. Default 0. */
+  readonly pairsInGate?: number;
 };
 
 const PAIRS = process.env.FAULT_PAIRS;
@@ -21,12 +23,12 @@ export function faultCases(): <Result, Prepared = void>(name: string, scenario: 
     server = await startTestServer();
   });
   afterAll(() => server.stop());
-  return (name, { check, mayChange, inGate = ["abort"], ...scenario }) =>
+  return (name, { check, mayChange, inGate = ["abort"], pairsInGate = 0, ...scenario }) =>
     it(name, { timeout: 600_000 }, async () => {
       const runs = await injectFaults({
         server,
         connect: (servers) => connect(servers),
-        pairs: Number(PAIRS ?? 0),
+        pairs: Number(PAIRS ?? pairsInGate),
         // A mark is a recipe's own bookkeeping, and goes with its session.
         mayChange: (path) => path.endsWith("-mark") || mayChange?.(path) === true,
         check(run, ending) {

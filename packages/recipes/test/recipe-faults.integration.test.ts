@@ -1,5 +1,5 @@
 /** Each recipe, with a fault at every step. The harness itself checks that `not-applied` is true; each case checks what a result claims. */
-import type { Client } from "@rookery/client";
+import type { Client, Zxid } from "@rookery/client";
 import { type Ending, FAULTS, type Run, type Tree } from "@rookery/testkit/fault-injection";
 import { describe, expect } from "vitest";
 import * as recipes from "../src/index.ts";
@@ -194,8 +194,48 @@ describe("members", () => {
   );
 });
 
+describe("writes that continue in the background", () => {
+  const node = async ({ client }: Run<Client>, mode: "ephemeral" | "persistent") => {
+    const made = new recipes.PersistentNode(client, "/n", { data: "1", mode });
+    await made.ready();
+    return made;
+  };
+
+  survives("Lease.release", {
+    prepare: ({ client }) => new recipes.Mutex(client, "/r").acquire(),
+    act: ({ limits }, lease) => lease.release(limits),
+    check: ({ tree }) => expect.poll(async () => ephemerals(await tree())).toEqual([]),
+  });
+
+  survives("PersistentNode.setData", {
+    prepare: (run) => node(run, "persistent"),
+    act: ({ limits }, made) => made.setData("2", limits),
+    check: ({ tree }) => expect.poll(async () => (await tree()).get("/n")?.data).toBe("2"),
+  });
+
+  for (const mode of ["ephemeral", "persistent"] as const)
+    survives(`PersistentNode.close, ${mode}`, {
+      prepare: (run) => node(run, mode),
+      act: ({ limits }, made) => made.close(limits),
+      check: ({ tree }) => expect.poll(async () => (await tree()).has("/n")).toBe(false),
+    });
+
+  survives("DoubleBarrier.leave", {
+    async prepare({ client }) {
+      const barrier = new recipes.DoubleBarrier(client, "/r", 1);
+      await barrier.enter();
+      return barrier;
+    },
+    act: (run, barrier) => barrier.leave(waitsInLine(run)),
+    check: ({ tree }) => expect.poll(async () => ephemerals(await tree())).toEqual([]),
+  });
+});
+
 describe("values", () => {
+  // kills mutation: earlier-write
   survives("Barrier.set", {
+    inGate: ["lost-reply", "abort"],
+    pairsInGate: Number.POSITIVE_INFINITY,
     act: ({ client, limits }) => new recipes.Barrier(client, "/b").set(limits),
     check: onSuccess((tree) => expect(tree.has("/b")).toBe(true)),
   });
@@ -263,6 +303,17 @@ describe("values", () => {
     check: onSuccess((tree, size) => expect([size, tree.get("/c/size")?.data]).toEqual([2, "2"])),
   });
 
+  survives("Config.update", {
+    async prepare({ client, observer }) {
+      await observer.create("/c/size", "1", { parents: true });
+      const config = new recipes.Config(client, "/c", { schema: { size: recipes.setting.number({ default: 1 }) } });
+      await config.ready();
+      return config;
+    },
+    act: ({ limits }, config) => config.update("size", (size) => size + 1, limits),
+    check: onSuccess((tree, size) => expect([size, tree.get("/c/size")?.data]).toEqual([2, "2"])),
+  });
+
   survives("TreeCache", {
     prepare: ({ observer }) => ensurePaths(observer, "/t/a"),
     async act({ client, limits }) {
@@ -289,6 +340,29 @@ describe("values", () => {
       if (told.status === "fulfilled")
         expect(await new recipes.Log(observer, "/l").bounds()).toEqual({ first: 1, next: 2 });
     },
+  });
+
+  survives("Log.fence", {
+    prepare: ({ observer }) => new recipes.Log(observer, "/l", text).append("a"),
+    act: ({ client, limits }) => new recipes.Log(client, "/l", text).fence({ token: 7n as Zxid }, limits),
+    async check({ observer }, { told }) {
+      if (told.status === "fulfilled")
+        await expect(new recipes.Log(observer, "/l", text).append("b")).rejects.toMatchObject({ token: 7n });
+    },
+  });
+
+  survives("TransactionCoordinator.recover", {
+    async prepare({ observer }) {
+      const coordinator = new recipes.TransactionCoordinator(observer, "/x");
+      for (const id of ["first", "second"]) {
+        await coordinator.begin(["a"], { id });
+        await observer.create(`/x/transactions/${id}/votes/a`, "commit");
+      }
+    },
+    act: ({ client, limits }) => new recipes.TransactionCoordinator(client, "/x").recover(limits),
+    // It reads the leader's clock with a write that changes no data.
+    mayChange: (path) => path === "/x/transactions",
+    check: onSuccess((_, { committed }: recipes.Recovery) => expect(committed).toEqual(["first", "second"])),
   });
 
   survives("TransactionCoordinator.abort", {
@@ -375,6 +449,21 @@ describe("queues", () => {
       expect(jobs(atEnd)).toHaveLength(atEnd.has("/q/ids/id") ? 1 : 0);
       if (told.status === "fulfilled") expect([told.value, jobs(atEnd).length]).toEqual([true, 1]);
     },
+  });
+
+  survives("JobQueue.remove", {
+    async prepare(run) {
+      await prepare(run);
+      await new recipes.JobQueue(run.observer, "/q").add("a", { jobId: "id" });
+    },
+    act: ({ client, limits }) => new recipes.JobQueue(client, "/q").remove("id", limits),
+    check: onSuccess((tree, isRemoved) => expect([isRemoved, jobs(tree)]).toEqual([true, []])),
+  });
+
+  survives("JobQueue.schedule", {
+    prepare: (run) => ensurePaths(run.observer, "/q/schedules", "/q-locks"),
+    act: ({ client, limits }) => new recipes.JobQueue(client, "/q").schedule("s", "a", { everyMs: 1e9, ...limits }),
+    check: onSuccess((tree) => expect(tree.has("/q/schedules/s")).toBe(true)),
   });
 
   survives("restoreAll", {

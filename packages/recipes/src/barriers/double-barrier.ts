@@ -16,6 +16,7 @@ import { Bell } from "../support/bell.ts";
 import { ifThere, isInterruption, persist, unwatch } from "../support/calls.ts";
 import { checkRecipe, POSITIVE_INTEGER } from "../support/checks.ts";
 import type { AnyTransaction } from "../support/once.ts";
+import { withBackgroundWrite } from "../support/progress.ts";
 import { deleteForCertain } from "../support/protected-create.ts";
 import { abortable, about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { whenGone } from "../support/when-gone.ts";
@@ -106,7 +107,7 @@ export class DoubleBarrier {
     const left = deleteForCertain(this.client, member.path as string);
     looking.catch(() => {});
     left.catch(() => {});
-    await limit(about(this.client, "leaving", this.path), options, async (signal) => {
+    const leaving = limit(about(this.client, "leaving", this.path), options, async (signal) => {
       const others = await abortable(looking, signal).catch((error) => {
         if (!isInterruption(error) || error === signal.reason) throw error;
         return [];
@@ -117,6 +118,7 @@ export class DoubleBarrier {
       await this.whenEmpty(member, wasIn ? others : [], signal);
       await abortable(left, signal);
     });
+    await withBackgroundWrite(leaving);
   }
 
   private async whenReady(member: Member, signal: AbortSignal): Promise<void> {

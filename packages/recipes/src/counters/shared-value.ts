@@ -15,7 +15,7 @@ import { Bell } from "../support/bell.ts";
 import { persist, unwatch } from "../support/calls.ts";
 import { CODEC, checkCall, checkRecipe, OWN_PATH, SIGNAL_RULES } from "../support/checks.ts";
 import { type Codec, int32Codec } from "../support/codec.ts";
-import { afterWrite, reportingProgress } from "../support/progress.ts";
+import { noteWrite } from "../support/progress.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { AtomicValue, type Versioned } from "./atomic-value.ts";
 
@@ -77,7 +77,8 @@ export class SharedValue<T> implements AsyncDisposable {
     try {
       await limit(about(this.client, "starting", this.path), options, async (signal) => {
         await this.create(signal);
-        await afterWrite(() => this.look(signal));
+        noteWrite(signal);
+        await this.look(signal);
       });
     } catch (error) {
       this.state = "new";
@@ -105,7 +106,8 @@ export class SharedValue<T> implements AsyncDisposable {
     this.mustBeStarted();
     await limit(about(this.client, "setting", this.path), options, async (signal) => {
       await this.stored.set(value, { signal });
-      await afterWrite(() => this.look(signal));
+      noteWrite(signal);
+      await this.look(signal);
     });
   }
 
@@ -119,10 +121,8 @@ export class SharedValue<T> implements AsyncDisposable {
     this.mustBeStarted();
     return limit(about(this.client, "setting", this.path), options, async (signal) => {
       const isSet = (await this.stored.trySet(value, version, { signal })) !== undefined;
-      await reportingProgress(
-        () => Number(isSet),
-        () => this.look(signal),
-      );
+      if (isSet) noteWrite(signal);
+      await this.look(signal);
       return isSet;
     });
   }

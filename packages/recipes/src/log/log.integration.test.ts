@@ -553,11 +553,11 @@ describe("retention", () => {
   });
 
   it("removes segments whose last entry is old enough", async () => {
-    const log = open(one, { segmentEntries: 2, retention: { ageMs: 100 } });
-    await log.appendAll(["a", "b", "c"]);
-    const { ctimeMs } = (await one.exists(`${path}/head`)) as { ctimeMs: number };
+    await open(one, { segmentEntries: 2 }).appendAll(["a", "b", "c"]);
+    const log = open(one, { retention: { ageMs: 100 } });
+    const { mtimeMs } = (await one.exists(`${path}/head`)) as { mtimeMs: number };
     expect(await open(one, { retention: { ageMs: 60_000 } }).applyRetention()).toBe(0);
-    await vi.waitFor(() => expect(Date.now()).toBeGreaterThan(ctimeMs + 200));
+    await vi.waitFor(() => expect(Date.now()).toBeGreaterThan(mtimeMs + 200));
     expect(await log.applyRetention()).toBe(2);
     expect(values(await log.read("first"))).toEqual(["c"]);
   });

@@ -45,7 +45,7 @@ import {
 import { Bell, pause } from "../support/bell.ts";
 import { ifThere, isInterruption, persist, unwatch } from "../support/calls.ts";
 import { badArgument, CODEC, checkCall, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
-import { afterWrite } from "../support/progress.ts";
+import { noteWrite } from "../support/progress.ts";
 import { deleteQuietly } from "../support/protected-create.ts";
 import { throwLater, warn } from "../support/tell.ts";
 import { about, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
@@ -785,7 +785,8 @@ export class Log<T = unknown> {
       if (first > head.next) throw badArgument(`The position is ${first}, and the log ends before ${head.next}.`);
       return first <= head.first ? undefined : { ...head, first };
     });
-    await afterWrite(() => this.sweep(head, signal));
+    noteWrite(signal);
+    await this.sweep(head, signal);
     return head.first;
   }
 

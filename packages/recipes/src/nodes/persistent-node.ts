@@ -26,6 +26,7 @@ import { CLEAN_UP_MS, cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, Outlook } from "../support/deferred.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { isEphemeral } from "../support/owner.ts";
+import { withBackgroundWrite } from "../support/progress.ts";
 import { deleteQuietly, protectedCreate } from "../support/protected-create.ts";
 import { tell, tellProblem } from "../support/tell.ts";
 import { about, checkWait, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
@@ -173,7 +174,7 @@ export class PersistentNode implements AsyncDisposable {
    *   `CLOSED`.
    */
   ready(options: WaitOptions = {}): Promise<void> {
-    return within(about(this.client, "creating", this.path), options, this.firstly.promise);
+    return withBackgroundWrite(within(about(this.client, "creating", this.path), options, this.firstly.promise));
   }
 
   /**
@@ -191,7 +192,7 @@ export class PersistentNode implements AsyncDisposable {
     const done = new Deferred<void>();
     this.writers.push({ wanted: this.wanted, done });
     this.check();
-    return within(about(this.client, "setting", this.path), options, done.promise);
+    return withBackgroundWrite(within(about(this.client, "setting", this.path), options, done.promise));
   }
 
   /**
@@ -213,7 +214,7 @@ export class PersistentNode implements AsyncDisposable {
     const what = `closing ${this.path}`;
     const { signal, timeoutMs } = options;
     if (this.mode !== "persistent" || keep) return cleanedUp(this.client, what, { signal, timeoutMs }, this.ending);
-    return within(what, { signal, timeoutMs: timeoutMs ?? CLEAN_UP_MS }, this.ending);
+    return withBackgroundWrite(within(what, { signal, timeoutMs: timeoutMs ?? CLEAN_UP_MS }, this.ending));
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -2,7 +2,7 @@
 import { CoordinationError, isCoordinationError, type Zxid } from "@rookery/client";
 import { ifThere, persist } from "../support/calls.ts";
 import { childrenAfter } from "../support/children.ts";
-import { reportingProgress } from "../support/progress.ts";
+import { noteWrite } from "../support/progress.ts";
 import { type FailedItem, originalName, REASON, readReason } from "./failed.ts";
 import { commitOnce, idPathOf, isConflict, type QueueHost, type Write } from "./host.ts";
 import { prefixOf } from "./layout.ts";
@@ -59,18 +59,11 @@ export class DeadLetters<T> {
     const start = await persist(signal, () => client.exists(failedPath, { signal }));
     if (start === undefined) return 0;
     let count = 0;
-    return reportingProgress(
-      () => count,
-      async () => {
-        for await (const batch of this.batches("", BATCH, signal)) {
-          const chosen = batch.filter(({ czxid, failure }) => czxid <= start.pzxid && (where?.(failure) ?? true));
-          await this.change(change, chosen, signal, (changed) => {
-            count += changed;
-          });
-        }
-        return count;
-      },
-    );
+    for await (const batch of this.batches("", BATCH, signal)) {
+      const chosen = batch.filter(({ czxid, failure }) => czxid <= start.pzxid && (where?.(failure) ?? true));
+      count += await this.change(change, chosen, signal);
+    }
+    return count;
   }
 
   /** Changes all in one transaction. If one of them conflicts or they are too large together, changes them one by one. */
@@ -78,20 +71,19 @@ export class DeadLetters<T> {
     change: "restore" | "delete",
     letters: readonly Letter<T>[],
     signal: AbortSignal,
-    onChanged?: (count: number) => void,
   ): Promise<number> {
     if (letters.length === 0) return 0;
     const writes = letters.map((letter) => this.writeOf(change, letter));
     try {
       await commitOnce(this.host, (transaction) => writes.reduce((all, write) => write(all), transaction), signal);
-      onChanged?.(letters.length);
+      noteWrite(signal);
       return letters.length;
     } catch (error) {
       if (letters.length === 1 && isConflict(error)) return 0;
       if (letters.length === 1 || !(isConflict(error) || isCoordinationError(error, "REQUEST_TOO_LARGE"))) throw error;
     }
     let count = 0;
-    for (const letter of letters) count += await this.change(change, [letter], signal, onChanged);
+    for (const letter of letters) count += await this.change(change, [letter], signal);
     return count;
   }
 

@@ -1,7 +1,7 @@
 /** A queue whose items can be removed while they wait. */
 
 import type { Client } from "@rookery/client";
-import { reportingProgress } from "../support/progress.ts";
+import { noteWrite } from "../support/progress.ts";
 import { limit, type WaitOptions } from "../support/waiting.ts";
 import { BaseQueue, badArgument, type Putable, type QueueOptions } from "./base-queue.ts";
 import { IDS } from "./layout.ts";
@@ -33,12 +33,11 @@ export class IdQueue<T = Buffer> extends BaseQueue<T> {
     return limit(`removing ${id} from ${this.path}`, options, async (signal) => {
       let count = 0;
       const names = (await this.names(signal)).filter((name) => name.slice(0, -10) === prefix);
-      await reportingProgress(
-        () => count,
-        async () => {
-          for (const name of names) if (await this.taker.remove(name, signal)) count++;
-        },
-      );
+      for (const name of names) {
+        if (!(await this.taker.remove(name, signal))) continue;
+        noteWrite(signal);
+        count++;
+      }
       return count;
     });
   }

@@ -145,6 +145,25 @@ describe("a job that kills its workers", () => {
   });
 
   // kills mutation: job-alone
+  it("is not joined by a new job during its last run", async () => {
+    const world = await worldOfTest();
+    const queue = new Queue(await world.client(), "/q", text);
+    await queue.offer("huge");
+    await crash(world, 1);
+    await queue.offer("new");
+    const stop = new AbortController();
+    const events: string[] = [];
+    const work = async (job: string) => {
+      events.push(`${job} begins`);
+      // More round trips than the start of another job takes.
+      for (let calls = 0; calls < 10; calls++) await queue.size();
+      events.push(`${job} ends`);
+      if (job === "new") stop.abort();
+    };
+    await queue.consume(work, { crashesMax: 2, concurrency: 3, signal: stop.signal });
+    expect(events).toEqual(["huge begins", "huge ends", "new begins", "new ends"]);
+  });
+
   it("takes none of its neighbours along", async () => {
     const world = await worldOfTest();
     const queue = new Queue(await world.client(), "/q", text);

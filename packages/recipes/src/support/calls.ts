@@ -8,6 +8,7 @@ import {
   retry,
   type WatchListener,
 } from "@rookery/client";
+import { noteWrite } from "./progress.ts";
 
 /** How long to wait for a reply that is on its way, in milliseconds. */
 const GRACE_MS = 250;
@@ -23,13 +24,12 @@ export function persist<T>(
   act: (attempt: number) => Promise<T>,
   when: (error: unknown) => boolean = isInterruption,
 ): Promise<T> {
-  return retry(act, {
-    retries: Number.POSITIVE_INFINITY,
-    pauseMsMax: 1000,
+  const isRepeated = (error: unknown) => {
+    if (isCoordinationError(error) && error.outcome === "unknown") noteWrite(signal);
     // The signal's reason may be a `TIMEOUT`, too. It is the caller's timeout then, and ends the tries.
-    when: (error) => (signal?.aborted !== true || error !== signal.reason) && when(error),
-    signal,
-  });
+    return (signal?.aborted !== true || error !== signal.reason) && when(error);
+  };
+  return retry(act, { retries: Number.POSITIVE_INFINITY, pauseMsMax: 1000, when: isRepeated, signal });
 }
 
 /**

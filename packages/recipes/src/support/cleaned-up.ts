@@ -7,6 +7,7 @@
  */
 import type { Client } from "@rookery/client";
 import { pause } from "./bell.ts";
+import { withBackgroundWrite } from "./progress.ts";
 import { TIMER_MS_MAX, type WaitOptions, within } from "./waiting.ts";
 
 /** How long the clean-ups of one client wait for servers that do not answer, all of them together, in milliseconds. */
@@ -35,10 +36,11 @@ export async function cleanedUp(
 ): Promise<void> {
   // The wait may end before the removal fails.
   removal.catch(() => {});
+  const wait = (promise: Promise<unknown>) => withBackgroundWrite(within(what, options, promise));
   if (options?.timeoutMs === undefined) {
-    if (work !== undefined) await within(what, options, work);
-    await within(what, options, untilGivenUp(client, removal));
-  } else await within(what, options, removal);
+    if (work !== undefined) await wait(work);
+    await wait(untilGivenUp(client, removal));
+  } else await wait(removal);
 }
 
 async function untilGivenUp(client: Client | undefined, removal: Promise<unknown>): Promise<void> {

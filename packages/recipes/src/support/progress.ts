@@ -1,23 +1,33 @@
-/** Calls that make several writes. */
+/** The outcome of a call with several steps. The error of its last step says nothing about the earlier ones. */
 import { CoordinationError, isCoordinationError } from "@rookery/client";
 
-/** Runs the rest of a call whose write has been applied. An error of it must not have the outcome `not-applied`. */
-export function afterWrite<T>(act: () => Promise<T>): Promise<T> {
-  return reportingProgress(() => 1, act);
+/** The calls that may have written, by the signal that `limit` gave them. */
+const written = new WeakSet<AbortSignal>();
+
+/** Records that a write of this signal's call was or may have been applied. The call no longer fails with the outcome `not-applied`. */
+export function noteWrite(signal: AbortSignal | undefined): void {
+  if (signal !== undefined) written.add(signal);
 }
 
-/** Runs `act`. Once one of its writes has been applied, an error no longer has the outcome `not-applied`. */
-export async function reportingProgress<T>(applied: () => number, act: () => Promise<T>): Promise<T> {
+/** The error with which the call of this signal fails. */
+export function errorOfCall(signal: AbortSignal, error: unknown): unknown {
+  // mutation: earlier-write
+  return written.has(signal) ? withUnknownOutcome(error, "an earlier step may have been applied") : error;
+}
+
+/** Waits for a call whose write continues in the background when the caller gives up. */
+export async function withBackgroundWrite<T>(call: Promise<T>): Promise<T> {
   try {
-    return await act();
+    return await call;
   } catch (error) {
-    if (applied() === 0 || !isCoordinationError(error) || error.outcome === "unknown") throw error;
-    const { code, message, path, operation, cause } = error;
-    throw new CoordinationError(code, `${message}; an earlier step was applied`, {
-      outcome: "unknown",
-      path,
-      operation,
-      cause,
-    });
+    if (!isCoordinationError(error, "ABORTED", "TIMEOUT")) throw error;
+    throw withUnknownOutcome(error, "it continues in the background");
   }
+}
+
+/** A copy, because several calls may share one error. It keeps the class and its fields, such as the token of a `LogFencedError`. */
+function withUnknownOutcome(error: unknown, reason: string): unknown {
+  if (!isCoordinationError(error) || error.outcome === "unknown") return error;
+  const copy = new CoordinationError(error.code, `${error.message}; ${reason}`, { cause: error.cause });
+  return Object.setPrototypeOf(Object.assign(copy, error, { outcome: "unknown" }), Object.getPrototypeOf(error));
 }

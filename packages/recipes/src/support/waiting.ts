@@ -9,6 +9,7 @@ import {
   rules,
 } from "@rookery/client";
 import { checkCall, type RuleTable } from "./checks.ts";
+import { errorOfCall } from "./progress.ts";
 import { type WaitTrace, waits } from "./tracing.ts";
 
 /** Options of every method that waits. A call that is given up leaves nothing behind. */
@@ -49,8 +50,8 @@ export function checkWait(what: string, options: WaitOptions | undefined): void 
  *
  * @param what - What is being done, for messages: "acquiring /a". With an {@link About}, the call is traced.
  * @param table - The options that the call takes.
- * @throws CoordinationError `ABORTED` with the signal's reason as `cause`, `TIMEOUT`; both with the outcome of the write that was under
- *   way. `BAD_ARGUMENTS` for an unknown or malformed option.
+ * @throws CoordinationError `ABORTED` with the signal's reason as `cause`, `TIMEOUT`; both with the outcome `unknown` if a write was under
+ *   way or noted (`noteWrite`). `BAD_ARGUMENTS` for an unknown or malformed option.
  */
 export function limit<T>(
   what: string | About,
@@ -81,7 +82,7 @@ async function limited<T>(
   try {
     return await act(limits.signal);
   } catch (error) {
-    throw limits.signal.aborted ? withOutcome(limits.signal.reason, error) : error;
+    throw errorOfCall(limits.signal, limits.signal.aborted ? withOutcome(limits.signal.reason, error) : error);
   } finally {
     clearTimeout(timer);
     if (signal !== undefined) offAbort(signal, abort);

@@ -1,19 +1,11 @@
 /** The side of a two-phase commit that begins transactions and decides them. */
 
 import { randomUUID } from "node:crypto";
-import {
-  type Acl,
-  type Client,
-  CoordinationError,
-  checkArgument,
-  isCoordinationError,
-  type OptionRules,
-  rules,
-} from "@rookery/client";
+import { type Acl, type Client, checkArgument, type OptionRules, rules } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
 import { ifThere, persist, unwatch } from "../support/calls.ts";
 import { badArgument, checkCall, checkRecipe } from "../support/checks.ts";
-import { reportingProgress } from "../support/progress.ts";
+import { noteWrite } from "../support/progress.ts";
 import { type About, about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionStatus } from "./ledger.ts";
 
@@ -169,16 +161,8 @@ export class TransactionCoordinator {
       async (signal) => {
         const { id: given, data, decisionTimeoutMs } = options;
         const id = await this.begin(participants, { id: given, data, decisionTimeoutMs, signal });
-        try {
-          return { id, decision: await this.decide(id, { signal }) };
-        } catch (error) {
-          if (!isCoordinationError(error)) throw error;
-          throw new CoordinationError(error.code, error.message, {
-            outcome: "unknown",
-            path: error.path,
-            cause: error,
-          });
-        }
+        noteWrite(signal);
+        return { id, decision: await this.decide(id, { signal }) };
       },
       BEGIN_RULES,
     );
@@ -244,22 +228,19 @@ export class TransactionCoordinator {
         };
         const nowMs = await ledger.nowMs(signal);
         if (nowMs === undefined) return recovery;
-        const changed = () => recovery.committed.length + recovery.aborted.length + recovery.forgotten.length;
-        await reportingProgress(changed, async () => {
-          for (const status of await this.readAll(signal)) {
-            const { id, participants, acknowledged, decidedMs } = status;
-            if (status.decision !== undefined) {
-              const isFinished = participants.every((name) => acknowledged.has(name));
-              const isKept = decidedMs !== undefined && decidedMs + keepMs > nowMs;
-              if (isFinished && !isKept) await ledger.forget(id, signal);
-              recovery[isFinished && !isKept ? "forgotten" : "unfinished"].push(id);
-              continue;
-            }
-            const isLate = status.createdMs + status.decisionTimeoutMs <= nowMs;
-            const decision = await ifThere(ledger.decide(status, isLate, signal));
-            recovery[decision === undefined ? "undecided" : decision === "commit" ? "committed" : "aborted"].push(id);
+        for (const status of await this.readAll(signal)) {
+          const { id, participants, acknowledged, decidedMs } = status;
+          if (status.decision !== undefined) {
+            const isFinished = participants.every((name) => acknowledged.has(name));
+            const isKept = decidedMs !== undefined && decidedMs + keepMs > nowMs;
+            if (isFinished && !isKept) await ledger.forget(id, signal);
+            recovery[isFinished && !isKept ? "forgotten" : "unfinished"].push(id);
+            continue;
           }
-        });
+          const isLate = status.createdMs + status.decisionTimeoutMs <= nowMs;
+          const decision = await ifThere(ledger.decide(status, isLate, signal));
+          recovery[decision === undefined ? "undecided" : decision === "commit" ? "committed" : "aborted"].push(id);
+        }
         return recovery;
       },
     );

@@ -37,6 +37,7 @@ import type { Bell } from "../support/bell.ts";
 import { ifThere, persist, unwatch } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
+import { noteWrite } from "../support/progress.ts";
 
 /** The outcome of a transaction, and also what a participant votes for. */
 export type Decision = "commit" | "abort";
@@ -233,6 +234,7 @@ export class Ledger {
           for (const name of participants) transaction.check(`${this.votes(id)}/${name}`, { version: 0 });
         try {
           await transaction.commit({ signal });
+          noteWrite(signal);
           return decision;
         } catch (error) {
           if (isCoordinationError(error, "NO_NODE")) throw this.forgotten(id);
@@ -324,6 +326,7 @@ export class Ledger {
         transaction.delete(this.transaction(id));
         try {
           await transaction.commit({ signal });
+          noteWrite(signal);
           return;
         } catch (error) {
           // Somebody else deletes it, too, or a participant has just acknowledged.
