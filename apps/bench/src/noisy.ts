@@ -5,6 +5,7 @@ import { Worker } from "node:worker_threads";
 import { type Client, connect } from "@rookery/client";
 import { removeDirectory } from "@rookery/testkit/cleanup";
 import { readFlags, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
+import type { Address } from "./arguments.ts";
 import type { FloodOrder } from "./flood-worker.ts";
 import { FLOODS, type FloodName, LIST_PATHS, NOISY_PATH } from "./floods.ts";
 import { Histogram } from "./histogram.ts";
@@ -15,8 +16,9 @@ import { modesOf, rookery, type Server, type Subject, startServers, untilLed, zo
 
 export const NOISY_FLAGS = {
   floods: someOf("kinds of flood", Object.keys(FLOODS)),
+  sides: someOf("servers to measure", ["zookeeper", "rookery"]),
   seconds: wholeNumber("measured for each flood", 15, 1, 600),
-  warm: wholeNumber("seconds of each flood before that", 5, 0, 600),
+  warm: wholeNumber("seconds of each flood before that", 10, 0, 600),
   children: wholeNumber("of each long directory", 50_000, 1, 1_000_000),
   heap: text("ZooKeeper's -Xmx (1000m, as zkServer.sh)", "size"),
   data: text("directory for the servers' data (the system's temporary directory)", "directory"),
@@ -43,8 +45,10 @@ const COLUMNS = ["leader read", "leader write", "follower read", "follower write
 export async function noisy(words: readonly string[]): Promise<number> {
   const options = readFlags(words, NOISY_FLAGS);
   const measured: Measured[] = [];
-  for (const subject of [await zookeeper(options.heap ?? "1000m"), rookery()])
+  for (const side of options.sides) {
+    const subject = side === "rookery" ? rookery() : await zookeeper(options.heap ?? "1000m");
     measured.push(...(await measure(subject, options)));
+  }
   process.stdout.write(
     options.json ? `${JSON.stringify({ machine: machine(), columns: COLUMNS, measured })}\n` : table(measured),
   );
@@ -83,14 +87,18 @@ async function measure(subject: Subject, options: Options): Promise<Measured[]> 
   }
 }
 
-async function serverThatIs(mode: string, servers: readonly Server[]): Promise<string> {
+async function serverThatIs(mode: string, servers: readonly Server[]): Promise<Address> {
   const server = servers[(await modesOf(servers)).indexOf(mode)];
   if (server === undefined) throw new Error(`no server is a ${mode}`);
-  return `${server.address.host}:${server.address.port}`;
+  return server.address;
 }
 
-async function prepare(server: string, children: number): Promise<void> {
-  await using zk = await connect(server);
+function connectTo({ host, port }: Address): Promise<Client> {
+  return connect(`${host}:${port}`);
+}
+
+async function prepare(server: Address, children: number): Promise<void> {
+  await using zk = await connectTo(server);
   for (const path of [QUIET_PATH, NOISY_PATH, ...LIST_PATHS]) await zk.create(path);
   for (const path of LIST_PATHS) {
     for (let from = 0; from < children; from += 1000) {
@@ -104,7 +112,7 @@ async function prepare(server: string, children: number): Promise<void> {
 async function beside(name: FloodName, servers: readonly Server[], { warm, seconds }: Options) {
   const [leader, follower] = [await serverThatIs("leader", servers), await serverThatIs("follower", servers)];
   // Reads and writes have their own sessions, since a read waits for its session's write.
-  const quiet = await Promise.all([leader, leader, follower, follower].map((server) => connect(server)));
+  const quiet = await Promise.all([leader, leader, follower, follower].map(connectTo));
   const order: FloodOrder = { name, server: leader, answered: new Int32Array(new SharedArrayBuffer(4)) };
   const worker = new Worker(new URL("flood-worker.js", import.meta.url), { workerData: order });
   const failed = once(worker, "error").then(([error]) => Promise.reject(error));
