@@ -54,6 +54,8 @@ export interface LogOptions {
 
 /** Pause between two pieces of a spare segment, in milliseconds. Without the pause, flushes at the same time took ten times as long. */
 const SPARE_PAUSE_MS = 5;
+/** A spare is filled at least so many times as fast as the active segment. */
+const SPARE_LEAD = 1.25;
 
 export class LogFiles {
   /** True while the medium is short of room. Every entry that the state holds is surplus then. */
@@ -570,17 +572,17 @@ export class LogFiles {
     path = segmentPath(this.#options.folder, this.#nextNumber++),
   ): Promise<Spare> {
     const { files, folder, onRoom } = this.#options;
-    const log = this;
     let unwritten = size;
+    const isHurried = () => !isPaced || this.#hurry;
+    // The spare must be complete before the active segment is full, or every append would wait for the rest of it.
+    const lagBytes = () =>
+      Math.round((SPARE_LEAD * size * this.#offset) / this.#activeSegment.size) - (size - unwritten);
     const pace: Pace = {
-      get hurried() {
-        return !isPaced || log.#hurry;
-      },
-      pause(writtenBytes) {
+      wantedBytes: () => (isHurried() ? size : lagBytes()),
+      pause: (writtenBytes) => {
         unwritten -= writtenBytes;
-        log.#unwrittenBytes -= writtenBytes;
-        // There is no pause once the active segment is half full, somebody waits for the spare, or the log closes.
-        if (pace.hurried || log.#closed || log.#offset * 2 > log.#activeSegment.size) return undefined;
+        this.#unwrittenBytes -= writtenBytes;
+        if (isHurried() || this.#closed || lagBytes() > 0) return undefined;
         return new Promise((resolve) => setTimeout(resolve, SPARE_PAUSE_MS));
       },
     };

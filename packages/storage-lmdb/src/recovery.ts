@@ -9,7 +9,7 @@ import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type LogPosition, type Meta, StorageError } from "@rookery/storage";
 import { checksumOf, name } from "@rookery/storage/internal";
-import { type Behind, continuation, endOf, lastByte, lookBehind, SCAN_BYTES, ZEROS } from "./ends.ts";
+import { type Behind, continuation, endOf, lastByte, lookBehind, SCAN_BYTES } from "./ends.ts";
 import type { File, Files } from "./files.ts";
 import type { CleanEnd, LogStart } from "./meta.ts";
 import { encodeRecord, isZero, recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
@@ -516,21 +516,21 @@ export const SMALL_BYTES = 256 * 1024;
 
 /** How a file is made while others need the medium, too. */
 export interface Pace {
-  /** Whether somebody waits for the file. The pieces are large then. */
-  readonly hurried: boolean;
+  /** How many bytes the next piece should have. It gets at least {@link PIECE_BYTES_MIN}, and at most {@link PIECE_BYTES_MAX}. */
+  wantedBytes(): number;
   /** Called after each piece, and awaited. */
   pause(writtenBytes: number): Promise<void> | undefined;
 }
 
 /**
  * Makes a new file of zeros that are on the medium. The file is written in pieces, so that the log's own flushes pass between them.
- * With a pace, the pieces are small.
  */
 export async function createZeroed(files: Files, path: string, size: number, pace?: Pace): Promise<File> {
   const file = await files.open(path, "create");
   try {
     for (let at = 0; at < size; ) {
-      const piece = ZEROS.subarray(0, Math.min(pace?.hurried === false ? PACED_BYTES : ZEROS.length, size - at));
+      const wanted = Math.ceil((pace?.wantedBytes() ?? size) / PIECE_BYTES_MIN) * PIECE_BYTES_MIN;
+      const piece = PIECE.subarray(0, Math.min(Math.max(wanted, PIECE_BYTES_MIN), size - at));
       await file.write(piece, at);
       at += piece.length;
       await pace?.pause(piece.length);
@@ -543,7 +543,10 @@ export async function createZeroed(files: Files, path: string, size: number, pac
 }
 
 /** A piece of this size delays a flush that comes at the same moment by about as long as the flush itself takes. */
-const PACED_BYTES = 128 * 1024;
+const PIECE_BYTES_MIN = 128 * 1024;
+/** As much as the log's largest flush. The zeros are never written to, so they take no memory. */
+const PIECE_BYTES_MAX = 4 * 1024 * 1024;
+const PIECE = Buffer.alloc(PIECE_BYTES_MAX);
 
 export function isFull(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;

@@ -37,6 +37,25 @@ it("makes the next segment in large pieces once an entry waits for it", async ()
     if (entry !== undefined) await log.append([entry], 0);
   }
   expect(files.pieces).toContain(MB / 8);
-  expect(files.pieces).toContain(MB);
+  expect(files.pieces).toContain(4 * MB);
+  await log.close();
+});
+
+it("keeps the next segment ahead of large entries, so that none has to wait for it", async () => {
+  const files = new PieceFiles();
+  const { log } = await openLog({ files, created: true, segmentBytes: 16 * MB });
+  await log.prepare();
+  const append = (bytes: number) =>
+    log.append(
+      entriesAfter(log.last, 1, () => new Uint8Array(bytes)),
+      0,
+    );
+  await append(15 * MB);
+  files.pieces.length = 0;
+  // The first of these begins the second segment, and the last one leaves space in it.
+  for (let i = 0; i < 7; i++) await append(2 * MB);
+  await log.prepare();
+  expect(files.pieces.reduce((sum, bytes) => sum + bytes)).toBe(16 * MB);
+  expect(files.pieces.length).toBeLessThan(16);
   await log.close();
 });

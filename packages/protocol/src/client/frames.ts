@@ -13,6 +13,8 @@ const NOTHING = Buffer.alloc(0);
 const HEAD_BYTES = 4;
 /** The first memory for a frame that arrives in parts. This is also the most that is kept while no bytes are held. */
 const KEPT_BYTES = 4096;
+/** The memory of a frame is at most so many times the bytes that have arrived. Few steps leave little garbage. */
+const GROWTH = 8;
 
 /**
  * Handles the frame in `buffer` from `start` up to `end`, without its length. The bytes belong to the splitter or to the chunk's
@@ -137,7 +139,7 @@ export class FrameSplitter {
     }
     const bytes = HEAD_BYTES + this.#frameBytes(this.#held, this.#heldStart);
     const taken = Math.min(bytes - this.heldBytes, chunk.length - at);
-    this.#keep(chunk, at, at + taken);
+    this.#keep(chunk, at, at + taken, bytes);
     if (this.heldBytes < bytes) {
       return -1;
     }
@@ -167,11 +169,12 @@ export class FrameSplitter {
   }
 
   /** Memory grows with the bytes that have arrived, and not with the length that a frame announces. */
-  #keep(chunk: Buffer, start: number, end: number): void {
+  #keep(chunk: Buffer, start: number, end: number, frameBytes = 0): void {
     const held = this.heldBytes;
     const bytes = held + end - start;
     if (this.#heldEnd + end - start > this.#held.length) {
-      const roomy = bytes <= this.#held.length ? this.#held : Buffer.allocUnsafeSlow(Math.max(KEPT_BYTES, bytes * 2));
+      const wanted = frameBytes === 0 ? bytes * 2 : Math.min(frameBytes, bytes * GROWTH);
+      const roomy = bytes <= this.#held.length ? this.#held : Buffer.allocUnsafeSlow(Math.max(KEPT_BYTES, wanted));
       this.#held.copy(roomy, 0, this.#heldStart, this.#heldEnd);
       this.#held = roomy;
       this.#heldStart = 0;

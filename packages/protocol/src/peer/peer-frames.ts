@@ -5,6 +5,8 @@ import { decodePeerFrame, PEER_HEAD_BYTES, type WireMessage } from "./peer-codec
 const NOTHING = Buffer.alloc(0);
 /** The first memory for a frame that arrives in parts. Small frames fit into it without growing. */
 const FIRST_BYTES = 4096;
+/** Memory is at most so many times the bytes that have arrived. Each step is garbage, and 64 MB of that cost a full collection. */
+const GROWTH = 16;
 
 /**
  * Splits a stream into messages. A frame that lies whole within a chunk is decoded where it is. Any
@@ -74,7 +76,7 @@ export class PeerFrameSplitter {
   private keep(chunk: Buffer, start: number, end: number, bytesMax: number): void {
     const bytes = this.heldBytes + end - start;
     if (bytes > this.held.length) {
-      const roomy = Buffer.allocUnsafeSlow(Math.max(bytes, Math.min(bytesMax, bytes * 2), FIRST_BYTES));
+      const roomy = Buffer.allocUnsafeSlow(Math.max(bytes, Math.min(bytesMax, bytes * GROWTH), FIRST_BYTES));
       this.held.copy(roomy, 0, 0, this.heldBytes);
       this.held = roomy;
     }

@@ -198,9 +198,12 @@ export function reserve(bytes: number): void {
   }
 }
 
+/** Space for the fields before a large value. Without it, the next byte would make the message grow and be copied again. */
+const HEADS_BYTES = 1024;
+
 function grow(bytes: number): void {
   const pending = end - at;
-  const larger = Buffer.allocUnsafeSlow(Math.max(SLAB_BYTES, pending * 2 + bytes));
+  const larger = Buffer.allocUnsafeSlow(Math.max(SLAB_BYTES, pending * 2 + bytes + HEADS_BYTES));
   slab.copy(larger, larger.length - pending, at, end);
   slab = larger;
   end = larger.length;

@@ -116,6 +116,22 @@ describe("bounds", () => {
     expect(busy.resumed).toBe(before + 1);
   });
 
+  // kills mutation: light-clients
+  it("reads a client with a few small writes in flight, although a flood has used up globalOutstandingLimit", async () => {
+    const { connect, send, engine } = await rig({ globalOutstandingLimit: 500 });
+    const [flood, light, large] = [await connect(), await connect(), await connect()];
+    engine.hold();
+    const taken = (client: typeof flood, data: Buffer) => {
+      let count = 1;
+      while (send(client, ask.set(count, "/", data))) count++;
+      return count;
+    };
+    expect(taken(flood, Buffer.alloc(1))).toBe(500);
+    expect(taken(light, Buffer.alloc(1))).toBe(5);
+    expect(taken(large, Buffer.alloc(5000))).toBe(1);
+    engine.release();
+  });
+
   it("stops reading a client that does not read, within the turn that passes the bound, and drops it at the second", async () => {
     const big = Buffer.alloc(100_000, 120);
     const { connect, send, runtime } = await rig({ outputBytesPause: 1 << 20, outputBytesMax: 4 << 20 });

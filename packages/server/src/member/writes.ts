@@ -47,6 +47,7 @@ export class Writes {
     const { nowMs } = this.base.turn;
     const proposal = proposalOf(client, session, xid, opcode, client.arrivedMs === 0 ? nowMs : client.arrivedMs);
     client.waiting.push(proposal);
+    client.writeBytes = end - start;
     if (isKeeperWrite(opcode)) this.replies.remember(proposal, buffer.subarray(start + 8, end));
     this.throttle?.began(proposal, end - start);
     this.audit?.asked(proposal, client, buffer, start, end);

@@ -102,14 +102,15 @@ describe("the scheduler", () => {
     expect(names(serve(scheduler, 9, 8))).toBe("aa");
   });
 
-  it("serves only reserved items while the pipeline is full", () => {
+  it("serves only reserved items, and small items of idle flows, while the pipeline is full", () => {
     const scheduler = new Scheduler<Item>({ flowMax: 20, allMax: 20 });
     scheduler.occupy(1, 11, 1);
     scheduler.occupy(2, 11, 2);
     expect(scheduler.admits(3)).toBe(false);
-    scheduler.push(3, { name: "a", cost: 1 });
+    scheduler.push(3, { name: "a", cost: 2 });
+    scheduler.push(4, { name: "s", cost: 1 });
     fill(scheduler, "reserved", 2, { name: "r", cost: 1 });
-    expect(names(serve(scheduler))).toBe("rr");
+    expect(names(serve(scheduler))).toBe("rsr");
     scheduler.release(1);
     expect(names(serve(scheduler))).toBe("a");
   });

@@ -6,7 +6,7 @@
  *   flow is charged the real cost afterwards. So a cheap item of a quiet flow goes before the expensive items of busy ones.
  * - **Reserve**: reserved items get half of the capacity if they need it, however many flows there are.
  * - **Windows**: served work may still occupy a pipeline, which is first in, first out. The windows bound how much of it can be ahead of a
- *   newcomer. Reserved items ignore them.
+ *   newcomer. Reserved items ignore them. So does an item of cost 1 whose flow has nothing in the pipeline: waiting would gain nothing.
  */
 import { Fifo } from "@rookery/protocol/internal";
 
@@ -166,12 +166,14 @@ export class Scheduler<Item extends Scheduled> {
   /** The flow whose turn it is. Undefined if it is the turn of the reserved items, or nobody's. */
   private nextFlow(): Flow<Item> | undefined {
     const { heap, windows } = this;
-    if (heap.length === 0 || this.occupied >= windows.allMax) return undefined;
+    if (heap.length === 0) return undefined;
     // mutation: reserved-share
     if (this.reserved.length > 0 && this.reservedLead <= 0) return undefined;
     while (heap.length > 0) {
       const flow = heap[0] as Flow<Item>;
-      if (flow.items.length > 0 && flow.occupied < windows.flowMax) return flow;
+      const next = flow.items.peek();
+      if (next !== undefined && flow.occupied < windows.flowMax)
+        return this.occupied < windows.allMax || (next.cost === 1 && flow.occupied === 0) ? flow : undefined;
       this.pop();
       this.deactivate(flow);
     }

@@ -6,7 +6,7 @@ import { BUDGET, type Budget, Turn } from "./turn.ts";
 function work(runtime: HandRuntime, turn: Turn, budget: Budget): number {
   const begunMs = runtime.ms;
   turn.run(() => {
-    while (!turn.isSpent(budget)) runtime.stall(0.25);
+    while (!turn.isSpent(budget)) runtime.stall(0.125);
   });
   return runtime.ms - begunMs;
 }
@@ -14,17 +14,17 @@ function work(runtime: HandRuntime, turn: Turn, budget: Budget): number {
 it("all turns on one event loop share the time of a pass, each kind gets some, and the next pass has all of it again", async () => {
   const runtime = new HandRuntime();
   const pass = (...budgets: Budget[]) => budgets.map((budget) => work(runtime, new Turn(runtime), budget));
-  expect(pass(BUDGET.longWork, BUDGET.socket, BUDGET.socket, BUDGET.backlog)).toEqual([5, 5, 0.25, 2]);
+  expect(pass(BUDGET.longWork, BUDGET.socket, BUDGET.socket, BUDGET.backlog)).toEqual([1, 0.125, 0.125, 1]);
   await runtime.settle();
-  expect(pass(BUDGET.backlog, BUDGET.longWork)).toEqual([10, 1]);
+  expect(pass(BUDGET.backlog, BUDGET.longWork)).toEqual([1, 0.5]);
 });
 
 it("short turns count for their pass, and the time in which the loop is idle does not", () => {
   const runtime = new HandRuntime();
   const turn = new Turn(runtime);
-  const short = () => turn.run(() => runtime.stall(0.5));
+  const short = () => turn.run(() => runtime.stall(0.0625));
   short();
   runtime.stall(1000);
-  for (let count = 1; count < 8; count++) short();
-  expect(work(runtime, turn, BUDGET.socket)).toBe(6);
+  for (let count = 1; count < 12; count++) short();
+  expect(work(runtime, turn, BUDGET.socket)).toBe(0.25);
 });

@@ -5,10 +5,13 @@
 import { Arrivals, type Arriving } from "./arrivals.ts";
 import type { Runtime } from "./ports.ts";
 
-/** After so many milliseconds of a pass, all work gives way as soon as it has had its least time. */
-const PASS_MS = 10;
+/**
+ * After so many milliseconds of a pass, all work gives way as soon as it has had its least time. A write takes several passes, so this
+ * sets its latency on a busy server (`pnpm bench noisy`).
+ */
+const PASS_MS = 1;
 /** The end of a pass is awaited only after so many milliseconds of work, since that costs as much as a read. */
-const TIMED_AFTER_MS = 1;
+const TIMED_AFTER_MS = 0.5;
 
 /** How long one kind of work may go on: `leastMs` however late the pass is, so that no kind starves another, and `mostMs` at most. */
 export interface Budget {
@@ -18,11 +21,11 @@ export interface Budget {
 
 export const BUDGET = {
   /** The requests of one socket. A pass may have thousands of sockets. */
-  socket: { leastMs: 0.25, mostMs: PASS_MS },
+  socket: { leastMs: 0.1, mostMs: PASS_MS },
   /** What has waited: clients that were not read, requests that the leader holds, committed entries. */
-  backlog: { leastMs: 2, mostMs: PASS_MS },
+  backlog: { leastMs: 1, mostMs: PASS_MS },
   /** A lane of long work, or an answer of the admin port. */
-  longWork: { leastMs: 1, mostMs: 5 },
+  longWork: { leastMs: 0.5, mostMs: PASS_MS },
 } satisfies Record<string, Budget>;
 
 interface Pass {

@@ -142,6 +142,8 @@ export class Client implements KeeperReader {
   longRead: Iterator<undefined, unknown> | undefined = undefined;
   /** Bytes of the frames in `waiting`. */
   heldBytes = 0;
+  /** The length of its last write. */
+  writeBytes = 0;
   /** A reply that is sent in pieces: the bytes that the transport has not been given yet, and everything that must follow them. */
   readonly pieces = new Fifo<Buffer>();
   pieceBytes = 0;

@@ -21,6 +21,9 @@ const FORGOTTEN_AT_ONCE_STEPS = 10;
 const CLOSED_AT_ONCE = 200;
 /** After how many clients the clock is read while replies are sent. Each write takes the system some 15 µs. */
 const FLUSHED_PER_LOOK = 256;
+/** A light client has less than one of so many shares of `globalOutstandingLimit`, and its last write had at most so many bytes. */
+const LIGHT_SHARES = 100;
+const LIGHT_BYTES = 4096;
 
 export class Connections {
   readonly clients = new Set<Client>();
@@ -259,16 +262,24 @@ export class Connections {
     const queued = client.waiting.length;
     if (queued >= waitingMax || client.heldBytes > heldBytesMax) return false;
     // A client with a request on its way waits for that request. The other clients must be able to begin.
-    if (queued > 0 && (this.heldBytes > allHeldBytesMax || this.isCrowded)) return false;
+    if (queued > 0 && (this.heldBytes > allHeldBytesMax || (this.isCrowded && !this.isLight(client)))) return false;
     if (this.unreadByAll.isMuch && unreadOf(client) > 0) return false;
     return this.unread(client) <= this.base.options.outputBytesPause;
+  }
+
+  /** Whether the client has only a few small requests in flight. Holding it back would limit it to one request per round trip. */
+  private isLight({ waiting, writeBytes }: Client): boolean {
+    // mutation: light-clients
+    return waiting.length * LIGHT_SHARES < this.base.options.globalOutstandingLimit && writeBytes <= LIGHT_BYTES;
   }
 
   /** Whether more requests are on their way through the log than this member wants. */
   private get isCrowded(): boolean {
     const { options, bounds } = this.base;
+    // As in ZooKeeper, the servers of an ensemble share the limit.
+    const sharers = Math.max(1, (options.ensemble?.members.length ?? 1) - 1);
     return (
-      this.inFlight.count >= options.globalOutstandingLimit ||
+      this.inFlight.ownCount * sharers >= options.globalOutstandingLimit ||
       2 * this.inFlight.forwardedBytes > bounds.forwardedBytesMax ||
       this.replication.uncommittedBytes > bounds.uncommittedBytesMax
     );

@@ -339,6 +339,7 @@ export class Leading {
       session.lastIndex = proposal.index;
     }
     this.inFlight.proposed.push(proposal);
+    if (proposal.client === undefined) this.inFlight.foreign.push(proposal.index);
   }
 
   /** The cost of the work that has just been done. Work that has proposed nothing costs one unit. */
@@ -368,6 +369,7 @@ export class Leading {
   /** Decides what waits. Called when something was applied, when the log has room, and when the epoch is open again. */
   resume(): void {
     const { scheduler } = this;
+    this.inFlight.applied(this.base.tree.applied.index);
     // mutation: release-window
     scheduler.release(this.base.tree.applied.index);
     for (let work = scheduler.peek(); work !== undefined; work = scheduler.peek()) {

@@ -63,9 +63,25 @@ describe("beside a client that floods the leader", () => {
     expect([...noisy.zxids.keys()]).toEqual(range(MULTIS).map((n) => n + 100));
   });
 
+  it("each server has its own share of globalOutstandingLimit, whatever the others forward", async () => {
+    const { cluster, sids, stall, release } = await start({ options: { globalOutstandingLimit: 20 } });
+    const [remote, local] = [await cluster.open(sids.follower), await cluster.open(sids.leader)];
+    const { core } = cluster.member(sids.leader).replication;
+    const writes = range(100).map((n) => requests.create(n + 1, `/n${n}`));
+    stall();
+    await cluster.ask(remote, ...writes);
+    const before = core.last.index;
+    await cluster.ask(local, ...writes);
+    expect(core.last.index - before).toBe(10);
+    await release();
+    expect(local.zxids.size).toBe(100);
+  });
+
   it("the leader stops reading the flood when too many bytes of it wait", async () => {
     const bounds = { sessionCostMax: 20, forwardedBytesMax: 6 * multi(0).length };
-    const { cluster, sids, stall, release, flood } = await start({ ports: { bounds } });
+    // With this limit, no client counts as light.
+    const options = { globalOutstandingLimit: 100 };
+    const { cluster, sids, stall, release, flood } = await start({ options, ports: { bounds } });
     const noisy = await cluster.open(sids.leader);
     stall();
     await flood(noisy);
@@ -99,7 +115,7 @@ describe("while the sessions' writes fill the pipeline", () => {
     const noisy = await cluster.open(sids.leader);
     stall();
     await flood(noisy);
-    await cluster.ask(dead, requests.create(4, "/late"));
+    await cluster.ask(dead, requests.create(4, "/late", "x".repeat(2000)));
     dead.disconnect();
     await cluster.advance(3500);
     const client = await cluster.open(sids.other);
