@@ -85,6 +85,14 @@ need_java() {
   need javac default-jdk-headless
 }
 
+need_c_client() {
+  need gcc gcc
+  echo '#include <zookeeper/zookeeper.h>' | gcc -E - >/dev/null 2>&1 && return
+  [ "${CI:-}" = true ] || not_run "Apache's C client (Debian: libzookeeper-mt-dev)"
+  install_package libc6-dev
+  install_package libzookeeper-mt-dev
+}
+
 # Apache's jars, as pom.xml lists them.
 fetch_jars() { fetch_by_maven "$interop/pom.xml" "$INTEROP_JARS"; }
 

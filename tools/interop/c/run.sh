@@ -2,14 +2,8 @@
 # Apache's C client (Debian's libzookeeper-mt) against one server of TARGET. See ../README.md.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 heading "Apache's C client"
-need gcc gcc
 need_target
-has_library() { echo '#include <zookeeper/zookeeper.h>' | gcc -E - >/dev/null 2>&1; }
-if ! has_library; then
-  [ "${CI:-}" = true ] || not_run "Apache's C client (Debian: libzookeeper-mt-dev)"
-  install_package libc6-dev
-  install_package libzookeeper-mt-dev
-fi
+need_c_client
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

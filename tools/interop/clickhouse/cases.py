@@ -57,6 +57,28 @@ class ClickHouse(unittest.TestCase):
         self.assertEqual({"multiRead", "createIfNotExists within", "removeRecursive"} - tap.seen, set())
         self.assertEqual(shell(port, "ls", "/"), "[root, zookeeper]")
 
+    def test_survives_each_refusal(self):
+        insert = "INSERT INTO d.m SETTINGS insert_keeper_max_retries = 1 SELECT number, repeat('x', {}) FROM numbers({})"
+        for setting, refused in [
+            ("jute.maxbuffer=100000", insert.format(200_000, 1)),
+            ("enforceQuota=true", insert.format(1, 100)),
+            ("longReplyBytesMax=65536", "SELECT name FROM system.zookeeper WHERE path = '/maps/m/data' SETTINGS insert_keeper_max_retries = 1"),
+            (f"diskReserveBytes={2**50}", f"{MAP} SETTINGS keeper_max_retries = 1"),
+        ]:
+            for extensions in ("", ON):
+                with self.subTest(setting=setting, extensions=extensions), Stand() as stand:
+                    [port] = stand.keepers(f"{setting}\n{extensions}")
+                    query = stand.engine([port], "<operation_timeout_ms>30000</operation_timeout_ms>")
+                    if "disk" not in setting:
+                        query(MAP)
+                    if "Quota" in setting:
+                        shell(port, "setquota", "-N", "50", "/maps")
+                    if "longReply" in setting:
+                        query(insert.format(1, 66_000))
+                    with self.assertRaisesRegex(RuntimeError, "KEEPER_EXCEPTION|INVALID_STATE"):
+                        query(refused)
+                    until(lambda query=query: "zookeeper" in query("SELECT name FROM system.zookeeper WHERE path = '/'"))
+
     def test_lists_as_release_25_8_does(self):
         tap = Tap(self.stand, *self.stand.keepers(ON))
         # This engine never ends a DROP TABLE with SYNC, also without a Keeper.
