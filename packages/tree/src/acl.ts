@@ -103,6 +103,8 @@ export interface AuthConfig {
   readonly superDigest: string | undefined;
   /** Schemes beside `world`, `auth`, `digest` and `ip`, by name. */
   readonly schemes?: ReadonlyMap<string, AclScheme>;
+  /** Called when an ACL is refused because the client's identities make it larger than the bound of 1 MiB. */
+  readonly onAclTooLarge?: (identities: readonly Identity[]) => void;
 }
 
 /** Whether any of the identities may do any of `permission` to `path`. Source: ZooKeeper 3.9, ZooKeeperServer.checkACL. */
@@ -211,7 +213,10 @@ export function fixAcl(
     for (const mine of identities) {
       if (mine.scheme !== "digest" && config.schemes?.get(mine.scheme)?.authenticates !== true) continue;
       bytes += 12 + mine.scheme.length + Buffer.byteLength(mine.id);
-      if (bytes > ACL_BYTES_MAX) return undefined;
+      if (bytes > ACL_BYTES_MAX) {
+        config.onAclTooLarge?.(identities);
+        return undefined;
+      }
       fixed.push({ perms, scheme: mine.scheme, id: mine.id });
     }
     if (fixed.length === before) return undefined;

@@ -76,7 +76,7 @@ it(`accepts none of ${COUNT} chains that Java refuses`, { timeout: 60_000 + 100 
 });
 
 function kindOf(ours: string, theirs: string, seed: number): string {
-  if (theirs === "crashed") return "Java crashes, and gives no verdict";
+  if (theirs === "crashed") return `Java crashes, and Rookery ${ours === ACCEPTED ? "accepts" : "refuses"}`;
   const reason = ours.replace(/ \((CN|OU|email|1\.|[A-Z][a-z]{2} ).*?\)/g, "").replace(/: .*/, "");
   if (theirs === ACCEPTED) return ours === ACCEPTED ? AGREED : `only Rookery refuses: ${reason}`;
   if (ours !== ACCEPTED) return "both refuse";

@@ -225,12 +225,13 @@ describe("Keeper's writes", () => {
   });
 
   it("remove at most 10,000 znodes a request, and fewer where paths are long", async () => {
-    const { ch } = await start({ voters: 1 });
+    const { cluster, ch } = await start({ voters: 1 });
     await ch.ask(tree("/a", "/b", ...range(9999).map((n) => `/a/${n}`)));
     expect(await ch.ask(multi(removeAll("/b"), removeAll("/a")), removeAll("/a"))).toEqual(["-1:0 -1:-111", "ok"]);
     const long = `/b/${"x".repeat(500_000)}`;
     await ch.ask(create(long), ...range(9).map((n) => create(`${long}/${n}`)));
-    expect(await ch.ask(removeAll("/b"))).toEqual(["-111"]);
+    expect(await ch.ask(removeAll("/b"), multi(absent("/x"), remove("/b")))).toEqual(["-111", "-1:0 -1:-111"]);
+    expect(Object.fromEntries(cluster.member(1).base.stats.refusals)).toEqual({ removeRecursive: 2 });
   });
 
   it("count for quotas", async () => {

@@ -113,3 +113,13 @@ it.each([
   );
   expect([codes(client), counts()]).toEqual([[-101, 0, 0, 0, 0, code], { quota: 1 }]);
 });
+
+it("an ACL that the client's identities make too large is counted, and an invalid one is not", async () => {
+  const { client, send, counts, warnings } = await start({});
+  const entries = (count: number) => Array.from({ length: count }, (_, perms) => ({ perms, scheme: "auth", id: "" }));
+  const setAcl = (xid: number, count: number) =>
+    request(xid, OpCode.setACL, { path: "/", acl: entries(count), version: -1 });
+  await send(setAcl(1, 1), ask.auth(-4, "digest", `${"a".repeat(40_000)}:secret`), setAcl(2, 31));
+  expect([codes(client), counts()]).toEqual([[-114, 0, -114], { aclBytes: 1 }]);
+  expect(warnings).toMatchObject([{ setting: "aclBytes", users: [expect.stringMatching(/^digest:aaa/)] }]);
+});

@@ -6,7 +6,7 @@
  * - Libraries send setWatches by themselves and ignore its answer. Only a closed connection makes them send it again.
  */
 import { ErrorCode, KeeperOpCode, OpCode } from "@rookery/protocol/client";
-import { shownUser } from "@rookery/tree";
+import { type Identity, shownUser } from "@rookery/tree";
 import type { Base } from "../base/base.ts";
 import type { Client } from "./client.ts";
 
@@ -68,12 +68,21 @@ export function tellRefused(base: Base, client: Client, setting: string, fields:
   base.refusals.tell(setting, { ...whoIs(client), ...fields }, `a client has reached a limit: ${setting}`);
 }
 
+/** The leader decides this limit, and knows the client only by its identities. */
+export function tellAclTooLarge(base: Base, identities: readonly Identity[]): void {
+  base.refusals.tell("aclBytes", usersOf(identities), "a client has reached a limit: aclBytes");
+}
+
 /** The fields of a log line by which an operator finds a client. */
 export function whoIs({ transport, session, identities }: Client): object {
+  const { address, port } = transport;
+  return { address, port, session: session?.id.toString(16), ...usersOf(identities) };
+}
+
+function usersOf(identities: readonly Identity[]): object {
   const users = identities
     .filter(({ scheme }) => scheme !== "ip")
     .slice(0, USERS_SHOWN)
     .map((identity) => `${identity.scheme}:${shownUser(identity)}`.slice(0, USER_LENGTH_SHOWN));
-  const { address, port } = transport;
-  return { address, port, session: session?.id.toString(16), ...(users.length > 0 ? { users } : {}) };
+  return users.length > 0 ? { users } : {};
 }

@@ -11,6 +11,7 @@ import {
   JuteReader,
   JuteWriter,
   KeeperOpCode,
+  keeperWritesOf,
   kinOf,
   OpCode,
   ProtocolError,
@@ -373,7 +374,7 @@ export class Replies {
       client.replyHeader(xid, epoch, counter, ErrorCode.OK);
       return;
     }
-    if (results?.[0]?.type === OpCode.error) for (const { code } of results) this.noteFailure(client, opcode, code);
+    if (results?.[0]?.type === OpCode.error) this.noteFailures(client, proposal, results);
     const { out } = client;
     const frame = this.beginReply(out, xid, epoch, counter, ErrorCode.OK);
     if (change.type === "create") {
@@ -393,6 +394,13 @@ export class Replies {
     out.endFrame(frame);
     this.base.stats.responded(out.position - frame);
     client.wrote();
+  }
+
+  private noteFailures(client: Client, proposal: Proposal, results: readonly OperationResult[]): void {
+    const record = this.records.get(proposal);
+    const asked = record && keeperWritesOf(proposal.opcode, new JuteReader(record));
+    for (const [at, { code }] of results.entries())
+      this.noteFailure(client, asked?.[at]?.opcode ?? proposal.opcode, code);
   }
 
   /** The leader decides these limits, but only this member knows the client. */

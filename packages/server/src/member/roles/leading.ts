@@ -26,6 +26,7 @@ import { BUDGET } from "../base/turn.ts";
 import { type Client, type Proposal, proposalOf, ServerSession } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
 import type { InFlight } from "../clients/in-flight.ts";
+import { tellAclTooLarge } from "../clients/refusing.ts";
 import type { Formats } from "../state/formats.ts";
 import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
@@ -104,7 +105,9 @@ export class Leading {
     const { tree, options, runtime, stats, turn, checkMs } = base;
     this.sequences = new Sequences(base);
     const onSequence = this.sequences.note;
-    const config = { ...options, closesInBulk: true, onSequence, inFlight: () => this.transactionsInFlight() };
+    const onAclTooLarge = (identities: readonly Identity[]) => tellAclTooLarge(base, identities);
+    const inFlightNow = () => this.transactionsInFlight();
+    const config = { ...options, closesInBulk: true, onSequence, onAclTooLarge, inFlight: inFlightNow };
     this.preparer = new Preparer(tree, config, (path, what, limit, hard) => {
       if (hard) stats.quotaRefused(path);
       base.refusals.warn(
