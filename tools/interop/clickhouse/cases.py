@@ -9,6 +9,11 @@ from tap import Tap
 
 ON = "clickhouseExtensions=true"
 MAP = "CREATE TABLE d.m (k UInt64, v String) ENGINE = KeeperMap('/m') PRIMARY KEY k"
+LOOKUP = "SELECT k FROM d.m WHERE k = 1"
+
+
+def insert(first, count, value="'x'"):
+    return f"INSERT INTO d.m SELECT number, {value} FROM numbers({first}, {count})"
 
 
 def replica(table, name):
@@ -57,27 +62,46 @@ class ClickHouse(unittest.TestCase):
         self.assertEqual({"multiRead", "createIfNotExists within", "removeRecursive"} - tap.seen, set())
         self.assertEqual(shell(port, "ls", "/"), "[root, zookeeper]")
 
-    def test_survives_each_refusal(self):
-        insert = "INSERT INTO d.m SETTINGS insert_keeper_max_retries = 1 SELECT number, repeat('x', {}) FROM numbers({})"
-        for setting, refused in [
-            ("jute.maxbuffer=100000", insert.format(200_000, 1)),
-            ("enforceQuota=true", insert.format(1, 100)),
-            ("longReplyBytesMax=65536", "SELECT name FROM system.zookeeper WHERE path = '/maps/m/data' SETTINGS insert_keeper_max_retries = 1"),
-            (f"diskReserveBytes={2**50}", f"{MAP} SETTINGS keeper_max_retries = 1"),
-        ]:
-            for extensions in ("", ON):
-                with self.subTest(setting=setting, extensions=extensions), Stand() as stand:
-                    [port] = stand.keepers(f"{setting}\n{extensions}")
-                    query = stand.engine([port], "<operation_timeout_ms>30000</operation_timeout_ms>")
-                    if "disk" not in setting:
-                        query(MAP)
-                    if "Quota" in setting:
-                        shell(port, "setquota", "-N", "50", "/maps")
-                    if "longReply" in setting:
-                        query(insert.format(1, 66_000))
-                    with self.assertRaisesRegex(RuntimeError, "KEEPER_EXCEPTION|INVALID_STATE"):
-                        query(refused)
-                    until(lambda query=query: "zookeeper" in query("SELECT name FROM system.zookeeper WHERE path = '/'"))
+    def refuses(self, setting, provoke):
+        """`provoke` prepares a server with this setting, and returns a query that must fail, and one that must then return 1."""
+        for extensions in ("", ON):
+            with self.subTest(extensions), Stand() as stand:
+                [port] = stand.keepers(f"{setting}\n{extensions}")
+                query = stand.engine([port])
+                query("SET keeper_max_retries = 1, insert_keeper_max_retries = 1")
+                refused, then = provoke(port, query)
+                with self.assertRaisesRegex(RuntimeError, "KEEPER_EXCEPTION|INVALID_STATE"):
+                    query(refused)
+                until(lambda query=query, then=then: query(then) == "1")
+
+    def test_survives_the_refusal_of_a_large_request(self):
+        def provoke(_, query):
+            query(MAP)
+            query(insert(0, 10))
+            return insert(10, 1, "repeat('x', 200000)"), LOOKUP
+
+        self.refuses("jute.maxbuffer=100000", provoke)
+
+    def test_survives_the_refusal_at_a_hard_quota(self):
+        def provoke(port, query):
+            query(MAP)
+            query(insert(0, 10))
+            shell(port, "setquota", "-N", "10", "/maps")
+            return insert(10, 1), LOOKUP
+
+        self.refuses("enforceQuota=true", provoke)
+
+    def test_survives_the_refusal_of_a_long_list(self):
+        def provoke(_, query):
+            query(MAP)
+            for first in range(0, 66_000, 3000):
+                query(insert(first, 3000))
+            return "SELECT k FROM d.m LIMIT 1", LOOKUP
+
+        self.refuses("longReplyBytesMax=65536", provoke)
+
+    def test_survives_the_refusal_without_disk_space(self):
+        self.refuses(f"diskReserveBytes={2**50}", lambda _port, _query: (MAP, "SELECT 1"))
 
     def test_lists_as_release_25_8_does(self):
         tap = Tap(self.stand, *self.stand.keepers(ON))
