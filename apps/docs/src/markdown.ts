@@ -1,4 +1,4 @@
-/** Markdown to HTML: headings with the ids that they have on GitHub, coloured code, tables that scroll. */
+/** Markdown to HTML: headings with the ids that they have on GitHub, coloured code, tables that fit the screen. */
 import GithubSlugger from "github-slugger";
 import highlighter from "highlight.js/lib/common";
 import { Marked, type Token, type Tokens } from "marked";
@@ -32,16 +32,12 @@ export function sectionsOf(markdown: string, linkTo: (link: string) => string | 
         const html = highlighter.getLanguage(language)
           ? highlighter.highlight(text, { language }).value
           : escapeHtml(text);
-        return `<pre tabindex="0"><code>${html}</code></pre>\n`;
+        return `<pre tabindex="0" data-language="${escapeHtml(language)}"><code>${html}</code></pre>\n`;
       },
     },
   });
   return partsOf(marked.lexer(markdown)).map(({ heading, below }) => {
-    // Tables are as wide as they must be, and scroll by themselves on small screens.
-    const html = marked
-      .parser([...below])
-      .replaceAll("<table>", '<div class="table" tabindex="0"><table>')
-      .replaceAll("</table>", "</table></div>");
+    const html = marked.parser([...below]).replace(/<table>[\s\S]*?<\/table>/g, responsive);
     if (heading === undefined) return { id: "", depth: 0, heading: "", html, text: textOf(html) };
     const title = marked.parser([{ ...heading, type: "paragraph" } as Tokens.Paragraph]).replace(/^<p>|<\/p>\s*$/g, "");
     const id = slugger.slug(textOf(title));
@@ -52,6 +48,27 @@ export function sectionsOf(markdown: string, linkTo: (link: string) => string | 
     };
   });
 }
+
+/**
+ * A table of numbers keeps its columns, and scrolls by itself. A table of prose becomes a list of rows with labelled cells where its columns would
+ * be a few words wide: on a phone, or on any screen if it has many columns and much text.
+ */
+function responsive(table: string): string {
+  if (table.includes('align="right"')) return `<div class="table" tabindex="0">${table}</div>`;
+  const labels = [...table.matchAll(/<th\b[^>]*>([\s\S]*?)<\/th>/g)].map(([, cell = ""]) => textOf(cell));
+  let cells = 0;
+  const labelled = table.replace(/<td\b([^>]*)>([\s\S]*?)<\/td>/g, (_, attributes: string, cell: string) => {
+    const column = cells++ % labels.length;
+    const label = column === 0 || labels.length === 2 ? "" : ` data-label="${escapeHtml(labels[column] ?? "")}"`;
+    return `<td${attributes}${label}>${cell === "" ? "" : `<span>${cell}</span>`}</td>`;
+  });
+  const rowLength = textOf(table).length / (1 + cells / labels.length);
+  const isDense = labels.length >= 4 && rowLength > DENSE_ROW_CHARS;
+  return `<div class="table prose${isDense ? " dense" : ""}" tabindex="0">${labelled}</div>`;
+}
+
+/** Above this, four columns wrap after two or three words on a desktop. */
+const DENSE_ROW_CHARS = 150;
 
 interface Part {
   readonly heading: Tokens.Heading | undefined;

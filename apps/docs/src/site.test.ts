@@ -81,6 +81,13 @@ describe("a page of the site", () => {
     expect(site.pages[0]?.title).toBe("A <T>");
   });
 
+  it("labels the cells of a table of prose, so that its rows can be stacked, and leaves a table of numbers alone", () => {
+    const htmlOf = (table: string) => readSite(sourcesOf({ [index]: table })).pages[0]?.sections[0]?.html;
+    expect(htmlOf("| A | B | C |\n| - | - | - |\n| a | b | c |")).toContain('<td data-label="C"><span>c</span></td>');
+    expect(htmlOf("| A | B | C |\n| - | - | -: |\n| a | b | 1 |")).not.toContain("data-label");
+    expect(htmlOf(`| A | B | C | D |\n| - | - | - | - |\n| a | b | c | ${"word ".repeat(80)}|`)).toContain("dense");
+  });
+
   it("gives headings the ids that they have on GitHub", () => {
     const site = readSite(sourcesOf({ [index]: "# A\n\n## What's new? `x.y`\n\n## Again\n\n## Again" }));
     expect(site.pages[0]?.sections.map(({ id }) => id)).toEqual(["a", "whats-new-xy", "again", "again-1"]);
