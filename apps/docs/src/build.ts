@@ -5,10 +5,12 @@ import { fileURLToPath } from "node:url";
 import { outputOf } from "@rookery/testkit/process";
 import { rookeryCommand } from "@rookery/testkit/server";
 import { sourcesIn } from "./files.ts";
+import { ANSWERS } from "./queries.ts";
 import { writeApiReference } from "./references/api.ts";
 import { commandReference } from "./references/commands.ts";
 import { metricsReference } from "./references/metrics.ts";
 import { scrapeMetrics } from "./references/scrape.ts";
+import { Search } from "./search.ts";
 import { documentOf, entriesOf, readSite } from "./site.ts";
 
 const repository = fileURLToPath(new URL("../../../", import.meta.url));
@@ -33,4 +35,12 @@ for (const [url, content] of site.files) write(url, content);
 write("search.js", `globalThis.searchEntries = ${JSON.stringify(entriesOf(site))};\n`);
 copyFileSync(new URL("../src/browser/site.css", import.meta.url), join(target, "site.css"));
 copyFileSync(new URL("../dist/site.js", import.meta.url), join(target, "site.js"));
+
+const search = new Search(entriesOf(site));
+for (const [query, answer] of Object.entries(ANSWERS)) {
+  const found = search.find(query, 3).map(({ url }) => url);
+  if (found.some((url) => url.startsWith(answer))) continue;
+  console.error(`The search for "${query}" must lead to ${answer}, but finds ${found.join(" ")}`);
+  process.exitCode = 1;
+}
 console.log(join(target, "index.html"));

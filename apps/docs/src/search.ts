@@ -40,8 +40,9 @@ export class Search {
   find(query: string, most = 10): readonly Entry[] {
     const found = this.index.search(query, {
       boost: { heading: 3, page: 2 },
-      prefix: (_, at, terms) => at === terms.length - 1,
-      fuzzy: (term) => (term.length > 5 ? 0.15 : false),
+      // Only a word that no page has is taken for an unfinished or misspelt one.
+      prefix: (term, at, terms) => at === terms.length - 1 && !this.has(term),
+      fuzzy: (term) => (term.length > 5 && !this.has(term) ? 0.15 : false),
       boostDocument: (id) => this.entries[id as number]?.weight ?? 1,
     });
     // A section with all that was asked for goes before one that has a single word of it often.
@@ -51,6 +52,10 @@ export class Search {
       .sort((a, b) => b.score - a.score)
       .slice(0, most)
       .map(({ id }) => this.entries[id as number] as Entry);
+  }
+
+  private has(term: string): boolean {
+    return this.index.search(term, { processTerm: (stem) => stem }).length > 0;
   }
 }
 

@@ -91,23 +91,25 @@ function urlOf(source: string): string {
   return /\.(?:svg|png|yml|json|txt)$/.test(path) ? path : `${path}.txt`;
 }
 
-/** What the search finds. The manual counts for more than what lies elsewhere, and specifications for less. */
+/** What the search finds. */
 export function entriesOf({ pages }: Site): readonly Entry[] {
   return pages
     .filter(({ source }) => source !== INDEX)
     .flatMap(({ source, url, title, sections }) =>
-      sections.map(({ id, heading, text }) => ({
+      sections.map(({ id, depth, heading, text }) => ({
         url: id === "" ? url : `${url}#${id}`,
         page: title,
         heading,
         text,
-        weight: source.startsWith(MANUAL)
-          ? 2
-          : /(?:SPECIFICATION|DESIGN|ARCHITECTURE)\.md$|^tools\//.test(source)
-            ? 0.5
-            : 1,
+        weight: weightOf(source, depth),
       })),
     );
+}
+
+/** The manual counts for more than what lies elsewhere. Specifications and the entries of generated references count for less. */
+function weightOf(source: string, depth: number): number {
+  if (source.startsWith(MANUAL)) return depth > 1 && /\/(?:commands|metrics)\.md$/.test(source) ? 0.5 : 2;
+  return /(?:SPECIFICATION|DESIGN|ARCHITECTURE)\.md$|^tools\//.test(source) ? 0.5 : 1;
 }
 
 /** The navigation: the index's headings, each with the links in the first column of its table. */

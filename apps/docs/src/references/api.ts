@@ -1,7 +1,7 @@
 /** The API reference: TypeDoc on every public entry point of every package. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Application, Converter } from "typedoc";
+import { Application, Converter, JSX } from "typedoc";
 
 interface Manifest {
   readonly name: string;
@@ -18,7 +18,6 @@ export async function writeApiReference(repository: string, site: string): Promi
     name: "Rookery API",
     entryPoints: [...specifiers.keys()],
     tsconfig: join(repository, "apps/docs/tsconfig.api.json"),
-    navigationLinks: { Manual: "../api.html" },
     readme: "none",
     // `pnpm check` reports type errors, and API Extractor reports types that are not exported.
     skipErrorChecking: true,
@@ -35,6 +34,9 @@ export async function writeApiReference(repository: string, site: string): Promi
     const file = context.getSymbolFromReflection(reflection)?.declarations?.[0]?.getSourceFile().fileName;
     reflection.name = specifiers.get(file ?? "") ?? reflection.name;
   });
+  app.renderer.hooks.on("sidebar.begin", (context) =>
+    JSX.createElement("p", null, JSX.createElement("a", { href: context.relativeURL("../api.html") }, "← Manual")),
+  );
   const project = await app.convert();
   if (project === undefined) throw new Error("TypeDoc could not read the packages");
   let links: readonly string[] = [];
