@@ -27,7 +27,7 @@ export class Connection implements Transport {
   private readonly logger: Logger;
   private readonly refusals: Refusals;
   private readonly answerWord: AnswerWord;
-  private readonly splitter: FrameSplitter;
+  private splitter: FrameSplitter;
   /** The bytes that are being split. Frames within them may be kept; frames elsewhere must be copied. */
   private chunk: Buffer = NOTHING;
   /** The first bytes, until it is clear whether they are a four-letter word. */
@@ -66,7 +66,11 @@ export class Connection implements Transport {
     socket.on("drain", () => member.connections.drained(this.client));
     // A reset by the peer is an ordinary end of a connection. The event "close" follows.
     socket.on("error", (error) => logger.debug({ address: this.address, error: error.message }, "socket error"));
-    socket.on("close", () => member.connections.closed(this.client));
+    socket.on("close", () => {
+      member.connections.closed(this.client);
+      // Others, such as the slots for large frames, may remember this connection for a while. Its incomplete frame must not stay with it.
+      this.splitter = new FrameSplitter();
+    });
   }
 
   write(bytes: Buffer): boolean {
