@@ -16,7 +16,7 @@ import { Bell } from "../support/bell.ts";
 import { ifThere, isInterruption, persist, unwatch } from "../support/calls.ts";
 import { checkRecipe, POSITIVE_INTEGER } from "../support/checks.ts";
 import type { AnyTransaction } from "../support/once.ts";
-import { withBackgroundWrite } from "../support/progress.ts";
+import { noteWrite, withBackgroundWrite } from "../support/progress.ts";
 import { deleteForCertain } from "../support/protected-create.ts";
 import { abortable, about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { whenGone } from "../support/when-gone.ts";
@@ -108,6 +108,7 @@ export class DoubleBarrier {
     looking.catch(() => {});
     left.catch(() => {});
     const leaving = limit(about(this.client, "leaving", this.path), options, async (signal) => {
+      noteWrite(signal);
       const others = await abortable(looking, signal).catch((error) => {
         if (!isInterruption(error) || error === signal.reason) throw error;
         return [];
@@ -208,6 +209,8 @@ export class DoubleBarrier {
     const others = members.map((name) => this.pathOf(name)).filter((path) => path !== own);
     const transaction: AnyTransaction = this.client.transaction();
     for (const path of [own, ...others.slice(0, this.count - 1)]) transaction.check(path);
+    // `ready` lets the others pass, and stays if this call is given up.
+    noteWrite(signal);
     try {
       await transaction.create(this.pathOf(READY), undefined, { acl: this.acl }).commit({ signal });
     } catch (error) {

@@ -17,6 +17,7 @@ import { CODEC, checkRecipe, INFINITY, OWN_PATH, PATH } from "../support/checks.
 import { bytesCodec, type Codec } from "../support/codec.ts";
 import { inLine } from "../support/line.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
+import { noteWrite } from "../support/progress.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 
@@ -175,7 +176,10 @@ export class AtomicValue<T = Buffer> {
           // The lock only keeps out others that have used up their tries. Each change builds on the last one even without it.
           for (let tries = 0; ; tries++) {
             const updated = await this.tryUpdate(change, tries, signal);
-            if (updated !== undefined) return updated;
+            if (updated === undefined) continue;
+            // The release of the lock may still fail.
+            noteWrite(signal);
+            return updated;
           }
         },
         { signal },

@@ -13,6 +13,7 @@ import { checkRecipe } from "../support/checks.ts";
 import { CONTENDER_RULES } from "../support/contender-options.ts";
 import { Hold, isSound, type LockLease } from "../support/hold.ts";
 import { type Contender, contenders, Place, type Queue, waitForPredecessor } from "../support/place.ts";
+import { noteWrite } from "../support/progress.ts";
 import { deleteForCertain } from "../support/protected-create.ts";
 import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { holdOf, type LockOptions, QueueLock } from "./queue-lock.ts";
@@ -130,6 +131,8 @@ class WriteHold extends Hold implements WriteLease {
     const { place, path } = this;
     this.signal.throwIfAborted();
     this.end(new CoordinationError("ABORTED", `${path} was downgraded`, { path }));
+    // The write lock is released, whatever follows.
+    noteWrite(signal);
     const queue: Queue = { ...place.queue, name: READ, waitFor: waitForWriter };
     const { sessionId } = queue.client;
     try {

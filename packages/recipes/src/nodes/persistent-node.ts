@@ -26,7 +26,7 @@ import { CLEAN_UP_MS, cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, Outlook } from "../support/deferred.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { isEphemeral } from "../support/owner.ts";
-import { withBackgroundWrite } from "../support/progress.ts";
+import { withBackgroundWrite, withUnknownOutcome } from "../support/progress.ts";
 import { deleteQuietly, protectedCreate } from "../support/protected-create.ts";
 import { tell, tellProblem } from "../support/tell.ts";
 import { about, checkWait, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
@@ -434,7 +434,8 @@ export class PersistentNode implements AsyncDisposable {
     clearTimeout(this.keepAlive);
     client.events.off("state", this.onState);
     this.firstly.reject(error);
-    for (const { done } of this.writers.splice(0)) done.reject(error);
+    for (const { done } of this.writers.splice(0))
+      done.reject(withUnknownOutcome(error, "the data may have been stored"));
     this.closing.abort(error);
     await this.running;
     await this.leftovers.gone();

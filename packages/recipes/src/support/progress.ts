@@ -25,9 +25,10 @@ export async function withBackgroundWrite<T>(call: Promise<T>): Promise<T> {
   }
 }
 
-/** A copy, because several calls may share one error. It keeps the class and its fields, such as the token of a `LogFencedError`. */
-function withUnknownOutcome(error: unknown, reason: string): unknown {
+/** A copy, because several calls may share one error. It keeps the stack, the class and its fields, such as a `LogFencedError`'s token. */
+export function withUnknownOutcome<Thrown>(error: Thrown, reason: string): Thrown {
   if (!isCoordinationError(error) || error.outcome === "unknown") return error;
   const copy = new CoordinationError(error.code, `${error.message}; ${reason}`, { cause: error.cause });
-  return Object.setPrototypeOf(Object.assign(copy, error, { outcome: "unknown" }), Object.getPrototypeOf(error));
+  Object.assign(copy, error, { outcome: "unknown", stack: error.stack });
+  return Object.setPrototypeOf(copy, Object.getPrototypeOf(error));
 }
