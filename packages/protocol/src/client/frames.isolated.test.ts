@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { FRAME_BYTES_MAX, FrameSplitter } from "./frames.ts";
 import { ProtocolError } from "./protocol-error.ts";
 
@@ -103,6 +103,17 @@ describe("FrameSplitter", () => {
       each.push(Buffer.from("000fffff00", "hex"), () => true);
     }
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(4_000_000);
+  });
+
+  it("allocates at most twice what has come, until it holds more than 64 KiB of a frame", () => {
+    const chunks = [Buffer.from("000fffff", "hex"), Buffer.alloc(60_000), Buffer.alloc(65_536)];
+    const allocate = vi.spyOn(Buffer, "allocUnsafeSlow");
+    onTestFinished(() => allocate.mockRestore());
+    const splitter = new FrameSplitter();
+    for (const chunk of chunks) {
+      splitter.push(chunk, () => true);
+      expect(allocate.mock.lastCall?.[0]).toBeLessThanOrEqual(Math.max(4096, 2 * splitter.heldBytes));
+    }
   });
 });
 

@@ -15,6 +15,8 @@ const HEAD_BYTES = 4;
 const KEPT_BYTES = 4096;
 /** The memory of a frame is at most so many times the bytes that have arrived. Few steps leave little garbage. */
 const GROWTH = 8;
+/** Until more than so many bytes are held, the memory only doubles. A server lets any number of connections get this far. */
+const DOUBLED_BYTES = 64 * 1024;
 
 /**
  * Handles the frame in `buffer` from `start` up to `end`, without its length. The bytes belong to the splitter or to the chunk's
@@ -173,7 +175,7 @@ export class FrameSplitter {
     const held = this.heldBytes;
     const bytes = held + end - start;
     if (this.#heldEnd + end - start > this.#held.length) {
-      const wanted = frameBytes === 0 ? bytes * 2 : Math.min(frameBytes, bytes * GROWTH);
+      const wanted = frameBytes === 0 || held <= DOUBLED_BYTES ? bytes * 2 : Math.min(frameBytes, bytes * GROWTH);
       const roomy = bytes <= this.#held.length ? this.#held : Buffer.allocUnsafeSlow(Math.max(KEPT_BYTES, wanted));
       this.#held.copy(roomy, 0, this.#heldStart, this.#heldEnd);
       this.#held = roomy;
