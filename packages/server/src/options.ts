@@ -119,7 +119,7 @@ export interface ServerOptions {
   /** The longest frame that is accepted from a client, in bytes. System property jute.maxbuffer. */
   readonly frameBytesMax: number;
   /**
-   * How many requests may be unanswered, over all clients. In an ensemble of n servers, each has 1/(n − 1) of it. Above that, busy
+   * How many requests may be unanswered, over all clients. In an ensemble of n voters, each server has 1/(n − 1) of it. Above that, busy
    * clients are not read. zoo.cfg: globalOutstandingLimit.
    */
   readonly globalOutstandingLimit: number;

@@ -75,7 +75,7 @@ export function continuation(last: LogPosition, generation: number, records: rea
 }
 
 export const SCAN_BYTES = 1024 * 1024;
-export const ZEROS = Buffer.alloc(SCAN_BYTES);
+const ZEROS = Buffer.alloc(SCAN_BYTES);
 
 /** Looks at everything from offset `from` on, where the record of entry `bad` would begin. */
 export async function lookBehind(file: File, { header, size }: Segment, from: number, bad: number): Promise<Behind> {

@@ -54,7 +54,7 @@ export const CONNECTIONS = {
     group: "Sessions and connections",
     to: "globalOutstandingLimit",
     fallback: `${DEFAULT_OPTIONS.globalOutstandingLimit}`,
-    help: "Requests taken and not yet answered, over all clients, above which busy clients wait. In an ensemble of n servers, each has 1/(n − 1) of it.",
+    help: "Requests taken and not yet answered, over all clients, above which busy clients wait. In an ensemble of n voters, each server has 1/(n − 1) of it.",
   }),
   outputBytesPause: setting(byteCount(), {
     group: "Sessions and connections",

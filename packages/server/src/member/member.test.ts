@@ -132,6 +132,24 @@ describe("bounds", () => {
     engine.release();
   });
 
+  it.each([
+    ["many clients", 1000],
+    ["clients under a very high globalOutstandingLimit", 100_000],
+  ])("bounds the small writes that wait for the log, of %s", async (_, globalOutstandingLimit) => {
+    const bounds = { allCostMax: 1, forwardedBytesMax: 1, undecidedMax: 30 };
+    const { connect, send, engine } = await rig({ globalOutstandingLimit }, undefined, { bounds });
+    const clients = [];
+    while (clients.length < 20) clients.push(await connect());
+    engine.hold();
+    const taken = clients.map((client) => {
+      let count = 1;
+      while (send(client, ask.set(count, "/", Buffer.alloc(4000)))) count++;
+      return count;
+    });
+    expect(taken).toEqual([10, 10, 10, ...Array.from({ length: 17 }, () => 1)]);
+    engine.release();
+  });
+
   it("stops reading a client that does not read, within the turn that passes the bound, and drops it at the second", async () => {
     const big = Buffer.alloc(100_000, 120);
     const { connect, send, runtime } = await rig({ outputBytesPause: 1 << 20, outputBytesMax: 4 << 20 });

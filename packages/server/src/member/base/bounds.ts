@@ -19,7 +19,7 @@ export interface Bounds {
   readonly uncommittedBytesMax: number;
   /**
    * How many requests, on top of `globalOutstandingLimit`, may be proposed and not applied, and how many bytes may be uncommitted. Above
-   * either, the leader decides no more.
+   * either, the leader decides no more. While `undecidedMax` writes wait for a log index, no client counts as light.
    */
   readonly undecidedMax: number;
   readonly undecidedBytesMax: number;

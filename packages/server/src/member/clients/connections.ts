@@ -2,6 +2,7 @@
  * The connections of clients, and when each client may send more. **Invariant**: a client whose frame was refused is in `stalled` until its
  * transport has been resumed. {@link Connections.unstall} must be called whenever something that held clients back has ended.
  */
+import type { Configuration } from "@rookery/consensus";
 import { Fifo } from "@rookery/protocol/internal";
 import { DEFAULT_OPTIONS } from "../../options.ts";
 import type { Base } from "../base/base.ts";
@@ -21,7 +22,11 @@ const FORGOTTEN_AT_ONCE_STEPS = 10;
 const CLOSED_AT_ONCE = 200;
 /** After how many clients the clock is read while replies are sent. Each write takes the system some 15 µs. */
 const FLUSHED_PER_LOOK = 256;
-/** A light client has less than one of so many shares of `globalOutstandingLimit`, and its last write had at most so many bytes. */
+/**
+ * A light client has fewer requests in flight than `LIGHT_REQUESTS`, and than one of `LIGHT_SHARES` of `globalOutstandingLimit`. Its last
+ * write had at most `LIGHT_BYTES`.
+ */
+const LIGHT_REQUESTS = 10;
 const LIGHT_SHARES = 100;
 const LIGHT_BYTES = 4096;
 
@@ -46,6 +51,9 @@ export class Connections {
   private readonly sending = new Set<Client>();
   /** How many watches were forgotten in this turn. */
   private forgotten = 0;
+  /** The configuration whose voters were counted last, and their number. */
+  private counted: Configuration | undefined;
+  private voters = 1;
 
   constructor(
     private readonly base: Base,
@@ -269,20 +277,31 @@ export class Connections {
 
   /** Whether the client has only a few small requests in flight. Holding it back would limit it to one request per round trip. */
   private isLight({ waiting, writeBytes }: Client): boolean {
+    const { options, bounds } = this.base;
+    // Thousands of light clients are a flood, too, and no other bound limits their memory.
+    if (this.inFlight.undecided >= bounds.undecidedMax || waiting.length >= LIGHT_REQUESTS) return false;
     // mutation: light-clients
-    return waiting.length * LIGHT_SHARES < this.base.options.globalOutstandingLimit && writeBytes <= LIGHT_BYTES;
+    return waiting.length * LIGHT_SHARES < options.globalOutstandingLimit && writeBytes <= LIGHT_BYTES;
   }
 
   /** Whether more requests are on their way through the log than this member wants. */
   private get isCrowded(): boolean {
     const { options, bounds } = this.base;
-    // As in ZooKeeper, the servers of an ensemble share the limit.
-    const sharers = Math.max(1, (options.ensemble?.members.length ?? 1) - 1);
     return (
-      this.inFlight.ownCount * sharers >= options.globalOutstandingLimit ||
+      this.inFlight.ownCount * this.limitShares >= options.globalOutstandingLimit ||
       2 * this.inFlight.forwardedBytes > bounds.forwardedBytesMax ||
       this.replication.uncommittedBytes > bounds.uncommittedBytesMax
     );
+  }
+
+  /** Into how many shares `globalOutstandingLimit` is divided. As in ZooKeeper, that is one less than the current number of voters. */
+  private get limitShares(): number {
+    const newest = this.replication.core.configurations.at(-1);
+    if (newest !== this.counted) {
+      this.counted = newest;
+      this.voters = newest?.members.filter(({ role }) => role === "participant").length ?? 1;
+    }
+    return Math.max(1, this.voters - 1);
   }
 
   /** How many requests are not yet answered, over all clients. */

@@ -63,8 +63,8 @@ describe("beside a client that floods the leader", () => {
     expect([...noisy.zxids.keys()]).toEqual(range(MULTIS).map((n) => n + 100));
   });
 
-  it("each server has its own share of globalOutstandingLimit, whatever the others forward", async () => {
-    const { cluster, sids, stall, release } = await start({ options: { globalOutstandingLimit: 20 } });
+  it.each([0, 2])("each server has its own share of globalOutstandingLimit, with %i observers", async (observers) => {
+    const { cluster, sids, stall, release } = await start({ observers, options: { globalOutstandingLimit: 20 } });
     const [remote, local] = [await cluster.open(sids.follower), await cluster.open(sids.leader)];
     const { core } = cluster.member(sids.leader).replication;
     const writes = range(100).map((n) => requests.create(n + 1, `/n${n}`));
