@@ -2,10 +2,12 @@
 import { CoordinationError } from "@rookery/client";
 import { expect, it } from "vitest";
 import { worldOfTest } from "../../test/world.ts";
-import { DoubleBarrier, PersistentNode, ReadWriteLock } from "../index.ts";
+import { AtomicValue, DoubleBarrier, PersistentNode, ReadWriteLock } from "../index.ts";
+import { textCodec } from "./codec.ts";
 import { noteWrite } from "./progress.ts";
 import { limit } from "./waiting.ts";
 
+const READ_AND_CREATE = 1 | 4;
 const READ_AND_DELETE = 1 | 8;
 
 it("an error after a write keeps its class and its stack", async () => {
@@ -64,4 +66,12 @@ it("a downgrade that fails has given up the write lock, and does not report not-
   await zk.setAcl("/l", [{ scheme: "world", id: "anyone", perms: READ_AND_DELETE }]);
   await expect(lease.downgrade()).rejects.toMatchObject({ code: "NO_AUTH", outcome: "unknown" });
   await expect.poll(() => world.children("/l")).toEqual([]);
+});
+
+it("an update that was stored does not report not-applied when its lock cannot be released", async () => {
+  const zk = await (await worldOfTest()).client();
+  await zk.create("/v-lock", undefined, { acl: [{ scheme: "world", id: "anyone", perms: READ_AND_CREATE }] });
+  const value = new AtomicValue(zk, "/v", { codec: textCodec, optimisticTries: 0 });
+  await expect(value.update(() => "1")).rejects.toMatchObject({ code: "NO_AUTH", outcome: "unknown" });
+  expect(String((await zk.get("/v")).data)).toBe("1");
 });
