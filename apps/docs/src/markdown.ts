@@ -27,6 +27,9 @@ export function sectionsOf(markdown: string, linkTo: (link: string) => string | 
       image({ href, text }) {
         return `<img src="${escapeHtml(linkTo(href) ?? href)}" alt="${escapeHtml(text)}" loading="lazy">`;
       },
+      codespan({ text }) {
+        return `<code${text.length <= UNBROKEN_CODE_CHARS ? ' class="short"' : ""}>${escapeHtml(text)}</code>`;
+      },
       code({ text, lang }) {
         const language = lang?.split(" ")[0] ?? "";
         const html = highlighter.getLanguage(language)
@@ -63,12 +66,14 @@ function responsive(table: string): string {
     return `<td${attributes}${label}>${cell === "" ? "" : `<span>${cell}</span>`}</td>`;
   });
   const rowLength = textOf(table).length / (1 + cells / labels.length);
-  const isDense = labels.length >= 4 && rowLength > DENSE_ROW_CHARS;
+  const isDense = labels.length >= 7 || (labels.length >= 4 && rowLength > DENSE_ROW_CHARS);
   return `<div class="table prose${isDense ? " dense" : ""}" tabindex="0">${labelled}</div>`;
 }
 
 /** Above this, four columns wrap after two or three words on a desktop. */
 const DENSE_ROW_CHARS = 150;
+/** Code of this length fits the narrowest column of a phone. */
+const UNBROKEN_CODE_CHARS = 26;
 
 interface Part {
   readonly heading: Tokens.Heading | undefined;
