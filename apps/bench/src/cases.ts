@@ -26,6 +26,9 @@ export const CASES = {
   mixed: { name: "mixed, 90 % reads", connections: 63, depth: 16, reads: 90 },
 } as const satisfies Readonly<Record<string, Case>>;
 
+/** What a lock or an election sees: the latency of one write. */
+export const ONE_WRITER: Case = { name: "one writer", connections: 1, depth: 1, reads: 0 };
+
 /** Of 100 requests, how many read, at each point of the curve. */
 export const READ_SHARES = [0, 25, 50, 75, 90, 100] as const;
 /** Connections and unanswered requests on each, from next to no load to more than anybody has. */
@@ -41,6 +44,7 @@ export const LOADS = [
 /** Each name stands for one case, or for all points of a curve. */
 export const WORKLOADS: Readonly<Record<string, readonly Case[]>> = {
   ...Object.fromEntries(Object.entries(CASES).map(([name, one]) => [name, [one]])),
+  one: [ONE_WRITER],
   ratio: READ_SHARES.map((reads) => ({
     name: `${reads} % reads, 1 KB`,
     connections: 60,

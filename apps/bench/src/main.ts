@@ -30,7 +30,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   check: { about: "whether the work tree takes more CPU time than an earlier commit", flags: CHECK_FLAGS, run: check },
   load: { about: "put a running server under load", flags: LOAD_FLAGS, run: load },
   versus: { about: "the same load on ZooKeeper and on Rookery, in turn", flags: VERSUS_FLAGS, run: versus },
-  goals: { about: "how far Rookery is ahead where it has a goal, in six minutes", flags: GOALS_FLAGS, run: goals },
+  goals: { about: "how far Rookery is ahead where it has a goal, beside the floor", flags: GOALS_FLAGS, run: goals },
   flushes: { about: "unpipelined writes where a flush takes 1 ms, and 0.2 ms", flags: FLUSHES_FLAGS, run: flushes },
   report: { about: "the curves of both, as a page that opens from disk", flags: REPORT_FLAGS, run: report },
   failover: { about: "writes while the leader of an ensemble is killed", flags: FAILOVER_FLAGS, run: failover },

@@ -7,6 +7,8 @@ export interface Peer {
   readonly subject?: Subject;
   /** A program that makes the load for it, if it does not speak ZooKeeper's protocol. */
   readonly generator?: string;
+  /** It knows only reads and writes of data. */
+  readonly isPlainOnly?: boolean;
   /** One server, or an ensemble of so many. Resolves when all of it serves. */
   launch(folder: string, size: number): Promise<readonly Server[]>;
   /** "standalone", "leader", "follower"; undefined if a server says nothing. */

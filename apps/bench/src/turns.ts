@@ -1,26 +1,30 @@
 /**
- * Two sides under the same load in turn. Both run throughout, so that a JVM is as warm as in production; the one that is
- * not asked has nothing to do.
+ * Several sides under the same load in turn. All run throughout, so that a JVM is as warm as in production; those that are
+ * not asked have nothing to do.
  */
 
 import { fileURLToPath } from "node:url";
 import { removeDirectory } from "@rookery/testkit/cleanup";
 import { UsageError } from "@rookery/testkit/flags";
 import { outputOf } from "@rookery/testkit/process";
-import { CASES, type Case, isPlain } from "./cases.ts";
+import { type Case, isPlain } from "./cases.ts";
 import { sleep } from "./generator.ts";
 import type { Peer } from "./peer.ts";
 import { type CpuTime, cpuSeconds, cpuTime, fromCaller, IN_MEMORY, isInMemory, makeFolder } from "./processes.ts";
 import { progress, remaining } from "./progress.ts";
 import type { Server } from "./servers.ts";
 import type { Report, ServerCpu } from "./tally.ts";
+import { type WarmUp, WINDOW_SECONDS, warmUp } from "./warm-up.ts";
 
 export interface Turns {
   /** Of each side: 1, or an ensemble of so many. */
   readonly servers: number;
   readonly rounds: number;
   readonly seconds: number;
+  /** Seconds of each run that do not count. */
   readonly warm: number;
+  /** The longest warm-up of one side for one case, in seconds. Default {@link STEADY_SECONDS_MAX}. */
+  readonly steady?: number;
   readonly settle: number;
   readonly size: number;
   readonly keys: number;
@@ -31,13 +35,17 @@ export interface Turns {
 
 export type Side = "reference" | "ours";
 
-export interface Run {
+export const STEADY_SECONDS_MAX = 90;
+
+export interface Run<Name extends string = Side> {
   readonly case: string;
-  readonly side: Side;
+  readonly side: Name;
+  /** Of this side for this case, before its first run. */
+  readonly warmUp: WarmUp;
   readonly report: Report;
   /** Of each server, for one operation of the whole load; empty where the system does not tell. */
   readonly cpu: readonly RoleCpu[];
-  /** CPU time that the servers of the other side took meanwhile, in cores; undefined where the system does not tell. */
+  /** CPU time that the servers of the other sides took meanwhile, in cores; undefined where the system does not tell. */
   readonly idleCores: number | undefined;
 }
 
@@ -56,62 +64,72 @@ const GENERATOR_SLACK_MS = 180_000;
 const WRITE_BACK_TIMEOUT_MS = 1_800_000;
 const ownGenerator = fileURLToPath(new URL("main.js", import.meta.url));
 
-/** Starts both sides, runs every case on both in turn, and stops them. */
-export async function takeTurns(
+/** Starts all sides, runs every case on each in turn, and stops them. */
+export async function takeTurns<Name extends string>(
   options: Turns,
   cases: readonly Case[],
-  subjects: Readonly<Record<Side, Peer>>,
-): Promise<readonly Run[]> {
-  const { reference, ours } = subjects;
-  for (const { name, generator = options.generator } of [reference, ours]) {
-    const unable = generator === undefined ? undefined : cases.find((one) => !isPlain(one));
+  subjects: Readonly<Record<Name, Peer>>,
+): Promise<readonly Run<Name>[]> {
+  const peers = Object.entries<Peer>(subjects);
+  for (const [, { name, generator = options.generator, isPlainOnly = generator !== undefined }] of peers) {
+    const unable = isPlainOnly ? cases.find((one) => !isPlain(one)) : undefined;
     if (unable)
       throw new UsageError(`the load on ${name} can only be reads and writes, not "${unable.name}": see --cases`);
   }
-  const folders = { reference: makeFolder(options.data), ours: makeFolder(options.data) };
-  if (isInMemory(folders.ours)) progress(IN_MEMORY);
-  progress(`starting ${reference.name} and ${ours.name}`);
-  const servers: Record<Side, Servers> = { reference: [], ours: [] };
+  const folders = peers.map(() => makeFolder(options.data));
+  if (folders.some(isInMemory)) progress(IN_MEMORY);
+  progress(`starting ${peers.map(([, { name }]) => name).join(" and ")}`);
+  const sides: Started<Name>[] = [];
   try {
-    servers.reference = await reference.launch(folders.reference, options.servers);
-    servers.ours = await ours.launch(folders.ours, options.servers);
-    return await runAll(options, cases, subjects, servers);
+    for (const [at, [side, peer]] of peers.entries())
+      sides.push({ side: side as Name, peer, servers: await peer.launch(folders[at] as string, options.servers) });
+    return await runAll(options, cases, sides);
   } finally {
-    await Promise.all([...servers.reference, ...servers.ours].map((server) => server.process.stop()));
-    removeDirectory(folders.reference);
-    removeDirectory(folders.ours);
+    await Promise.all(sides.flatMap(({ servers }) => servers).map((server) => server.process.stop()));
+    for (const folder of folders) removeDirectory(folder);
   }
 }
 
-async function runAll(
+interface Started<Name extends string> {
+  readonly side: Name;
+  readonly peer: Peer;
+  readonly servers: Servers;
+}
+
+async function runAll<Name extends string>(
   options: Turns,
   cases: readonly Case[],
-  subjects: Readonly<Record<Side, Peer>>,
-  servers: Readonly<Record<Side, Servers>>,
-): Promise<readonly Run[]> {
-  const sides: readonly Side[] = ["reference", "ours"];
+  sides: readonly Started<Name>[],
+): Promise<readonly Run<Name>[]> {
   const runSeconds = options.warm + options.seconds + options.settle + OVERHEAD_SECONDS;
-  let left = cases.length * options.rounds * sides.length + sides.length;
-  const one = async (what: Case, side: Side, note: string) => {
-    progress(`${what.name}, ${subjects[side].name}, ${note}; ${remaining(left * runSeconds)} left`);
-    left -= 1;
+  let left = cases.length * options.rounds * sides.length;
+  const load = (what: Case, { peer, servers }: Started<Name>, turns: Turns) =>
+    runGenerator(peer.generator ?? options.generator, turns, what, servers);
+  const one = async (what: Case, started: Started<Name>, round: number) => {
+    const { peer, servers } = started;
+    const time = `${remaining(left-- * runSeconds)} left, and the warm-ups`;
+    progress(`${what.name}, ${peer.name}, round ${round} of ${options.rounds}; ${time}`);
     await writeBack();
-    const idle = measureCores(servers[side === "ours" ? "reference" : "ours"]);
-    const report = await runGenerator(subjects[side].generator ?? options.generator, options, what, servers[side]);
+    const idle = measureCores(sides.filter((other) => other !== started).flatMap((other) => other.servers));
+    const report = await load(what, started, options);
     const idleCores = idle();
-    await new Promise((resolve) => setTimeout(resolve, options.settle * 1000));
-    return { report, idleCores, cpu: await rolesOf(subjects[side], servers[side], report) };
+    await sleep(options.settle * 1000);
+    return { report, idleCores, cpu: await rolesOf(peer, servers, report) };
   };
-  // A JVM that was just started is slow for reasons that pass; what it does in its first seconds is not counted.
-  for (const side of sides) await one(CASES.mixed, side, "not counted");
-  const runs: Run[] = [];
+  const window = { ...options, warm: 0, seconds: WINDOW_SECONDS };
+  const runs: Run<Name>[] = [];
   for (const what of cases) {
+    const warmed: (readonly [Started<Name>, WarmUp])[] = [];
+    for (const started of sides) {
+      progress(`${what.name}, ${started.peer.name}, warming up until its throughput is steady`);
+      const measure = async () => (await load(what, started, window)).ops_per_s;
+      const state = what === cases[0] ? "cold" : "warm";
+      warmed.push([started, await warmUp(measure, state, options.steady ?? STEADY_SECONDS_MAX)]);
+    }
     for (let round = 1; round <= options.rounds; round++) {
       // Whoever goes first in one round goes last in the next: what a run leaves behind must not fall on one side.
-      for (const side of round % 2 === 1 ? sides : sides.toReversed()) {
-        const measured = await one(what, side, `round ${round} of ${options.rounds}`);
-        runs.push({ case: what.name, side, ...measured });
-      }
+      for (const [started, itsWarmUp] of round % 2 === 1 ? warmed : warmed.toReversed())
+        runs.push({ case: what.name, side: started.side, warmUp: itsWarmUp, ...(await one(what, started, round)) });
     }
   }
   return runs;

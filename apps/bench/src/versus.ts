@@ -9,13 +9,15 @@ import type { CpuTime } from "./processes.ts";
 import { useTls } from "./secure.ts";
 import { slowDisk } from "./slow-disk.ts";
 import type { Report } from "./tally.ts";
-import { type RoleCpu, type Run, type Side, takeTurns } from "./turns.ts";
+import { type RoleCpu, type Run, type Side, STEADY_SECONDS_MAX, takeTurns } from "./turns.ts";
+import { warmUpCell } from "./warm-up.ts";
 
 export const VERSUS_FLAGS = {
   servers: wholeNumber("servers of each kind: 1, or an ensemble of so many", 1, 1, 9),
   rounds: wholeNumber("runs of each case on each server", 3, 1, 99),
   seconds: seconds("seconds that count in each run", 5, 1),
   warm: seconds("seconds of load before that", 2, 0),
+  steady: seconds("longest warm-up of a side for a case; it ends when throughput is steady", STEADY_SECONDS_MAX, 0),
   settle: seconds("seconds of rest after each run", 1, 0),
   against: text(`${PEERS_HELP} (zookeeper)`, "peer"),
   with: text("the same, for Rookery's side (rookery: this work tree)", "peer"),
@@ -125,13 +127,21 @@ function report(options: Options, subjects: Readonly<Record<Side, Peer>>, runs: 
   process.stdout.write(
     `\n${layOut([heading, ...figureRows(figures)])}\n` +
       `${servers === 1 ? "Standalone" : `Ensembles of ${servers}`}${options.tls ? ", over TLS" : ""}. Medians of ${rounds} (least–most), ${seconds} s each after ${warm} s; ${size}-byte values, ${keys.toLocaleString("en-US")} znodes.\n` +
-      `${describeIdle(subjects, runs)}${describeMachine()}\n`,
+      `${describeWarmUps(subjects, runs)}${describeIdle(subjects, runs)}${describeMachine()}\n`,
   );
   for (const { case: name, side, report } of runs) {
     if (report.errors === 0) continue;
     const which = Object.keys(report.errors_by_name ?? {}).join(", ");
     process.stdout.write(`${report.errors} errors: ${name}, ${subjects[side].name}${which && `: ${which}`}\n`);
   }
+}
+
+function describeWarmUps(subjects: Readonly<Record<Side, Peer>>, runs: readonly Run[]): string {
+  const of = (side: Side) => {
+    const byCase = new Map(runs.filter((run) => run.side === side).map((run) => [run.case, warmUpCell(run.warmUp)]));
+    return `${subjects[side].name} ${[...byCase.values()].join(", ")}`;
+  };
+  return `Seconds of warm-up for each case (+: still rising): ${of("reference")}; ${of("ours")}.\n`;
 }
 
 /** What the side that was not asked took from the one that was: if it is much, the comparison is not a fair one. */
