@@ -69,6 +69,9 @@ catalogs:
     typescript:
       specifier: 6.0.3
       version: 6.0.3
+    typescript-native:
+      specifier: npm:typescript@7.1.2
+      version: 7.1.2
     uplot:
       specifier: 1.6.32
       version: 1.6.32
@@ -1009,7 +1012,7 @@ importers:
         specifier: 'catalog:'
         version: 6.0.3
       typescript-native:
-        specifier: npm:typescript@7.1.2
+        specifier: 'catalog:'
         version: typescript@7.1.2
       vitest:
         specifier: 'catalog:'

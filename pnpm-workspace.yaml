@@ -25,6 +25,7 @@ catalog:
   tsup: 8.5.1
   typedoc: 0.28.20
   typescript: 6.0.3
+  typescript-native: npm:typescript@7.1.2
   uplot: 1.6.32
   vite: 8.3.8
   vitest: 4.1.12
