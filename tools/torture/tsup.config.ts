@@ -1,7 +1,7 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: ["src/main.ts"],
+  entry: { main: "src/main.ts", "large-tree": "src/large-tree/main.ts" },
   format: "esm",
   target: "es2022",
   sourcemap: true,

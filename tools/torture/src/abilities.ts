@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, rmdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { succeeds } from "@rookery/testkit/process";
+import { PoweredDisk } from "./power.ts";
 import { FAULT_KINDS, type FaultKind, type KindRules } from "./schedule.ts";
 import type { Target } from "./targets.ts";
 
@@ -40,6 +41,8 @@ export function abilities(
     missing.push(`${kinds.join(", ")}: ${why}`);
   };
   if (!canMount()) lack(["full-disk", "full-disk-leader"], "need root, and the right to mount a small tmpfs");
+  if (!PoweredDisk.isPossible())
+    lack(["power-cut-all", "power-cut-leader"], "need root, loop devices, mkfs.ext4 and perl");
   if (!hasFaultVariable && !succeeds("strace", "-o", "/dev/null", "-e", "inject=fsync:delay_exit=1", "true")) {
     lack([...TRACED_KINDS], "need strace, and the right to trace");
   }

@@ -29,6 +29,8 @@ export interface EnsembleOptions {
   readonly hostOf: (server: number) => string;
   /** Settings beside the usual ones. */
   readonly settings?: readonly string[];
+  /** Whether a server has a `dataLogDir`, within its data directory. */
+  readonly hasLogDirectory?: (server: number) => boolean;
   /** The servers reach each other without {@link Links}, so that their addresses are the same for all. They come one by one. */
   readonly isDirect?: boolean;
   /** Called when a server's process is started. */
@@ -146,6 +148,7 @@ export class Ensemble {
       const ports = `${this.#portOf(server, name, 1)}:${this.#portOf(server, name, 2)}`;
       return `server.${name}=${hostOf(name)}:${ports}${this.#member(name).observer ? ":observer" : ""}`;
     });
+    if (this.#options.hasLogDirectory?.(server)) lines.unshift(`dataLogDir=${join(member.dataFolder, "txlog")}`);
     writeFileSync(member.config, `${[...settings(member), ...more, ...lines].join("\n")}\n`);
   }
 

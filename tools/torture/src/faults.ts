@@ -7,15 +7,16 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Chance } from "@rookery/testkit/chance";
 import { atExit } from "@rookery/testkit/cleanup";
-import { start } from "@rookery/testkit/process";
+import { run, start } from "@rookery/testkit/process";
 import type { Ensemble, Member } from "./ensemble.ts";
 import { dyingCrowd, flood, lockOfTheDead } from "./floods.ts";
 import { noisyNeighbours } from "./neighbours.ts";
+import type { PoweredDisk } from "./power.ts";
 import type { Fault } from "./schedule.ts";
 import { acknowledgesMore, newLeader, released, SERVES_TIMEOUT_MS, serves } from "./waits.ts";
 
 /** Large enough for what a run writes, and small enough to be filled at once. */
-const SMALL_DISK = "1g";
+export const SMALL_DISK = "1g";
 const FILLING_BYTES = 1 << 20;
 const WRITE_DELAY_US = 30_000;
 /** Longer than any fault lasts. */
@@ -71,6 +72,8 @@ export interface FaultContext {
   readonly diskFaultFile: ((server: number) => string) | undefined;
   /** The server whose data is on a small disk. */
   readonly smallDisk: number | undefined;
+  /** Each server's disk. Empty in a run without power cuts. */
+  readonly disks: ReadonlyMap<number, PoweredDisk>;
   /** Says whether a crash of this server is expected. An expected crash is no incident. */
   readonly expectCrash: (server: number, expected: boolean) => void;
   readonly onIncident: (message: string) => void;
@@ -122,6 +125,10 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
       });
       return { detail: fault.kind, healed };
     }
+    case "power-cut-all":
+      return cutPower(all);
+    case "power-cut-leader":
+      return cutPower([leader]);
     case "hunt-leaders":
       return { detail: fault.kind, healed: huntLeaders(ensemble, lastsMs) };
     case "pause-leader":
@@ -255,6 +262,28 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
   async function kill(server: number): Promise<Active> {
     await ensemble.kill(server);
     return on(`${server}`, () => ensemble.start(server));
+  }
+
+  /** The disk goes first, so that flushes are under way. A server may notice that, and end by itself. */
+  async function cutPower(servers: readonly number[]): Promise<Active> {
+    const expectCrashes = (isExpected: boolean) => {
+      for (const server of servers) {
+        context.expectCrash(server, isExpected);
+        ensemble.supervise(server, !isExpected);
+      }
+    };
+    expectCrashes(true);
+    const cuts = servers.map(async (server) => {
+      const disk = context.disks.get(server) as PoweredDisk;
+      await disk.cut();
+      await ensemble.kill(server);
+      await disk.restore();
+    });
+    await Promise.all(cuts);
+    return on(servers.join(), () => {
+      expectCrashes(false);
+      for (const server of servers) ensemble.start(server);
+    });
   }
 
   function pause(server: number): Active {
@@ -488,7 +517,9 @@ function write(file: string, text: string): void {
 }
 
 async function fill(path: string): Promise<void> {
-  const file = await open(path, "w");
+  // On ext4 this takes nearly all space at once, and then fails. A tmpfs refuses the size.
+  await run(["fallocate", "--length", "1t", path]);
+  const file = await open(path, "a");
   const bytes = Buffer.alloc(FILLING_BYTES);
   try {
     for (;;) await file.write(bytes);

@@ -12,9 +12,10 @@ import { availability, type FaultSpan, stoppages } from "./availability.ts";
 import { judge } from "./checks/judge.ts";
 import { Ensemble } from "./ensemble.ts";
 import type { Violation } from "./evidence.ts";
-import { begin, type FaultContext, mountSmallDisk } from "./faults.ts";
+import { begin, type FaultContext, mountSmallDisk, SMALL_DISK } from "./faults.ts";
 import { growAndShrink } from "./growth.ts";
 import { startKazoo } from "./kazoo.ts";
+import { PoweredDisk } from "./power.ts";
 import { Recorder } from "./recorder.ts";
 import { gather, Incidents, makeFolders, messageOf, recovered, SESSION_TIMEOUT_MS } from "./remains.ts";
 import { progress, reportOutages, reportSummary, reportViolations } from "./report.ts";
@@ -30,6 +31,7 @@ const DISK_NOTICED_MS = 5000;
 const RECOVERY_PAUSE_MS = 4000;
 /** How long after the empty servers the one that has the data is started. */
 const GROWS_LATER_MS = 2000;
+const LARGE_DISK = "8g";
 const STATUS_MS = 1000;
 /** How many znodes are searched for a linearization. */
 const SAMPLE = 400;
@@ -81,7 +83,14 @@ export async function run(options: RunOptions): Promise<boolean> {
   const smallDisk = kinds.some((kind) => kind === "full-disk" || kind === "full-disk-leader")
     ? options.servers
     : undefined;
-  if (smallDisk !== undefined) {
+  const has = (...some: readonly Fault["kind"][]) => faults.some(({ kind }) => some.includes(kind));
+  const disks = new Map<number, PoweredDisk>();
+  if (has("power-cut-all", "power-cut-leader")) {
+    for (let server = 1; server <= options.servers + Number(options.observer); server++) {
+      const size = server === smallDisk ? SMALL_DISK : LARGE_DISK;
+      disks.set(server, new PoweredDisk(join(folder, `server-${server}`, "data"), size, keep));
+    }
+  } else if (smallDisk !== undefined) {
     const dataFolder = join(folder, `server-${smallDisk}`, "data");
     mkdirSync(dataFolder, { recursive: true });
     mountSmallDisk(dataFolder, keep);
@@ -93,6 +102,8 @@ export async function run(options: RunOptions): Promise<boolean> {
     observer: options.observer,
     folder,
     hostOf: (server) => (hasNames ? `server-${server}${SLOW_NAMES}` : "127.0.0.1"),
+    // Those two faults expect the log in its usual place.
+    hasLogDirectory: (server) => disks.size > 0 && server % 2 === 0 && !has("old-disk", "kill-all-flushing"),
     onStart: (server) => recorder.started(server),
     environment: (server) => ({
       ...(hasNames ? { NODE_OPTIONS: `--import=${SLOW_NAMES_MODULE}`, NAME_DELAY_FILE: nameDelayFile(server) } : {}),
@@ -111,7 +122,9 @@ export async function run(options: RunOptions): Promise<boolean> {
     writeFileSync(diskFaultFile(server), "");
     writeFileSync(nameDelayFile(server), "0");
   }
+  for (const disk of disks.values()) await disk.flush();
   const context: FaultContext = {
+    disks,
     ensemble,
     fakeTimeFile,
     nameDelayFile,

@@ -25,6 +25,18 @@ export const FAULT_KINDS = {
     lasts: [3.5, 4],
     alone: true,
   },
+  "power-cut-all": {
+    about: "all servers lose power, and what they had not flushed",
+    area: "disk",
+    lasts: [0.5, 2],
+    alone: true,
+  },
+  "power-cut-leader": {
+    about: "the leader loses power, and what it had not flushed",
+    area: "disk",
+    lasts: [1, 4],
+    alone: true,
+  },
   "hunt-leaders": {
     about: "SIGKILL to one leader after another, each started again at once",
     area: "process",
