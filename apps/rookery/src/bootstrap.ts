@@ -1,9 +1,9 @@
 /** `rookery bootstrap`: gives empty servers the one-time permit to bootstrap their ensemble, unless one exists. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, InvalidArgumentError } from "commander";
+import { ADMIN_PORT, addUrl } from "./admin-address.ts";
 import { FAILED, OK } from "./exit-codes.ts";
 
-const ADMIN_PORT = 8080;
 const ANSWER_MS = 5000;
 const RETRY_MS = 500;
 
@@ -67,17 +67,6 @@ function failuresOf(servers: readonly URL[], reports: readonly Report[]): string
   return reports
     .flatMap((report, at) => ("failure" in report ? `${servers[at]?.host} (${report.failure})` : []))
     .join(", ");
-}
-
-/** Adds the URL under which a server has its commands. */
-function addUrl(text: string, urls: readonly URL[] = []): readonly URL[] {
-  const hasScheme = /^https?:\/\//.test(text);
-  const full = hasScheme ? text : `http://${text}${/:\d+$/.test(text) ? "" : `:${ADMIN_PORT}`}`;
-  if (!URL.canParse(full) || (!hasScheme && text.includes("/")))
-    throw new InvalidArgumentError("Use host, host:port, or a URL such as https://host:8443/commands.");
-  const url = new URL(full);
-  url.pathname = url.pathname.replace(/\/$/, "") || "/commands";
-  return [...urls, url];
 }
 
 function secondsOf(text: string): number {

@@ -4,6 +4,7 @@ import manifest from "../package.json" with { type: "json" };
 import { addBackupCommands } from "./backup/commands.ts";
 import { addBootstrap } from "./bootstrap.ts";
 import { CERTS_DAYS_MAX, certs } from "./certs.ts";
+import { addCompact } from "./compact.ts";
 import { completion, SHELLS } from "./completion.ts";
 import { CLIENT_PORT_MAX, dev, SERVERS_MAX } from "./dev.ts";
 import { addDigest } from "./digest.ts";
@@ -49,6 +50,7 @@ function makeProgram(done: (code: number) => void): Command {
   addShell(program);
   addStatus(program, done);
   addBootstrap(program, done);
+  addCompact(program, done);
   addDigest(program, done);
   addCerts(program, done);
   program

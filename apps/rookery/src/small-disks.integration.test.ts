@@ -5,7 +5,13 @@ import { canMountAt, type Round, roundOf, SmallDisks } from "../test/small-disks
 
 const count = Number(process.env.DISK_ROUNDS ?? 0);
 const first = Number(process.env.SEED ?? 1);
-const EVERY_FAULT: Round = { znodeBytes: 10_000, stallsBackup: true, losesFollower: true, kill: "deleting" };
+const EVERY_FAULT: Round = {
+  znodeBytes: 10_000,
+  stallsBackup: true,
+  losesFollower: true,
+  kill: "deleting",
+  killsCompacting: true,
+};
 
 describe("an ensemble on small disks", () => {
   it("recovers by itself each time it is filled and emptied", { timeout: 300_000 * (count + 1) }, async ({ skip }) => {

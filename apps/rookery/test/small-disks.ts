@@ -4,12 +4,13 @@
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ErrorCode, type MultiOperation, OPEN_ACL, OpCode } from "@rookery/protocol/client";
 import { Chance } from "@rookery/testkit/chance";
 import { RawClient } from "@rookery/testkit/client";
+import { freePort } from "@rookery/testkit/ports";
 import { succeeds, until } from "@rookery/testkit/process";
 import { fourLetterWord, modeOf, planEnsemble, ROOKERY_MAIN, type Server } from "@rookery/testkit/server";
 
@@ -18,7 +19,7 @@ const SETTINGS = { diskReserveBytes: "8m", preAllocSize: 4096, logLevel: "info",
 /** The rewritten znodes, which stay. */
 const KEPT = { count: 200, bytes: 3000 };
 /** How many znodes fill the disks depends on their size. The disks have space for some 25 MB. */
-const SIZES = [100, 1500, 2100, 10_000, 300_000];
+const SIZES = [100, 1250, 1500, 2100, 10_000, 300_000];
 const PATIENCE_MS = 100_000;
 
 export function canMountAt(directory: string): boolean {
@@ -31,6 +32,8 @@ export interface Round {
   readonly losesFollower: boolean;
   /** When one server is killed: with the disks full, in the middle of the deletes, or after them. */
   readonly kill: "full" | "deleting" | "emptied" | "never";
+  /** Whether a server is then killed in a compaction that was requested. */
+  readonly killsCompacting: boolean;
 }
 
 export function roundOf(seed: number): Round {
@@ -40,11 +43,13 @@ export function roundOf(seed: number): Round {
     stallsBackup: chance.happens(0.5),
     losesFollower: chance.happens(0.5),
     kill: chance.one(["full", "deleting", "emptied", "never"] as const),
+    killsCompacting: chance.happens(0.5),
   };
 }
 
 export class SmallDisks {
   readonly #mounts: string[] = [];
+  readonly #adminPorts = new Map<Server, number>();
   #servers: readonly Server[] = [];
   #away: Server | undefined;
   #client: RawClient | undefined;
@@ -58,6 +63,11 @@ export class SmallDisks {
       this.#mounts.push(data);
     }
     this.#servers = await planEnsemble(3, { directory, settings: SETTINGS });
+    for (const server of this.#servers) {
+      const port = await freePort();
+      this.#adminPorts.set(server, port);
+      server.configure({ "admin.enableServer": true, "admin.serverPort": port });
+    }
     await Promise.all(this.#servers.map((server) => server.start().serving()));
     await this.#eventually("the first write", [
       create("/leak", 0),
@@ -67,7 +77,10 @@ export class SmallDisks {
   }
 
   /** Rejects unless every server serves again, with the same znodes and disk space for more. */
-  async run(seed: number, { znodeBytes, stallsBackup, losesFollower, kill }: Round = roundOf(seed)): Promise<void> {
+  async run(
+    seed: number,
+    { znodeBytes, stallsBackup, losesFollower, kill, killsCompacting }: Round = roundOf(seed),
+  ): Promise<void> {
     this.#chance = Chance.stream(seed, "choices");
     const batches = await this.#fill(znodeBytes);
     if (kill === "full") await this.#restartOne();
@@ -85,6 +98,7 @@ export class SmallDisks {
       backup?.kill("SIGKILL");
     }
     if (kill === "emptied") await this.#restartOne();
+    if (killsCompacting) await this.#killInCompaction();
     await this.#rewrite(3);
     for (const { port } of this.#servers) await this.#until(`the recovery of port ${port}`, () => hasRecovered(port));
   }
@@ -154,8 +168,27 @@ export class SmallDisks {
     await this.#until("the follower's return", () => modeOf(away.port));
   }
 
-  async #restartOne(): Promise<void> {
+  /** The kill comes within milliseconds of the copy's first file, or after the compaction if that was quicker. */
+  async #killInCompaction(): Promise<void> {
     const server = this.#chance.one(this.#servers);
+    const states = () =>
+      readdirSync(server.dataDir)
+        .filter((name) => name.startsWith("state"))
+        .join();
+    const before = states();
+    let isOver = false;
+    const url = `http://127.0.0.1:${this.#adminPorts.get(server)}/commands/compact`;
+    const request = { method: "POST", headers: { authorization: "ip" }, signal: AbortSignal.timeout(PATIENCE_MS) };
+    const compacting = fetch(url, request)
+      .catch(() => {})
+      .finally(() => (isOver = true));
+    while (!isOver && states() === before) await sleep(1);
+    await sleep(this.#chance.below(30));
+    await this.#restartOne(server);
+    await compacting;
+  }
+
+  async #restartOne(server = this.#chance.one(this.#servers)): Promise<void> {
     await server.kill();
     await server.start().serving();
   }

@@ -91,3 +91,61 @@ tests:
             exp_annotations:
               summary: "1 will soon refuse watches"
               action: "/commands/watches_by_path shows who watches what. Fix a client that leaks watches, or add memory."
+  # Server 1 nears every limit, server 2 only that of its heap, and server 3 none.
+  - interval: 1m
+    input_series:
+      - { series: 'process_memory_bytes{job="rookery",instance="1"}', values: "95x80" }
+      - { series: 'process_memory_bytes{job="rookery",instance="2"}', values: "50x80" }
+      - { series: 'process_memory_bytes{job="rookery",instance="3"}', values: "50x80" }
+      - { series: 'process_memory_bytes_max{job="rookery",instance="1"}', values: "100x80" }
+      - { series: 'process_memory_bytes_max{job="rookery",instance="2"}', values: "100x80" }
+      - { series: 'process_memory_bytes_max{job="rookery",instance="3"}', values: "100x80" }
+      - { series: 'heap_memory_bytes{job="rookery",instance="1"}', values: "50x80" }
+      - { series: 'heap_memory_bytes{job="rookery",instance="2"}', values: "90x80" }
+      - { series: 'heap_memory_bytes{job="rookery",instance="3"}', values: "50x80" }
+      - { series: 'heap_memory_bytes_max{job="rookery",instance="1"}', values: "100x80" }
+      - { series: 'heap_memory_bytes_max{job="rookery",instance="2"}', values: "100x80" }
+      - { series: 'heap_memory_bytes_max{job="rookery",instance="3"}', values: "100x80" }
+      - { series: 'unread_memory_bytes{job="rookery",instance="1"}', values: "60x80" }
+      - { series: 'unread_memory_bytes{job="rookery",instance="3"}', values: "40x80" }
+      - { series: 'unread_memory_bytes_max{job="rookery",instance="1"}', values: "100x80" }
+      - { series: 'unread_memory_bytes_max{job="rookery",instance="3"}', values: "100x80" }
+      - { series: 'state_free_bytes{job="rookery",instance="1"}', values: "5e9x80" }
+      - { series: 'state_free_bytes{job="rookery",instance="3"}', values: "5e8x80" }
+      - { series: 'state_used_bytes{job="rookery",instance="1"}', values: "1e9x80" }
+      - { series: 'state_used_bytes{job="rookery",instance="3"}', values: "1e6x80" }
+      - { series: 'max_sequence_counter{job="rookery",instance="1"}', values: "11e8x80" }
+      - { series: 'max_sequence_counter{job="rookery",instance="3"}', values: "1e9x80" }
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: RookeryMemoryHigh
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rookery, instance: "1" }
+            exp_annotations:
+              summary: "1 is close to its memory limit"
+              action: "The console's Capacity page shows memory by consumer. Lower that consumer's limit, or add memory."
+          - exp_labels: { severity: warning, job: rookery, instance: "2" }
+            exp_annotations:
+              summary: "2 is close to its memory limit"
+              action: "The console's Capacity page shows memory by consumer. Lower that consumer's limit, or add memory."
+      - eval_time: 70m
+        alertname: RookeryUnreadRepliesHigh
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rookery, instance: "1" }
+            exp_annotations:
+              summary: "Clients of 1 do not read their replies, and may soon be disconnected"
+              action: "/commands/connections shows the clients. Look for a stalled client or a slow network."
+      - eval_time: 70m
+        alertname: RookeryStateNotCompacted
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rookery, instance: "1" }
+            exp_annotations:
+              summary: "Most of the state file of 1 is free pages"
+              action: "Run rookery compact, which reports why it fails. A compaction needs disk space for a copy of the data."
+      - eval_time: 70m
+        alertname: RookerySequenceCounterHigh
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rookery, instance: "1" }
+            exp_annotations:
+              summary: "A parent znode has used half of its sequence numbers"
+              action: "The leader's log names the parent. Delete it and create it again before the counter reaches 2147483647."

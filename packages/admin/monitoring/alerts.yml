@@ -58,6 +58,38 @@ groups:
           summary: "{{ $labels.instance }} will soon refuse watches"
           action: "/commands/watches_by_path shows who watches what. Fix a client that leaks watches, or add memory."
 
+      - alert: RookeryMemoryHigh
+        expr: process_memory_bytes{job="rookery"} > 0.9 * process_memory_bytes_max{job="rookery"} or heap_memory_bytes{job="rookery"} > 0.85 * heap_memory_bytes_max{job="rookery"}
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is close to its memory limit"
+          action: "The console's Capacity page shows memory by consumer. Lower that consumer's limit, or add memory."
+
+      - alert: RookeryUnreadRepliesHigh
+        expr: unread_memory_bytes{job="rookery"} > 0.5 * unread_memory_bytes_max{job="rookery"}
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Clients of {{ $labels.instance }} do not read their replies, and may soon be disconnected"
+          action: "/commands/connections shows the clients. Look for a stalled client or a slow network."
+
+      # A compaction begins when three quarters of the file are free.
+      - alert: RookeryStateNotCompacted
+        expr: state_free_bytes{job="rookery"} > 4 * state_used_bytes{job="rookery"} and state_free_bytes{job="rookery"} > 2^30
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Most of the state file of {{ $labels.instance }} is free pages"
+          action: "Run rookery compact, which reports why it fails. A compaction needs disk space for a copy of the data."
+
+      - alert: RookerySequenceCounterHigh
+        expr: max_sequence_counter{job="rookery"} > 2^30
+        labels: { severity: warning }
+        annotations:
+          summary: "A parent znode has used half of its sequence numbers"
+          action: "The leader's log names the parent. Delete it and create it again before the counter reaches 2147483647."
+
       - alert: RookeryBehind
         expr: behind_ms{job="rookery"} > 10000
         for: 1m

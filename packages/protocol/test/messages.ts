@@ -142,10 +142,16 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
   }),
   forward,
   forwardReply,
-  touch: fc.record({
-    type: is("touch"),
-    sessions: fc.nat(40).map((count) => Buffer.alloc(8 * count, 3)),
-  }),
+  touch: fc.record(
+    {
+      type: is("touch"),
+      sessions: fc.nat(40).map((count) => Buffer.alloc(8 * count, 3)),
+      wantsCompaction: positive,
+      endsCompaction: fc.constant(true as const),
+    },
+    { requiredKeys: ["type", "sessions"] },
+  ),
+  compactionLease: fc.record({ type: is("compactionLease"), id: safe, granted: fc.boolean() }),
   readIndex: fc.record({ type: is("readIndex"), id: safe }),
   readIndexAck: fc.record({ type: is("readIndexAck"), id: safe, index: safe }),
   notify: fc.record({

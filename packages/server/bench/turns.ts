@@ -14,6 +14,7 @@ import {
 } from "@rookery/protocol/client";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
 import { Connection, frame } from "@rookery/testkit/client";
+import { freePort } from "@rookery/testkit/ports";
 import { Process } from "@rookery/testkit/process";
 import { fourLetterWord } from "@rookery/testkit/server";
 
@@ -137,14 +138,14 @@ async function longest(server: Process): Promise<Longest> {
 }
 
 const folder = temporaryDirectory("rookery-turns-");
-const FLAGS =
-  "--client-port=0 --max-client-cnxns=0 --admin-server-port=0 --4lw-commands-whitelist=* --clickhouse-extensions=true";
+const adminPort = await freePort();
+const FLAGS = "--client-port=0 --max-client-cnxns=0 --4lw-commands-whitelist=* --clickhouse-extensions=true";
 let server!: Process;
 let port = 0;
 let other!: Client;
 
 async function start(): Promise<void> {
-  const words = ["serve", "--data-dir", folder, ...FLAGS.split(" ")];
+  const words = ["serve", "--data-dir", folder, `--admin-server-port=${adminPort}`, ...FLAGS.split(" ")];
   server = new Process([process.execPath, "--import", PROBE, MAIN, ...words]);
   server.child.stderr.pipe(process.stderr);
   port = Number((await server.waitFor(/127\.0\.0\.1:(\d+)/, { line: true }))[1]);
@@ -348,6 +349,19 @@ try {
     other.ask(OpCode.closeSession, () => {});
     await other.done();
   });
+  const compact = async () => {
+    let isOver = false;
+    const request = { method: "POST", headers: { authorization: "ip" } };
+    const compacting = fetch(`http://127.0.0.1:${adminPort}/commands/compact`, request).finally(() => (isOver = true));
+    for (let n = 0; !isOver; n++) await other.all(20, (at) => other.create(`/large/beside-${n}-${at}`));
+    const response = await compacting;
+    if (!response.ok) throw new Error(await response.text());
+  };
+  const large = async () => {
+    other.create("/large");
+    await other.all(size(300_000), (n) => other.create(`/large/${n}`, "x".repeat(3000)));
+  };
+  await measure("300,000 znodes of 3 KB are compacted beside writes", cold(large), compact);
 } finally {
   await server.stop();
 }

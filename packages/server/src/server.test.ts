@@ -126,4 +126,6 @@ it("closes a connection that never says anything", async () => {
   const silent = connect(server.address.port);
   silent.resume();
   await once(silent, "close");
+  const expired = [...server.admin.metrics()].find(({ name }) => name === "sessionless_connections_expired");
+  expect(expired?.value).toBe(1);
 });

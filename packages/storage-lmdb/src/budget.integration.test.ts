@@ -205,7 +205,25 @@ describe("a compaction", () => {
     expect(await engine.compact?.()).toContain("not enough disk space");
     disk.takenBytes = 0;
     expect(await engine.compact?.()).toBeUndefined();
+    expect(statesIn(disk.folder)).toEqual(["state.1"]);
     expect(engine.sizes().stateBytes).toBeLessThan(3 * MIB);
+    expect(differences(engine.state, disk.rows)).toEqual([]);
+  });
+
+  it("waits for an owner that wants to choose the time, and can be cancelled", async () => {
+    await using disk = diskOf(200);
+    await emptied(disk);
+    const { engine } = await disk.open();
+    let dues = 0;
+    engine.onCompactionDue = () => dues++;
+    await expect.poll(() => dues).toBeGreaterThan(1);
+    expect(statesIn(disk.folder)).toEqual(["state"]);
+    const cancel = new AbortController();
+    const compacting = engine.compact?.(cancel.signal);
+    while (statesIn(disk.folder).length === 1) await new Promise(setImmediate);
+    cancel.abort();
+    expect(await compacting).toContain("cancelled");
+    expect(statesIn(disk.folder)).toEqual(["state"]);
     expect(differences(engine.state, disk.rows)).toEqual([]);
   });
 

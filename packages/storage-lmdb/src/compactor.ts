@@ -85,7 +85,7 @@ export class Compactor {
     const beganMs = performance.now();
     const copy = new StateCopy(this.#medium.nextPath(), this.#options);
     this.#copy = copy;
-    let reason = "the server stops, or needed the disk space";
+    let reason = "the compaction was cancelled, or writes needed its disk space";
     try {
       while (!this.#isStopping && (await copy.step(state)));
       if (await this.#switchTo(copy, state)) {

@@ -37,7 +37,10 @@ import type { State } from "./state-in-memory.ts";
 
 /** A new folder needs at least this many free bytes. Its log needs more, and asks for that itself. */
 export const NEW_FOLDER_BYTES_MIN = 1024 * 1024;
-/** A record takes up to twice its length in the state: leaves may be half full, and large values are rounded up to pages. */
+/**
+ * A record takes about twice its length in the state: leaves may be half full, and large values are rounded up to pages. Some sizes take
+ * three times. `wantsCommit` keeps that excess within the headroom.
+ */
 const STATE_BYTES_PER_LOG_BYTE = 2;
 /** Each changed row may split a page. Two commits may be waiting, and they should take half of the space at most. */
 const BYTES_PER_CHANGED_ROW = 4 * PAGE_BYTES;
@@ -58,7 +61,7 @@ export interface RoomOptions extends Limits {
 /** What takes the room. */
 export interface Judged {
   /** The engine on it, as soon as there is one. */
-  readonly engine: Pick<EngineOn, "fail" | "log"> | undefined;
+  readonly engine: Pick<EngineOn, "fail" | "log" | "onCompactionDue"> | undefined;
   /** The data folder. */
   readonly name: string;
   readonly log: LogFiles;
@@ -325,22 +328,27 @@ export class DiskRoom implements Room {
   }
 
   async #compactIfDue(): Promise<void> {
-    const { compactor } = this.#medium;
+    const { compactor, engine } = this.#medium;
     const { usedBytes, freeBytes } = this.#pages;
     const isShort = this.#headroomBytes < 0;
     const pauseMs = this.#options.intervalMs * COMPACTION_PAUSE[isShort ? "short" : "usual"];
     if (compactor.isRunning || performance.now() - compactor.endedMs < pauseMs) return;
-    if (wantsCompaction(usedBytes, freeBytes, this.#usage, this.#options) && (await this.#hasSpaceToCompact()))
-      void compactor.compact();
+    if (!wantsCompaction(usedBytes, freeBytes, this.#usage, this.#options) || !(await this.#hasSpaceToCompact()))
+      return;
+    if (engine?.onCompactionDue === undefined) void compactor.compact();
+    else engine.onCompactionDue();
   }
 
   /** Compacts on request. Resolves to why that could not be done, if it could not. */
-  async compact(): Promise<string | undefined> {
+  async compact(signal?: AbortSignal): Promise<string | undefined> {
     const { compactor } = this.#medium;
     await this.#measure();
     if (!compactor.isRunning && !(await this.#hasSpaceToCompact()))
       return `there is not enough disk space for a copy of ${this.#pages.usedBytes} bytes`;
-    const objection = await compactor.compact();
+    if (signal?.aborted) return "the compaction was cancelled";
+    const cancel = () => void compactor.stop();
+    signal?.addEventListener("abort", cancel);
+    const objection = await compactor.compact().finally(() => signal?.removeEventListener("abort", cancel));
     await this.#measure();
     return objection;
   }

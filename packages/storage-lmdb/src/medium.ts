@@ -3,6 +3,7 @@
  * order and of failures.
  */
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   EPOCH_START,
   type Expiry,
@@ -34,6 +35,9 @@ import { warm, warmBytesMax } from "./warm.ts";
 /** Pauses between two steps of the upkeep in the background, in milliseconds. */
 const TEND_PAUSE_MS = { summing: 20, checking: 5 };
 
+/** How long a compaction waits for the removal of the old file, in milliseconds. */
+const REMOVAL_MS = 5000;
+
 /** What the meta record has in place of a corruption, for a state that was given up. */
 export const DISCARDED = "the state was discarded to make space for that of another server";
 
@@ -56,7 +60,7 @@ export interface MediumParts extends RoomOptions {
 }
 
 export class LmdbMedium implements EngineMedium, Judged {
-  engine: Pick<EngineOn, "fail" | "log"> | undefined;
+  engine: Pick<EngineOn, "fail" | "log" | "onCompactionDue"> | undefined;
   readonly name: string;
   readonly parallel = true;
   readonly found: EngineMedium["found"];
@@ -155,8 +159,12 @@ export class LmdbMedium implements EngineMedium, Judged {
     this.room.committed();
   }
 
-  compact(): Promise<string | undefined> {
-    return this.room.compact();
+  async compact(signal?: AbortSignal): Promise<string | undefined> {
+    const objection = await this.room.compact(signal);
+    // Removing the old file is part of the disk's work. A snapshot may keep that file for long, though.
+    if (objection === undefined)
+      await Promise.race([Promise.all(this.#leaving.values()), sleep(REMOVAL_MS, undefined, { ref: false })]);
+    return objection;
   }
 
   get commitRowsMax(): number {

@@ -42,7 +42,7 @@ export interface EngineMedium extends Omit<Medium, "found" | "readLog" | "sizes"
   /** See {@link StorageEngine.commitRowsMax}. */
   readonly commitRowsMax?: number;
   /** See {@link StorageEngine.compact}. */
-  compact?(): Promise<string | undefined>;
+  compact?(signal?: AbortSignal): Promise<string | undefined>;
   /** See {@link StorageEngine.discardState}. */
   discardState?(incomingBytes: number): Promise<boolean>;
   /** See {@link StorageEngine.format}. */

@@ -48,6 +48,7 @@ export class EngineOn implements StorageEngine {
   readonly recovery: Recovery;
   onSpace: ((space: Space) => void) | undefined;
   onFailure: ((error: StorageError) => void) | undefined;
+  onCompactionDue: (() => void) | undefined;
   failure: StorageError | undefined;
   readonly #options: EngineOnOptions;
   readonly #room: Room;
@@ -162,9 +163,9 @@ export class EngineOn implements StorageEngine {
     return (await this.medium.discardState?.(incomingBytes)) ?? false;
   }
 
-  async compact(): Promise<string | undefined> {
+  async compact(signal?: AbortSignal): Promise<string | undefined> {
     this.assertOpen();
-    return this.medium.compact === undefined ? "this storage engine has no compaction" : this.medium.compact();
+    return this.medium.compact === undefined ? "this storage engine has no compaction" : this.medium.compact(signal);
   }
 
   sizes(): Sizes {

@@ -133,9 +133,11 @@ export interface StorageEngine extends AsyncDisposable {
   discardState?(incomingBytes: number): Promise<boolean>;
   /**
    * Gives the state's free space back to the file system, while reads and writes go on. Resolves to why that could not be done, or to
-   * undefined when it is done.
+   * undefined when it is done. `signal` cancels it.
    */
-  compact?(): Promise<string | undefined>;
+  compact?(signal?: AbortSignal): Promise<string | undefined>;
+  /** If this is set, the engine does not compact by itself. It calls this from time to time while a compaction is due. */
+  onCompactionDue?: (() => void) | undefined;
   sizes(): Sizes;
   /** Waits for operations in flight. Then releases the files and the folder's lock. */
   close(): Promise<void>;

@@ -139,8 +139,10 @@ function finishUpgrade({ port }: Asked): Answer {
 
 /** Answers when the compaction has ended. */
 async function compact({ port }: Asked): Promise<Answer> {
+  const before = port.server().stateBytes;
   const objection = port.compact === undefined ? "this server has no compaction" : await port.compact();
-  return objection === undefined ? {} : new Refusal(objection, 409);
+  if (objection !== undefined) return new Refusal(objection, 409);
+  return { state_file_bytes_before: before, state_file_bytes: port.server().stateBytes };
 }
 
 function cluster({ port }: Asked): Answer {

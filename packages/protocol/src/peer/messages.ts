@@ -49,8 +49,16 @@ export type ServerMessage =
       /** The session has no log entry after this index. Releases up to 1.0 neither send nor read it; 0 means unknown. */
       readonly index?: number;
     }
-  /** The sessions that were heard since the last such message, as eight bytes each, big-endian. */
-  | { readonly type: "touch"; readonly sessions: Uint8Array };
+  | {
+      readonly type: "touch";
+      /** The sessions that were heard since the last such message, as eight bytes each, big-endian. */
+      readonly sessions: Uint8Array;
+      /** Asks for the compaction lease, or renews it, with an id above 0. Releases up to 1.0 ignore this and the next field. */
+      readonly wantsCompaction?: number;
+      readonly endsCompaction?: true;
+    }
+  /** Answers `wantsCompaction`. Releases up to 1.0 refuse this message, and never ask for it. */
+  | { readonly type: "compactionLease"; readonly id: number; readonly granted: boolean };
 
 /** Messages that move snapshots. The offer uses the control connection, all others the bulk connection. */
 export type SnapshotMessage =
@@ -137,6 +145,7 @@ const KIND: Kinds = {
   revalidate: "server",
   revalidateReply: "server",
   touch: "server",
+  compactionLease: "server",
   snapshotOffer: "server",
   snapshotRequest: "bulk",
   snapshotChunk: "bulk",

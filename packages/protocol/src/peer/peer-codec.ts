@@ -153,14 +153,18 @@ function decodeEnvelope(bytes: Buffer): WireMessage {
 }
 
 function isBody(field: number): boolean {
-  return field <= 14 || (field >= 16 && field <= 25) || (field >= 32 && field <= 34);
+  return field <= 14 || (field >= 16 && field <= 26) || (field >= 32 && field <= 34);
 }
 
 /** Turns a message into the shape that the generated code encodes. */
 function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envelope.$Shape {
   switch (message.type) {
-    case "touch":
-      return { touch: { sessions: message.sessions } };
+    case "touch": {
+      const { sessions, wantsCompaction = 0, endsCompaction = false } = message;
+      return { touch: { sessions, wantsCompaction: longOfNumber(wantsCompaction), endsCompaction } };
+    }
+    case "compactionLease":
+      return { compactionLease: { id: longOfNumber(message.id), granted: message.granted } };
     case "readIndex":
       return { readIndex: { id: longOfNumber(message.id) } };
     case "readIndexAck":
@@ -296,9 +300,15 @@ function messageOf(
 ): Exclude<WireMessage, { type: ByHand | "hail" | "ackEpoch" | "snapshotOffer" }> {
   switch (field) {
     case 6: {
-      const { sessions } = peer.Touch.decode(bytes);
+      const { sessions, wantsCompaction, endsCompaction } = peer.Touch.decode(bytes);
       if (sessions.length % 8 !== 0) fail(`sessions in ${sessions.length} bytes`);
-      return { type: "touch", sessions };
+      const id = safeOf(wantsCompaction);
+      return {
+        type: "touch",
+        sessions,
+        ...(id > 0 && { wantsCompaction: id }),
+        ...(endsCompaction && { endsCompaction }),
+      };
     }
     case 7:
       return { type: "readIndex", id: safeOf(peer.ReadIndex.decode(bytes).id) };
@@ -390,6 +400,10 @@ function messageOf(
     }
     case 25:
       return { type: "snapshotGone", position: positionOf(peer.SnapshotGone.decode(bytes).position) };
+    case 26: {
+      const { id, granted } = peer.CompactionLease.decode(bytes);
+      return { type: "compactionLease", id: safeOf(id), granted };
+    }
     case 32:
       return helloOf(peer.Hello.decode(bytes));
     case 33:

@@ -106,6 +106,7 @@ export class Handshakes {
       this.connections.drop(client, "there is no quorum, and the client wants to write");
       return false;
     }
+    if (!this.role.hasLeader || this.role.isBehind) this.base.stats.metrics.cnxn_closed_without_zk_server_running++;
     if (!this.role.hasLeader) {
       this.connections.drop(client, "this server is not part of a quorum now");
       return false;

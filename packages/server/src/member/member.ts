@@ -24,6 +24,7 @@ import { Handshakes } from "./handshakes.ts";
 import { Requests } from "./requests.ts";
 import { RoleChanges } from "./role-changes.ts";
 import { AutoJoin } from "./roles/auto-join.ts";
+import { Compactions } from "./roles/compactions.ts";
 import { lookAtFitness } from "./roles/fitness-look.ts";
 import { Leaderless } from "./roles/leaderless.ts";
 import { Role } from "./roles/role.ts";
@@ -84,6 +85,7 @@ export class Member {
   readonly roleChanges: RoleChanges;
   readonly leaderless: Leaderless;
   readonly voteless: Voteless;
+  readonly compactions: Compactions;
   /** Called once, when the member cannot go on. */
   onFailed: (error: Error) => void = () => {};
 
@@ -150,6 +152,7 @@ export class Member {
     this.autoJoin = new AutoJoin(base, role, replication, membership);
     this.leaderless = new Leaderless(base, role, replication, this.identity);
     this.voteless = new Voteless(base, role, replication);
+    this.compactions = new Compactions(base, role, replication);
 
     this.sessions = new Sessions(base, role, connections);
     const { formats, snapshots, throttle, syncs, autoJoin, sessions } = this;
@@ -185,6 +188,7 @@ export class Member {
     };
     if (engine.space !== "ok") this.spaceReports.tell(engine.space);
     engine.log.onSurplus = () => void this.commits.trimLog().catch((error: Error) => base.fail(error));
+    engine.onCompactionDue = () => void this.compactions.request();
     engine.onFailure = (error) => base.fail(error);
     this.endRecount = recountDigest(base);
     this.pauses = new Pauses({ ...DEFAULT_OPTIONS, ...options }, runtime, logger, base.stats);
@@ -216,7 +220,10 @@ export class Member {
         this.times?.onRole(state);
         roleChanges.onRole(state);
       },
-      onPeerMessage: (from, message) => roleChanges.onPeerMessage(from, message),
+      onPeerMessage: (from, message) => {
+        this.compactions.onMessage(from, message);
+        roleChanges.onPeerMessage(from, message);
+      },
       onLinkDown: (sid) => roleChanges.onLinkDown(sid),
       onConfigurations: (configurations) => this.membership.connect(configurations),
       // mutation: resume-on-capacity
@@ -225,13 +232,17 @@ export class Member {
         if (turn.overslept) turn.run(() => this.replies.resume());
       },
       onFlushed: (ms, isAsked) => {
+        const { core } = this.replication;
         stats.metrics.fsynctime.add(ms);
+        stats.metrics.sync_processor_queue_flush_time_ms.add(ms);
+        stats.metrics.sync_processor_queue_size.add(Math.max(0, core.last.index - core.durable));
         this.pauses?.flushed(ms, isAsked);
         commits.commitWhenDue();
       },
       sendSnapshot: (to) => {
         stats.metrics.snap_count++;
         snapshots.sendTo(to);
+        stats.metrics.inflight_snap_count.add(snapshots.inFlight);
       },
       cancelSnapshot: (to) => snapshots.cancel(to),
       beforeReplace: async () => {
@@ -266,6 +277,7 @@ export class Member {
     this.identity?.look();
     this.autoJoin.look();
     this.voteless.look();
+    this.compactions.look();
     commits.commitWhenDue();
   }
 
@@ -334,6 +346,7 @@ export class Member {
   private stopTimers(): void {
     this.pauses?.stop();
     this.liveLimits.stop();
+    this.compactions.stop();
     for (const timer of this.timers) timer.stop();
     this.endRecount();
     this.spaceReports.stop();

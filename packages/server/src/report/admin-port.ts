@@ -202,7 +202,7 @@ export interface AdminPort {
   limits?(): LimitsDocument;
   /** Changes them on all servers, as `changeLimits` does. Rejects with a `LimitsError` if the change is not allowed. */
   setLimits?(target: unknown, changes: unknown): Promise<LimitsDocument>;
-  /** Shrinks this server's state file. Resolves to what is in the way, if anything is. */
+  /** Shrinks this server's state file, once no other server compacts. Resolves to what is in the way, if anything is. */
   compact?(): Promise<string | undefined>;
   /** Optional, so that programs which implement this interface still compile. Every port of a server has it. */
   readonly cluster?: ClusterPort;
@@ -428,7 +428,7 @@ class ReportingPort implements AdminPort {
 
   async compact(): Promise<string | undefined> {
     const { engine } = this.member.base;
-    return engine.compact === undefined ? "this storage engine has no compaction" : engine.compact();
+    return engine.compact === undefined ? "this storage engine has no compaction" : this.member.compactions.request();
   }
 
   get cluster(): ClusterPort {

@@ -4,7 +4,7 @@ import { OPERATION_CODES } from "@rookery/protocol/client";
 import type { Sizes } from "@rookery/storage";
 import { MEASURES } from "../member/base/measures.ts";
 import { Latency, type Stats, Summary } from "../member/base/stats.ts";
-import { DEFAULT_OPTIONS } from "../options.ts";
+import { memoryGauges } from "./memory.ts";
 import type { Report } from "./report.ts";
 import { nodeCount, proposalSizes } from "./srvr.ts";
 import { VERSION } from "./version.ts";
@@ -120,8 +120,8 @@ function gauges(report: Report): Record<string, number> {
     behind_ms: Math.round(member.role.fitness.behindMs),
     flushing_ms: Math.round(member.role.fitness.flushingMs),
     max_sequence_counter: member.role.leading?.sequences.highest ?? 0,
-    watch_memory_bytes: tree.watches.bytes,
-    watch_memory_bytes_max: member.base.options.watchBytesMax ?? DEFAULT_OPTIONS.watchBytesMax,
+    compacting: member.compactions.isRunning ? 1 : 0,
+    ...memoryGauges(member),
     ...diskOf(member.base.engine.sizes()),
   };
 }
@@ -147,6 +147,7 @@ function diskOf({ freeBytes, stateBytes, stateUsedBytes = stateBytes, logBytes }
     disk_free_bytes: freeBytes,
     state_file_bytes: stateBytes,
     state_used_bytes: stateUsedBytes,
+    state_free_bytes: stateBytes - stateUsedBytes,
     log_bytes: logBytes,
   };
 }

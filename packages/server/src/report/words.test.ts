@@ -328,26 +328,14 @@ describe("four-letter words of a server in use", () => {
     const reference = new Set(golden.trimEnd().split("\n"));
     expect([...reference].filter((name) => !names.includes(name))).toEqual([]);
     const added = names.filter((name) => !reference.has(name) && !name.startsWith("zk_op_count_"));
-    expect(added.sort()).toEqual([
-      ...[
-        "zk_behind_ms",
-        "zk_disk_low",
-        "zk_disks_replaced",
-        "zk_fit",
-        "zk_flushing_ms",
-        "zk_format",
-        "zk_leads",
-        "zk_max_sequence_counter",
-        "zk_serving",
-        "zk_slow_flush_count",
-      ],
-      ...[
-        "zk_ttl_node_created_count",
-        "zk_ttl_node_deleted_count",
-        "zk_watch_memory_bytes",
-        "zk_watch_memory_bytes_max",
-      ],
-    ]);
+    const limited = ["cache", "heap", "long_reply", "process", "unread", "watch"].map((name) => `${name}_memory_bytes`);
+    const own = [
+      ...["behind_ms", "disk_low", "disks_replaced", "fit", "flushing_ms", "format", "leads", "max_sequence_counter"],
+      ...["serving", "slow_flush_count", "ttl_node_created_count", "ttl_node_deleted_count"],
+      ...["compacting", ...["avg", "min", "max", "cnt", "sum"].map((prefix) => `${prefix}_compaction_time`)],
+      ...["write_memory_bytes", ...limited, ...limited.map((name) => `${name}_max`)],
+    ];
+    expect(added.sort()).toEqual(own.map((name) => `zk_${name}`).sort());
     expect(names.filter((name) => name.startsWith("zk_op_count_")).length).toBe(24);
     for (const [name, value] of Object.entries(await metrics(port))) {
       if (name === "zk_version" || name === "zk_server_state") continue;

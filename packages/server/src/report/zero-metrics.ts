@@ -11,21 +11,17 @@ export const ZERO_COUNTERS = [
   "prep_processor_request_queued",
   "outstanding_changes_queued",
   "outstanding_changes_removed",
-  "revalidate_count",
   "request_commit_queued",
   "sync_processor_request_queued",
   "quit_leading_due_to_disloyal_voter",
   "stale_replies",
   "insecure_admin_count",
-  "cnxn_closed_without_zk_server_running",
   "skip_learner_request_to_next_processor_count",
   "requests_not_forwarded_to_commit_processor",
 ];
 
 /** Summaries without percentiles. */
 export const ZERO_SUMMARIES = [
-  "inflight_snap_count",
-  "inflight_diff_count",
   "prep_processor_queue_size",
   "prep_process_time",
   "proposal_process_time",
@@ -45,7 +41,6 @@ export const ZERO_SUMMARIES = [
   "commit_process_time",
   "startup_txns_load_time",
   "startup_snap_load_time",
-  "sync_processor_queue_size",
   "sync_process_time",
   "netty_queued_buffer_capacity",
   "learner_request_processor_queue_size",
@@ -67,5 +62,4 @@ export const ZERO_LATENCIES = [
   "write_final_proc_time_ms",
   "sync_processor_queue_and_flush_time_ms",
   "sync_processor_queue_time_ms",
-  "sync_processor_queue_flush_time_ms",
 ];

@@ -96,9 +96,13 @@ describe("TLS for clients", () => {
     const silent = connectPlain(one.port, "127.0.0.1");
     await once(silent, "connect");
     expect(await answerTo(connectPlain(one.port, "127.0.0.1"), "ruok")).toBe("");
+    const metrics = () => answerTo(connectPlain(one.server.address.port), "mntr");
+    expect(await metrics()).toContain("zk_outstanding_tls_handshake\t1\n");
+    silent.end("this is no handshake");
+    // The connection beyond the bound counts, too.
+    await expect.poll(metrics).toContain("zk_unsuccessful_handshake\t2\n");
+    expect(await metrics()).toContain("zk_tls_handshake_exceeded\t1\n");
     silent.destroy();
-    const figures = await answerTo(connectPlain(one.server.address.port), "mntr");
-    expect(figures).toContain("zk_tls_handshake_exceeded\t1\n");
   });
 
   it("gives the holder of one certificate every right", async () => {

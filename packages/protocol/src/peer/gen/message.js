@@ -43,6 +43,7 @@ export const peer = $root.peer = (() => {
         Envelope.prototype.snapshotOffer = null;
         Envelope.prototype.snapshotRequest = null;
         Envelope.prototype.snapshotGone = null;
+        Envelope.prototype.compactionLease = null;
         Envelope.prototype.hello = null;
         Envelope.prototype.helloAck = null;
         Envelope.prototype.helloReject = null;
@@ -50,7 +51,7 @@ export const peer = $root.peer = (() => {
         let $oneOfFields;
 
         $Object.defineProperty(Envelope.prototype, "body", {
-            get: $util.oneOfGetter($oneOfFields = ["append", "appendAck", "heartbeat", "forward", "forwardReply", "touch", "readIndex", "readIndexAck", "notify", "revalidate", "revalidateReply", "snapshotChunk", "snapshotCredit", "ping", "hail", "join", "newEpoch", "ackEpoch", "transferLead", "followMe", "refuse", "snapshotOffer", "snapshotRequest", "snapshotGone", "hello", "helloAck", "helloReject"]),
+            get: $util.oneOfGetter($oneOfFields = ["append", "appendAck", "heartbeat", "forward", "forwardReply", "touch", "readIndex", "readIndexAck", "notify", "revalidate", "revalidateReply", "snapshotChunk", "snapshotCredit", "ping", "hail", "join", "newEpoch", "ackEpoch", "transferLead", "followMe", "refuse", "snapshotOffer", "snapshotRequest", "snapshotGone", "compactionLease", "hello", "helloAck", "helloReject"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -113,6 +114,8 @@ export const peer = $root.peer = (() => {
                 $root.peer.SnapshotRequest.encode(message.snapshotRequest, writer.uint32(194).fork(), _depth + 1).ldelim();
             if (message.snapshotGone != null && $Object.hasOwnProperty.call(message, "snapshotGone"))
                 $root.peer.SnapshotGone.encode(message.snapshotGone, writer.uint32(202).fork(), _depth + 1).ldelim();
+            if (message.compactionLease != null && $Object.hasOwnProperty.call(message, "compactionLease"))
+                $root.peer.CompactionLease.encode(message.compactionLease, writer.uint32(210).fork(), _depth + 1).ldelim();
             if (message.hello != null && $Object.hasOwnProperty.call(message, "hello"))
                 $root.peer.Hello.encode(message.hello, writer.uint32(258).fork(), _depth + 1).ldelim();
             if (message.helloAck != null && $Object.hasOwnProperty.call(message, "helloAck"))
@@ -318,6 +321,13 @@ export const peer = $root.peer = (() => {
                             break;
                         message.snapshotGone = $root.peer.SnapshotGone.decode(reader, reader.size(), $undefined, _depth + 1, message.snapshotGone);
                         message.body = "snapshotGone";
+                        continue;
+                    }
+                case 26: {
+                        if (wireType !== 2)
+                            break;
+                        message.compactionLease = $root.peer.CompactionLease.decode(reader, reader.size(), $undefined, _depth + 1, message.compactionLease);
+                        message.body = "compactionLease";
                         continue;
                     }
                 case 32: {
@@ -4423,6 +4433,8 @@ export const peer = $root.peer = (() => {
         };
 
         Touch.prototype.sessions = $util.newBuffer([]);
+        Touch.prototype.wantsCompaction = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Touch.prototype.endsCompaction = false;
 
         Touch.create = function(properties) {
             return new Touch(properties);
@@ -4437,6 +4449,10 @@ export const peer = $root.peer = (() => {
                 throw $Error("max depth exceeded");
             if (message.sessions != null && $Object.hasOwnProperty.call(message, "sessions") && message.sessions.length)
                 writer.uint32(10).bytes(message.sessions);
+            if (message.wantsCompaction != null && $Object.hasOwnProperty.call(message, "wantsCompaction") && (typeof message.wantsCompaction === "object" ? message.wantsCompaction.low || message.wantsCompaction.high : message.wantsCompaction !== 0))
+                writer.uint32(16).uint64(message.wantsCompaction);
+            if (message.endsCompaction != null && $Object.hasOwnProperty.call(message, "endsCompaction") && message.endsCompaction !== false)
+                writer.uint32(24).bool(message.endsCompaction);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4479,6 +4495,24 @@ export const peer = $root.peer = (() => {
                             delete message.sessions;
                         continue;
                     }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.wantsCompaction = value;
+                        else
+                            delete message.wantsCompaction;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.endsCompaction = value;
+                        else
+                            delete message.endsCompaction;
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -4497,6 +4531,104 @@ export const peer = $root.peer = (() => {
         };
 
         return Touch;
+    })();
+
+    peer.CompactionLease = (function() {
+
+        const CompactionLease = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        CompactionLease.prototype.id = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        CompactionLease.prototype.granted = false;
+
+        CompactionLease.create = function(properties) {
+            return new CompactionLease(properties);
+        };
+
+        CompactionLease.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                writer.uint32(8).uint64(message.id);
+            if (message.granted != null && $Object.hasOwnProperty.call(message, "granted") && message.granted !== false)
+                writer.uint32(16).bool(message.granted);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        CompactionLease.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.peer.CompactionLease();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.granted = value;
+                        else
+                            delete message.granted;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return CompactionLease;
     })();
 
     peer.SnapshotOffer = (function() {

@@ -47,7 +47,10 @@ export class MeasuredPeers implements PeerNetwork {
 
   send(to: number, message: PeerMessage): void {
     if (this.joining.size > 0 && (message.type === "append" || message.type === "snapshotOffer")) {
-      if (this.joining.delete(to) && message.type === "append") this.stats.metrics.diff_count++;
+      if (this.joining.delete(to) && message.type === "append") {
+        this.stats.metrics.diff_count++;
+        this.stats.metrics.inflight_diff_count.add(this.joining.size + 1);
+      }
     }
     if (message.type === "append" && message.entries.length > 0) {
       const times = this.timesOf(to);
@@ -67,6 +70,8 @@ export class MeasuredPeers implements PeerNetwork {
     this.times.received(message);
     if (message.type === "append") {
       this.stats.metrics.learner_proposal_received_count += message.entries.length;
+    } else if (message.type === "revalidate") {
+      this.stats.metrics.revalidate_count++;
     } else if (message.type === "ackEpoch") {
       this.joining.add(from);
     } else if (message.type === "appendAck") {

@@ -27,6 +27,8 @@ export const MEASURES = {
     connection_rejected: "Connections refused because maxClientCnxns, maxCnxns or the connection throttle was reached.",
     connection_drop_count: "Connections that the server closed.",
     connection_revalidate_count: "Clients that came back with a session.",
+    revalidate_count: "Sessions that came back to another server, which asked this leader whether they live.",
+    cnxn_closed_without_zk_server_running: "Connections closed because this server had no leader, or lagged.",
     bytes_received_count: "Bytes of requests.",
     response_bytes: "Bytes of replies, without their length prefixes.",
     watch_bytes: "Bytes of events, without their length prefixes.",
@@ -49,6 +51,10 @@ export const MEASURES = {
   /** Count, sum, minimum and maximum. */
   summary: {
     sync_processor_batch_size: "Transactions that were applied in one run.",
+    sync_processor_queue_size: "Entries that were not durable yet, at the end of each flush of the log.",
+    inflight_snap_count: "Snapshots that this leader was sending, each time it began one.",
+    inflight_diff_count: "Servers that were joining this leader, each time it began to send one the entries it lacked.",
+    compaction_time: "How long a compaction of the state's file took, in milliseconds.",
     restore_time: "How long a restore over the admin port took, in milliseconds.",
     follower_sync_time: "From finding a leader to serving clients as its follower, in milliseconds.",
     observer_sync_time: "From finding a leader to serving clients as its observer, in milliseconds.",
@@ -75,6 +81,7 @@ export const MEASURES = {
       "On a follower, from receiving an entry to acknowledging it, in milliseconds. A sample of the entries.",
     commit_propagation_latency:
       "On a follower, from receiving an entry to learning of its commit, in milliseconds. A sample of the entries.",
+    sync_processor_queue_flush_time_ms: "Like fsynctime, with percentiles.",
     jvm_pause_time_ms: "Times in which the process stood still, in milliseconds.",
     request_throttle_queue_time_ms: "How long requests waited in the request throttle, in milliseconds.",
   },

@@ -189,6 +189,11 @@ export class Connections {
     if (culprit !== undefined) this.drop(culprit, "does not read its replies");
   }
 
+  /** Bytes of replies that clients have not read, without long ones, and of requests that wait behind others. */
+  get bufferedBytes(): { readonly unread: number; readonly held: number } {
+    return { unread: this.unreadByAll.total, held: this.heldBytes };
+  }
+
   // ── Replies in pieces ──────────────────────────────────────────────────────────────────────────────────────
 
   /** How many more bytes may wait to be sent in pieces, over all clients. */

@@ -4,7 +4,8 @@ import type { Client } from "./client.ts";
 import { whoIs } from "./refusing.ts";
 
 export class Unread {
-  private total = 0;
+  /** Bytes that all clients together have not read, as last noted. */
+  total = 0;
 
   constructor(private readonly base: Base) {}
 

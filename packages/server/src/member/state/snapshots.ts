@@ -141,6 +141,13 @@ export class Snapshots {
     );
   }
 
+  /** How many snapshots are being prepared or sent. */
+  get inFlight(): number {
+    return (
+      this.preparing.size + [...this.sendings.values()].filter(({ wanted, finished }) => wanted && !finished).length
+    );
+  }
+
   /** Makes room for a snapshot that somebody waits for. Those that were called off go first, and then those that were sent whole. */
   private makeRoom(): void {
     const all = [...this.sendings.values()];
