@@ -1,6 +1,7 @@
 /** What all screens share: where one is, who is logged in, and whether the server answers at all. */
 import type { StateAnswer } from "@rookery/admin/console";
-import { useEffect } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
+import { CapacityScreen } from "./capacity/capacity.tsx";
 import { EnsembleScreen } from "./ensemble/ensemble.tsx";
 import { Keys } from "./keys.tsx";
 import { LimitsScreen } from "./limits/limits.tsx";
@@ -9,7 +10,7 @@ import { SessionsScreen } from "./sessions/sessions.tsx";
 import { hashOf, type Screen, useAddress } from "./shared/address.ts";
 import { get, useLostSince } from "./shared/server.ts";
 import { Login, setUser } from "./shared/user.tsx";
-import { clock } from "./shared/words.ts";
+import { exact, span } from "./shared/words.ts";
 import { TreeScreen } from "./tree/tree.tsx";
 
 const SCREENS: readonly (readonly [Screen, string])[] = [
@@ -18,6 +19,7 @@ const SCREENS: readonly (readonly [Screen, string])[] = [
   ["tree", "Tree"],
   ["sessions", "Sessions"],
   ["limits", "Limits"],
+  ["capacity", "Capacity"],
 ];
 
 export function App() {
@@ -49,17 +51,30 @@ export function App() {
         <Keys />
         <Login />
       </header>
-      {lostSince !== undefined && (
-        <p class="banner" role="alert">
-          <span class="broken">■ No answer</span> from {location.host} since {clock(lostSince, Date.now(), true)}. It is
-          asked again by itself; what you see is from before.
-        </p>
-      )}
+      {lostSince !== undefined && <LostBanner since={lostSince} />}
       {screen === "ensemble" && <EnsembleScreen />}
       {screen === "load" && <LoadScreen address={address} />}
       {screen === "tree" && <TreeScreen address={address} />}
       {screen === "sessions" && <SessionsScreen address={address} />}
       {screen === "limits" && <LimitsScreen />}
+      {screen === "capacity" && <CapacityScreen />}
     </div>
+  );
+}
+
+function LostBanner({ since }: { readonly since: number }) {
+  const [now, setNow] = useState(Date.now());
+  useEffect(() => {
+    const timer = setInterval(() => setNow(Date.now()), 1000);
+    return () => clearInterval(timer);
+  }, []);
+  return (
+    <p class="banner" role="alert">
+      <span class="broken">■ No answer</span> from {location.host}{" "}
+      <time aria-live="off" title={`Since ${exact(since)}`}>
+        for {span(now - since)}
+      </time>
+      . Retrying; the data below is stale.
+    </p>
   );
 }

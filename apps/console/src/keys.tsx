@@ -9,12 +9,12 @@ const KEYS = [
   ["Enter", "show the znode"],
   ["Tab", "complete a path"],
   ["Ctrl Enter", "save what is edited"],
-  ["1 2 3 4 5", "Ensemble, Load, Tree, Sessions, Limits"],
+  ["1 … 6", "Ensemble, Load, Tree, Sessions, Limits, Capacity"],
   ["?", "this list"],
   ["Esc", "close it"],
 ] as const;
 
-const SCREENS = { "1": "ensemble", "2": "load", "3": "tree", "4": "sessions", "5": "limits" } as const;
+const SCREENS = { "1": "ensemble", "2": "load", "3": "tree", "4": "sessions", "5": "limits", "6": "capacity" } as const;
 
 export function Keys() {
   const dialog = useRef<HTMLDialogElement>(null);

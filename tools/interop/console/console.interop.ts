@@ -143,14 +143,30 @@ it("sets a limit that the server then enforces, and removes it", async () => {
   expect(stand.complaints).toEqual([]);
 });
 
+it("shows free pages after deletes, and releases them on request", async () => {
+  await using stand = await Stand.open();
+  const { client, page } = stand;
+  const freePages = page.getByRole("row", { name: /Free pages/ });
+  await stand.visit("#/capacity");
+  for (let at = 0; at < 10; at++) await client.create(`/${at}`, Buffer.alloc(900_000));
+  await page.getByRole("row", { name: /Used pages.* 9(\.\d)? MB/ }).waitFor();
+  for (let at = 0; at < 10; at++) await client.delete(`/${at}`);
+  await freePages.getByText(/\d MB/).waitFor();
+  await stand.login("ann", "secret");
+  await page.getByRole("button", { name: "Compact now" }).click();
+  await page.getByRole("status").getByText("Compacted").waitFor();
+  await freePages.getByText(/kB|bytes/).waitFor();
+  expect(stand.complaints).toEqual([]);
+});
+
 it("says since when a server does not answer, and keeps what it showed", async () => {
   await using stand = await Stand.open();
   const { page } = stand;
   await stand.visit("");
-  await page.getByText("One server, running alone").waitFor();
+  await page.getByText("Standalone server, up").waitFor();
   await stand.killServer();
   await page.getByRole("alert").getByText("No answer").waitFor();
-  await page.getByText("One server, running alone").waitFor();
+  await page.getByText("Standalone server, up").waitFor();
   expect(stand.complaints).toEqual([]);
 });
 

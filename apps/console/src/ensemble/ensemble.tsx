@@ -1,10 +1,10 @@
-/** "Is it well?": a sentence, the servers side by side, and what happened lately. */
+/** The ensemble's health: a sentence, the servers side by side, and what happened lately. */
 import type { ServerState, StateAnswer } from "@rookery/admin/console";
 import type { ComponentChildren } from "preact";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
 import { get, usePoll } from "../shared/server.ts";
 import { useNarrow } from "../shared/use-narrow.ts";
-import { bytes, clock, count, counted, exact, millis, span } from "../shared/words.ts";
+import { ago, bytes, count, counted, exact, millis, span } from "../shared/words.ts";
 import { Timeline } from "./timeline.tsx";
 import { verdictOf } from "./verdict.ts";
 
@@ -21,7 +21,7 @@ export function EnsembleScreen() {
     <main class="ensemble">
       <header class="verdict">
         <h1 class={state}>
-          {state !== "well" && <span class="state">{state === "broken" ? "■ Broken" : "▲ Look at this"}</span>}
+          {state !== "well" && <span class="state">{state === "broken" ? "■ Unavailable" : "▲ Warning"}</span>}
           {text}
         </h1>
         {more.map((each) => (
@@ -49,7 +49,7 @@ function Unknown({ why }: { readonly why: string }) {
   );
 }
 
-const NO_MNTR = "This server refuses mntr, which would tell.";
+const NO_MNTR = "This server does not allow mntr.";
 
 const ROWS: readonly Row[] = [
   {
@@ -58,19 +58,19 @@ const ROWS: readonly Row[] = [
     tell: (server, { now }) => <RoleOf {...server} now={now} />,
   },
   {
-    name: "Behind",
+    name: "Replication lag",
     hint: "Transactions that the leader has committed and this server does not show yet, and for how long",
     tell: ({ figures, role }) => {
       if (figures === undefined) return <Unknown why="Not known" />;
       if (role === "no leader" || role === "read-only") return <Unknown why="There is no leader to compare it with" />;
-      if (figures.behindMs === 0) return <span title={`Last change: zxid ${figures.zxid}`}>nothing</span>;
+      if (figures.behindMs === 0) return <span title={`Last change: zxid ${figures.zxid}`}>none</span>;
       const lag = <span class="look">▲ {span(figures.behindMs)}</span>;
       return figures.behind === 0 ? lag : [lag, `, ${counted(figures.behind, "transaction", "transactions")}`];
     },
   },
   {
     name: "Latency",
-    hint: "From a request's arrival to its reply: the average of late, and the longest since the start",
+    hint: "From a request's arrival to its reply: the recent average, and the longest since the start",
     tell: ({ figures }) =>
       figures === undefined ? (
         <Unknown why="Not known" />
@@ -79,22 +79,22 @@ const ROWS: readonly Row[] = [
       ),
   },
   {
-    name: "Disk write",
+    name: "Fsync time",
     hint: "How long the disk takes to make a batch of changes durable, on average",
     tell: ({ figures }) => (figures?.flushMs === undefined ? <Unknown why={NO_MNTR} /> : millis(figures.flushMs)),
   },
   {
-    name: "Free disk",
-    hint: "Room left where the server writes",
+    name: "Free disk space",
+    hint: "On the data directory's disk",
     tell: ({ figures }) => (figures?.freeBytes === undefined ? <Unknown why={NO_MNTR} /> : bytes(figures.freeBytes)),
   },
   {
-    name: "Clients",
-    hint: "Connections",
+    name: "Connections",
+    hint: "Open client connections",
     tell: ({ figures }) => (figures === undefined ? <Unknown why="Not known" /> : count(figures.connections)),
   },
   {
-    name: "Running",
+    name: "Uptime",
     hint: "Since the server started",
     tell: ({ figures }, { now }) =>
       figures?.startedAt === undefined ? (
@@ -109,7 +109,7 @@ function RoleOf({ role, silentSince, problem, figures, voter, now }: ServerState
   if (role === undefined)
     return (
       <span class="broken" title={problem}>
-        ■ no answer{silentSince === undefined ? "" : ` since ${clock(silentSince, now)}`}
+        ■ no answer{silentSince === undefined ? "" : ` for ${span(now - silentSince)}`}
       </span>
     );
   if (role === "no leader" || role === "read-only") return <span class="broken">■ {role}</span>;
@@ -118,7 +118,7 @@ function RoleOf({ role, silentSince, problem, figures, voter, now }: ServerState
     text
   ) : (
     <>
-      {text} <span class="look">▲ not fit</span>
+      {text} <span class="look">▲ unhealthy</span>
     </>
   );
 }
@@ -143,13 +143,13 @@ function Servers(answer: StateAnswer) {
   const { servers, self, now } = answer;
   const isNarrow = useNarrow(servers.length > 3 ? 1100 : 680);
   // A server alone follows nobody.
-  const rows = servers.length === 1 ? ROWS.filter(({ name }) => name !== "Role" && name !== "Behind") : ROWS;
+  const rows = servers.length === 1 ? ROWS.filter(({ name }) => name !== "Role" && name !== "Replication lag") : ROWS;
   // What was last heard of one that is silent is old, and looks it.
   const classOf = ({ role }: ServerState) => (role === undefined ? "old" : undefined);
   const old = servers.flatMap(({ id, role, figures }) =>
     role !== undefined || figures === undefined
       ? []
-      : [`The figures of server ${id} are from ${clock(figures.at, now)}.`],
+      : [`The metrics of server ${id} are from ${ago(now - figures.at)}.`],
   );
   const troubled = servers.filter(({ role, problem }) => role !== undefined && problem !== undefined);
   const notes = [...old, ...new Set(troubled.map(({ problem }) => problem))].map((note) => {

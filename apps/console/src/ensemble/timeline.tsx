@@ -1,11 +1,11 @@
 /**
- * Who led when, with what else happened as marks. A line for each server: thick while it led. Marks are shapes with a letter, and the list
+ * Leader history, with what else happened as marks. A line for each server: thick while it led. Marks are shapes with a letter, and the list
  * below says the same in words; either leads to the other.
  */
 import type { Mark, MarkKind, StateAnswer } from "@rookery/admin/console";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hashOf, useAddress } from "../shared/address.ts";
-import { clock, counted, exact, span } from "../shared/words.ts";
+import { ago, clock, counted, exact, span } from "../shared/words.ts";
 
 /** Each range with its length and the distance of the times below it. */
 const RANGES = [
@@ -48,9 +48,9 @@ export function Timeline({ servers, reigns, marks, since, now }: StateAnswer) {
       at: at === undefined ? undefined : String(at),
     });
   return (
-    <section class="timeline" aria-label="Who led when">
+    <section class="timeline" aria-label="Leader history">
       <header>
-        <h2>{servers.length === 1 ? "What happened" : "Who led when"}</h2>
+        <h2>{servers.length === 1 ? "Events" : "Leader history"}</h2>
         <nav aria-label="Time shown">
           {RANGES.map(([name]) => (
             <a key={name} href={hash(undefined, name)} aria-current={name === range}>
@@ -117,11 +117,9 @@ export function Timeline({ servers, reigns, marks, since, now }: StateAnswer) {
           ))}
         </ol>
       )}
-      {since > from && (
-        <p class="quiet">This server has run since {clock(since, now)}. Its console knows nothing from before.</p>
-      )}
+      {since > from && <p class="quiet">The history begins with this server's start, {ago(now - since)}.</p>}
       {shown.length > LISTED && (
-        <p class="quiet">{counted(shown.length - LISTED, "older mark is", "older marks are")} not listed.</p>
+        <p class="quiet">{counted(shown.length - LISTED, "older event is", "older events are")} not listed.</p>
       )}
     </section>
   );
@@ -170,7 +168,7 @@ function Line({ mark, now, isChosen }: { readonly mark: Mark; readonly now: numb
   const { sign, state } = SIGNS[mark.kind];
   return (
     <li ref={line} aria-current={isChosen}>
-      <time title={exact(mark.at)}>{clock(mark.at, now, true)}</time>
+      <time title={exact(mark.at)}>{ago(now - mark.at)}</time>
       <span class={`sign ${state}`}>{sign}</span>
       <span>{mark.text}</span>
     </li>

@@ -19,7 +19,7 @@ describe("the first sentence", () => {
   it("says that all is well, and who leads", () => {
     expect(verdictOf(ensemble("follower", "leader", "follower"))).toEqual({
       state: "well",
-      text: "3 of 3 servers, server 2 has led for 3 hours, nothing is behind.",
+      text: "3 of 3 servers are up. Server 2 has been the leader for 3 hours. No replication lag.",
       more: [],
     });
   });
@@ -28,10 +28,10 @@ describe("the first sentence", () => {
     const lost = { role: undefined, silentSince: NOW - 28 * 60_000, problem: "nothing listens at its port" };
     expect(verdictOf(ensemble("follower", "leader", lost))).toEqual({
       state: "look",
-      text: "Server 3 has not answered since 14:02: nothing listens at its port.",
+      text: "Server 3 has not answered for 28 min: nothing listens at its port.",
       more: [
-        "The service goes on: 2 of 3 servers, server 2 has led for 3 hours, nothing is behind.",
-        "If one more server fails, the service stops.",
+        "2 of 3 servers are up. Server 2 has been the leader for 3 hours. No replication lag.",
+        "If one more server fails, the quorum is lost.",
       ],
     });
   });
@@ -39,20 +39,33 @@ describe("the first sentence", () => {
   it("does not claim that nothing is behind where it does not know", () => {
     const silent = { role: "follower", figures: undefined } as const;
     const { state, text } = verdictOf(ensemble("follower", "leader", silent));
-    expect([state, text]).toEqual(["well", "3 of 3 servers, server 2 has led for 3 hours."]);
+    expect([state, text]).toEqual(["well", "3 of 3 servers are up. Server 2 has been the leader for 3 hours."]);
   });
 
   it("says why there is no leader", () => {
     const { state, text } = verdictOf(ensemble("no leader", undefined, undefined));
     expect(state).toBe("broken");
-    expect(text).toBe("There is no leader, so clients are not served: 1 server answers, and 2 are needed.");
+    expect(text).toBe("No quorum: 1 of 3 servers is up");
+    expect(verdictOf(ensemble("no leader", "no leader", undefined)).text).toBe("No leader: 2 of 3 servers are up");
+    expect(verdictOf(ensemble("no leader", undefined, undefined, { role: "no leader", voter: false })).text).toBe(
+      "No quorum: 1 of 3 voters is up",
+    );
   });
 
-  it("is the server's own explanation, which the log has too, if that server does not serve", () => {
-    const why = "There is no leader, so clients are not served. There is no connection to server 2, 3.";
-    expect(verdictOf({ ...ensemble("no leader", undefined, undefined), why })).toMatchObject({
+  it("has the details below it, with relative times and the server's own advice", () => {
+    const why =
+      "There is no leader, so clients are not served. There is no connection to server 2, 3. " +
+      "Server 2 has been missing since 2026-01-05T14:28:00Z. Start the missing servers.";
+    const lost = { role: undefined, silentSince: NOW - 120_000 };
+    expect(verdictOf({ ...ensemble("no leader", lost, undefined), why })).toEqual({
       state: "broken",
-      text: why,
+      text: "No quorum: 1 of 3 servers is up",
+      more: [
+        "Clients are not served. A quorum needs 2.",
+        "Server 2 has not answered for 2 min.",
+        "Server 3 does not answer.",
+        "Start the missing servers.",
+      ],
     });
   });
 

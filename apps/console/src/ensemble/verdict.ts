@@ -1,6 +1,6 @@
 /** Whether the service is well, in one sentence: what an operator reads first. */
 import type { ServerState, StateAnswer } from "@rookery/admin/console";
-import { clock, counted, span } from "../shared/words.ts";
+import { span } from "../shared/words.ts";
 
 export interface Verdict {
   readonly state: "well" | "look" | "broken";
@@ -27,20 +27,18 @@ export function verdictOf({
   const [only] = servers;
   if (servers.length === 1 && only?.role === "alone") {
     const { startedAt } = only.figures ?? {};
-    const since = startedAt === undefined ? "" : `, for ${span(now - startedAt)}`;
-    return { ...gradeOf(servers, more), text: `One server, running alone${since}.` };
+    const since = startedAt === undefined ? "" : ` for ${span(now - startedAt)}`;
+    return { ...gradeOf(servers, more), text: `Standalone server, up${since}.` };
   }
-  const present = `${answering.length} of ${counted(servers.length, "server", "servers")}`;
-  if (leader === undefined && told !== undefined) return { state: "broken", text: told, more };
+  const present = upOf(answering.length, servers.length, "server");
+  const votersUp = voters.filter(({ role }) => role !== undefined).length;
   if (leader === undefined) {
-    const votersThere = voters.filter(({ role }) => role !== undefined).length;
-    const why =
-      votersThere < quorum
-        ? `${counted(votersThere, "server answers", "servers answer")}, and ${quorum} are needed`
-        : "the servers are electing one";
     const isRead = servers.some(({ role }) => role === "read-only");
-    const effect = isRead ? "nothing can be written" : "clients are not served";
-    return { state: "broken", text: `There is no leader, so ${effect}: ${why}.`, more };
+    const effect = isRead ? "Clients can only read." : "Clients are not served.";
+    const noun = voters.length < servers.length ? "voter" : "server";
+    const text = `No ${votersUp < quorum ? "quorum" : "leader"}: ${upOf(votersUp, voters.length, noun)}`;
+    const advice = told === undefined ? [] : [adviceIn(told)].filter(Boolean);
+    return { state: "broken", text, more: [`${effect} A quorum needs ${quorum}.`, ...more, ...advice] };
   }
   const reign = reigns.at(-1);
   const since = reign?.leader === leader.id ? ` for ${span(now - reign.from)}` : "";
@@ -48,27 +46,36 @@ export function verdictOf({
   const isKnown = answering.every(({ figures }) => figures !== undefined);
   const lag =
     behind.length > 0
-      ? `, server ${behind.map(({ id }) => id).join(" and ")} is behind`
+      ? ` Server ${behind.map(({ id }) => id).join(" and ")} is lagging.`
       : isKnown
-        ? ", nothing is behind"
+        ? " No replication lag."
         : "";
-  const sentence = `${present}, server ${leader.id} has led${since}${lag}.`;
+  const sentence = `${present}. Server ${leader.id} ${since === "" ? "is" : "has been"} the leader${since}.${lag}`;
   const grade = gradeOf(servers, more);
   const state = silent.length > 0 || behind.length > 0 ? "look" : grade.state;
   const [news, ...others] = more;
   if (news === undefined) return { ...grade, state, text: sentence };
   // What is wrong comes first, then what still holds.
-  const spare = voters.filter(({ role }) => role !== undefined).length - quorum;
+  const spare = votersUp - quorum;
   const risk =
     spare === 0
-      ? "If one more server fails, the service stops."
-      : `It would go on if ${spare === 1 ? "one more server" : `${spare} more servers`} failed.`;
+      ? "If one more server fails, the quorum is lost."
+      : `The quorum survives ${spare === 1 ? "one more failure" : `${spare} more failures`}.`;
   const worse = grade.more.slice(more.length);
-  return { state, text: news, more: [...others, `The service goes on: ${sentence}`, risk, ...worse] };
+  return { state, text: news, more: [...others, sentence, risk, ...worse] };
+}
+
+function upOf(up: number, all: number, noun: string): string {
+  return `${up} of ${all} ${noun}${all === 1 ? "" : "s"} ${up === 1 ? "is" : "are"} up`;
+}
+
+/** The server's own explanation, without the sentences that the lines above it repeat. */
+function adviceIn(explanation: string): string {
+  return explanation.replace(/(There is no (leader|connection)|Server \d+ has been missing)[^.]*\. ?/g, "").trim();
 }
 
 function silence({ id, silentSince, problem }: ServerState, now: number): string {
-  const since = silentSince === undefined ? "does not answer" : `has not answered since ${clock(silentSince, now)}`;
+  const since = silentSince === undefined ? "does not answer" : `has not answered for ${span(now - silentSince)}`;
   const why = problem === undefined || problem === "it does not answer" ? "" : `: ${problem}`;
   return `Server ${id} ${since}${why}.`;
 }
@@ -78,7 +85,7 @@ function gradeOf(servers: readonly ServerState[], more: readonly string[]): Pick
   const found = [...more];
   for (const { id, figures, role } of servers) {
     if (role === undefined || figures === undefined) continue;
-    if (figures.unfit !== undefined) found.push(`Server ${id} is not fit to lead: ${figures.unfit}.`);
+    if (figures.unfit !== undefined) found.push(`Server ${id} is unhealthy: ${figures.unfit}.`);
     else if (figures.freeBytes !== undefined && figures.freeBytes < LITTLE_ROOM)
       found.push(`The disk of server ${id} is nearly full.`);
   }

@@ -16,7 +16,8 @@ export interface ChartProps {
   /** What is counted has no halves on its axis. */
   readonly isCount: boolean;
   readonly tell: (value: number) => string;
-  onRange(from: number, to: number): void;
+  /** Without this, no range can be chosen. */
+  onRange?(from: number, to: number): void;
 }
 
 const WHOLE = Array.from({ length: 30 }, (_, at) => ([1, 2, 5][at % 3] as number) * 10 ** Math.floor(at / 3));
@@ -45,7 +46,12 @@ export function Chart({ title, at, lines, isCount, tell, onRange }: ChartProps) 
         height: HEIGHT,
         padding: [8, LABELS_PX, 0, 0],
         legend: { show: false },
-        cursor: { y: false, sync: { key: "load" }, points: { size: 5 }, drag: { x: true, y: false, setScale: false } },
+        cursor: {
+          y: false,
+          sync: { key: "load" },
+          points: { size: 5 },
+          drag: { x: latest.current.onRange !== undefined, y: false, setScale: false },
+        },
         scales: { x: { time: true }, y: { range: (_, __, max) => [0, max > 0 ? max * 1.1 : 1] } },
         axes: [
           {
@@ -83,7 +89,7 @@ export function Chart({ title, at, lines, isCount, tell, onRange }: ChartProps) 
             (self) => {
               const { left, width } = self.select;
               if (width < 4) return;
-              latest.current.onRange(self.posToVal(left, "x") * 1000, self.posToVal(left + width, "x") * 1000);
+              latest.current.onRange?.(self.posToVal(left, "x") * 1000, self.posToVal(left + width, "x") * 1000);
               self.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
             },
           ],

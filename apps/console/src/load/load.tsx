@@ -85,7 +85,7 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
   const charts = useMemo(
     () => [
       {
-        title: "Requests a second",
+        title: "Requests per second",
         isCount: true,
         tell: short,
         lines: [
@@ -94,23 +94,23 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
         ],
       },
       {
-        title: "Latency, ms: half and 99 of 100 stay below",
+        title: "Latency p50 / p99 (ms)",
         isCount: false,
         tell: short,
         lines: [
-          { label: "99 %", values: series.latencyP99 },
-          { label: "half", values: series.latencyP50 },
+          { label: "p99", values: series.latencyP99 },
+          { label: "p50", values: series.latencyP50 },
         ],
       },
-      { title: "Disk write, ms", isCount: false, tell: short, lines: [{ label: "average", values: series.flush }] },
+      { title: "Fsync time (ms)", isCount: false, tell: short, lines: [{ label: "average", values: series.flush }] },
       {
-        title: "Longest pause of the server, ms",
+        title: "Event loop delay (ms)",
         isCount: false,
         tell: short,
-        lines: [{ label: "longest", values: series.turn }],
+        lines: [{ label: "max", values: series.turn }],
       },
       {
-        title: "Memory, MB",
+        title: "Resident memory (MB)",
         isCount: false,
         tell: short,
         lines: [{ label: "used", values: series.memory.map((each) => (each === null ? null : each / 1e6)) }],
@@ -124,7 +124,7 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
       {charts.map(({ title, lines, isCount, tell }) => (
         <Chart key={title} title={title} at={at} lines={lines} isCount={isCount} tell={tell} onRange={onRange} />
       ))}
-      <p class="quiet">Drag over a chart to choose a time. The address then has it.</p>
+      <p class="quiet">Drag over a chart to zoom in. The URL keeps the range.</p>
     </section>
   );
 }
@@ -142,7 +142,7 @@ function Most() {
   const { now, paths, slow, sessions, watched, heaviest, largest, heaviestAt } = data;
   const counted = heaviestAt === undefined || now - heaviestAt < 60_000 ? "" : `, ${span(now - heaviestAt)} ago`;
   return (
-    <section class="most" aria-label="Who and what has most of it">
+    <section class="most" aria-label="Top consumers">
       <Ranking title="Hottest znodes" unit="reads, writes in 10 min" none="Nothing was read or written lately.">
         {paths.map(({ path, reads, writes }) => (
           <li key={path}>
@@ -170,7 +170,7 @@ function Most() {
           </li>
         ))}
       </Ranking>
-      <Ranking title="Busiest sessions" unit="requests a second" none="No client is connected.">
+      <Ranking title="Busiest sessions" unit="requests per second" none="No client is connected.">
         {sessions.map(({ id, address, perSecond }) => (
           <li key={id}>
             <a href={hashOf("sessions", undefined, { id })}>{address}</a>
@@ -199,7 +199,7 @@ function Most() {
         ))}
       </Ranking>
       <Ranking
-        title="Largest parts of the tree"
+        title="Largest subtrees"
         unit={`data, znodes${counted}`}
         none={heaviest === undefined ? "Counting …" : "No znode has children yet."}
       >
@@ -218,18 +218,18 @@ function Most() {
 
 /** What the server's letters stand for; others are shown as they are. */
 const OPERATIONS: Readonly<Record<string, string>> = {
-  CLOS: "end of session",
+  CLOS: "closeSession",
   CREA: "create",
   DELE: "delete",
   EXIS: "exists",
-  GETA: "read ACL",
-  GETC: "list",
-  GETD: "read",
-  MLTR: "reads",
-  MULT: "transaction",
-  SESS: "new session",
-  SETA: "set ACL",
-  SETD: "set",
+  GETA: "getACL",
+  GETC: "getChildren",
+  GETD: "getData",
+  MLTR: "multiRead",
+  MULT: "multi",
+  SESS: "createSession",
+  SETA: "setACL",
+  SETD: "setData",
   SYNC: "sync",
 };
 

@@ -75,7 +75,7 @@ function Table({
             Server
           </th>
           <th scope="col" title="When the server last answered it">
-            Heard
+            Last seen
           </th>
           <th scope="col" class="figure" title="Without a word for so long, the session ends">
             Timeout
@@ -87,7 +87,7 @@ function Table({
             Watches
           </th>
           <th scope="col" class="figure" title="Requests that wait for an answer">
-            Waiting
+            Outstanding
           </th>
         </tr>
       </thead>
@@ -104,7 +104,7 @@ function Table({
               {session.console && <span class="quiet"> this console</span>}
             </td>
             <td data-name="Server">{session.server ?? <Elsewhere />}</td>
-            <td data-name="Heard">{session.heardAt === undefined ? <Elsewhere /> : ago(now - session.heardAt)}</td>
+            <td data-name="Last seen">{session.heardAt === undefined ? <Elsewhere /> : ago(now - session.heardAt)}</td>
             <td data-name="Timeout" class="figure">
               {span(session.timeoutMs)}
             </td>
@@ -114,7 +114,7 @@ function Table({
             <td data-name="Watches" class="figure">
               {session.address === undefined ? <Elsewhere /> : count(session.watches)}
             </td>
-            <td data-name="Waiting" class="figure">
+            <td data-name="Outstanding" class="figure">
               {session.outstanding === undefined ? <Elsewhere /> : count(session.outstanding)}
             </td>
           </tr>
@@ -166,7 +166,7 @@ function SessionPanel({ id, find, onEnded }: PanelProps) {
             Session <code>{id}</code>
             {data.session.local && ", of this server alone"}.{" "}
             {data.session.heardAt !== undefined && (
-              <span title={exact(data.session.heardAt)}>Heard {ago(data.now - data.session.heardAt)}. </span>
+              <span title={exact(data.session.heardAt)}>Last seen {ago(data.now - data.session.heardAt)}. </span>
             )}
             It ends after {span(data.session.timeoutMs)} without a word.
           </p>

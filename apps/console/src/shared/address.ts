@@ -1,9 +1,9 @@
 /** Where the page is: every view has an address that can be sent to a colleague. A path of znodes stands in it as it is. */
 import { useEffect, useState } from "preact/hooks";
 
-export type Screen = "ensemble" | "load" | "tree" | "sessions" | "limits";
+export type Screen = "ensemble" | "load" | "tree" | "sessions" | "limits" | "capacity";
 
-const SCREENS: readonly Screen[] = ["ensemble", "load", "tree", "sessions", "limits"];
+const SCREENS: readonly Screen[] = ["ensemble", "load", "tree", "sessions", "limits", "capacity"];
 
 export interface Address {
   readonly screen: Screen;

@@ -10,7 +10,7 @@ export function span(ms: number): string {
 }
 
 export function ago(ms: number): string {
-  return ms < 1500 ? "now" : `${span(ms)} ago`;
+  return ms < 1500 ? "just now" : `${span(ms)} ago`;
 }
 
 /** The time of day, with its day unless that is today's. */

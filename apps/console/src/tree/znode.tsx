@@ -16,7 +16,7 @@ import { LiveTab } from "./live-tab.tsx";
 
 const TABS = ["data", "acl", "who", "live"] as const;
 type Tab = (typeof TABS)[number];
-const TAB_NAMES: Readonly<Record<Tab, string>> = { data: "Data", acl: "ACL", who: "Who", live: "Live" };
+const TAB_NAMES: Readonly<Record<Tab, string>> = { data: "Data", acl: "ACL", who: "Watchers", live: "Live" };
 const ASK_MS = 3000;
 
 export interface ZnodeProps {
@@ -57,7 +57,7 @@ export function ZnodePanel({ path, query, version, onChanged }: ZnodeProps) {
             <p class="meaning">
               <b>{data.meaning.what === "place" ? "" : `${capital(data.meaning.what)}: `}</b>
               {data.meaning.what === "place" ? capital(data.meaning.text) : data.meaning.text}.{" "}
-              {tab !== "who" && <a href={treeHash(path, { tab: "who" })}>Who</a>}
+              {tab !== "who" && <a href={treeHash(path, { tab: "who" })}>Watchers</a>}
             </p>
           )}
           <Facts {...data} />
@@ -199,7 +199,7 @@ function Facts({ kind, ttlMs, stat, now, ownerAddress }: ZnodeAnswer) {
       </Fact>
       <Fact name="Data">{bytes(stat.bytes)}</Fact>
       <Fact name="Children">{count(stat.children)}</Fact>
-      <Fact name="Kind">
+      <Fact name="Mode">
         {kind === "ephemeral" ? (
           <>
             ephemeral, of{" "}

@@ -134,6 +134,33 @@ export interface TopAnswer {
   readonly heaviestAt: number | undefined;
 }
 
+// ── Capacity ─────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** `GET capacity`, and the answer to `POST compact`. */
+export interface CapacityAnswer {
+  readonly now: number;
+  /** The gauges of `/metrics` without a key. Those of the disk are missing if the engine cannot measure it. */
+  readonly gauges: Readonly<Record<string, number | undefined>>;
+  readonly trend: Trend;
+  /** The last compaction that was requested in the console. */
+  readonly compaction: Compaction | undefined;
+}
+
+export interface Trend {
+  readonly at: readonly number[];
+  readonly freeBytes: readonly number[];
+  /** The change of free space, without the log's, in the last six hours. Undefined for the first ten minutes. */
+  readonly bytesPerHour: number | undefined;
+  /** Undefined unless the space shrinks. */
+  readonly fullInMs: number | undefined;
+}
+
+export interface Compaction {
+  /** Undefined while it waits or runs. */
+  readonly endedAt: number | undefined;
+  readonly error: string | undefined;
+}
+
 // ── Tree ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
 export type ZnodeKind = "persistent" | "ephemeral" | "container" | "ttl";

@@ -46,6 +46,21 @@ describe("the console's interface", () => {
     expect(JSON.parse(shown.text)).toEqual({ limits: { server: { maxCnxns: 100 } } });
   });
 
+  it("compacts only for such a visitor, and shows the outcome beside the gauges", async () => {
+    const running = await run();
+    await (await running.connect()).setAcl("/", ANN_ONLY);
+    const statuses: number[] = [];
+    for (const cookie of ["", await loggedIn(running, "bob"), await loggedIn(running)])
+      statuses.push((await post(running, "compact", {}, cookie)).status);
+    expect(statuses).toEqual([401, 403, 200]);
+    const shown = async () =>
+      JSON.parse((await running.ask(`${API}/capacity`, { headers: { host: "localhost" } })).text);
+    await expect.poll(shown, { timeout: 60_000 }).toMatchObject({
+      gauges: { watch_memory_bytes: 0, cache_memory_bytes_max: expect.any(Number) },
+      compaction: { error: "this storage engine has no compaction" },
+    });
+  });
+
   it("says what is there now when the version is another one", async () => {
     const running = await run();
     const client = await running.connect();

@@ -8,6 +8,7 @@ import { getCookie } from "hono/cookie";
 import type { AdminEnv, Attached } from "../env.ts";
 import { CONSOLE_HEADER, type StateAnswer } from "./api.ts";
 import { fieldsOf, pathIn, textIn } from "./asked.ts";
+import { Capacity } from "./capacity.ts";
 import { Ensemble } from "./ensemble.ts";
 import { setLimits } from "./limits.ts";
 import { liveEvents } from "./live.ts";
@@ -17,7 +18,7 @@ import { notServing, Refused, refusalOf } from "./refusal.ts";
 import { endSession, session, sessions } from "./sessions.ts";
 import { Top } from "./top.ts";
 import { children, create, remove, set, setAcl, type TreeVisit, versions, znode } from "./tree.ts";
-import { type Visitor, Visitors } from "./visitors.ts";
+import { demandOperator, type Visitor, Visitors } from "./visitors.ts";
 
 const API = "/console/api";
 /** The longest body of a request, in bytes. Use `rookery shell` for znodes with more data than fits. */
@@ -50,6 +51,7 @@ export function addConsole(app: Hono<AdminEnv>, attached: Attached, { consoleFol
   const { history, samples } = recorder;
   const ensemble = new Ensemble(history, nowMs);
   const top = new Top(nowMs);
+  const capacity = new Capacity(recorder.disk, nowMs);
   let live = 0;
 
   const serving = (): AdminPort => {
@@ -145,6 +147,13 @@ export function addConsole(app: Hono<AdminEnv>, attached: Attached, { consoleFol
   post("end-session", (context, body) => {
     endSession(serving(), visitorOf(context), addressOf(context), body);
     return {};
+  });
+
+  get("capacity", () => capacity.answer(serving()));
+  post("compact", (context) => {
+    demandOperator(serving(), visitorOf(context), addressOf(context));
+    capacity.compact(serving());
+    return capacity.answer(serving());
   });
 
   get("limits", () => ({ limits: serving().limits?.() ?? {} }));

@@ -27,3 +27,14 @@ it("knows which servers are there, and which one leads, though they tell nothing
     [undefined, undefined, 700],
   ]);
 });
+
+it("does not take itself for the other servers of its host", async () => {
+  const members = [1, 2, 3].map((sid) => ({ sid, host: "127.0.0.1", role: "participant" }));
+  const port = { ...portOf(0, [2, 3]), configuration: () => ({ clientPort: 1, ensemble: { members } }) };
+  const ensemble = new Ensemble({ lostSince: new Map() } as unknown as History, () => 1000);
+  expect((await ensemble.look(port as unknown as AdminPort)).map(({ port }) => port)).toEqual([
+    1,
+    undefined,
+    undefined,
+  ]);
+});

@@ -85,7 +85,7 @@ export class Ensemble {
 
   private async askOne(place: Place, before: Heard, moment: Moment): Promise<Heard> {
     const { host, port } = place;
-    if (port === undefined) return connectedState(place, moment, "no port without TLS is known where it takes clients");
+    if (port === undefined) return connectedState(place, moment, "its server line names no client port without TLS");
     // One after the other, since a server counts each of these connections among its own.
     const srvr = await ask(host, port, "srvr", ANSWER_MS);
     const mntr = await ask(host, port, "mntr", ANSWER_MS);
@@ -99,7 +99,7 @@ export class Ensemble {
       role: ROLES[told.mode] ?? "no leader",
       problem:
         totals === undefined
-          ? "it refuses mntr, so some figures are missing: 4lw.commands.whitelist allows it"
+          ? "it refuses mntr, so some metrics are missing. Add mntr to 4lw.commands.whitelist"
           : undefined,
       figures: figuresOf(told, totals, before, this.nowMs()),
       silentSince: undefined,
@@ -159,8 +159,8 @@ function placesOf(admin: AdminPort): readonly Place[] {
       (member.sid !== self && member.clientHost === own?.clientHost && member.clientPort === own.clientPort)
         ? member.host
         : member.clientHost,
-    // The servers of one ensemble usually have the same client port.
-    port: plain(member.clientPort ?? clientPort),
+    // The servers of one ensemble usually have the same client port, unless they share a host.
+    port: plain(member.clientPort ?? (member.sid !== self && member.host === own?.host ? -1 : clientPort)),
     voter: member.role === "participant",
   }));
 }
@@ -179,7 +179,7 @@ function plain(port: number): number | undefined {
 function connectedState({ sid, voter }: Place, { missing, leader }: Moment, problem: string): Heard {
   if (missing.includes(sid)) throw new Error(problem);
   const role = leader === 0 ? "no leader" : leader === sid ? "leader" : voter ? "follower" : "observer";
-  return { ...NOTHING, role, problem: `${problem}, so its figures are missing` };
+  return { ...NOTHING, role, problem: `${problem}, so its metrics are missing` };
 }
 
 function ownState(admin: AdminPort, before: Heard, nowMs: number): Heard {

@@ -41,7 +41,7 @@ describe("what happened", () => {
     ]);
     expect(told(history)).toEqual([
       "0 server 1 started",
-      "5 server 2 leads no longer: there is no leader",
+      "5 server 2 lost the leadership: no leader",
       "5 server 2 does not answer",
       "6.2 server 3 was elected",
       "9 server 2 is connected",

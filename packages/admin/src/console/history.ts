@@ -49,9 +49,9 @@ export class History {
         `the disk of server ${self} took more than a second for a write`,
       );
     if (last.unfit === undefined && moment.unfit !== undefined)
-      this.mark(atMs, "unfit", self, `server ${self} is not fit to lead: ${moment.unfit}`);
+      this.mark(atMs, "unfit", self, `server ${self} is unhealthy: ${moment.unfit}`);
     if (last.unfit !== undefined && moment.unfit === undefined)
-      this.mark(atMs, "fit", self, `server ${self} is fit again`);
+      this.mark(atMs, "fit", self, `server ${self} is healthy again`);
     const refused =
       Math.max(0, moment.connectionsRefused - last.connectionsRefused) +
       Math.max(0, moment.requestsRefused - last.requestsRefused);
@@ -78,7 +78,7 @@ export class History {
     if (this.reigns.length > REIGNS_MAX) this.reigns.shift();
     if (current === undefined) return;
     const text =
-      leader === 0 ? `server ${current.leader} leads no longer: there is no leader` : `server ${leader} was elected`;
+      leader === 0 ? `server ${current.leader} lost the leadership: no leader` : `server ${leader} was elected`;
     this.mark(from, "election", leader === 0 ? current.leader : leader, text);
   }
 

@@ -1,6 +1,7 @@
 /** Looks at the member once a second and keeps what it sees, so that a page can show what happened before it was opened. */
 import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
 import type { AdminPort } from "@rookery/server";
+import { DiskTrend } from "./disk-trend.ts";
 import { History } from "./history.ts";
 import { Samples } from "./samples.ts";
 
@@ -11,6 +12,7 @@ const RESOLUTION_MS = 10;
 export class Recorder {
   readonly history = new History();
   readonly samples = new Samples();
+  readonly disk = new DiskTrend();
   private readonly turns: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   private readonly timer: NodeJS.Timeout;
 
@@ -34,7 +36,10 @@ export class Recorder {
     this.turns.reset();
     if (port === undefined) return;
     const moment = port.console.moment();
-    this.history.look(port.server().sid, moment);
+    const { sid, logBytes } = port.server();
+    const freeBytes = port.console.freeBytes();
+    this.history.look(sid, moment);
+    if (freeBytes !== undefined) this.disk.look(moment.atMs, freeBytes, logBytes);
     this.samples.look(moment, { memoryBytes: process.memoryUsage.rss(), turnMs });
   }
 }
