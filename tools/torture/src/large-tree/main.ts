@@ -13,9 +13,9 @@ const MIB = 2 ** 20;
 const FLAGS = {
   znodes: wholeNumber("of 100 bytes each", 5_000_000, CHILDREN, 100_000_000),
   "memory-mib": wholeNumber("of each server, with its page cache", 256, 64, 2 ** 20),
-  "read-iops": wholeNumber("of each server's disk, which also reads at most 50 MiB a second", 3000, 1, 1e6),
+  "read-iops": wholeNumber("of each server's disk, which also reads at most 50 MiB a second", 300, 1, 1e6),
   seconds: wholeNumber("of random requests, after a restart with an empty page cache", 120, 1, 86_400),
-  watches: wholeNumber("that one client of each server restores at once", 1000, 1, 20_000),
+  watches: wholeNumber("that one client of each server restores at once", 100, 1, 20_000),
   seed: wholeNumber("of those requests", 1, 0, 2 ** 32 - 1),
   directory: text("keeps the tree there, and goes on with one that it finds", "path"),
   "create-election-ms": wholeNumber("electionTimeout while the tree is created, for a busy machine", 2000, 500, 9000),
