@@ -925,6 +925,9 @@ importers:
 
   tools/simulator:
     devDependencies:
+      '@rookery/backup':
+        specifier: workspace:*
+        version: link:../../packages/backup
       '@rookery/consensus':
         specifier: workspace:*
         version: link:../../packages/consensus

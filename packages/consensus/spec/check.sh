@@ -19,6 +19,7 @@ The configurations and their expected verdicts are in packages/consensus/spec/co
   --deep         also run those with larger bounds
   --list         list the selected configurations without running them
   NAME...        run these configurations and print their counterexamples
+  --validator    build the program that validates traces, and print its path (for pnpm simulate --swarm model)
   -h, --help     print this text
 
 Needs gcc and spin. On Debian and Ubuntu a missing spin is unpacked into packages/consensus/spec/temp,
@@ -34,6 +35,10 @@ main() {
   for argument in "$@"; do
     case $argument in
       -h | --help) usage && return ;;
+      --validator)
+        validator
+        return
+        ;;
       --) ;;
       --deep) deep=true ;;
       --list) list=true ;;
@@ -57,11 +62,8 @@ main() {
     return
   fi
 
-  mkdir -p "$cache"
-  work=$(mktemp -d)
-  trap 'rm -rf "$work"' EXIT
-  cd "$work"
-  build
+  # The search is breadth-first, so each counterexample is a shortest one. It stores whole states, so none is skipped.
+  build membership.pml -O1 -DBFS -DMEMLIM=$memory_mb_max
 
   local row passed=0 failed=0
   while read -r -a row; do
@@ -86,14 +88,30 @@ configurations() {
   }' "$spec/configurations.txt"
 }
 
-# Builds the verifier ./pan. It searches breadth-first, so each counterexample is a shortest one, and it stores whole states, so none is skipped.
+# Prints the path of the verifier for trace.pml. It is built once for each version of the model.
+validator() {
+  local program
+  program=$cache/validator-$(cat "$spec"/*.pml | cksum | cut -d ' ' -f 1)
+  if [ ! -x "$program" ]; then
+    build trace.pml -O0 >&2
+    cp pan "$program.$$"
+    mv "$program.$$" "$program"
+  fi
+  echo "$program"
+}
+
+# build <model> <compiler flag>...: changes to a temporary directory, and builds the verifier ./pan there.
 build() {
+  mkdir -p "$cache"
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  cd "$work"
   command -v gcc >/dev/null || install_gcc
   PATH=$PATH:$cache/spin/usr/bin
   command -v spin >/dev/null || unpack_spin
   cp "$spec"/*.pml .
-  spin -a membership.pml >&2 || die "spin rejected the model"
-  gcc -O1 -w -DBFS -DSAFETY -DNOREDUCE -DMEMLIM=$memory_mb_max -o pan pan.c || die "cannot compile the verifier"
+  spin -a "$1" >&2 || die "spin rejected the model"
+  gcc "${@:2}" -w -DSAFETY -DNOREDUCE -o pan pan.c || die "cannot compile the verifier"
 }
 
 install_gcc() {

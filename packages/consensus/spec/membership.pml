@@ -393,6 +393,17 @@ inline checkState() {
 
 /* ── Steps ──────────────────────────────────────────────────────────────────────────────────────────────────────────── */
 
+inline setUp() {
+  readSettings();
+  for (ix : 1 .. 7) { bitCount[ix] = bitCount[ix / 2] + ix % 2 }
+  for (ix : 0 .. 2) { disk[ix].ids = BIT(ix) | LEGACY_IDS(BIT(ix)) }
+  running = FIRST_DISKS; connected = FIRST_DISKS; intact = FIRST_DISKS;
+  isOldRelease = release441c09a
+}
+
+/* trace.pml takes the same steps, in the order of a trace. */
+#ifndef TRACE
+
 #define STEP(guard, action) :: d_step { guard -> action; CLEAR_SCRATCH }
 #define LEADER_STEP(guard, action) STEP(guard, action; commitWhenAcknowledged(me))
 #define WITH_PEER(d) STEP(MAY_PROMISE(d, me), promise(d, me)) LEADER_STEP(MAY_REPLICATE(me, d), replicate(me, d))
@@ -419,13 +430,7 @@ proctype server(byte me) {
 }
 
 init {
-  d_step {
-    readSettings();
-    for (ix : 1 .. 7) { bitCount[ix] = bitCount[ix / 2] + ix % 2 }
-    for (ix : 0 .. 2) { disk[ix].ids = BIT(ix) | LEGACY_IDS(BIT(ix)) }
-    running = FIRST_DISKS; connected = FIRST_DISKS; intact = FIRST_DISKS;
-    isOldRelease = release441c09a
-  }
+  d_step { setUp() }
   atomic { run server(0); run server(1); run server(2); run server(3); run server(4); run server(5) }
   do
   STEP(entries > 0, checkState())
@@ -433,3 +438,5 @@ init {
   STEP(upgrade && ARE_DISKS_ENFORCED, upgradeRelease())
   od
 }
+
+#endif

@@ -1,4 +1,5 @@
 /** A running hash of everything that a run does. Two runs of one plan must have the same hash, to the last bit. */
+import type { Entry } from "@rookery/consensus";
 
 export class Hash {
   value = 0x811c9dc5;
@@ -39,4 +40,17 @@ export class Hash {
     const hash = Math.imul(this.value ^ bits, 0x01000193);
     this.value = (hash ^ (hash >>> 15)) >>> 0;
   }
+}
+
+/** Mixes an entry into the chain before it. The result has 32 bits, like the CRC of the real log. */
+export function chainOf(previous: number, entry: Omit<Entry, "chain">): number {
+  let hash = Math.imul(previous ^ entry.index, 0x9e3779b1);
+  hash = Math.imul(hash ^ (hash >>> 15) ^ entry.epoch, 0x85ebca77);
+  hash = Math.imul(hash ^ (hash >>> 13) ^ entry.counter, 0xc2b2ae3d);
+  hash = Math.imul(hash ^ (hash >>> 16) ^ entry.kind, 0x27d4eb2f);
+  const { payload } = entry;
+  const end = Math.min(payload.length, 8);
+  for (let at = 0; at < end; at++) hash = Math.imul(hash ^ (payload[at] as number), 0x01000193);
+  // 0 stands for an unknown chain.
+  return (hash ^ (hash >>> 15)) >>> 0 || 1;
 }

@@ -4,11 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { minimize } from "./minimize.ts";
+import { modelCommand } from "./model/command.ts";
 import { type Plan, planOf } from "./plan.ts";
 import { run } from "./run.ts";
 import { parse, print } from "./script.ts";
 import { fixedRanges, parseRanges, seedsFor, seedsIn } from "./seeds.ts";
-import { MEMBERS_SWARM, SWARMS } from "./swarms.ts";
+import { isSwarm, MEMBERS_SWARM, MODEL_SWARM, SWARMS } from "./swarms.ts";
+import { reportUnreached } from "./unreached.ts";
 import type { Violation } from "./violation.ts";
 import type { Result } from "./world.ts";
 
@@ -21,6 +23,7 @@ const HELP = `Runs whole ensembles under faults, on a clock, network and disk of
   --minutes M      fresh seeds for so long, from --seeds' first on
   --tier 1|2       1: cores alone, the default; 2: whole members, their clients and storage
   --swarm NAME     the plans of a family that looks for something: ${Object.keys(SWARMS).join(", ")}
+                   ${MODEL_SWARM}: short runs whose traces spin validates against the model; needs gcc
                    in tier 2: ${MEMBERS_SWARM} (duplicate ids, second ensembles, autoJoin)
   --events N       end each run without a verdict after so many events
   --minimize       cut each failing plan down, print it and write it to a file
@@ -28,6 +31,7 @@ const HELP = `Runs whole ensembles under faults, on a clock, network and disk of
   --transcript     print the transcript even if nothing fails
   --lines N        of a transcript, print the last N lines, 150 by default
   --failures N     stop after so many failures, 1 by default
+  --unreached DIR  run nothing, and list the branches of consensus and member that no run with NODE_V8_COVERAGE=DIR reached
 `;
 
 interface Totals {
@@ -57,6 +61,7 @@ const { values } = parseArgs({
     transcript: { type: "boolean", default: false },
     lines: { type: "string", default: "150" },
     failures: { type: "string", default: "1" },
+    unreached: { type: "string" },
     help: { type: "boolean", default: false },
   },
 });
@@ -71,7 +76,8 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  if (values.swarm !== undefined && (values.tier === "2" ? values.swarm !== MEMBERS_SWARM : swarm === undefined)) {
+  if (values.unreached !== undefined) return unreached(values.unreached);
+  if (values.swarm !== undefined && !isSwarm(values.swarm, values.tier)) {
     console.error(`There is no swarm ${values.swarm} in tier ${values.tier}.`);
     return 2;
   }
@@ -87,9 +93,23 @@ async function main(): Promise<number> {
     return 2;
   }
   if (values.tier === "2") return members(seeds);
+  if (values.swarm === MODEL_SWARM) {
+    const { seed, transcript, failures } = values;
+    return modelCommand({ seeds, isSingle: seed !== undefined, transcript, failuresMax: Number(failures) });
+  }
   if (values.script !== undefined) return one(parse(readFileSync(values.script, "utf8")));
   if (values.seed !== undefined) return one(planOf(Number(values.seed), swarm));
   return many(seeds);
+}
+
+function unreached(directory: string): number {
+  try {
+    console.log(reportUnreached(directory, new URL(".", import.meta.url).href));
+    return 0;
+  } catch (error) {
+    console.error((error as Error).message);
+    return 2;
+  }
 }
 
 function chosenSeeds(): Iterable<number> {

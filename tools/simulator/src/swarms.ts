@@ -254,3 +254,10 @@ export const SWARMS: Readonly<Record<string, Swarm>> = {
 
 /** The only swarm of tier 2. Its stories are in `ensembles/`. */
 export const MEMBERS_SWARM = "ensembles";
+
+/** Short runs of three cores, whose traces spin validates against the model. They are in `model/`. */
+export const MODEL_SWARM = "model";
+
+export function isSwarm(name: string, tier: string): boolean {
+  return tier === "2" ? name === MEMBERS_SWARM : name === MODEL_SWARM || name in SWARMS;
+}

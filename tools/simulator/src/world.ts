@@ -24,7 +24,7 @@ import { Clock, type Stream, stream } from "@rookery/stage";
 import { Checker } from "./checker.ts";
 import { type Ballot, isConfiguration, isNamed, isQuorumOfAll, isVoter, type List, listsOf } from "./configurations.ts";
 import { Disk, type State } from "./disk.ts";
-import { Hash } from "./hash.ts";
+import { chainOf, Hash } from "./hash.ts";
 import { Log } from "./log.ts";
 import { Network } from "./network.ts";
 import { type Fault, joinersOf, type Plan, specsOf } from "./plan.ts";
@@ -1052,19 +1052,6 @@ function withServer(members: readonly MemberSpec[], spec: MemberSpec): readonly 
 function thrownByCore(error: unknown): Violation {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return new Violation("assertion", text.split("\n").slice(0, 6).join("\n"), { cause: error });
-}
-
-/** Mixes an entry into the chain before it. The result has 32 bits, like the CRC of the real log. */
-function chainOf(previous: number, entry: Omit<Entry, "chain">): number {
-  let hash = Math.imul(previous ^ entry.index, 0x9e3779b1);
-  hash = Math.imul(hash ^ (hash >>> 15) ^ entry.epoch, 0x85ebca77);
-  hash = Math.imul(hash ^ (hash >>> 13) ^ entry.counter, 0xc2b2ae3d);
-  hash = Math.imul(hash ^ (hash >>> 16) ^ entry.kind, 0x27d4eb2f);
-  const { payload } = entry;
-  const end = Math.min(payload.length, 8);
-  for (let at = 0; at < end; at++) hash = Math.imul(hash ^ (payload[at] as number), 0x01000193);
-  // 0 stands for an unknown chain.
-  return (hash ^ (hash >>> 15)) >>> 0 || 1;
 }
 
 function freeze(...values: readonly unknown[]): void {

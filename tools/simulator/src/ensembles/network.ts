@@ -102,6 +102,10 @@ export class Endpoint implements PeerNetwork {
     return host !== undefined && this.network.congested(host);
   }
 
+  isConnectedTo(sid: number): boolean {
+    return this.hostOf(sid) !== undefined;
+  }
+
   connectTo(members: readonly EnsembleMember[]): void {
     this.members = members;
   }

@@ -5,7 +5,7 @@ import { runEnsembles, storyOf } from "./run.ts";
 const RUN_MS = 300_000;
 
 describe("ensembles whose operator reuses ids and addresses", { timeout: RUN_MS }, () => {
-  it.each([1, 2, 3, 4, 5, 6, 1006, 1007].map((seed) => [storyOf(seed).name, seed] as const))(
+  it.each([1, 2, 3, 4, 5, 6, 1005, 1006, 1007].map((seed) => [storyOf(seed).name, seed] as const))(
     "keep every rule in the story %s: seed %i",
     async (_, seed) => {
       const { violation, counts } = await runEnsembles(seed);

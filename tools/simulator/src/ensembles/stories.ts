@@ -1,5 +1,7 @@
 /** What operators do to ensembles, on purpose or by mistake, and what must follow (DESIGN.md of the consensus, §13.5). */
-import { AUTO_LEAVE_MS, HOSTS, type Story, type World } from "./world.ts";
+import { FORMAT } from "@rookery/protocol/peer";
+import { restoredCopy } from "./backups.ts";
+import { AUTO_LEAVE_MS, FORMAT_BEFORE, HOSTS, ROLLBACK_WINDOW_MS, type Story, type World } from "./world.ts";
 
 /** How long an ensemble may take to elect, or to take a server in, in milliseconds. */
 const SETTLE_MS = 15_000;
@@ -9,6 +11,9 @@ const MEET_MS = 1000;
 const CONFIRM_MS = 3 * MEET_MS;
 /** Long enough for empty servers to bootstrap, and for every server to call every other several times. */
 const WATCH_MS = 3000;
+
+/** The id of a disk to which a backup is restored. */
+const RESTORED_DISK = 7;
 
 /** A seed's story is the one at its remainder. */
 export const STORIES: readonly ((world: World) => Story)[] = [
@@ -20,6 +25,7 @@ export const STORIES: readonly ((world: World) => Story)[] = [
   comeAndGo,
   sameNames,
   restoredElsewhere,
+  upgradeAndRollback,
 ];
 
 /** An ensemble in which server n runs on host n. */
@@ -138,14 +144,15 @@ function* sameNames(world: World): Story {
 /** A backup is restored on other hosts, beside the ensemble from which it was taken. Empty servers get their data from the restored one. */
 function* restoredElsewhere(world: World): Story {
   const { chance } = world;
-  const { id, all } = yield* grown(world, false, [3, 3]);
+  const { id, all } = yield* grown(world, false, chance.one([[3, 3] as const, [1, 3] as const]));
   const source = world.process(chance.one(all));
   source.restart(MEET_MS);
   yield* world.until("L1", "a server stops", SETTLE_MS, () => source.state === "down");
-  const backup = source.copyDisk();
+  const restoredSid = chance.one(all);
+  const backup = yield* world.command(restoredCopy(source.copyDisk(), restoredSid, RESTORED_DISK));
   const lines = new Map(all.map((sid) => [sid, sid + all.length]));
   const hosts = [...lines.values()];
-  const restored = chance.one(hosts);
+  const restored = lines.get(restoredSid) as number;
   world.invariants.set("I21", () => stopped(world, [...all, ...hosts]));
   world.invariants.set("I22", () => hosts.some((host) => world.refusals.has(host)) && "the restored server is refused");
   for (const [sid, host] of lines) {
@@ -236,11 +243,10 @@ function* strayDisk(world: World): Story {
   yield* world.wait(WATCH_MS);
   world.check("I22", world.serves(stray) && "the old disk takes part");
   yield* world.write(others[0] as number, "/goes-on");
-  // A restore applies the whole log. So does a server that stops in order.
   const source = world.process(others[0] as number);
   source.restart(MEET_MS);
   yield* world.until("L1", "a server stops", SETTLE_MS, () => source.state === "down");
-  const backup = source.copyDisk();
+  const backup = yield* world.command(restoredCopy(source.copyDisk(), HOSTS, RESTORED_DISK));
   world.start(HOSTS, { sid: HOSTS, lines: linesOf([...all, HOSTS]) }).restoreFrom(backup);
   world.start(HOSTS);
   yield* world.until("I22", "the restored server is refused", SETTLE_MS, () => world.refusals.has(HOSTS));
@@ -282,6 +288,56 @@ function* comeAndGo(world: World): Story {
   world.start(leftover);
   yield* world.until("I22", "the old server is refused", SETTLE_MS, () => world.refusals.has(leftover));
   yield* world.wait(CONFIRM_MS);
+}
+
+/**
+ * An ensemble is upgraded, some of its servers are rolled back, and it is upgraded again. Meanwhile disks are replaced, and clocks jump.
+ * The format changes a full rollback window after the last upgrade.
+ */
+function* upgradeAndRollback(world: World): Story {
+  const { chance } = world;
+  const all = [1, 2, 3];
+  const areVoters = () => all.every((host) => world.votes(host));
+  const formats = () => all.flatMap((host) => world.member(host)?.formats.inUse ?? []);
+  let opensUs = Number.POSITIVE_INFINITY;
+  function* roll(hosts: readonly number[], isOldRelease: boolean): Story {
+    for (const host of hosts) {
+      opensUs = isOldRelease ? Number.POSITIVE_INFINITY : world.now;
+      world.start(host, { isOldRelease });
+      yield* world.until("L1", `host ${host} votes with another release`, SETTLE_MS, areVoters);
+    }
+  }
+  function* replaceDisk(): Story {
+    const process = world.process(chance.one(all));
+    process.renew();
+    process.vouched = true;
+    process.start();
+    yield* world.until("L7", "the new disk votes", SETTLE_MS, areVoters);
+    process.vouched = false;
+  }
+  for (const sid of all) world.start(sid, { sid, lines: linesOf(all), autoJoin: false, isOldRelease: true });
+  yield* bootstraps(world, all);
+  yield* world.write(1, "/data");
+  world.invariants.set("I24", () => {
+    // The clocks of servers run a little faster or slower.
+    const isOpen = world.now < opensUs + 1000 * (ROLLBACK_WINDOW_MS - 10);
+    return isOpen && formats().some((format) => format > FORMAT_BEFORE) && "the rollback window has closed early";
+  });
+  yield* roll(all, false);
+  yield* world.wait(chance.between(1, ROLLBACK_WINDOW_MS / 2));
+  const rolledBack = chance.some(all, chance.between(1, all.length));
+  yield* roll(rolledBack, true);
+  yield* world.wait(chance.between(MEET_MS, ROLLBACK_WINDOW_MS));
+  for (let disks = chance.below(3); disks > 0; disks--) yield* replaceDisk();
+  yield* roll(rolledBack, false);
+  yield* world.wait(MEET_MS);
+  if (chance.happens(0.5)) for (const host of all) world.process(host).jumpClock(10 * ROLLBACK_WINDOW_MS);
+  if (chance.happens(0.5)) yield* replaceDisk();
+  const isUpgraded = () => areVoters() && formats().every((format) => format === FORMAT);
+  yield* world.until("L9", "the format changes", 2 * ROLLBACK_WINDOW_MS + SETTLE_MS, isUpgraded);
+  yield* world.write(chance.one(all), "/upgraded");
+  for (const host of all) world.start(host);
+  yield* world.until("L2", "all have the data", SETTLE_MS, () => all.every(has(world, "/data")) && areVoters());
 }
 
 // ── Steps that stories share ─────────────────────────────────────────────────────────────────────────────────

@@ -31,10 +31,14 @@ export interface Settings extends Pick<EnsembleOptions, "sid" | "autocreate" | "
   readonly autoJoin?: boolean;
   /** The names in the lines lead to hosts with so much higher numbers, as the same short names do in another namespace. Default: 0. */
   readonly namespace?: number;
+  /** The server acts as a release that knows no newer format than {@link FORMAT_BEFORE}. Default: false. */
+  readonly isOldRelease?: boolean;
 }
 
 export const HOSTS = 10;
 export const AUTO_LEAVE_MS = 4000;
+export const ROLLBACK_WINDOW_MS = 8000;
+export const FORMAT_BEFORE = 3;
 const ELECTION_MS = 1000;
 const STEP_MS = 25;
 /** The longest pause between two calls. It is as much shorter than a real server's as the election timeout is. */
@@ -44,7 +48,6 @@ export class World implements Host, Hosts {
   readonly plan: ProcessPlan;
   readonly links: PeerLinks;
   readonly endpoints = new Map<number, Endpoint>();
-  readonly format = FORMAT;
   readonly chance: Stream;
   readonly counts = { refusals: 0, superseded: 0, writes: 0 };
   /** Checked at every step. Each returns what is wrong, under the name of its rule. */
@@ -62,6 +65,7 @@ export class World implements Host, Hosts {
   private readonly processes = new Map<number, Process>();
   private readonly settings = new Map<number, Settings>();
   private wires = 0;
+  private work: Promise<void> | undefined;
   private isOver = false;
   private dirty = false;
 
@@ -105,6 +109,7 @@ export class World implements Host, Hosts {
       } catch (error) {
         this.fail(asViolation(error));
       }
+      if (this.work !== undefined) await this.work;
       if (!this.dirty) continue;
       this.dirty = false;
       await new Promise((resolve) => setImmediate(resolve));
@@ -161,6 +166,20 @@ export class World implements Host, Hosts {
       yield;
     }
     this.say(0, () => `reached: ${what}`);
+  }
+
+  /** Awaits an operator's command, which takes no time. */
+  *command<Result>(running: Promise<Result>): Story<Result> {
+    let result: Result | undefined;
+    this.work = running.then(
+      (value) => {
+        result = value;
+      },
+      (error) => this.fail(asViolation(error)),
+    );
+    yield;
+    this.work = undefined;
+    return result as Result;
   }
 
   /** Creates a znode through a host, and tries until that is acknowledged. */
@@ -222,13 +241,14 @@ export class World implements Host, Hosts {
   }
 
   optionsOf(host: number): ServerOptions {
-    const { lines, autoJoin = true, namespace: _, ...settings } = this.settings.get(host) as Settings;
+    const { lines, autoJoin = true, namespace, isOldRelease, ...settings } = this.settings.get(host) as Settings;
     const members = [...lines].sort(([a], [b]) => a - b).map(([sid, at]) => ({ ...LINE, sid, host: hostName(at) }));
     return {
       ...DEFAULT_OPTIONS,
       tickTimeMs: 1000,
       autoJoin,
       autoLeaveMs: AUTO_LEAVE_MS,
+      wayBackMs: ROLLBACK_WINDOW_MS,
       ensemble: { ...ENSEMBLE, ...settings, members },
     };
   }
@@ -244,7 +264,24 @@ export class World implements Host, Hosts {
     return this.reusedAddresses.get(host) ?? host;
   }
 
-  onOpened(): void {}
+  formatOf(host: number, peer: number): number | undefined {
+    const isOld = (one: number) => this.settings.get(one)?.isOldRelease;
+    // Only stories with releases ask, and their servers run on the hosts with their ids.
+    if (isOld(host) === undefined) return FORMAT;
+    if (isOld(host)) return FORMAT_BEFORE;
+    if (this.endpoints.get(host)?.isConnectedTo(peer) !== true) return undefined;
+    return isOld(peer) ? FORMAT_BEFORE : FORMAT;
+  }
+
+  onOpened({ sid: host }: Process, { formats, base, role }: Member): void {
+    const { isOldRelease } = this.settings.get(host) as Settings;
+    if (isOldRelease === undefined) return;
+    // The old release has bootstrapped the ensemble, and writes no entry about formats.
+    formats.founded = () => {};
+    if (isOldRelease) formats.due = () => undefined;
+    // A real leader looks once a minute, which is longer than the rollback window here.
+    else base.runtime.every(ELECTION_MS, () => role.leading?.tellFormat());
+  }
 
   onGone(): void {}
 

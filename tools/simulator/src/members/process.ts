@@ -13,8 +13,8 @@ export interface Host {
   readonly plan: ProcessPlan;
   readonly links: PeerLinks;
   readonly now: number;
-  /** The newest format that members hear their peers know. */
-  readonly format: number;
+  /** The newest format that a member hears its peer knows. Undefined while the peer is away. */
+  formatOf(sid: number, peer: number): number | undefined;
   after(delayUs: number, call: () => void): void;
   /** Runs `call` in this life of the member, and when the member is not paused. */
   inProcess(sid: number, at: number, call: () => void): void;
@@ -123,7 +123,7 @@ export class Process {
       engine: this.engine,
       runtime: this.runtime(life),
       logger: this.logger(),
-      peers: Object.assign(network, { formatOf: () => host.format }),
+      peers: Object.assign(network, { formatOf: (peer: number) => host.formatOf(sid, peer) }),
       bootId,
       jitterSeed: this.chance.next(),
       logEntriesKept: plan.logEntriesKept,
@@ -328,12 +328,10 @@ export class Process {
     return copy;
   }
 
-  /** Takes the copy of another server's disk as a restore leaves it: with the data, in no ensemble, and with a much later epoch. */
-  restoreFrom(copy: MemoryDisk): void {
+  /** Puts a disk with restored data in the place of the old one. */
+  restoreFrom(disk: MemoryDisk): void {
     this.renew();
-    const { meta } = this.openDisk();
-    copy.meta = { ...meta, acceptedEpoch: 1_000_000 };
-    this.disk = copy;
+    this.disk = disk;
   }
 
   putBack(copy: MemoryDisk, lacking: boolean): void {

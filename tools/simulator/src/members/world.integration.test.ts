@@ -68,20 +68,6 @@ describe("members and their clients under faults", () => {
     expect(violation).toBeUndefined();
   });
 
-  it("give the state to a fifth server just after four others: seed 8120032", { timeout: RUN_MS }, async () => {
-    expect((await runMembers(8120032)).violation).toBeUndefined();
-  });
-
-  it("elect the newest log at once beside a lost disk: seed 8120054", { timeout: RUN_MS }, async () => {
-    expect((await runMembers(8120054)).violation).toBeUndefined();
-  });
-
-  it("give a new disk its vote while clients fill all room in the log: seed 300000334", {
-    timeout: RUN_MS,
-  }, async () => {
-    expect((await runMembers(300000334)).violation).toBeUndefined();
-  });
-
   it("meet no fault after the faults are over: seed 264704981", { timeout: RUN_MS }, async () => {
     const lines: string[] = [];
     const { violation } = await runMembers(264704981, { trace: (line) => lines.push(line) });

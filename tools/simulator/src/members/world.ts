@@ -218,7 +218,7 @@ class World implements Host {
     return this.processes[sid - 1] as Process;
   }
 
-  get format(): number {
+  formatOf(): number {
     return this.now < 1000 * (this.plan.upgradeAtMs ?? 0) ? FORMAT_BY_ID : FORMAT;
   }
 

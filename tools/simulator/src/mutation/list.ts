@@ -1,7 +1,7 @@
 /** Parses `mutations.txt`. The README describes its format. */
 import { readFileSync } from "node:fs";
 import { parseRanges } from "../seeds.ts";
-import { MEMBERS_SWARM, SWARMS } from "../swarms.ts";
+import { isSwarm } from "../swarms.ts";
 
 export interface Edit {
   /** Names a marker comment in the sources. */
@@ -43,8 +43,7 @@ function parseEntry(entry: string): Mutation {
   if (test === undefined ? seeds === undefined : parts.length > 1) throw invalid("needs either `seeds` or only `test`");
   if (seeds !== undefined) parseRanges(seeds);
   if (tier !== "1" && tier !== "2") throw invalid(`there is no tier ${tier}`);
-  if (swarm !== undefined && !(tier === "2" ? swarm === MEMBERS_SWARM : swarm in SWARMS))
-    throw invalid(`there is no swarm ${swarm}`);
+  if (swarm !== undefined && !isSwarm(swarm, tier)) throw invalid(`there is no swarm ${swarm}`);
   if (tier === "2" && fields.script !== undefined) throw invalid("tier 2 has no scripts");
 
   const [first, ...others] = lines.map((line) => {
