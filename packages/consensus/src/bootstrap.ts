@@ -92,16 +92,15 @@ export class Bootstrap {
     // A vouched disk that has no log yet knows the disks of the founders alone.
     const logged = context.log.last.index === 0 ? undefined : context.logged.at(-1);
     const known = logged === undefined ? promises.founders : (logged.disks ?? []);
-    const isById = context.named?.voting === "byId";
     // The lines of a guest name itself, and may name other servers that never had a vote to lose.
     // mutation: guest-not-lost
     const wasMember = (sid: number) => !context.guest || logged?.members.some((one) => one.sid === sid) === true;
     return membership.voters.filter((sid) => {
       const disk = sid === self ? promises : this.hails.get(sid);
       if (disk === undefined) return false;
-      // While votes go by id, a disk that the log does not name has the vote, unless it has only just come.
+      // A disk that has taken its server's vote without an entry is not lost, unless it has only just come.
       const isEmpty = sid === self ? context.vouchedEmpty : this.hails.get(sid)?.vouched;
-      if (isById && disk.belongs && !isEmpty) return false;
+      if (context.translation.areNamesStale && disk.belongs && !isEmpty) return false;
       const named = roster.diskOf(sid) || known.find((one) => one.sid === sid)?.nonce;
       return named ? named !== disk.nonce : !disk.belongs && wasMember(sid);
     });
@@ -303,7 +302,7 @@ export class Bootstrap {
     const { configHash } = config;
     // `promises` already holds the change that is being written. It is not on the disk yet, so this member does not report it.
     if (this.writing) return { type: "hail", nonce, configHash, founders: [], belongs: false, vouched };
-    const { isEntitled: belongs } = this.context;
+    const { holdsVote: belongs } = this.context;
     return { type: "hail", nonce, configHash, founders: promises.founders, belongs, vouched };
   }
 
@@ -313,7 +312,7 @@ export class Bootstrap {
     if (reason === "emptied") {
       // A late hail of another disk may have been refused.
       const isOther = disk !== undefined && disk !== context.promises.nonce;
-      const isSafe = context.guest ? context.isEntitled : context.belongs;
+      const isSafe = context.guest ? context.holdsVote : context.belongs;
       // mutation: refusal-of-other-disk
       if (isOther || isSafe || context.vouched || this.writing) return;
       context.fail(

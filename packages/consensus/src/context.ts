@@ -1,9 +1,9 @@
 /** What the parts of the core share: configuration, log, persistent record, connections, effects and the time. */
 
 import { CoreLog } from "./log.ts";
-import { type LoggedMembers, loggedMembers } from "./logged.ts";
 import type { Membership } from "./membership.ts";
-import { type Disk, isGiven, Roster } from "./roster.ts";
+import { holdsVote, isGiven, Roster } from "./roster.ts";
+import { Translation } from "./translation.ts";
 import type {
   BootState,
   Configuration,
@@ -27,8 +27,6 @@ export interface PeerView {
   readonly heardAt: number;
 }
 
-/** Versions that know only lower formats go by server ids, and would count a new disk with those that the lost one had a say with. */
-export const DISKS_FORMAT = 4;
 /** Both summands of a name are below this, so that their sum is an exact integer. */
 const HALF = 2 ** 52;
 /** The distance between the names of two connections. It is a prime number, so that few names of two lives are the same. */
@@ -50,9 +48,8 @@ export class Context {
   /** This member has served since its start. By then it held everything that was committed. */
   level = false;
   readonly log: CoreLog;
+  translation: Translation;
   roster: Roster;
-  /** The log names the disks that have a vote, so the ensemble is not being founded. */
-  private hasBegun = false;
   /** Called when {@link roster} is another one than before. */
   onRoster: () => void = () => {};
   /** This disk has no vote before an entry of the log gives it one: a member that serves has let it follow as a guest (§11.3). */
@@ -70,7 +67,7 @@ export class Context {
   private readonly promised: { readonly epoch: number; readonly leader: number }[];
   now: number;
   /** The newest format of what may be written. Members of earlier versions know only lower ones. */
-  format: number = Number.POSITIVE_INFINITY;
+  private format: number = Number.POSITIVE_INFINITY;
   /** The newest record. Its write may still be under way. */
   promises: Promises;
   /** The record that is on the disk. */
@@ -102,7 +99,8 @@ export class Context {
     const { founders, nonce, belongs } = boot.promises;
     const isFounder = founders.length === 0 || founders.some((founder) => founder.nonce === nonce);
     this.guest = !isFounder && !belongs && !boot.vouched;
-    this.roster = this.newRoster();
+    this.translation = this.translate();
+    this.roster = new Roster(this.translation.given, this.log.configurations, this.commit);
     this.log.onConfiguration = () => this.renewRoster();
     this.seed = (boot.jitterSeed ^ 0x9e37_79b9) >>> 0 || 1;
   }
@@ -141,36 +139,14 @@ export class Context {
   /** The configurations that the log names, or the one that was given if it names none. */
   get logged(): readonly Configuration[] {
     const inForce = this.membership.inForce.map(({ configuration }) => configuration);
-    const { named } = this;
+    const { named } = this.translation;
     return named === undefined || !inForce.every(isGiven) ? inForce : [named];
   }
 
-  /** An entry of the log has set the members, and not the settings of the servers. */
-  get isChanged(): boolean {
-    return !isGiven(this.roster.configurations.at(-1) as Configuration);
-  }
-
-  /** The log gives this disk a vote, and not only the settings of its own server. */
-  get isGivenVote(): boolean {
-    return this.isChanged || this.roster.diskOf(this.sid) === this.promises.nonce;
-  }
-
-  /** The newest members that the log names. */
-  get named(): LoggedMembers | undefined {
-    const { sid, promises, log } = this;
+  private translate(): Translation {
+    const { config, sid, promises, log, format } = this;
     const { rows: epochs, configurations } = log;
-    return loggedMembers({ sid, promises, epochs, configurations });
-  }
-
-  private newRoster(): Roster {
-    const { config, named } = this;
-    // Members of earlier versions go by server ids. As long as such a version may have to lead, so does everybody.
-    // mutation: named-disks
-    const namedDisks = this.format >= DISKS_FORMAT ? named?.disks : undefined;
-    // Names without a claim to the votes still prove that the ensemble exists. An observer would otherwise bootstrap one of its own.
-    this.hasBegun = namedDisks !== undefined || this.log.configurations.length > 0;
-    const disks = named?.voting === "byId" ? undefined : namedDisks;
-    return new Roster({ ...config.configuration, disks }, this.log.configurations, this.commit);
+    return new Translation(config.configuration, { sid, promises, epochs, configurations }, format);
   }
 
   setFormat(format: number): void {
@@ -182,7 +158,8 @@ export class Context {
   /** The log has set another configuration, or one that it set was committed. */
   private renewRoster(): void {
     const before = this.roster.configurations;
-    this.roster = this.newRoster();
+    this.translation = this.translate();
+    this.roster = new Roster(this.translation.given, this.log.configurations, this.commit);
     const { configurations } = this.roster;
     // A configuration is known by its version.
     const nameOf = ({ version }: Configuration) => `${version.epoch}/${version.counter}`;
@@ -190,30 +167,29 @@ export class Context {
     this.onRoster();
   }
 
-  /** A vote belongs to a disk and not to a server id (§13.4). This disk has one wherever a configuration gives its server one. */
-  get isEntitled(): boolean {
+  /** Whether this disk has its server's vote wherever the newest configuration gives the server one. */
+  get holdsVote(): boolean {
     const { belongs, nonce } = this.promises;
-    const named = this.roster.diskOf(this.sid);
-    return named ? named === nonce : belongs;
+    return holdsVote(this.roster.newest, { sid: this.sid, nonce, isGuest: !belongs });
   }
 
-  /** An ensemble that has not begun is founded by the servers that the given configuration names. */
-  private get mayFound(): boolean {
-    return !this.guest && !this.hasBegun;
+  /** Whether this member is one of these servers, with the disk that has the vote or that may get it by a bootstrap. */
+  private isAmong(sids: readonly number[]): boolean {
+    return sids.includes(this.sid) && (this.holdsVote || (!this.guest && !this.translation.hasBegun));
   }
 
   get isVoter(): boolean {
-    return this.membership.isVoter(this.sid) && (this.isEntitled || this.mayFound);
+    return this.isAmong(this.membership.voters);
   }
 
   /** Whether this member has a say in elections. A removed one has, as long as it does not know that its removal is committed (E5). */
   get isElector(): boolean {
-    return this.roster.electors.includes(this.sid) && (this.isEntitled || this.mayFound);
+    return this.isAmong(this.roster.electors);
   }
 
-  /** Whether this member may take part at all (§13.4). */
+  /** Whether this member may take part at all (§13.4). Only a voter that waits for its bootstrap may not. */
   get belongs(): boolean {
-    return this.isEntitled || !this.isVoter;
+    return this.holdsVote || !this.isVoter;
   }
 
   /**
@@ -221,12 +197,7 @@ export class Context {
    * leader whose log names the disk counts it all the same.
    */
   get guestDisk(): number | undefined {
-    return this.promises.belongs && this.isEntitled ? undefined : this.promises.nonce;
-  }
-
-  /** This member's own disk, as it would report it to others. */
-  get ownDisk(): Disk {
-    return { sid: this.sid, nonce: this.promises.nonce, isGuest: this.guestDisk !== undefined };
+    return this.promises.belongs && this.holdsVote ? undefined : this.promises.nonce;
   }
 
   /** Members with a connection, in the order of their sids. */

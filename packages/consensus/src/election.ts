@@ -207,6 +207,9 @@ export class Election {
 
   notify(): Notify {
     const { context } = this;
+    const { roster, sid, promises, log } = context;
+    // The log must give this disk its vote, and not only the settings of its own server.
+    const hasLoggedVote = log.configurations.length > 0 && (roster.isChanged || roster.diskOf(sid) === promises.nonce);
     return {
       type: "notify",
       state: "looking",
@@ -217,7 +220,7 @@ export class Election {
       established: false,
       unfit: !context.fit,
       // mutation: ask-for-vote
-      asks: context.log.configurations.length > 0 && context.isElector && context.isGivenVote ? true : undefined,
+      asks: hasLoggedVote && context.isElector ? true : undefined,
     };
   }
 
@@ -233,7 +236,7 @@ export class Election {
    *   the others is known to a quorum. The first round ignores this, since connections are still being made.
    * - An unfit member leaves the lead to fit ones. It stands if no other is fit, or after a split vote: the
    *   others may lack entries that only this member has.
-   * - A newcomer never stands (§13.4).
+   * - A newcomer never stands (§13.6).
    */
   private stands(): boolean {
     const { context } = this;

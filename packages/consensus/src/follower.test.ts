@@ -112,7 +112,7 @@ describe("a follower's promise", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("I10 is given to an established leader whose log was older when it was elected: the rest was never committed", () => {
+  it("I10 is given to an elected leader whose log was older when it was elected: the rest was never committed", () => {
     lone.hear(2, newEpoch(5, at(2), true));
     lone.persist();
     expect(lone.taken("ackEpoch")).toHaveLength(1);

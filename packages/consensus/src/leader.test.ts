@@ -89,6 +89,17 @@ describe("discovery", () => {
       expect(lone.core.last).toMatchObject({ index: log.length + 1, epoch: 3, counter: 0 });
     });
 
+    it("of a quorum lets in a server with a longer log, before the start of the epoch is committed", () => {
+      for (const from of [1, 2]) lone.hear(from, ackEpoch(3, log));
+      const longer = history({ epoch: 1, leader: 2, writes: 2 }, { epoch: 2, leader: 3, writes: 4 });
+      lone.sent = [];
+      lone.hear(3, join(2, 3, longer.at(-1)));
+      expect(lone.core.role.phase).toBe("synchronization");
+      expect(lone.taken("newEpoch")).toMatchObject([{ to: 3, message: { epoch: 3, established: true } }]);
+      lone.hear(3, ackEpoch(3, longer));
+      expect(lone.core.learners.get(3)).toMatchObject({ voter: true, match: log.length });
+    });
+
     it("counts once", () => {
       lone.hear(1, ackEpoch(3, log));
       lone.hear(1, ackEpoch(3, log));

@@ -3,10 +3,9 @@
  * from then on (§7, §8). It can leave the epoch for a higher one by the same steps, without an election (§10).
  * `sending.ts` brings the learners in line, and `transfer.ts` hands the lead over.
  */
-import { type Context, DISKS_FORMAT, positionOf } from "./context.ts";
+import { type Context, positionOf } from "./context.ts";
 import { encodeEpochStart, matchPoint } from "./epoch-table.ts";
 import { invariant } from "./invariants.ts";
-import { withVoting } from "./logged.ts";
 import { Membership } from "./membership.ts";
 import { Progress } from "./progress.ts";
 import { Reconfiguring } from "./reconfiguring.ts";
@@ -29,7 +28,7 @@ import type {
 import { ENTRY } from "./types.ts";
 import { compareVote, compareZxid } from "./zxid.ts";
 
-/** An epoch of this member. A member with a newer log than `last` must not promise it (I10). */
+/** An epoch of this member. A member with a newer log than `last` must not help to elect it (I10). */
 interface Epoch {
   readonly epoch: number;
   /** The end of the log when the epoch was claimed. */
@@ -40,6 +39,9 @@ interface Epoch {
 type Claim = Epoch & { durable: boolean; readonly acks: Map<number, AckEpoch | undefined> };
 /** An epoch whose start is in the log, directly behind `last`. */
 type Open = Epoch & { readonly electedAt: number };
+
+/** What a server says of its disk. */
+type Reported = Pick<Join, "disk" | "guest">;
 
 /** Where a leader stands. It steps down at `until`, unless the phase has moved on. */
 type Phase =
@@ -161,10 +163,13 @@ export class Leader {
     this.ownVotes = undefined;
   }
 
-  /** In which of the configurations in force the learner's disk has a vote (§13.4). */
+  /** In which of the configurations in force the disk that a server reports has a vote (§11.1). */
+  private votesOf(sid: number, { disk: nonce, guest }: Reported): readonly boolean[] {
+    return this.context.roster.votesOf({ sid, nonce, isGuest: guest !== undefined });
+  }
+
   private judgeVotes(progress: Progress): void {
-    const { sid, disk: nonce, guest } = progress;
-    progress.votes = this.context.roster.votesOf({ sid, nonce, isGuest: guest !== undefined });
+    progress.votes = this.votesOf(progress.sid, progress);
     progress.voter = progress.votes.includes(true);
   }
 
@@ -172,7 +177,8 @@ export class Leader {
 
   /** Whether this member's own disk has a vote in configuration `at` of those in force. */
   private isOwnVote(at: number): boolean {
-    this.ownVotes ??= this.context.roster.votesOf(this.context.ownDisk);
+    const { context } = this;
+    this.ownVotes ??= this.votesOf(context.sid, { disk: context.promises.nonce, guest: context.guestDisk });
     return this.ownVotes[at] === true;
   }
 
@@ -182,8 +188,8 @@ export class Leader {
     return progress?.votes[at] === true ? progress : undefined;
   }
 
-  private counts(sid: number, { disk: nonce, guest }: Pick<Join, "disk" | "guest">): boolean {
-    return this.context.roster.votesOf({ sid, nonce, isGuest: guest !== undefined }).includes(true);
+  private counts(sid: number, reported: Reported): boolean {
+    return this.votesOf(sid, reported).includes(true);
   }
 
   // ── Discovery ──────────────────────────────────────────────────────────────────────────────────────────────
@@ -192,11 +198,6 @@ export class Leader {
     const { context, phase } = this;
     if (context.isRolledBack(from, message.acceptedEpoch, message.last.index, message)) return;
     const voter = this.counts(from, message);
-    // mutation: yield-to-longer-log
-    if (voter && this.keepsOut(message)) {
-      this.leave("no quorum is in line, and a voter with a newer log cannot join");
-      return;
-    }
     if (voter) this.joins.set(from, { acceptedEpoch: message.acceptedEpoch });
     const offered = phase.claim ?? phase.open;
     if (phase.state === "claiming" && !voter) return;
@@ -205,18 +206,6 @@ export class Leader {
       phase.claim = undefined;
       this.claimWhenJoined();
     } else this.bumpAbove(message.acceptedEpoch);
-  }
-
-  /**
-   * Whether the epoch has waited for its quorum for an election timeout, while this server must refuse it (I10). The start of this epoch
-   * makes the leader's log the newer one, so the server can promise the next (E6).
-   */
-  private keepsOut({ last }: Join): boolean {
-    const { context, phase } = this;
-    if (phase.state !== "synchronising") return false;
-    const { epoch, electedAt, last: own } = phase.open;
-    const isLate = context.now >= electedAt + context.config.timeouts.electionMs;
-    return isLate && last.epoch < epoch && compareZxid(last, own) > 0;
   }
 
   /** D5: a member may repeat its promise of this epoch to this leader, and may replace a promise of a lower epoch. */
@@ -262,12 +251,12 @@ export class Leader {
     // mutation: own-promise-first
     if (claim !== undefined && !claim.durable) return;
     // The receiver compares `last` with its own log and refuses a leader with an older one. Every claim is an election in this
-    // respect, also the claim of a leader in place (§10). Only `established` lifts the check: a server that comes back to an
-    // established epoch may have more entries than the leader had, and those were not committed.
+    // respect, also the claim of a leader in place (§10). `established` lifts the check once the epoch is open: a
+    // quorum has passed it, so what a later server has beyond this log was not committed in a lower epoch.
     const { epoch, last } = claim ?? (open as Open);
     const leaderBoot = this.context.lifeFor(to);
     // mutation: new-epoch-established
-    this.context.send(to, { type: "newEpoch", epoch, leaderBoot, last, established: this.settled });
+    this.context.send(to, { type: "newEpoch", epoch, leaderBoot, last, established: claim === undefined });
   }
 
   ackEpoch(from: number, message: AckEpoch): void {
@@ -331,12 +320,12 @@ export class Leader {
   private hasPromised(sid: number, at: number, { acks }: Claim): boolean {
     const ack = acks.get(sid);
     if (ack === undefined) return acks.has(sid) && this.isOwnVote(at);
-    return this.context.roster.votesOf({ sid, nonce: ack.disk, isGuest: ack.guest !== undefined })[at] === true;
+    return this.votesOf(sid, ack)[at] === true;
   }
 
   /**
    * A newcomer holds nothing that was committed before it came, so a quorum that contains one proves little. In that case a quorum of the
-   * members that the log names must have promised, too, and newcomers do not count in it (§13.4).
+   * members that the log names must have promised, too, and newcomers do not count in it (§13.6).
    */
   private isIntact({ acks }: Claim): boolean {
     const { context } = this;
@@ -357,25 +346,16 @@ export class Leader {
     const { inForce } = context.membership;
     const configuration = inForce[0]?.configuration;
     if (configuration === undefined || inForce.length > 1 || !isGiven(configuration)) return undefined;
-    const { version, members } = configuration;
-    const byDisk = context.format >= DISKS_FORMAT;
-    // Nobody but the founders can have had a vote before the first epoch. A name stays until another entry gives the vote to another disk.
-    // When votes begin to go by disk, only the names that count by then stay.
-    const isFirst = context.log.last.index === 0;
-    // mutation: rename-disks
-    const before = isFirst
-      ? context.promises.founders
-      : ((byDisk ? configuration : context.logged.at(-1))?.disks ?? []);
-    const disks = context.membership.voters.map((sid) => {
-      const known = before.find((disk) => disk.sid === sid)?.nonce;
-      if (known || sid === context.sid) return { sid, nonce: known || context.promises.nonce };
-      const { guest, disk } = acks.get(sid) ?? this.learners.get(sid) ?? {};
-      return { sid, nonce: (guest === undefined && disk) || 0 };
+    return context.translation.epochMembers(configuration, (kept) => {
+      // Nobody but the founders can have had a vote before the first epoch. A name stays until another entry gives the vote to another disk.
+      const before = context.log.last.index === 0 ? context.promises.founders : kept;
+      return context.membership.voters.map((sid) => {
+        const known = before.find((disk) => disk.sid === sid)?.nonce;
+        if (known || sid === context.sid) return { sid, nonce: known || context.promises.nonce };
+        const { guest, disk } = acks.get(sid) ?? this.learners.get(sid) ?? {};
+        return { sid, nonce: (guest === undefined && disk) || 0 };
+      });
     });
-    // A leader that has just started may not have applied the change of format yet, so `byDisk` is never taken back.
-    // mutation: record-voting
-    const voting = byDisk || context.named?.voting === "byDisk" ? "byDisk" : "byId";
-    return withVoting({ version, members: [...members].sort((a, b) => a.sid - b.sid), disks }, voting);
   }
 
   /** Admits a learner to this epoch, and finds the point from which its log must be continued (§7.2). */
@@ -424,8 +404,8 @@ export class Leader {
    * the place of this one could pass for it.
    */
   nameDisks(isReady: (sid: number) => boolean): void {
-    const { roster, format } = this.context;
-    if (format < DISKS_FORMAT || !this.settled) return;
+    const { roster, translation } = this.context;
+    if (!translation.mayNameDisks || !this.settled) return;
     const isUnnamed = ({ sid, voter, disk }: Progress) => voter && disk !== undefined && !roster.diskOf(sid);
     if ([...this.learners.values()].some((one) => isUnnamed(one) && isReady(one.sid))) this.bumpAbove(this.epoch);
   }

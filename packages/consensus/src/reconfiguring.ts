@@ -3,7 +3,7 @@
  * it, a second entry makes the new one count alone.
  */
 import { encodeConfigurations } from "./configuration.ts";
-import { type Context, DISKS_FORMAT } from "./context.ts";
+import type { Context } from "./context.ts";
 import type { Progress } from "./progress.ts";
 import { quorumSystemOf } from "./quorum.ts";
 import { NO_DISK } from "./roster.ts";
@@ -68,7 +68,7 @@ export class Reconfiguring {
    */
   private isInLine(members: readonly MemberSpec[]): boolean {
     const { context, lead } = this;
-    const { membership, sid: self, format } = context;
+    const { membership, sid: self, translation } = context;
     for (const { active, disk } of lead.learners.values()) if (active && disk === undefined) return false;
     const { voters, isQuorum } = quorumSystemOf(members);
     const newest = membership.inForce.length - 1;
@@ -76,7 +76,7 @@ export class Reconfiguring {
     const isThere = (sid: number) =>
       this.isReady(sid) && (sid === self || !membership.isVoter(sid) || lead.voter(sid, newest) !== undefined);
     // mutation: add-absent-voter
-    const mayBeAway = format >= DISKS_FORMAT;
+    const mayBeAway = translation.mayNameDisks;
     return isQuorum(isThere) && (mayBeAway || voters.every((sid) => membership.isVoter(sid) || isThere(sid)));
   }
 
@@ -100,7 +100,7 @@ export class Reconfiguring {
     const { context } = this;
     const { epoch, counter } = context.log.last;
     const sorted = [...members].sort((a, b) => a.sid - b.sid);
-    const [before] = context.roster.configurations.slice(-1) as [Configuration];
+    const before = context.roster.newest;
     const next = {
       version: { epoch, counter: counter + 1 },
       members: sorted,
@@ -119,13 +119,13 @@ export class Reconfiguring {
     const { context, lead } = this;
     this.wantsRoom = false;
     if (!lead.serving || !lead.settled || !this.isOver) return;
-    if (!context.isChanged) lead.nameDisks((sid) => this.isReady(sid));
+    if (!context.roster.isChanged) lead.nameDisks((sid) => this.isReady(sid));
     const found = [...lead.learners.values()].find((progress) => this.whyNot(progress.sid, progress) === undefined);
     if (found?.disk === undefined) return;
     this.wantsRoom = lead.mayPropose(1) !== "yes";
     if (this.wantsRoom) return;
     const { sid, disk } = found;
-    const [before] = context.roster.configurations.slice(-1) as [Configuration];
+    const before = context.roster.newest;
     const disks = this.disksOf(before, before.members).map((one) => (one.sid === sid ? { sid, nonce: disk } : one));
     context.trace("replaces a disk", { peer: sid });
     lead.append(ENTRY.reconfig, encodeConfigurations([before, { ...before, disks }]));
@@ -138,7 +138,7 @@ export class Reconfiguring {
     const isVoter = membership.inForce.at(-1)?.quorum.voters.includes(sid) === true;
     if (!isVoter || progress?.disk === undefined || progress.voter || !this.isReady(sid)) return "notInLine";
     if (config.replacesDisks !== true && !progress.isVouched && roster.diskOf(sid) !== NO_DISK) return "off";
-    if (context.format < DISKS_FORMAT) return "format";
+    if (!context.translation.mayNameDisks) return "format";
     const isThere = (one: number, at: number) =>
       this.isReady(one) && (one === context.sid || lead.voter(one, at) !== undefined);
     return membership.isQuorum(isThere) ? undefined : "noQuorum";
@@ -178,7 +178,7 @@ export class Reconfiguring {
     if (last.kind === ENTRY.reconfigDone) {
       if (!context.isVoter && this.isKnown(last.index)) lead.transfer.begin(0);
     } else if (context.log.last.counter < context.config.limits.counterMax) {
-      lead.append(ENTRY.reconfigDone, encodeConfigurations(context.roster.configurations.slice(-1)));
+      lead.append(ENTRY.reconfigDone, encodeConfigurations([context.roster.newest]));
     }
   }
 

@@ -20,6 +20,15 @@ export interface Disk {
   readonly isGuest: boolean;
 }
 
+/**
+ * The one rule for who votes (§11.1): the disk that the configuration names has its server's vote. Where the configuration or the server's
+ * release names no disk, the one that belongs to the ensemble has it.
+ */
+export function holdsVote(configuration: Configuration, { sid, nonce, isGuest }: Disk): boolean {
+  const named = nonceIn(configuration, sid);
+  return named && nonce !== undefined ? nonce === named : !isGuest;
+}
+
 export class Roster {
   /** The configurations in force as of the end of the log. Only they count. */
   readonly membership: Membership;
@@ -49,12 +58,21 @@ export class Roster {
     this.settlesAt = rows[settled + 1]?.index ?? Number.POSITIVE_INFINITY;
   }
 
+  get newest(): Configuration {
+    return this.configurations.at(-1) as Configuration;
+  }
+
+  /** An entry of the log has set the members, and not the settings of the servers. */
+  get isChanged(): boolean {
+    return !isGiven(this.newest);
+  }
+
   /**
    * The disk that has the vote of this server, as the log names it. 0: the log has not seen that disk. Undefined: the log has never given
    * the server a vote.
    */
   diskOf(sid: number): number | undefined {
-    return nonceIn(this.configurations.at(-1) as Configuration, sid);
+    return nonceIn(this.newest, sid);
   }
 
   /** Whether the disk has a vote in each of the configurations in force. */
@@ -62,16 +80,17 @@ export class Roster {
     return this.membership.inForce.map((_, at) => this.isVote(disk, at));
   }
 
-  private isVote({ sid, nonce, isGuest }: Disk, at: number): boolean {
+  private isVote(disk: Disk, at: number): boolean {
+    const { sid, nonce } = disk;
     const { inForce } = this.membership;
     const here = inForce[at];
     // mutation: vote-belongs-to-disk
     if (here?.quorum.voters.includes(sid) !== true) return false;
-    const named = nonceIn(here.configuration, sid);
-    if (named) return nonce === undefined ? !isGuest : nonce === named;
-    // The vote belongs to the disk that had it when the configuration was made. A disk that a later one names has come since.
+    if (!holdsVote(here.configuration, disk)) return false;
+    if (nonce === undefined || nonceIn(here.configuration, sid)) return true;
+    // A vote without a named disk belongs to the one that had it when the configuration was made. A disk that a later one names has come since.
     const isLater = ({ configuration }: ConfigurationInForce) => nonceIn(configuration, sid) === nonce;
-    return !isGuest && (nonce === undefined || !inForce.slice(at + 1).some(isLater));
+    return !inForce.slice(at + 1).some(isLater);
   }
 }
 

@@ -99,6 +99,7 @@ export interface NewEpoch {
   readonly leaderBoot: number;
   /** The leader's last entry before it opens the epoch. */
   readonly last: Position;
+  /** A quorum has promised the epoch, so the receiver need not compare its log with `last`. */
   readonly established: boolean;
 }
 
@@ -111,7 +112,7 @@ export interface AckEpoch {
   readonly epochs: readonly EpochRow[];
   /**
    * The sender's disk joined the ensemble empty, and does not hold yet what was committed before. A quorum that contains such a
-   * newcomer elects a leader only together with most of the founders (consensus §13.4).
+   * newcomer elects a leader only together with a quorum of the others (consensus §13.6).
    */
   readonly newcomer?: boolean | undefined;
   /** The identity of the sender's disk. Versions that know no change of the members do not send it. */
