@@ -18,7 +18,7 @@ import type { EnsembleMember } from "../../options.ts";
 import { configurationOf, rowsOf } from "./boot.ts";
 
 /** A restored ensemble leaves at least so many epochs out. */
-export const EPOCHS_SKIPPED = 1000;
+const EPOCHS_SKIPPED = 1000;
 const CACHE_BYTES = 1 << 20;
 
 /** What a disk says of its ensemble. */
