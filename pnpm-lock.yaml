@@ -928,6 +928,9 @@ importers:
       '@rookery/backup':
         specifier: workspace:*
         version: link:../../packages/backup
+      '@rookery/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@rookery/consensus':
         specifier: workspace:*
         version: link:../../packages/consensus
@@ -943,6 +946,9 @@ importers:
       '@rookery/storage':
         specifier: workspace:*
         version: link:../../packages/storage
+      '@rookery/takeover':
+        specifier: workspace:*
+        version: link:../../packages/takeover
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../testkit

@@ -57,6 +57,7 @@ describe.each(["3.8.6", "3.9.5"])("a server that sets nothing, beside ZooKeeper 
   const theirs = defaultsOf(version);
   const compared = SHARED.filter((key) => theirs.has(key) && !(key in DIFFERENT));
 
+  // kills mutation: keep-unused-containers
   it("has the options that ZooKeeper's defaults would give it", () => {
     expect(compared.length).toBeGreaterThan(80);
     const values = Object.fromEntries(compared.map((key) => [key, settingOf(key).schema.parse(theirs.get(key))]));

@@ -294,6 +294,7 @@ export const DEFAULT_OPTIONS: SettledOptions = {
   wayBackMs: 7 * 24 * 3_600_000,
   containerCheckIntervalMs: 60_000,
   containersPerMinuteMax: 10_000,
+  // mutation: keep-unused-containers
   containerNeverUsedMs: 0,
   enforceQuota: false,
   clickhouseExtensions: false,

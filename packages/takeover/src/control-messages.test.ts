@@ -8,13 +8,14 @@ import {
   type Go,
   holdAllClients,
   isDue,
+  MARK,
   objections,
   plan,
   type Status,
   sessionsBelow,
   sessionsOf,
 } from "./control-messages.ts";
-import { ControlZnodes, MARK } from "./control-znodes.ts";
+import { ControlZnodes } from "./control-znodes.ts";
 import type { Voter } from "./settings.ts";
 
 const voters = (...weights: number[]): Voter[] =>

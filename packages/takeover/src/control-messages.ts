@@ -1,5 +1,9 @@
 /** What servers and commands tell each other, and what follows from it. Nothing here has an effect. Servers are named by their ids. */
+import type { Mark } from "./agent/stage-file.ts";
 import { hasVote, idOf, isQuorum, type Voter } from "./settings.ts";
+
+/** The last change of its data is the mark. */
+export const MARK: string = "/zookeeper/rookery";
 
 /** Safety does not depend on an order. It only keeps the pause short. */
 export type Order =
@@ -109,6 +113,31 @@ export interface Sessions {
   /** Some of those with the shortest timeouts. */
   readonly shortest: readonly (readonly [id: string, ms: number])[];
 }
+
+/** The control znodes at one point in time. */
+export interface View {
+  /** Undefined if the znodes are missing. */
+  readonly mark: Mark | undefined;
+  /** Undefined if there is none, or if it proves no login. */
+  readonly order: Order | undefined;
+  readonly orderZxid: bigint;
+  /** When the order was given, by the clock of the leader. */
+  readonly orderMs: number;
+  /** The zxid of the last question. Undefined before the first. */
+  readonly question: string | undefined;
+  readonly statuses: ReadonlyMap<number, Status>;
+  /** Of the znodes, for changes that must meet no other. */
+  readonly versions: { readonly mark: number; readonly order: number };
+}
+
+/** An order to take votes that is not carried out in this time is taken back. Otherwise it would strike when a missing server comes back. */
+const ORDER_MS = 600_000;
+
+export function isOverdue({ order, orderMs }: View, nowMs: number): boolean {
+  return order?.kind === "go" && nowMs - orderMs > ORDER_MS;
+}
+
+export const OVERDUE = "the order has waited for ten minutes";
 
 const TIMEOUTS_MAX = 100;
 const SHORTEST_MAX = 10;

@@ -6,12 +6,10 @@ import { createHmac, randomBytes } from "node:crypto";
 import { type Client, CREATOR_ALL_ACL, isCoordinationError, OPEN_ACL, TransactionError } from "@rookery/client";
 import { STAT, type Tree } from "@rookery/tree";
 import type { Mark } from "./agent/stage-file.ts";
-import type { Order, Status } from "./control-messages.ts";
+import { MARK, type Order, type Status, type View } from "./control-messages.ts";
 import { hex } from "./takeover-error.ts";
 
 const SYSTEM = "/zookeeper";
-/** The last change of its data is the mark. */
-export const MARK: string = "/zookeeper/rookery";
 /** Each change of it asks all servers how they do. */
 export const QUESTION: string = `${MARK}/question`;
 const ORDER = `${MARK}/order`;
@@ -25,36 +23,12 @@ const ENTRIES = `${MARK}/entries-`;
 
 const CALL = { timeoutMs: 2000 };
 
-export interface View {
-  /** Undefined if the znodes are missing. */
-  readonly mark: Mark | undefined;
-  /** Undefined if there is none, or if it proves no login. */
-  readonly order: Order | undefined;
-  readonly orderZxid: bigint;
-  /** When the order was given, by the clock of the leader. */
-  readonly orderMs: number;
-  /** The zxid of the last question. Undefined before the first. */
-  readonly question: string | undefined;
-  readonly statuses: ReadonlyMap<number, Status>;
-  /** Of the znodes, for changes that must meet no other. */
-  readonly versions: { readonly mark: number; readonly order: number };
-}
-
 interface Seen {
   readonly data: Buffer | null;
   readonly zxid: bigint;
   readonly timeMs: number;
   readonly version: number;
 }
-
-/** An order to take votes that is not carried out in this time is taken back. Otherwise it would strike when a missing server comes back. */
-const ORDER_MS = 600_000;
-
-export function isOverdue({ order, orderMs }: View, nowMs: number): boolean {
-  return order?.kind === "go" && nowMs - orderMs > ORDER_MS;
-}
-
-export const OVERDUE = "the order has waited for ten minutes";
 
 export function markOf(data: Buffer | null, zxid: bigint, timeMs: number): Mark | undefined {
   const [, secret, blank] = /^([0-9a-f]{32})(?: (\d{1,16}))?$/.exec(data?.toString() ?? "") ?? [];

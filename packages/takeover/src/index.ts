@@ -5,9 +5,9 @@
 export { importBase } from "./agent/initial-import.ts";
 export { openPeerTrial, type PeerTrialOptions } from "./agent/peer-trial.ts";
 export { rejoinTakeover } from "./agent/rejoin.ts";
+export { finishHere, giveBackHere, runTakeover } from "./agent/run.ts";
 export { type Base, type Launch, type Mark, readRecord, type Stage, type TakeoverRecord } from "./agent/stage-file.ts";
-export { finishHere, giveBackHere, runTakeover } from "./agent/stages.ts";
-export { MARK as MARK_PATH } from "./control-znodes.ts";
+export { MARK as MARK_PATH } from "./control-messages.ts";
 export { type Files, REAL_FILES } from "./durable-files.ts";
 export type {
   ConnectionFacts,

@@ -23,6 +23,11 @@ export function refusal(message: string): TakeoverError {
   return new TakeoverError("REFUSED", message);
 }
 
+/** Ends a step because it was cancelled. It has the code of Node's own `AbortError`. */
+export function interruption(): Error {
+  return Object.assign(new Error("The operation was aborted"), { name: "AbortError", code: "ABORT_ERR" });
+}
+
 export function codeOf(error: unknown): string | undefined {
   return (error as { readonly code?: string } | undefined)?.code;
 }

@@ -9,7 +9,7 @@ import { GENESIS, type MemoryEngine, openMemoryEngine, type StorageEngine } from
 import { type Change, KIND, Tree } from "@rookery/tree";
 import { onTestFinished } from "vitest";
 import { importBase } from "../src/agent/initial-import.ts";
-import { MARK } from "../src/control-znodes.ts";
+import { MARK } from "../src/control-messages.ts";
 import { type Files, REAL_FILES } from "../src/durable-files.ts";
 import type { Host } from "../src/host.ts";
 import type { Settings } from "../src/settings.ts";

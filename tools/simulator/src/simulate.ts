@@ -21,7 +21,7 @@ const HELP = `Runs whole ensembles under faults, on a clock, network and disk of
   --seed N         this one; its transcript is printed when it fails
   --script FILE    a plan from a file, as a failure prints it
   --minutes M      fresh seeds for so long, from --seeds' first on
-  --tier 1|2       1: cores alone, the default; 2: whole members, their clients and storage
+  --tier 1|2|3     1: cores alone, the default; 2: whole members, their clients and storage; 3: takeovers of ZooKeeper
   --swarm NAME     the plans of a family that looks for something: ${Object.keys(SWARMS).join(", ")}
                    ${MODEL_SWARM}: short runs whose traces spin validates against the model; needs gcc
                    in tier 2: ${MEMBERS_SWARM} (duplicate ids, second ensembles, autoJoin)
@@ -81,7 +81,7 @@ async function main(): Promise<number> {
     console.error(`There is no swarm ${values.swarm} in tier ${values.tier}.`);
     return 2;
   }
-  if (values.tier !== "1" && values.tier !== "2") {
+  if (!["1", "2", "3"].includes(values.tier)) {
     console.error(`There is no tier ${values.tier}.`);
     return 2;
   }
@@ -97,6 +97,7 @@ async function main(): Promise<number> {
     const { seed, transcript, failures } = values;
     return modelCommand({ seeds, isSingle: seed !== undefined, transcript, failuresMax: Number(failures) });
   }
+  if (values.tier === "3") return takeovers(seeds);
   if (values.script !== undefined) return one(parse(readFileSync(values.script, "utf8")));
   if (values.seed !== undefined) return one(planOf(Number(values.seed), swarm));
   return many(seeds);
@@ -122,15 +123,23 @@ function chosenSeeds(): Iterable<number> {
 /** Loads the members only when they are asked for, since they need the server, its storage and the tree. */
 async function members(seeds: Iterable<number>): Promise<number> {
   const { membersCommand } = await import("./members/command.ts");
-  return membersCommand({
+  return membersCommand({ ...runOptions(seeds), ensembles: values.swarm === MEMBERS_SWARM });
+}
+
+async function takeovers(seeds: Iterable<number>): Promise<number> {
+  const { takeoverCommand } = await import("./takeover/command.ts");
+  return takeoverCommand(runOptions(seeds));
+}
+
+function runOptions(seeds: Iterable<number>) {
+  return {
     seeds,
-    ensembles: values.swarm === MEMBERS_SWARM,
     isSingle: values.seed !== undefined,
     twice: Number(values.twice),
     lines: Number(values.lines),
     transcript: values.transcript,
     failuresMax: Number(values.failures),
-  });
+  };
 }
 
 /** Runs one plan. Prints its transcript if the plan fails, or if that was asked for. */

@@ -259,5 +259,6 @@ export const MEMBERS_SWARM = "ensembles";
 export const MODEL_SWARM = "model";
 
 export function isSwarm(name: string, tier: string): boolean {
+  if (tier === "3") return false;
   return tier === "2" ? name === MEMBERS_SWARM : name === MODEL_SWARM || name in SWARMS;
 }

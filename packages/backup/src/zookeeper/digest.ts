@@ -62,6 +62,7 @@ export class ZkDigest {
     if (path.startsWith("/zookeeper/")) return;
     const checksum = checksumOf(path === "/" ? "" : path, data, stored);
     this.#sum += sign * checksum;
+    // mutation: digest-in-any-charset
     if (isAscii(path)) return;
     for (const [at, charset] of CHARSETS.entries()) {
       const offset = checksumOf(encode(path, charset), data, stored) - checksum;

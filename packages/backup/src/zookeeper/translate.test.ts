@@ -256,6 +256,7 @@ describe("a path that is not ASCII", () => {
     return digestOfZooKeeper(tree).value + BigInt(crc32(Buffer.concat([Buffer.from(hex, "hex"), ...rest])));
   }
 
+  // kills mutation: digest-in-any-charset
   it.each(CHARSETS)("has the digest of a JVM with %s, in its files and in a copy that follows it", async (charset) => {
     expect(Buffer.from(encode(PATH, charset)).toString("hex")).toBe(JAVA[charset]);
     const written = digestWith(JAVA[charset]);
@@ -287,6 +288,7 @@ describe("a path that is not ASCII", () => {
 });
 
 describe("the ACL of /zookeeper/config", () => {
+  // kills mutation: keep-config-acl
   it("is kept as an administrator has set it", async () => {
     const tree = new ZkTree();
     tree.settle();

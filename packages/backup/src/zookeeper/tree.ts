@@ -277,6 +277,7 @@ export class ZkTree {
     }
     for (const path of ["/zookeeper", QUOTA, CONFIG])
       if (this.find(path) === undefined) this.put(path, blank(path === CONFIG ? READ_ONLY_ACL : OPEN_ACL));
+    // mutation: keep-config-acl
     const config = this.find(CONFIG) as ZkNode;
     config.data = new Uint8Array(0);
     // Each server has written these at its own start.

@@ -14,9 +14,8 @@ import type { Host, Loaded, Member } from "../host.ts";
 import type { Settings } from "../settings.ts";
 import { isFenced, snapshotFolder } from "../zookeeper/fence.ts";
 import { MAIN_CLASSES } from "../zookeeper/launch.ts";
+import { giveBackHere, runTakeover } from "./run.ts";
 import { type Launch, readRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
-import { giveBackHere, runTakeover } from "./stages.ts";
-import { hasPromised } from "./take-vote.ts";
 
 // The stages wait for nothing real here.
 vi.mock("node:timers/promises", () => ({ setTimeout: async () => {} }));
@@ -78,7 +77,7 @@ describe("a cutover after which neither side has a quorum", () => {
     let [engine, startedMs] = [undefined as StorageEngine | undefined, 0];
     // A member whose write fails has promised nothing.
     const promiseIfPowered = async (opened: StorageEngine) => (host.writesLeft > 0 ? promise(opened) : undefined);
-    // The attendant waits with a real timer between two looks, so one look takes ten seconds.
+    // Each attempt to connect takes ten seconds.
     const connect = async (): Promise<never> => {
       vi.advanceTimersByTime(10_001);
       const waitedMs = performance.now() - startedMs;
@@ -104,7 +103,7 @@ describe("a cutover after which neither side has a quorum", () => {
     await host.withPowerFor(dice(16), () => runTakeover(host, stop.signal));
     if (!stop.signal.aborted) await runTakeover(host, stop.signal);
 
-    const mustStay = !hasCommand || hasPromised(host.engine as StorageEngine);
+    const mustStay = !hasCommand || host.engine?.meta.acceptedLeader !== 0;
     const { stage } = await recordOf(host);
     expect({ stage, isFenced: await isFenced(host.settings), runs: host.isZooKeeperRunning }).toEqual(
       mustStay ? { stage: "taken", isFenced: true, runs: false } : { stage: "following", isFenced: false, runs: true },

@@ -9,8 +9,8 @@ import { type Answer, objections, type Status } from "../control-messages.ts";
 import { isFenced } from "../zookeeper/fence.ts";
 import { LinkCheck } from "./link-check.ts";
 import { openPeerTrial, type PeerTrialOptions } from "./peer-trial.ts";
+import { runTakeover } from "./run.ts";
 import { readRecord } from "./stage-file.ts";
-import { runTakeover } from "./stages.ts";
 
 type Security = Omit<PeerTrialOptions, "sid" | "members" | "listenOnAllIps">;
 

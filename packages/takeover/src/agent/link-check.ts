@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isMember, type Link, type Status } from "../control-messages.ts";
 import type { Host, PeerTrial } from "../host.ts";
 import { idOf, ownId } from "../settings.ts";
-import { messageOf } from "../takeover-error.ts";
+import { messageOf, refusal, TakeoverError } from "../takeover-error.ts";
 import { srvrOf } from "../zookeeper/srvr.ts";
 
 /** The servers see a question at different times, so a call is repeated for this long. The command waits longer for the answers. */
@@ -92,4 +92,23 @@ export class LinkCheck {
     }
     return { id, problem };
   }
+}
+
+/** Why these waiting members would not talk to this server. Undefined if one would, or if none listens. */
+export async function refusalOfMembers(host: Host, sids: readonly number[]): Promise<string | undefined> {
+  const trial = await host.openPeerTrial?.();
+  if (trial === undefined) return undefined;
+  const lines = host.settings.members.filter(({ sid }) => sids.includes(sid));
+  const calls = lines.map(async (line) => {
+    const reach = await trial.call(line.sid, true);
+    if (reach.outcome === "connected") return;
+    const text = `Rookery cannot connect to Rookery on server ${idOf(line)}: ${reach.why}`;
+    throw reach.outcome === "refused" ? refusal(text) : new Error(text);
+  });
+  return Promise.any(calls)
+    .then(
+      () => undefined,
+      ({ errors }: AggregateError) => errors.find((one) => one instanceof TakeoverError)?.message,
+    )
+    .finally(() => trial.close());
 }

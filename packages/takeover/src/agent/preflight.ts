@@ -8,7 +8,9 @@ import { acls, JuteReader } from "@rookery/protocol/client";
 import type { StateReader } from "@rookery/storage";
 import { TABLE } from "@rookery/tree";
 import type { Finding } from "../control-messages.ts";
-import { ControlZnodes, MARK } from "../control-znodes.ts";
+import { MARK } from "../control-messages.ts";
+import { ControlZnodes } from "../control-znodes.ts";
+import { lacksRight, MAKE_LOGIN } from "../core/remedies.ts";
 import type { Host, OldProcess } from "../host.ts";
 import { idOf, isAlone, type Settings, votesText } from "../settings.ts";
 import { hex, messageOf } from "../takeover-error.ts";
@@ -19,8 +21,6 @@ import { membersOfConfig, type Srvr } from "../zookeeper/srvr.ts";
 const ROOM_BYTES = 768 << 20;
 /** ZooKeeper's snapshots may be compressed, so a znode counts as at least this much. */
 const ZNODE_BYTES = 250;
-
-export const MAKE_LOGIN = "Give every host the same takeover.login=rookery:PASSWORD, with a long random password";
 
 const ok = (text: string): Finding => ({ level: "ok", text });
 const note = (text: string): Finding => ({ level: "note", text });
@@ -90,13 +90,6 @@ export async function checkStart(host: Host, onRefusal: (text: string) => Findin
   } catch (error) {
     return [stop(`Rookery would not start: ${messageOf(error)}`)];
   }
-}
-
-/** What is in the way, for an error `NO_AUTH`. */
-export function deniedText(settings: Settings, error: unknown): string {
-  const { path, operation } = error as { readonly path?: string; readonly operation?: string };
-  if (path === MARK && operation === "create") return `${lacksRight(settings, "create", "/zookeeper")}.`;
-  return `${MARK} belongs to another login. ${MAKE_LOGIN}.`;
 }
 
 /** Whether orders without a login would let a client do what it cannot do anyway. */
@@ -205,17 +198,10 @@ async function checkMembers(settings: Settings, client: Client): Promise<readonl
 /** Whether the ACLs let Rookery create its znodes, and remove them again. */
 export async function checkRights(settings: Settings, client: Client): Promise<readonly Finding[]> {
   const missing = await new ControlZnodes(client, settings.login).missingRight();
+  // mutation: check-system-acl
   if (missing === undefined) return [];
   const text = lacksRight(settings, missing.right, missing.path);
   return [missing.right === "create" ? stop(text) : note(`\`finish\` cannot remove ${MARK}: ${text}`)];
-}
-
-function lacksRight({ login }: Settings, right: string, path: string): string {
-  const remedy =
-    login === undefined
-      ? "Set takeover.login to digest credentials that have it"
-      : `Grant it to the digest user ${login.split(":")[0]} of takeover.login`;
-  return `the ACL of ${path} does not give Rookery the ${right} permission. ${remedy}`;
 }
 
 function checkProcess(host: Host, found: OldProcess | undefined): readonly Finding[] {

@@ -8,11 +8,9 @@ import type { Order } from "../control-messages.ts";
 import { ControlZnodes } from "../control-znodes.ts";
 import type { Member } from "../host.ts";
 import { isFenced, snapshotFolder } from "../zookeeper/fence.ts";
-import { AgentState } from "./agent-state.ts";
 import { rejoinTakeover } from "./rejoin.ts";
-import { Attendant } from "./serving.ts";
-import { readRecord, type TakeoverRecord } from "./stage-file.ts";
-import { runTakeover } from "./stages.ts";
+import { runTakeover } from "./run.ts";
+import { readRecord } from "./stage-file.ts";
 
 const GOES_ON = new AbortController().signal;
 const PATIENCE = { timeout: 60_000 };
@@ -41,9 +39,9 @@ describe("a member that prepares a rollback", () => {
     const host = Object.assign(await StoppedHost.with(MARKED, 1), { connect: session });
     await runTakeover(host, GOES_ON);
     const stop = new AbortController();
-    const agent = new AgentState(host, stop.signal, (await readRecord(host.settings.dataDir)) as TakeoverRecord);
-    const engine = await agent.open();
+    const engine = await host.openEngine();
     await engine.writeMeta({ ...engine.meta, acceptedLeader: 2 });
+    await engine.close();
     const calls: string[] = [];
     const member: Member = {
       ended: new Promise((resolve) => stop.signal.addEventListener("abort", () => resolve(0))),
@@ -51,10 +49,10 @@ describe("a member that prepares a rollback", () => {
       commit: async () => {},
       closePorts: async () => void calls.push("close ports"),
       scaleConnectionLimits: (factor) => void calls.push(`limits × ${factor}`),
-      stop: async () => {},
+      stop: async () => void calls.push("stop"),
     };
     await give({ kind: "prepare", id: "back", servers: [1, 2, 3], early });
-    const attending = new Attendant(agent, member, engine).attend().then(({ next }) => calls.push(next));
+    const attending = runTakeover(Object.assign(host, { startMember: async () => member }), stop.signal);
     onTestFinished(async () => {
       stop.abort();
       await attending;

@@ -90,10 +90,6 @@ export interface TakeoverRecord {
   readonly isReclaiming?: boolean | undefined;
 }
 
-export function isBlank(base: Base | undefined): boolean {
-  return base !== undefined && base.digest === undefined;
-}
-
 /** Undefined if no takeover has begun in this data folder. */
 export async function readRecord(dataDir: string): Promise<TakeoverRecord | undefined> {
   const path = pathIn(dataDir);

@@ -11,13 +11,15 @@ import { reservePorts } from "@rookery/testkit/ports";
 import { type Change, KIND } from "@rookery/tree";
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { at, MARKED, membersOf, StoppedHost, transactionOf, written } from "../../test/stopped-host.ts";
-import { ControlZnodes, MARK, markText } from "../control-znodes.ts";
+import { MARK } from "../control-messages.ts";
+import { ControlZnodes, markText } from "../control-znodes.ts";
+import { abandon, giveBack, loadEarly, prepare } from "../core/rollback.ts";
 import type { Settings } from "../settings.ts";
 import { isFenced, logFolder, snapshotFolder } from "../zookeeper/fence.ts";
+import { Driver } from "./driver.ts";
 import { LiveCopy } from "./live-copy.ts";
-import { abandon, giveBack, loadEarly, prepare } from "./rollback.ts";
+import { finishHere, giveBackHere, runTakeover } from "./run.ts";
 import { type Mark, readRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
-import { finishHere, giveBackHere, runTakeover } from "./stages.ts";
 
 const GOES_ON = new AbortController().signal;
 /** With this signal `serve` ends where it would begin to follow. */
@@ -509,9 +511,12 @@ describe("a vote that is returned", () => {
     "holds ZooKeeper before its log until it is %s",
     async (end) => {
       const host = await member();
-      const record = await recordOf(host);
-      await using engine = await host.openEngine();
-      const prepared = await prepare(host, engine, record, GOES_ON);
+      const driver = new Driver(host);
+      const { agent } = driver;
+      agent.record = await recordOf(host);
+      await driver.run(agent.engine());
+      onTestFinished(() => driver.run(agent.closeEngine()));
+      await driver.run(prepare(agent));
       const barrier = join(logFolder(host.settings), "log.100000002");
       let read: Promise<unknown> = Promise.resolve();
       host.old.start = async () => {
@@ -525,10 +530,9 @@ describe("a vote that is returned", () => {
           };
         });
       };
-      await loadEarly(host, prepared, record, GOES_ON);
+      await driver.run(loadEarly(agent));
       expect(await isFenced(host.settings)).toBe(true);
-      if (end === "abandoned") await abandon(host, prepared);
-      else await giveBack(host, engine, record, prepared);
+      await driver.run(end === "abandoned" ? abandon(agent) : giveBack(agent));
       const whole = { length: 16, runs: true, epoch: "3", paths: ["100000001", "100000003", "200000001"] };
       expect(await read).toEqual(end === "abandoned" ? { length: 0, runs: false } : whole);
       expect(existsSync(barrier)).toBe(false);

@@ -1,8 +1,8 @@
 /** A command's session at the ensemble: asks the servers, gives orders, and watches what they do. It outlasts elections and lost replies. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isUnanswered } from "../agent/agent-state.ts";
-import { type Answer, mostAnswered, type Order, type Status } from "../control-messages.ts";
-import type { ControlZnodes, View } from "../control-znodes.ts";
+import { mostAnswered, type Order, type Status, type View } from "../control-messages.ts";
+import type { ControlZnodes } from "../control-znodes.ts";
+import { isUnanswered } from "../core/agent-state.ts";
 import type { Host } from "../host.ts";
 import { idOf, serversOf } from "../settings.ts";
 import { refusal } from "../takeover-error.ts";
@@ -12,8 +12,6 @@ export const LOOK_MS = 50;
 const PROBE_MS = 20;
 /** A server that has not answered in this time is behind. */
 export const ANSWER_MS = 15_000;
-/** Clients need about this long to find a server again. */
-export const RECONNECT_MS = 2000;
 
 export interface Wishes {
   /** Servers that are down, and are left out. */
@@ -120,11 +118,6 @@ export class Watcher {
     return { view, question: mostAnswered(view.statuses, asked) };
   }
 
-  answers({ statuses }: View, ids: readonly number[], question: string): ReadonlyMap<number, Answer> {
-    const all = ids.map((id) => [id, statuses.get(id)?.answer] as const);
-    return new Map(all.flatMap(([id, answer]) => (answer?.question === question ? [[id, answer]] : [])));
-  }
-
   present(without: readonly number[]): readonly number[] {
     const ids = serversOf(this.host.settings).map(idOf);
     const unknown = without.find((id) => !ids.includes(id));
@@ -194,15 +187,4 @@ export function nobodyAt(addresses: readonly string[]): string {
     `No server gives a session at ${addresses.join(", ")}. Start the servers that are down: each goes on with its step. ` +
     "If clients need TLS or a login, takeover.clientConfig names their settings. With --here, a stopped server gives its vote back without the others."
   );
-}
-
-export function refuseProblems({ statuses }: View, ids: readonly number[]): void {
-  const lines = ids.flatMap((id) =>
-    statuses.get(id)?.problem === undefined ? [] : `Server ${id}: ${statuses.get(id)?.problem}`,
-  );
-  if (lines.length > 0) throw refusal(lines.join("\n"));
-}
-
-export function count(number: number, name: string): string {
-  return `${number.toLocaleString("en")} ${name}${number === 1 ? "" : "s"}`;
 }

@@ -2,8 +2,8 @@ import { CoordinationError, connect } from "@rookery/client";
 import { startTestServer } from "@rookery/server/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { MARKED, StoppedHost } from "../../test/stopped-host.ts";
-import type { Answer, Order, Status } from "../control-messages.ts";
-import { ControlZnodes, type View } from "../control-znodes.ts";
+import type { Answer, Order, Status, View } from "../control-messages.ts";
+import { ControlZnodes } from "../control-znodes.ts";
 import { Watcher } from "./command-session.ts";
 import { Commands, check } from "./commands.ts";
 import { go } from "./go.ts";
@@ -330,6 +330,7 @@ describe("a command whose replies are lost", () => {
   });
 });
 
+// kills mutation: check-system-acl
 describe("an ensemble whose system znodes have ACLs", () => {
   const ADMIN = { perms: 31, scheme: "digest", id: "admin:fB4mZgh1+rdp1T881JRURARPoXI=" };
   const anyone = (perms: number) => ({ perms, scheme: "world", id: "anyone" });
@@ -373,5 +374,14 @@ describe("an ensemble whose system znodes have ACLs", () => {
     const { host, lines } = await hardened("/zookeeper", 1);
     expect(await Commands.run(host, GOES_ON, (commands) => commands.status())).toBe(false);
     expect(lines("the ACL of /zookeeper")).toHaveLength(1);
+  });
+});
+
+describe("a server that has missed a rollback", () => {
+  it("is named by `status`, with the command that helps", async () => {
+    const play = await played((id) => (id === 2 ? { stage: "member" } : undefined));
+    await play.give({ kind: "prepare", id: "back", servers: IDS, early: [] });
+    expect(await play.command((commands) => commands.status())).toBe(false);
+    expect(play.said.filter((line) => line.includes("return --here"))).toEqual([expect.stringContaining("Server 2")]);
   });
 });

@@ -4,16 +4,18 @@
  */
 import { randomUUID } from "node:crypto";
 import { isCoordinationError } from "@rookery/client";
-import { isUnanswered } from "../agent/agent-state.ts";
-import { checkRights, findingsOf, MAKE_LOGIN } from "../agent/preflight.ts";
+import { checkRights, findingsOf } from "../agent/preflight.ts";
 import { readRecord, type TakeoverRecord } from "../agent/stage-file.ts";
-import { isMember, objections, type Status, silenceOf } from "../control-messages.ts";
-import { ControlZnodes, MARK, type View } from "../control-znodes.ts";
+import { isMember, MARK, objections, type Status, silenceOf, type View } from "../control-messages.ts";
+import { ControlZnodes } from "../control-znodes.ts";
+import { isUnanswered } from "../core/agent-state.ts";
+import { count, refuseProblems } from "../core/commands.ts";
+import { MAKE_LOGIN } from "../core/remedies.ts";
 import type { Host } from "../host.ts";
 import { isAlone, localAddress, othersAddresses, ownId, serversOf } from "../settings.ts";
 import { messageOf, refusal } from "../takeover-error.ts";
 import { srvrOf, whoServes } from "../zookeeper/srvr.ts";
-import { ANSWER_MS, count, nobodyAt, refuseProblems, Watcher, type Wishes } from "./command-session.ts";
+import { ANSWER_MS, nobodyAt, Watcher, type Wishes } from "./command-session.ts";
 import { go } from "./go.ts";
 import { giveBack } from "./return.ts";
 
@@ -111,6 +113,12 @@ export class Commands {
       );
       return ids.every((id) => view.statuses.get(id)?.stage === "serving");
     }
+    // The vote of a server that has missed a rollback cannot follow by itself.
+    const isLeftBehind = (id: number) => view.order?.kind === "prepare" && isMember(view.statuses.get(id));
+    for (const id of side === "ZooKeeper" ? ids.filter(isLeftBehind) : [])
+      say(
+        `stop Server ${id} has missed the rollback. Stop \`rookery serve\` there, and run: rookery takeover return --here`,
+      );
     const found = objections(serversOf(this.#watcher.host.settings), ids, view.statuses, question);
     for (const objection of found) if (!objection.startsWith("server ")) say(`stop ${objection}`);
     const isReady = found.length === 0;

@@ -4,27 +4,23 @@ import { setTimeout as sleep } from "node:timers/promises";
 import {
   type Answer,
   type Go,
-  isMember,
-  leads,
-  objections,
-  plan,
   type Status,
   serversIn,
   sessionsBelow,
   silenceOf,
+  type View,
 } from "../control-messages.ts";
-import type { View } from "../control-znodes.ts";
+import { answersTo, planGo, RECONNECT_MS } from "../core/commands.ts";
 import { hasVote, idOf, serversOf } from "../settings.ts";
 import { refusal } from "../takeover-error.ts";
 import { whoServes } from "../zookeeper/srvr.ts";
-import { count, RECONNECT_MS, type Watcher, type Wishes } from "./command-session.ts";
+import type { Watcher, Wishes } from "./command-session.ts";
 
 const ASK_AGAIN_MS = 500;
 const DRY_RUN_OVER = "the dry run is over";
 
 export async function go(watcher: Watcher, { without = [], dryRun = false }: Wishes): Promise<void> {
   const { say, settings } = watcher.host;
-  const servers = serversOf(settings);
   const present = watcher.present(without);
   const { order: standing, orderZxid } = await watcher.marked();
   if (standing?.kind === "go" && !(standing.isDry && !dryRun)) {
@@ -36,27 +32,10 @@ export async function go(watcher: Watcher, { without = [], dryRun = false }: Wis
   const { view, question } = await watcher.ask(present);
   // Somebody else has given an order meanwhile.
   if (view.orderZxid !== orderZxid) return go(watcher, { without, dryRun });
-  const found = [...objections(servers, present, view.statuses, question)];
-  const answers = watcher.answers(view, present, question);
-  const leader = present.find((id) => !isMember(view.statuses.get(id)) && leads(answers.get(id)));
-  if (found.length === 0 && leader === undefined)
-    found.push("none of these servers leads. Stop ZooKeeper on those that are left out");
-  if (leader === undefined || found.length > 0)
-    throw refusal(`No vote is taken:\n${found.map((one) => `  ${one}`).join("\n")}`);
-  const before = [...answers.values()];
-  const short = sessionsBelow((answers.get(leader) as Answer).sessions, 4000);
-  if (short > 0) say(`note ${count(short, "session")} with a timeout below 4 s may not outlast the pause.`);
-  const taken = present.filter((id) => isMember(view.statuses.get(id)));
-  const whole = plan(servers, present, taken, leader);
-  const tried = whole.first.find((id) => !taken.includes(id) && answers.get(id)?.canStart === true);
-  if (dryRun && tried === undefined) {
-    const why =
-      whole.first.length > taken.length ? "takeover.startCommand is not set" : "ZooKeeper needs every one of them";
-    return say(`All servers are ready. No vote is taken on trial, since ${why}.`);
-  }
-  const steps = dryRun ? { first: [tried as number], rest: [], leader: undefined } : whole;
-  const order: Go = { kind: "go", id: randomUUID(), ...steps, isDry: dryRun };
-  if (await watcher.give(order, view)) await watchGo(watcher, order, before);
+  const answers = answersTo(view, present, question);
+  const order = planGo({ settings, present, view, question, id: randomUUID(), say }, dryRun);
+  if (order === undefined) return;
+  if (await watcher.give(order, view)) await watchGo(watcher, order, [...answers.values()]);
   else await go(watcher, { without, dryRun });
 }
 
@@ -99,7 +78,7 @@ async function watchGo(watcher: Watcher, order: Go, before: readonly Answer[] | 
   if (before !== undefined) {
     await sleep(RECONNECT_MS, undefined, { signal: watcher.signal });
     const asked = await watcher.ask(ids);
-    const now = [...watcher.answers(asked.view, ids, asked.question).values()];
+    const now = [...answersTo(asked.view, ids, asked.question).values()];
     const sessions = (all: readonly Answer[]) => Math.max(0, ...all.map((one) => sessionsBelow(one.sessions)));
     const connections = (all: readonly Answer[]) => all.reduce((sum, one) => sum + one.connections, 0);
     say(
@@ -131,7 +110,7 @@ async function endDryRun(watcher: Watcher, order: Go, view: View): Promise<void>
 async function awaitCopies(watcher: Watcher, ids: readonly number[]): Promise<void> {
   for (let movedMs = performance.now(); ; await sleep(ASK_AGAIN_MS, undefined, { signal: watcher.signal })) {
     const { view, question } = await watcher.ask(ids);
-    const answers = watcher.answers(view, ids, question);
+    const answers = answersTo(view, ids, question);
     if (answers.size === ids.length) return;
     const isReading = ({ stage, problem }: Status) => stage === "importing" && problem === undefined;
     if ([...view.statuses.values()].some(isReading)) movedMs = performance.now();

@@ -45,16 +45,18 @@ export async function fenceEpoch({ settings, files }: Folders): Promise<void> {
   await files.write(join(snapshotFolder(settings), "currentEpoch"), text);
 }
 
-/** Lets the server start again. @param epoch - Its `currentEpoch`. Default: the one that it had. */
-export async function lift(folders: Folders, epoch?: number): Promise<void> {
-  const { settings, files } = folders;
-  await unblock(folders);
+/** @param epoch - The server's `currentEpoch`. Default: the one that it had. */
+export async function unfenceEpoch({ settings, files }: Folders, epoch?: number): Promise<void> {
   const [, had] = FENCED.exec(await epochText(settings, "currentEpoch")) ?? [];
   if (had !== undefined) await files.write(join(snapshotFolder(settings), "currentEpoch"), `${epoch ?? had}`);
 }
 
+export function isBlocked(settings: Settings): boolean {
+  return existsSync(join(logFolder(settings), BLOCKING_LOG));
+}
+
 export async function isFenced(settings: Settings): Promise<boolean> {
-  return existsSync(join(logFolder(settings), BLOCKING_LOG)) || FENCED.test(await epochText(settings, "currentEpoch"));
+  return isBlocked(settings) || FENCED.test(await epochText(settings, "currentEpoch"));
 }
 
 /** The epoch as ZooKeeper has last written it. 0 if it has written none. */

@@ -35,7 +35,11 @@ export class LoadBarrier {
   static async removeIn({ files }: Pick<Disks, "files">, folder: string): Promise<boolean> {
     const entries = existsSync(folder) ? await readdir(folder, { withFileTypes: true }) : [];
     const barriers = entries.filter((entry) => entry.isFIFO());
-    for (const { name } of barriers) await files.remove(join(folder, name));
+    for (const { name } of barriers) {
+      // A server that waits at a pipe would go on waiting when the name is gone. It reads the end of the file when this writer closes.
+      const writer = await open(join(folder, name), constants.O_RDWR | constants.O_NONBLOCK);
+      await files.remove(join(folder, name)).finally(() => writer.close());
+    }
     return barriers.length > 0;
   }
 

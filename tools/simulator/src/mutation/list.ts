@@ -42,9 +42,9 @@ function parseEntry(entry: string): Mutation {
   const { test, seeds, tier = "1", swarm } = fields;
   if (test === undefined ? seeds === undefined : parts.length > 1) throw invalid("needs either `seeds` or only `test`");
   if (seeds !== undefined) parseRanges(seeds);
-  if (tier !== "1" && tier !== "2") throw invalid(`there is no tier ${tier}`);
+  if (!["1", "2", "3"].includes(tier)) throw invalid(`there is no tier ${tier}`);
   if (swarm !== undefined && !isSwarm(swarm, tier)) throw invalid(`there is no swarm ${swarm}`);
-  if (tier === "2" && fields.script !== undefined) throw invalid("tier 2 has no scripts");
+  if (tier !== "1" && fields.script !== undefined) throw invalid(`tier ${tier} has no scripts`);
 
   const [first, ...others] = lines.map((line) => {
     const [, marker, operator] = /^([\w-]+): (.+)$/.exec(line) ?? [];

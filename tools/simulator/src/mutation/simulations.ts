@@ -11,6 +11,9 @@ import type { Mutant } from "./markers.ts";
 /** A run of tier 1 ends without a verdict after this many events, since some mutants keep members busy forever. */
 const EVENTS_MAX = "300000";
 
+/** A bundle leaves out the tiers that it does not run. */
+const TIER_COMMANDS = { 2: "./members/command.ts", 3: "./takeover/command.ts" };
+
 export interface SimulationOptions {
   /** The simulator's package. */
   readonly home: string;
@@ -79,7 +82,7 @@ export class Simulations {
   private async checkUnmutated(args: readonly string[]): Promise<void> {
     const command = `pnpm simulate ${args.map((arg) => (arg.includes(" ") ? `"${arg}"` : arg)).join(" ")}`;
     if (this.passing.has(command)) return;
-    this.original ??= this.bundle(new Map(), "2");
+    this.original ??= this.bundle(new Map(), "all");
     const failure = await this.firstFailure(await this.original, [...args, "--events", "Infinity"]);
     if (failure !== undefined) throw new Error(`fails without the mutation, too: ${command}`);
     this.passing.add(command);
@@ -131,7 +134,7 @@ export class Simulations {
       outDir,
       outExtension: () => ({ js: ".mjs" }),
       silent: true,
-      external: tier === "1" ? ["./members/command.ts"] : [],
+      external: Object.entries(TIER_COMMANDS).flatMap(([own, path]) => (tier === own || tier === "all" ? [] : path)),
       esbuildOptions(options) {
         options.conditions = ["@rookery/source"];
       },

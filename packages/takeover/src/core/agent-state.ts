@@ -1,0 +1,135 @@
+/** What one server knows through all stages of its takeover. */
+import { isCoordinationError } from "@rookery/client";
+import type { TakeoverRecord } from "../agent/stage-file.ts";
+import type { Answer, Missing, Status, View } from "../control-messages.ts";
+import { isAlone, othersAddresses, ownAddress, ownId, type Settings } from "../settings.ts";
+import { messageOf } from "../takeover-error.ts";
+import { perform, type Task, waitUntil } from "./machine.ts";
+import type { EngineFacts } from "./operations.ts";
+import { deniedText } from "./remedies.ts";
+
+/** The optional parts of a host. */
+export interface Capabilities {
+  readonly checksLinks: boolean;
+  /** Whether it can see that ZooKeeper has loaded its data. */
+  readonly seesStart: boolean;
+}
+
+/** How far the live copy is. */
+export interface CopyProgress {
+  /** The highest zxid that the server beside this one is known to have applied. */
+  applied: bigint;
+  /** When the copy last had all of that. */
+  levelMs: number;
+  isImporting: boolean;
+}
+
+export class AgentState {
+  // `step` sets these five from its inputs.
+  nowMs = 0;
+  dateMs = 0;
+  isStopping = false;
+  hasNews = false;
+  hasMemberEnded = false;
+
+  readonly capabilities: Capabilities;
+  settings: Settings;
+  record: TakeoverRecord;
+  isEngineOpen = false;
+  readonly copy: CopyProgress = { applied: 0n, levelMs: 0, isImporting: false };
+  /** Of the snapshot that ZooKeeper is known to take. */
+  snapshotIndex: number | undefined;
+  /** What is in the way, as the other hosts are told. */
+  problem: string | undefined;
+  /** Why the vote that was taken last went back by itself. */
+  failure: string | undefined;
+  answer: Answer | undefined;
+  /** While a rollback is prepared: whether ZooKeeper is known to take the snapshot. */
+  isProved: boolean | undefined;
+  missing: Missing | undefined;
+
+  constructor(settings: Settings, capabilities: Capabilities) {
+    this.settings = settings;
+    this.capabilities = capabilities;
+    this.record = { stage: "reading", isAlone: isAlone(settings) };
+  }
+
+  get id(): number {
+    return ownId(this.settings);
+  }
+
+  /** Where the other servers take clients. */
+  get others(): readonly string[] {
+    const { settings } = this;
+    const said = this.record.addresses ?? [];
+    const all = said.length >= settings.members.length - 1 ? said : [...said, ...othersAddresses(settings)];
+    const own = ownAddress(settings);
+    return [...new Set(all)].filter((address) => address !== own);
+  }
+
+  *write(change: Partial<TakeoverRecord>): Task<void> {
+    const record = { ...this.record, ...change };
+    yield* perform("writeRecord", record);
+    this.record = record;
+  }
+
+  *reread(): Task<void> {
+    this.settings = yield* perform("rereadSettings");
+  }
+
+  /** Opens the engine if it is closed. */
+  *engine(): Task<EngineFacts> {
+    if (!this.isEngineOpen) yield* perform("openEngine");
+    this.isEngineOpen = true;
+    return yield* perform("engineFacts");
+  }
+
+  *closeEngine(): Task<void> {
+    if (!this.isEngineOpen) return;
+    this.isEngineOpen = false;
+    yield* perform("closeEngine");
+  }
+
+  *canStartZooKeeper(): Task<boolean> {
+    return yield* perform("canStartZooKeeper", this.record.launch);
+  }
+
+  /** Tells the other hosts how this server does, and notes where they are. */
+  *publish(stage: Status["stage"], order: string | undefined, view: View, timeoutMs?: number): Task<void> {
+    const { id, problem, answer, isProved, missing } = this;
+    const { checksLinks } = this.capabilities;
+    const address = ownAddress(this.settings);
+    const status = { id, address, stage, order, problem, answer, checksLinks, isProved, relays: true, missing };
+    yield* perform("publishStatus", status, view, timeoutMs);
+    const known = this.record.addresses ?? [];
+    const said = [...view.statuses.values()].filter((status) => status.id !== id).map((status) => status.address);
+    if (said.every((one) => known.includes(one))) return;
+    yield* this.write({ addresses: [...new Set([...said, ...known])].slice(0, this.settings.members.length - 1) });
+  }
+
+  /** Logs each problem once. */
+  *trouble(error: unknown): Task<void> {
+    const problem = isCoordinationError(error, "NO_AUTH") ? deniedText(this.settings, error) : messageOf(error);
+    const isNew = problem !== this.problem;
+    this.problem = problem;
+    if (isNew) yield* perform("logProblem", problem);
+  }
+
+  /** Ends early when the program is asked to stop. */
+  pause(ms: number): Task<void> {
+    return waitUntil(() => this.isStopping, ms);
+  }
+}
+
+/** Whether a call failed because no server answered. */
+export function isUnanswered(error: unknown): boolean {
+  return isCoordinationError(
+    error,
+    "CONNECTION_LOSS",
+    "TIMEOUT",
+    "SESSION_EXPIRED",
+    "SESSION_MOVED",
+    "ABORTED",
+    "CLOSED",
+  );
+}

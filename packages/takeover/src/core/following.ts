@@ -1,0 +1,427 @@
+/** The stage `following`: keeps a copy of the ZooKeeper server of this host, answers questions, and waits for its turn. */
+import { isCoordinationError } from "@rookery/client";
+import type { Launch, Mark } from "../agent/stage-file.ts";
+import {
+  type Answer,
+  type Finding,
+  type Go,
+  isDue,
+  isOverdue,
+  OVERDUE,
+  serversIn,
+  type View,
+} from "../control-messages.ts";
+import type { Progress } from "../host.ts";
+import { localAddress, serversOf } from "../settings.ts";
+import { codeOf, hex, messageOf, refusal } from "../takeover-error.ts";
+import type { Srvr } from "../zookeeper/srvr.ts";
+import { type AgentState, isUnanswered } from "./agent-state.ts";
+import { ignoringFailure, perform, type Task } from "./machine.ts";
+import type { CopyFacts } from "./operations.ts";
+
+/** How often the log is read, in milliseconds: usually, and while votes are taken. */
+const LOOK_MS = 100;
+const LOOK_MS_ORDERED = 10;
+const RETRY_MS = 1000;
+const IMPORT_AGAIN_MS = 10_000;
+/** While votes are taken, a server that does not serve for so long has lost its quorum. */
+const FENCED_MS = 1500;
+/** When ZooKeeper serves again, a server whose vote has gone back meanwhile has this long to take `go` back. */
+const TAKE_BACK_MS = 5000;
+/** A damaged record is one that is being written, unless it stays so for this long. */
+const DAMAGED_MS = 10_000;
+/** Each new mark makes all servers read everything again. So a server that fails with it waits this long, and then twice as long each time. */
+const RENEW_MS = 2000;
+const RENEW_MS_MAX = 3_600_000;
+/** A copy that has held for so long shows that the trouble before it is over. */
+const HELD_MS = 60_000;
+/** A copy that is further behind is worth a look. */
+const BEHIND_MS = 5000;
+
+/** How following has ended. */
+export type Followed =
+  | { readonly next: "stop" }
+  /** It is this server's turn. */
+  | { readonly next: "take"; readonly order: Go; readonly view: View }
+  /** The others are Rookery's, and no order has named this server. */
+  | { readonly next: "join" };
+
+export class Following {
+  readonly #agent: AgentState;
+  #hasCopy = false;
+  /** When the server last answered, and when the copy was opened. */
+  #heardMs: number;
+  #openedMs = 0;
+  /** The first reply since the server was last down, or since following has begun. */
+  #resumed: { readonly zxid: bigint; readonly atMs: number } | undefined;
+  #damagedMs: number | undefined;
+  /** A mark from which this server cannot follow. */
+  #useless: string | undefined;
+  #renewals = 0;
+  #renewMs = 0;
+  /** When an import that has failed is tried again. 0 if the last one has not failed. */
+  #importMs = 0;
+  #differences = 0;
+  #isOpen = false;
+  #hasSaid = false;
+  /** The answer that waits for the trial connections. */
+  #pending: Answer | undefined;
+  /** While another server sends what ZooKeeper's log lacks: the error that ends the copy if none can. */
+  #gap: Error | undefined;
+
+  constructor(agent: AgentState) {
+    this.#agent = agent;
+    this.#heardMs = agent.nowMs;
+    agent.copy.applied = 0n;
+  }
+
+  *follow(): Task<Followed> {
+    const agent = this.#agent;
+    yield* perform("closeCopy");
+    yield* perform("showProgress", true);
+    try {
+      while (!agent.isStopping) {
+        let outcome: Followed | number;
+        try {
+          outcome = yield* this.#look();
+        } catch (error) {
+          outcome = yield* this.#failed(error);
+        }
+        if (typeof outcome !== "number") return outcome;
+        if (outcome > 0) yield* agent.pause(outcome);
+      }
+      return { next: "stop" };
+    } finally {
+      agent.missing = undefined;
+      yield* perform("endLinkCheck");
+      yield* perform("offerCopy", false);
+      yield* perform("showProgress", false);
+    }
+  }
+
+  /** The result is the pause before the next look, or the end of following. */
+  *#look(): Task<Followed | number> {
+    const agent = this.#agent;
+    if (!this.#hasCopy && agent.record.base !== undefined) yield* this.#openCopy();
+    // The session is at this host's server alone. So the zxid of a reply is one that this server has applied, and its log has nothing else below.
+    yield* perform("connect", [localAddress(agent.settings)]);
+    const { mark, applied } = yield* perform("readMarkZxid", FENCED_MS);
+    this.#heardMs = agent.nowMs;
+    this.#resumed ??= { zxid: applied, atMs: agent.nowMs };
+    agent.copy.applied = applied;
+    if (mark === undefined || !this.#isOpen) {
+      yield* perform("openControl");
+      this.#isOpen = true;
+      return 0;
+    }
+    if (!this.#hasCopy || hex(mark) !== agent.record.base?.mark.zxid) return yield* this.#begin();
+    if (this.#gap !== undefined) return yield* this.#repairGap(this.#gap);
+    if (yield* this.#readLog(applied)) return 0;
+    this.#damagedMs = undefined;
+    const { zxid } = yield* perform("copyFacts");
+    // A leader shows the first zxid of its epoch, which no transaction has.
+    const isLevel = zxid >= applied || (applied & 0xffff_ffffn) === 0n;
+    // Under load a follower's log is always a little behind what it has applied.
+    if (!isLevel && !(zxid >> 32n === applied >> 32n && applied - zxid < 1000n)) return LOOK_MS;
+    agent.copy.levelMs = this.#heardMs;
+    return yield* this.#act();
+  }
+
+  /** The result says whether there is more to do at once: more of the log, or a gap that another copy may fill. */
+  *#readLog(applied: bigint): Task<boolean> {
+    try {
+      return yield* perform("readLog", applied);
+    } catch (error) {
+      const isGap = error instanceof Error && codeOf(error.cause) === "GAP";
+      if (!isGap || !(yield* perform("beginRepair", applied, error.message))) throw error;
+      this.#gap = error;
+      return true;
+    }
+  }
+
+  *#repairGap(gap: Error): Task<number> {
+    const agent = this.#agent;
+    const view = yield* perform("readControl", false);
+    const { state, missing } = yield* perform("repairGap", view.statuses);
+    agent.missing = state === "waiting" ? missing : undefined;
+    if (state !== "waiting") this.#gap = undefined;
+    if (state === "failed") throw gap;
+    agent.problem = undefined;
+    yield* agent.publish("following", this.#passed, view);
+    return state === "waiting" ? LOOK_MS / 2 : 0;
+  }
+
+  *#act(): Task<Followed | number> {
+    const agent = this.#agent;
+    const view = yield* perform("copyView");
+    agent.problem = undefined;
+    if (!this.#hasSaid) {
+      yield* this.#noteLaunch();
+      yield* perform("say", progressOf(agent, yield* perform("copyFacts"), agent.nowMs).text);
+    }
+    this.#hasSaid = true;
+    if (agent.nowMs - this.#openedMs > HELD_MS) [this.#renewals, this.#differences] = [0, 0];
+    const order = yield* this.#orderFor(view);
+    const failure = this.#failureOf(view);
+    if (failure !== undefined) yield* this.#cancel(view, failure);
+    else if (isOverdue(view, agent.dateMs)) yield* this.#cancel(view, OVERDUE);
+    if (order === undefined && view.question !== undefined && agent.answer?.question !== view.question)
+      yield* this.#answer(view, view.question);
+    if (this.#pending !== undefined && (order !== undefined || (yield* perform("linkCheck", view.statuses)).isOver))
+      yield* perform("endLinkCheck");
+    yield* agent.publish("following", this.#passed, view);
+    yield* perform("relayEntries", view.statuses);
+    if (order === undefined) return LOOK_MS;
+    // mutation: hold-old-order
+    if (this.#mayBeTakenBack(view)) return LOOK_MS;
+    if (isDue(order, agent.id, serversOf(agent.settings), view.statuses)) return { next: "take", order, view };
+    return LOOK_MS_ORDERED;
+  }
+
+  /** The last order under which the vote was taken, and went back without a failure. */
+  get #passed(): string | undefined {
+    const { failure, record } = this.#agent;
+    return failure === undefined ? record.doneWith : undefined;
+  }
+
+  /** Why the standing `go` cannot be carried out here any more. The votes of the others must then go back, too. */
+  #failureOf({ order }: View): string | undefined {
+    const { record, failure } = this.#agent;
+    if (order?.kind !== "go" || order.id !== record.doneWith) return undefined;
+    // The reason is lost in a restart, and `release --here` has none.
+    // mutation: cancel-after-release
+    return failure ?? (order.isDry ? undefined : "its vote has gone back to ZooKeeper");
+  }
+
+  /** Whether the order is from before an outage that has just ended. The statuses that make it due may be as old, and a vote may have gone back. */
+  #mayBeTakenBack({ orderZxid }: View): boolean {
+    const resumed = this.#resumed;
+    return resumed !== undefined && orderZxid <= resumed.zxid && this.#agent.nowMs - resumed.atMs < TAKE_BACK_MS;
+  }
+
+  *#orderFor(view: View): Task<Go | undefined> {
+    const { order } = view;
+    const { id, record, dateMs } = this.#agent;
+    if (order?.kind !== "go" || order.id === record.doneWith || !serversIn(order).includes(id)) return undefined;
+    return isOverdue(view, dateMs) || (yield* perform("needsLogin")) ? undefined : order;
+  }
+
+  *#cancel(view: View, why: string): Task<void> {
+    if (view.order?.kind === "go")
+      yield* perform(
+        "giveOrder",
+        { kind: "release", id: view.order.id, why: `server ${this.#agent.id}: ${why}` },
+        view,
+      );
+  }
+
+  /** Is called with each look until the trial connections have ended. */
+  *#answer(view: View, question: string): Task<void> {
+    const agent = this.#agent;
+    if (this.#pending?.question !== question) yield* this.#examine(view, question);
+    const answer = this.#pending;
+    if (answer?.question !== question) return;
+    const { result } = yield* perform("linkCheck", view.statuses);
+    if (result === undefined) return;
+    const { failure } = result;
+    const stops = failure === undefined ? [] : [{ level: "stop", text: `no trial connections: ${failure}` } as const];
+    const links = agent.capabilities.checksLinks ? result.links : undefined;
+    agent.answer = { ...answer, findings: [...answer.findings, ...stops], links };
+  }
+
+  *#examine(view: View, question: string): Task<void> {
+    yield* perform("endLinkCheck");
+    const agent = this.#agent;
+    const { base } = agent.record;
+    const copy = yield* perform("copyFacts");
+    const { atQuestion } = copy;
+    if (atQuestion === undefined || hex(atQuestion.zxid) !== question || base === undefined) return;
+    const [srvr] = yield* perform("askSrvr", [localAddress(agent.settings)]);
+    if (srvr === undefined) return;
+    yield* perform("commitCopy");
+    const findings = yield* this.#findings(srvr);
+    const answer: Answer = {
+      question,
+      mode: srvr.mode,
+      zxid: hex(copy.zxid),
+      fingerprint: atQuestion.fingerprint,
+      text: progressOf(agent, copy, agent.nowMs).text,
+      findings,
+      canStart: yield* perform("canStartZooKeeper", yield* this.#noteLaunch()),
+      znodes: copy.znodes,
+      stateBytes: yield* perform("stateBytes"),
+      connections: srvr.connections,
+      ...(yield* perform("describeCopy", base)),
+    };
+    yield* perform("beginLinkCheck", question, view.statuses, srvr.mode !== "leader");
+    this.#pending = answer;
+  }
+
+  *#findings(srvr: Srvr): Task<readonly Finding[]> {
+    try {
+      yield* this.#agent.reread();
+      return yield* perform("examineCopy", srvr);
+    } catch (error) {
+      return [{ level: "stop", text: messageOf(error) }];
+    }
+  }
+
+  /** Writes down how ZooKeeper was started. Its process may be gone when the vote is taken, and the way back must start it. */
+  *#noteLaunch(): Task<Launch | undefined> {
+    const agent = this.#agent;
+    const launch = yield* perform("findZooKeeper");
+    if (launch !== undefined && JSON.stringify(launch) !== JSON.stringify(agent.record.launch))
+      yield* agent.write({ launch });
+    return agent.record.launch;
+  }
+
+  /** Makes a copy from the mark, or sets a new mark. */
+  *#begin(): Task<number> {
+    const agent = this.#agent;
+    yield* this.#drop();
+    const view = yield* perform("readControl", false);
+    const { mark, order } = view;
+    // An ensemble that was given back has a new history.
+    if (mark === undefined || mark.zxid === this.#useless || order?.kind === "return" || order?.kind === "finish") {
+      yield* agent.publish("importing", this.#passed, view);
+      if (agent.nowMs < this.#renewMs) return RETRY_MS;
+      // The votes that are Rookery's must go back first. Nobody could join them any more.
+      if (order?.kind === "go" && !(order.isDry && order.id === this.#passed))
+        yield* this.#cancel(view, agent.failure ?? agent.problem ?? "it has no copy");
+      else if (yield* perform("renewMark", view)) {
+        this.#renewMs = agent.nowMs + Math.min(RENEW_MS * 2 ** this.#renewals++, RENEW_MS_MAX);
+      }
+      return LOOK_MS;
+    }
+    if (agent.nowMs < this.#importMs) return RETRY_MS;
+    // An import that has failed may well fail again.
+    if (this.#importMs === 0) agent.problem = undefined;
+    yield* agent.publish("importing", this.#passed, view);
+    yield* this.#import(mark);
+    return 0;
+  }
+
+  *#import(mark: Mark): Task<void> {
+    const agent = this.#agent;
+    agent.copy.isImporting = true;
+    try {
+      yield* agent.reread();
+      yield* perform("removeData");
+      yield* agent.write({ base: yield* perform("importBase", mark) });
+      this.#importMs = 0;
+    } catch (error) {
+      if (codeOf(error) === "STALE" || codeOf(error) === "DIFFERS") this.#useless = mark.zxid;
+      // Another mark would not help against a full disk, and reading everything at once again would only load the host.
+      else this.#importMs = agent.nowMs + IMPORT_AGAIN_MS;
+      throw error;
+    } finally {
+      agent.copy.isImporting = false;
+    }
+  }
+
+  *#openCopy(): Task<void> {
+    const agent = this.#agent;
+    yield* agent.engine();
+    yield* perform("openCopy");
+    this.#hasCopy = true;
+    this.#openedMs = agent.nowMs;
+    agent.copy.levelMs = agent.nowMs;
+    this.#hasSaid = false;
+    yield* perform("offerCopy", true);
+  }
+
+  *#drop(): Task<void> {
+    const agent = this.#agent;
+    this.#hasCopy = false;
+    yield* perform("closeCopy");
+    yield* perform("endLinkCheck");
+    [this.#pending, this.#gap, agent.missing] = [undefined, undefined, undefined];
+    yield* perform("offerCopy", false);
+    agent.answer = undefined;
+    yield* ignoringFailure(agent.closeEngine());
+    if (agent.record.base !== undefined) yield* agent.write({ base: undefined });
+  }
+
+  *#failed(error: unknown): Task<Followed | number> {
+    const agent = this.#agent;
+    if (agent.isStopping) return 0;
+    if (isUnanswered(error)) return yield* this.#unanswered();
+    const code = codeOf(error);
+    if (code === "DAMAGED") {
+      this.#damagedMs ??= agent.nowMs;
+      if (agent.nowMs - this.#damagedMs < DAMAGED_MS) return LOOK_MS;
+    }
+    if (code === "DIFFERS" && ++this.#differences >= 2) {
+      throw refusal(
+        `${messageOf(error)} That is the second time. ZooKeeper goes on as it is, and Rookery's copy stays in ${agent.settings.dataDir} for a report. ` +
+          "If ZooKeeper's own digest is wrong (digest_mismatches_count in its mntr), takeover.compareDigests=false goes on without.",
+      );
+    }
+    yield* agent.trouble(error);
+    if (["STALE", "DIFFERS", "DAMAGED"].includes(code ?? ""))
+      this.#useless = agent.record.base?.mark.zxid ?? this.#useless;
+    // An engine that has failed must be opened anew, and a copy is quickly made again.
+    if (["STALE", "DIFFERS", "DAMAGED", "FAILED", "CORRUPT", "FULL"].includes(code ?? "")) yield* this.#drop();
+    if (!isCoordinationError(error)) yield* ignoringFailure(this.#publishProblem());
+    return code === "STALE" ? LOOK_MS : RETRY_MS;
+  }
+
+  *#publishProblem(): Task<void> {
+    if (!(yield* perform("hasSession"))) return;
+    const view = yield* perform("readControl", false);
+    yield* this.#agent.publish(this.#hasCopy ? "following" : "importing", this.#passed, view);
+  }
+
+  /** The server beside this one does not serve. It may restart, or its ensemble may be Rookery's. */
+  *#unanswered(): Task<Followed | number> {
+    const agent = this.#agent;
+    if (agent.nowMs - this.#heardMs < FENCED_MS) return LOOK_MS;
+    this.#resumed = undefined;
+    if (this.#hasCopy) {
+      const view = yield* perform("copyView");
+      const order = yield* this.#orderFor(view);
+      if (order?.isDry === false) return { next: "take", order, view };
+    }
+    if (yield* perform("isEnsembleOurs", agent.others)) return { next: "join" };
+    yield* agent.trouble(`ZooKeeper does not serve at ${localAddress(agent.settings)}. Rookery waits for it.`);
+    return RETRY_MS;
+  }
+}
+
+/** Whether the copy is recent enough for a backup. */
+export function isCopyFresh({ copy }: AgentState, nowMs: number): boolean {
+  return nowMs - copy.levelMs < RETRY_MS;
+}
+
+export function progressOf(agent: AgentState, copy: CopyFacts | undefined, nowMs: number): Progress {
+  const { id, problem } = agent;
+  const { applied, levelMs, isImporting } = agent.copy;
+  if (copy === undefined) {
+    const text = isImporting
+      ? `Rookery reads the data of ZooKeeper's server ${id}.`
+      : `Rookery has no copy of ZooKeeper's server ${id} yet.`;
+    return {
+      text: problem === undefined ? text : `${text} ${problem}`,
+      isWell: false,
+      figures: { takeover_following: 0 },
+    };
+  }
+  const behindMs = Math.round(nowMs - levelMs);
+  const isSameEpoch = copy.zxid >> 32n === applied >> 32n;
+  const behind = Math.max(0, Number(isSameEpoch ? applied - copy.zxid : applied & 0xffff_ffffn));
+  const compared =
+    copy.compared === 0 ? "" : `; ${copy.compared.toLocaleString("en")} transactions compared, all alike`;
+  const text = `Rookery follows ZooKeeper's server ${id} at zxid ${hex(copy.zxid)}, ${(behindMs / 1000).toFixed(1)} s behind${compared}.`;
+  return {
+    text: problem === undefined ? text : `${text} ${problem}`,
+    isWell: problem === undefined && behindMs < BEHIND_MS,
+    figures: {
+      takeover_following: 1,
+      takeover_behind_ms: behindMs,
+      takeover_behind_transactions: behind,
+      takeover_digests_compared: copy.compared,
+      znode_count: copy.znodes,
+      global_sessions: copy.sessions,
+    },
+  };
+}

@@ -1,0 +1,123 @@
+/**
+ * Gives a vote back to ZooKeeper together with all that the member has: a snapshot that is written while it serves, and the log behind it.
+ * ZooKeeper's own election then compares the logs.
+ */
+import type { TakeoverRecord } from "../agent/stage-file.ts";
+import { isAlone } from "../settings.ts";
+import { interruption, refusal } from "../takeover-error.ts";
+import type { AgentState } from "./agent-state.ts";
+import { perform, type Task } from "./machine.ts";
+import { liftFence } from "./take-vote.ts";
+import { reclaim, startAndAwait } from "./zookeeper-start.ts";
+
+/** How long the ports for clients stay closed for a ZooKeeper that does not come. */
+const LOAD_MS = 600_000;
+
+/** Whoever sets this also performs `cancelSnapshot`. */
+export interface Cancellation {
+  readonly isCancelled: boolean;
+}
+
+const NEVER: Cancellation = { isCancelled: false };
+
+/** Writes the engine's state as a snapshot, and proves that ZooKeeper takes it. The member may serve meanwhile, and ZooKeeper still cannot start. */
+export function* prepare(agent: AgentState, cancellation = NEVER): Task<void> {
+  yield* perform("checkOwnVote");
+  yield* perform("block");
+  yield* perform("fenceEpoch");
+  yield* perform("emptyDirectories");
+  if (cancellation.isCancelled) throw interruption();
+  try {
+    const index = yield* perform("writeSnapshot", agent.record);
+    // mutation: trial-load
+    yield* perform("proveLoad", agent.record);
+    agent.snapshotIndex = index;
+  } catch (error) {
+    yield* perform("unpinLog");
+    throw error;
+  }
+}
+
+/**
+ * Lets ZooKeeper load the snapshot while the member still votes. Ends when it waits for the log. The member must have closed its ports
+ * for clients. The text in `currentEpoch` keeps ZooKeeper from voting, whatever happens to the barrier.
+ */
+export function* loadEarly(agent: AgentState, cancellation = NEVER): Task<void> {
+  yield* perform("makeBarrier");
+  yield* perform("unblock");
+  const isOwnStart = yield* agent.canStartZooKeeper();
+  if (isOwnStart) yield* perform("startZooKeeper", agent.record.launch, false);
+  let hasRun = false;
+  for (const endMs = agent.nowMs + LOAD_MS; !(yield* perform("awaitBarrier", 1000)); ) {
+    if (cancellation.isCancelled) throw interruption();
+    const failure = isOwnStart ? yield* perform("startFailure") : undefined;
+    if (failure !== undefined) throw refusal(`ZooKeeper did not start: ${failure}.`);
+    const runs = yield* perform("isZooKeeperRunning");
+    if (hasRun && !runs) throw refusal("ZooKeeper has ended while it loaded the data. Its log says why.");
+    if (agent.nowMs > endMs) throw refusal("ZooKeeper has not loaded the data within ten minutes.");
+    hasRun = runs;
+  }
+}
+
+/** Takes back what was prepared, also after a crash. The member's ports must be closed if ZooKeeper was started. */
+export function* abandon(agent: AgentState): Task<void> {
+  agent.snapshotIndex = undefined;
+  yield* perform("unpinLog");
+  if (!(yield* perform("areOldFilesAside"))) return;
+  // The process goes first: the fence stays open until then, so a crash here is met again.
+  // mutation: stop-early-zookeeper
+  if (!(yield* perform("isBlocked"))) yield* perform("stopZooKeeper", false);
+  yield* perform("closeBarrier");
+  yield* perform("block");
+  // A supervisor may have started ZooKeeper again before the fence was closed. It would hold the ports, and wait at the barrier for ever.
+  // mutation: stop-restarted-zookeeper
+  if (yield* perform("removeBarriers")) yield* perform("stopZooKeeper", false);
+  yield* perform("emptyDirectories");
+}
+
+/**
+ * Ends the rollback. The member must have stopped. If this fails before the stage is `returning`, the member may start again.
+ * @throws {@link TakeoverError} `NOT_STARTED`, in the stage `returning`.
+ */
+export function* giveBack(agent: AgentState, change: Partial<TakeoverRecord> = {}): Task<void> {
+  const { last, acceptedEpoch } = yield* agent.engine();
+  if (agent.record.isReclaiming === true) yield* reclaim(agent);
+  // Once the fence is gone, ZooKeeper may have gone on. Its files must stay as they are.
+  // mutation: hand-over-once
+  if (agent.record.stage !== "returning" || (yield* perform("isFenced"))) {
+    yield* writeLog(agent);
+    yield* perform("unpinLog");
+    const accepted = Math.max(acceptedEpoch, last.epoch);
+    const handedOver = yield* perform("fingerprint", [accepted, last.epoch]);
+    // mutation: record-rollback-first
+    yield* agent.write({ ...change, stage: "returning", handedOver });
+    // mutation: hand-over-promise
+    if (!isAlone(agent.settings)) yield* perform("writeAcceptedEpoch", accepted);
+    yield* liftFence(last.epoch);
+    yield* perform("openBarrier");
+  }
+  // A crash may have left a barrier behind. ZooKeeper would wait there for ever.
+  // mutation: remove-stale-barrier
+  if (yield* perform("removeBarriers")) yield* perform("stopZooKeeper", false);
+  yield* startAndAwait(agent);
+  yield* agent.write({ stage: "returned" });
+}
+
+/** Writes the log behind the snapshot. What ZooKeeper cannot read as a transaction, it may read as a part of a later snapshot. */
+function* writeLog(agent: AgentState): Task<void> {
+  const { snapshotIndex } = agent;
+  try {
+    if (snapshotIndex !== undefined) return yield* writeCheckedLog();
+  } catch (error) {
+    if ((yield* agent.engine()).appliedIndex === snapshotIndex) throw error;
+  }
+  yield* abandon(agent);
+  yield* prepare(agent);
+  yield* writeCheckedLog();
+}
+
+function* writeCheckedLog(): Task<void> {
+  yield* perform("checkOwnVote");
+  // mutation: hand-over-log
+  yield* perform("writeLog");
+}

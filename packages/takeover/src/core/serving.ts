@@ -1,0 +1,323 @@
+/** The stage `taken`: stands by a member until the takeover is finished. It answers questions, and carries out the way back. */
+import { areProved, isOverdue, type Order, OVERDUE, type Prepare, type View } from "../control-messages.ts";
+import { isQuorum, localAddress, serversOf } from "../settings.ts";
+import { hex, interruption, messageOf } from "../takeover-error.ts";
+import { type AgentState, isUnanswered } from "./agent-state.ts";
+import { fork, perform, type Task, waitUntil } from "./machine.ts";
+import type { EngineFacts } from "./operations.ts";
+import { MAKE_LOGIN } from "./remedies.ts";
+import { abandon, loadEarly, prepare } from "./rollback.ts";
+
+/** How often the orders are read without a reason, in milliseconds: usually, and while something is under way. Watches tell of changes. */
+const LOOK_MS = 5000;
+const LOOK_MS_BUSY = 100;
+/** A member whose ports are closed decides by itself when it has not reached the orders for this long. */
+const CUT_OFF_MS = 8000;
+/** A member that has promised nothing gives its vote back when neither side has served for this long. */
+const NO_QUORUM_MS = 30_000;
+/** A preparation is called off when one of its servers is missing for this long. */
+const MISSING_MS = 60_000;
+/** Clients that were sent away have this long to find another server, before ZooKeeper opens the port and lets them wait there. */
+const MOVE_MS = 2500;
+/**
+ * The others learn of the order to return in this time, before they lose their leader. They stop a little later than the leader, so that no log
+ * has more than theirs: ZooKeeper would send the whole state to its server.
+ */
+const SPREAD_MS = { leader: 80, others: 130 };
+/** How often the other hosts are asked whether a ZooKeeper server runs there. */
+const GUARD_MS = 30_000;
+
+/** Why the member is to stop. */
+export type Served =
+  /** It has stopped by itself, or the takeover is finished and the member goes on by itself. */
+  | { readonly next: "end" | "finish" }
+  | { readonly next: "restart" }
+  /** `why` is there if no command has asked for it. */
+  | { readonly next: "release"; readonly why?: string }
+  | { readonly next: "return"; readonly order: string };
+
+interface Preparation {
+  readonly order: Prepare;
+  isCancelled: boolean;
+  /** Its task runs while it is `preparing`. */
+  state: "preparing" | "prepared" | "failed";
+  missingSinceMs: number | undefined;
+  /** Lets an early server close its ports. */
+  areAllProved: boolean;
+}
+
+export class Serving {
+  readonly #agent: AgentState;
+  /** Orders up to this zxid are from before the vote was taken. */
+  readonly #takenAt: bigint;
+  #preparation: Preparation | undefined;
+  #hasClosedPorts = false;
+  #isOpen = false;
+  #heardMs: number;
+  #guardedMs: number;
+
+  constructor(agent: AgentState, { last }: EngineFacts) {
+    this.#agent = agent;
+    this.#takenAt = (BigInt(last.epoch) << 32n) | BigInt(last.counter);
+    this.#heardMs = agent.nowMs;
+    this.#guardedMs = agent.nowMs;
+  }
+
+  /** No preparation runs any more when this ends. The caller gives its snapshot back, or abandons it. */
+  *attend(): Task<Served> {
+    const agent = this.#agent;
+    const isOver = () => agent.hasMemberEnded || agent.isStopping;
+    yield* perform("updateServers", this.#addresses());
+    try {
+      while (!isOver()) {
+        agent.hasNews = false;
+        let outcome: Served | number;
+        try {
+          outcome = yield* this.#look();
+        } catch (error) {
+          outcome = yield* this.#failed(error);
+        }
+        if (typeof outcome !== "number") return outcome;
+        yield* waitUntil(() => agent.hasNews || isOver(), outcome);
+      }
+      return { next: "end" };
+    } finally {
+      if (this.#preparation !== undefined) yield* cancel(this.#preparation);
+      agent.isProved = undefined;
+    }
+  }
+
+  /** The clients have noticed nothing so far, and the member goes on. */
+  *#callOff(preparation: Preparation): Task<number> {
+    yield* cancel(preparation);
+    yield* perform("scaleConnectionLimits", 1);
+    [this.#preparation, this.#agent.isProved] = [undefined, undefined];
+    yield* abandon(this.#agent);
+    return 0;
+  }
+
+  #addresses(): readonly string[] {
+    return [...(this.#hasClosedPorts ? [] : [localAddress(this.#agent.settings)]), ...this.#agent.others];
+  }
+
+  *#look(): Task<Served | number> {
+    const agent = this.#agent;
+    yield* perform("connect", this.#addresses());
+    const view = yield* perform("readControl", true);
+    this.#heardMs = agent.nowMs;
+    const isServing = (yield* perform("memberMode")) !== undefined;
+    const isPromised = (yield* agent.engine()).hasPromised;
+    if (!isPromised && (yield* this.#isReleased(view))) return { next: "release" };
+    if (isServing && (view.mark === undefined || !this.#isOpen)) {
+      yield* perform("openControl");
+      this.#isOpen = true;
+      return 0;
+    }
+    if (view.mark === undefined) return LOOK_MS;
+    const preparation = this.#preparation;
+    if (preparation === undefined) agent.problem = undefined;
+    const order = yield* this.#trusted(view.order);
+    if (order?.kind === "go" && !isPromised && isOverdue(view, agent.dateMs))
+      yield* perform("giveOrder", { kind: "release", id: order.id, why: OVERDUE }, view);
+    if (order?.kind === "finish" && (yield* this.#finish())) return { next: "finish" };
+    if (order?.kind === "return" && order.id === agent.record.doneWith) yield* this.#stay(view, order.id);
+    else if (order?.kind === "return" && isPromised) {
+      yield* agent.pause((yield* perform("memberMode")) === "leader" ? SPREAD_MS.leader : SPREAD_MS.others);
+      return { next: "return", order: order.id };
+    }
+    if (preparation !== undefined && (order?.kind !== "prepare" || order.id !== preparation.order.id))
+      return this.#hasClosedPorts ? { next: "restart" } : yield* this.#callOff(preparation);
+    if (order?.kind === "prepare" && isServing && order.servers.includes(agent.id)) {
+      if (preparation === undefined) yield* this.#beginPreparation(order);
+      else yield* this.#goOn(view, preparation);
+    }
+    if (view.question !== undefined && agent.answer?.question !== view.question) yield* this.#answer(view.question);
+    const state = this.#preparation?.state;
+    const stage = state === undefined || state === "failed" ? (isServing ? "serving" : "member") : state;
+    yield* agent.publish(stage, order?.id, view);
+    if (state === undefined && isServing) yield* this.#guard();
+    return state === undefined && isServing ? LOOK_MS : LOOK_MS_BUSY;
+  }
+
+  /** The tree may have got ACLs since a takeover without a login. */
+  *#trusted(order: Order | undefined): Task<Order | undefined> {
+    const agent = this.#agent;
+    if (this.#preparation !== undefined || !(yield* perform("needsLogin"))) return order;
+    agent.problem = `it takes no orders, since any client could give them. ${MAKE_LOGIN}, and restart Rookery.`;
+    return undefined;
+  }
+
+  /** A file that cannot be removed is no reason to stop serving. */
+  *#finish(): Task<boolean> {
+    const agent = this.#agent;
+    try {
+      yield* perform("removeOldFiles", true);
+      yield* perform("removeRecord");
+      return true;
+    } catch (error) {
+      agent.problem = `ZooKeeper's old files cannot be removed: ${messageOf(error)}`;
+      return false;
+    }
+  }
+
+  /** This member could not carry out the order to return. If a majority could not, the order is dead. */
+  *#stay(view: View, id: string): Task<void> {
+    const agent = this.#agent;
+    agent.problem = agent.failure ?? "its vote could not be given back";
+    const staying = [...view.statuses.values()].filter(
+      ({ stage, order, problem }) => stage === "serving" && order === id && problem !== undefined,
+    );
+    if (
+      isQuorum(
+        serversOf(agent.settings),
+        staying.map((status) => status.id),
+      )
+    )
+      yield* perform("giveOrder", { kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
+  }
+
+  /** Whether ZooKeeper goes on without this server, and no order wants its vote. */
+  *#isReleased(first: View): Task<boolean> {
+    const { base, order: takenUnder } = this.#agent.record;
+    const isOver = ({ mark, order, orderZxid }: View): boolean => {
+      if (base === undefined) return false;
+      if (mark?.zxid !== base.mark.zxid) return true;
+      if (order?.kind === "go") return false;
+      // A vote that was taken without an order waits for one. Any other order shows that the ensemble has been Rookery's, or is.
+      return takenUnder === undefined
+        ? order?.kind === "release" && orderZxid > this.#takenAt
+        : order === undefined || order.kind === "release";
+    };
+    const { order } = first;
+    if (order?.kind === "go" && order.isDry && order.id === takenUnder) return true;
+    if (order?.kind === "return" && base !== undefined) return true;
+    if (!isOver(first)) return false;
+    // The server that has answered may be behind.
+    yield* perform("syncControl");
+    return isOver(yield* perform("readControl", false));
+  }
+
+  *#answer(question: string): Task<void> {
+    const agent = this.#agent;
+    const report = yield* perform("describeMember", agent.record);
+    const { mode } = report;
+    const zxid = hex(report.zxid);
+    const role = mode === undefined ? "and waits for a majority" : mode === "standalone" ? "alone" : `as ${mode}`;
+    agent.answer = {
+      ...report,
+      question,
+      zxid,
+      clusterId: (yield* agent.engine()).clusterId,
+      text: `Rookery has the vote of server ${agent.id}, ${role}, at zxid ${zxid}.`,
+      findings: [],
+      canStart: yield* agent.canStartZooKeeper(),
+      stateBytes: yield* perform("stateBytes"),
+    };
+  }
+
+  *#beginPreparation(order: Prepare): Task<void> {
+    const { servers, early } = order;
+    this.#agent.isProved = false;
+    // The clients of the early servers come here, and each of those servers had limits of its own.
+    // mutation: room-for-moved-clients
+    yield* perform("scaleConnectionLimits", Math.ceil(servers.length / (servers.length - early.length)));
+    this.#preparation = {
+      order,
+      isCancelled: false,
+      state: "preparing",
+      missingSinceMs: undefined,
+      areAllProved: false,
+    };
+    yield* fork(this.#runPreparation(this.#preparation));
+  }
+
+  *#runPreparation(preparation: Preparation): Task<void> {
+    const agent = this.#agent;
+    try {
+      yield* this.#prepare(preparation);
+      preparation.state = "prepared";
+    } catch (error) {
+      if (!preparation.isCancelled) yield* agent.trouble(error);
+      preparation.state = "failed";
+    }
+    agent.hasNews = true;
+  }
+
+  *#prepare(preparation: Preparation): Task<void> {
+    const agent = this.#agent;
+    yield* perform("say", "Rookery writes its data for ZooKeeper, and serves meanwhile.");
+    yield* agent.reread();
+    yield* perform("commitMember");
+    yield* prepare(agent, preparation);
+    agent.isProved = true;
+    if (!preparation.order.early.includes(agent.id) || !(yield* perform("canMakeBarrier"))) return;
+    // mutation: all-proved-before-ports
+    yield* waitUntil(() => preparation.areAllProved || preparation.isCancelled);
+    if (preparation.isCancelled) throw interruption();
+    this.#hasClosedPorts = true;
+    yield* perform("updateServers", this.#addresses());
+    yield* perform("closePorts");
+    yield* agent.pause(MOVE_MS);
+    if (preparation.isCancelled) throw interruption();
+    if (!(yield* agent.canStartZooKeeper()))
+      agent.problem = "start ZooKeeper on this host now. It loads the data, and waits";
+    yield* loadEarly(agent, preparation);
+    agent.problem = undefined;
+  }
+
+  /** Any server turns the order into the next one. The first change of the znode decides between going and staying. */
+  *#goOn(view: View, preparation: Preparation): Task<void> {
+    const agent = this.#agent;
+    const { id, servers } = preparation.order;
+    const missing = servers.filter((one) => !view.statuses.has(one));
+    preparation.missingSinceMs = missing.length === 0 ? undefined : (preparation.missingSinceMs ?? agent.nowMs);
+    const isPrepared = (one: number) =>
+      view.statuses.get(one)?.stage === "prepared" && view.statuses.get(one)?.order === id;
+    if (areProved(preparation.order, view.statuses)) preparation.areAllProved = true;
+    if (preparation.state === "failed") {
+      yield* perform("giveOrder", { kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
+    } else if (agent.nowMs - (preparation.missingSinceMs ?? Number.POSITIVE_INFINITY) > MISSING_MS) {
+      yield* perform("giveOrder", { kind: "stay", id, why: `server ${missing.join(", ")} does not answer` }, view);
+    } else if (preparation.state === "prepared" && servers.every(isPrepared)) {
+      yield* perform("giveOrder", { kind: "return", id, servers }, view);
+    }
+  }
+
+  *#failed(error: unknown): Task<Served | number> {
+    const agent = this.#agent;
+    if (!isUnanswered(error)) {
+      yield* agent.trouble(error);
+      return 1000;
+    }
+    if (yield* this.#isToAbort())
+      return { next: "release", why: `Rookery had no quorum within ${NO_QUORUM_MS / 1000} s` };
+    const preparation = this.#preparation;
+    if (preparation === undefined || agent.nowMs - this.#heardMs < CUT_OFF_MS) return LOOK_MS_BUSY;
+    // With a leader, the servers whose ports are open have failed, and clients need these ports. Without one, the others have gone back.
+    if ((yield* perform("memberMode")) !== undefined) return this.#hasClosedPorts ? { next: "restart" } : LOOK_MS_BUSY;
+    return preparation.state === "prepared" ? { next: "return", order: preparation.order.id } : { next: "restart" };
+  }
+
+  /** No quorum can call the takeover off then, so each host decides alone. That is safe as long as its disk has promised no epoch. */
+  *#isToAbort(): Task<boolean> {
+    const agent = this.#agent;
+    // A vote that was taken without a command is a pod's, or waits for one on purpose.
+    if (agent.record.order === undefined || !(yield* agent.canStartZooKeeper())) return false;
+    // mutation: abort-without-quorum
+    return !(yield* agent.engine()).hasPromised && agent.nowMs - this.#heardMs > NO_QUORUM_MS;
+  }
+
+  *#guard(): Task<void> {
+    const { nowMs } = this.#agent;
+    if (nowMs - this.#guardedMs < GUARD_MS) return;
+    this.#guardedMs = nowMs;
+    yield* perform("warnOfZooKeepers");
+  }
+}
+
+/** Ends when the preparation's task has. */
+function* cancel(preparation: Preparation): Task<void> {
+  preparation.isCancelled = true;
+  yield* perform("cancelSnapshot");
+  yield* waitUntil(() => preparation.state !== "preparing");
+}

@@ -1,0 +1,359 @@
+/** One server's way through a takeover: finds its stage from its directory, and goes from each stage to the next. */
+import type { Base, Stage, TakeoverRecord } from "../agent/stage-file.ts";
+import { isAlone, othersAddresses } from "../settings.ts";
+import { codeOf, messageOf, refusal } from "../takeover-error.ts";
+import type { AgentState } from "./agent-state.ts";
+import { areAllZooKeeper, askOthers, beginMarking, makeMark, refusalOfMembers, refuseStops } from "./blank-voter.ts";
+import { Following } from "./following.ts";
+import { ignoringFailure, perform, type Task } from "./machine.ts";
+import { abandon, giveBack } from "./rollback.ts";
+import { type Served, Serving } from "./serving.ts";
+import { beginTaking, bootstrap, noteLostData, release, stopForGood } from "./take-vote.ts";
+import { reclaim } from "./zookeeper-start.ts";
+
+/** How often a server without a vote looks at the others, in milliseconds. */
+const WAIT_MS = 500;
+/** The command that has given the order to release sees the status of a server in this time. */
+const TOLD_MS = 2000;
+
+const RETURNED =
+  "The vote of this server is ZooKeeper's again, and Rookery's data here is out of date. `rookery takeover finish` removes it. After that a new takeover can begin.";
+
+/** `rookery serve` on the data of a ZooKeeper server. The result is the exit code. */
+export function* serve(agent: AgentState): Task<number> {
+  yield* loadRecord(agent);
+  if (agent.record.stage === "returned") throw refusal(RETURNED);
+  try {
+    for (;;) {
+      const code = yield* runStage(agent);
+      if (code !== undefined) return code;
+    }
+  } catch (error) {
+    if (agent.isStopping && codeOf(error) === "ABORT_ERR") return 0;
+    throw error;
+  } finally {
+    yield* perform("disconnect");
+    yield* agent.closeEngine();
+  }
+}
+
+/** `release --here` and `return --here`. The result is the new stage. */
+export function* giveBackStopped(agent: AgentState, how: "release" | "return"): Task<Stage> {
+  // After `finish` there is no record, and the member's data can still go back.
+  if (!(yield* loadRecord(agent))) {
+    if (how === "release" || !(yield* perform("hasData")))
+      throw refusal(`No takeover has begun in ${agent.settings.dataDir}.`);
+    agent.record = { ...agent.record, stage: "taken" };
+  }
+  if (!mayBeTaken(agent.record)) throw refusal("The vote of this server is ZooKeeper's already.");
+  try {
+    yield* noteLostData(agent);
+    const { stage, base } = agent.record;
+    const isOurs = stage === "returning" || (yield* agent.engine()).hasPromised;
+    if (isOurs && how === "return") yield* giveBack(agent);
+    else if (stage === "taken" && base === undefined && how === "return")
+      throw refusal("This server has begun with an empty disk, and has no data yet that ZooKeeper could take.");
+    else yield* release(agent);
+    return agent.record.stage;
+  } finally {
+    yield* agent.closeEngine();
+  }
+}
+
+/** `finish --here`. The result is the side that keeps the vote. */
+export function* finishStopped(agent: AgentState): Task<"Rookery" | "ZooKeeper"> {
+  const record = yield* perform("readRecord");
+  if (record === undefined) throw refusal(`No takeover has begun in ${agent.settings.dataDir}.`);
+  agent.record = record;
+  const isTaken = record.stage === "taken";
+  if (!isTaken && mayBeTaken(record))
+    throw refusal(`This server was stopped between two steps (${record.stage}). Run \`rookery serve\` first.`);
+  if (isTaken) {
+    const { hasPromised } = yield* agent.engine();
+    yield* agent.closeEngine();
+    if (!hasPromised) throw refusal("Rookery has never served with this vote. Use `rookery takeover release --here`.");
+    yield* abandon(agent);
+  } else {
+    // The copy must not count any more when half of it is gone.
+    yield* agent.write({ base: undefined });
+    yield* perform("removeData");
+  }
+  yield* perform("removeOldFiles", isTaken);
+  yield* perform("removeRecord");
+  return isTaken ? "Rookery" : "ZooKeeper";
+}
+
+function mayBeTaken({ stage }: TakeoverRecord): boolean {
+  return stage !== "reading" && stage !== "following" && stage !== "returned";
+}
+
+/** The result says whether there is one. */
+function* loadRecord(agent: AgentState): Task<boolean> {
+  const { settings } = agent;
+  const record = yield* perform("readRecord");
+  if (record === undefined) return false;
+  if (record.isAlone !== isAlone(settings)) {
+    const was = record.isAlone ? "ran alone" : "was one of an ensemble";
+    throw refusal(
+      `The server of ${settings.dataDir} ${was} when its takeover began. Start it with the same zoo.cfg until \`rookery takeover finish\`.`,
+    );
+  }
+  agent.record = record;
+  return true;
+}
+
+/** The result is the exit code, or undefined when another stage has begun. */
+function* runStage(agent: AgentState): Task<number | undefined> {
+  const { record } = agent;
+  switch (record.stage) {
+    case "reading":
+      yield* begin(agent);
+      return agent.isStopping && agent.record.stage === "reading" ? 0 : undefined;
+    case "marking":
+      yield* makeMark(agent);
+      return agent.isStopping && agent.record.stage === "reading" ? 0 : undefined;
+    case "following":
+      return yield* follow(agent);
+    case "taking":
+      return yield* take(agent, false);
+    case "taken":
+      // Restore the fence, in case it was removed.
+      yield* abandon(agent);
+      yield* perform("block");
+      yield* perform("fenceEpoch");
+      return yield* attend(agent);
+    case "releasing":
+      if (record.base !== undefined) yield* agent.engine();
+      yield* release(agent);
+      return undefined;
+    case "returning":
+      yield* record.isReclaiming === true ? reclaim(agent) : handOver(agent);
+      return undefined;
+    case "returned":
+      yield* perform("say", "The vote is ZooKeeper's again. Rookery stops.");
+      return 0;
+  }
+}
+
+/** The directory has ZooKeeper's data and nothing else. */
+function* begin(agent: AgentState): Task<void> {
+  const { settings } = agent;
+  const { dataDir } = settings;
+  if (yield* perform("isFenced")) {
+    if (yield* perform("isEnsembleOurs", othersAddresses(settings))) return yield* joinEmpty(agent);
+    throw refusal(
+      `Rookery has taken the vote of ${dataDir} before, and its data is gone. ZooKeeper's old data must not vote again. ` +
+        "Start this server when the others serve, and it takes the data from them. Otherwise restore a backup.",
+    );
+  }
+  if (yield* perform("isZooKeeperRunning")) return yield* agent.write({ stage: "following" });
+  // In a StatefulSet, this keeps the next pod from being replaced.
+  // mutation: start-before-vote
+  refuseStops(yield* perform("checkStart"));
+  if (isAlone(settings)) {
+    if (!(yield* perform("hasEpochFile"))) return yield* beginTaking(agent);
+    throw refusal(
+      `${dataDir} has the data of a server of an ensemble, and the settings name no other servers. Give it the ensemble's zoo.cfg, or use \`rookery import\`.`,
+    );
+  }
+  if (yield* perform("isEnsembleOurs", othersAddresses(settings))) return yield* joinEmpty(agent);
+  yield* agent.write({});
+  yield* perform("removeData");
+  try {
+    const stored = yield* importStored();
+    while (!agent.isStopping && !(yield* choose(agent, stored))) yield* agent.pause(WAIT_MS);
+  } catch (error) {
+    if (agent.record.stage !== "reading" || codeOf(error) !== "REFUSED") throw error;
+    yield* perform("removeData");
+    yield* perform("removeRecord");
+    throw error;
+  }
+}
+
+/** Files without a mark are read to their end, too. So a tree that is too large shows on the first server, while ZooKeeper has a majority. */
+function* importStored(): Task<Base | string> {
+  try {
+    return yield* perform("importBase", "stored");
+  } catch (error) {
+    if (codeOf(error) !== "STALE") throw error;
+    return messageOf(error);
+  }
+}
+
+/**
+ * Finds the next stage of a stopped server of an ensemble. The result is false while it must wait. Its vote stays ZooKeeper's meanwhile.
+ * @param stored - The copy that its files have given, or why they give none.
+ */
+function* choose(agent: AgentState, stored: Base | string): Task<boolean> {
+  const { dataDir } = agent.settings;
+  const addresses = othersAddresses(agent.settings);
+  // ZooKeeper may have been started meanwhile. Only its replies tell whether the mark counts.
+  if (yield* perform("isZooKeeperRunning")) {
+    yield* agent.write({ stage: "following" });
+    return true;
+  }
+  const others = yield* askOthers(agent);
+  if (typeof stored !== "string") {
+    // A mark that nobody uses may be so old that the others' files no longer lead from it.
+    if (areAllZooKeeper(others) && (yield* beginMarking(agent, others)) === undefined) return true;
+    const refused = yield* refusalOfMembers(agent, others);
+    if (refused === undefined) yield* beginTaking(agent, { base: stored });
+    else yield* agent.trouble(`${refused}. This server waits without a vote, and ZooKeeper can be started here.`);
+    return refused === undefined;
+  }
+  if (yield* perform("isEnsembleOurs", addresses)) {
+    yield* joinEmpty(agent);
+    return true;
+  }
+  const why = yield* beginMarking(agent, others);
+  if (why === undefined) return true;
+  // A server that does not serve may be in an election, or wait for a majority.
+  if (others.every((one) => one === undefined) && !(yield* perform("doesAnyAnswer", addresses))) {
+    throw refusal(
+      `${dataDir} holds the data of a ZooKeeper ensemble that does not run. ${stored}\n` +
+        `Start ZooKeeper, and Rookery follows it. Or move with a pause: rookery import ${dataDir} --data-dir NEW, or ZOO_IMPORT_FROM in the image.`,
+    );
+  }
+  yield* agent.trouble(
+    `${stored} This server cannot make a mark: ${why}. It waits without a vote, until ZooKeeper is started here or the others are Rookery's.`,
+  );
+  return false;
+}
+
+function* follow(agent: AgentState): Task<number | undefined> {
+  // A reply of another server must not count as one of this host's.
+  yield* perform("disconnect");
+  const followed = yield* new Following(agent).follow();
+  if (followed.next === "stop") return 0;
+  if (followed.next === "join") {
+    yield* joinEmpty(agent);
+    return undefined;
+  }
+  const { order, view } = followed;
+  agent.failure = undefined;
+  agent.answer = undefined;
+  try {
+    yield* perform("commitCopy");
+    yield* beginTaking(agent, { order: order.id });
+  } catch (error) {
+    return yield* giveUp(agent, error, { order: order.id });
+  }
+  yield* ignoringFailure(agent.publish("taking", order.id, view, 300));
+  return yield* take(agent, true);
+}
+
+/** A late server may be a copy of one that has promised things since. So it gets a new disk, whose vote the leader exchanges for the old one. */
+function* joinEmpty(agent: AgentState): Task<void> {
+  yield* perform("say", "The other servers are Rookery's. This one stops ZooKeeper, and takes the data from them.");
+  yield* agent.closeEngine();
+  yield* beginTaking(agent, { base: undefined, order: undefined });
+}
+
+function* take(agent: AgentState, isBehindCopy: boolean): Task<number | undefined> {
+  try {
+    const hasVote = agent.record.base !== undefined && (yield* agent.engine()).belongs;
+    if (!hasVote) yield* stopForGood();
+    if (agent.record.base === undefined) {
+      yield* perform("removeData");
+      if (isAlone(agent.settings)) yield* agent.write({ base: yield* perform("importBase", "end") });
+      // The new disk must not be removed again once it has promised something.
+      else yield* agent.write({ stage: "taken" });
+    }
+    const { base } = agent.record;
+    if (base !== undefined) yield* bootstrap(agent, base, isBehindCopy);
+  } catch (error) {
+    // Without a copy there is nothing to follow with. An engine that does not open may have promised something.
+    if (agent.isStopping || (agent.record.base === undefined ? !isAlone(agent.settings) : !agent.isEngineOpen))
+      throw error;
+    yield* giveUp(agent, error);
+    if (agent.record.doneWith !== undefined) return undefined;
+    throw error;
+  }
+  return yield* attend(agent);
+}
+
+/** The vote could not be taken. It goes back, and the others are told why. */
+function* giveUp(agent: AgentState, error: unknown, change: Partial<TakeoverRecord> = {}): Task<undefined> {
+  yield* agent.trouble(error);
+  agent.failure = messageOf(error);
+  yield* release(agent, change);
+  yield* agent.closeEngine();
+  if (codeOf(error) === "STALE" || codeOf(error) === "DAMAGED") yield* agent.write({ base: undefined });
+  return undefined;
+}
+
+function* attend(agent: AgentState): Task<number | undefined> {
+  yield* perform("closeCopy");
+  yield* agent.engine();
+  // mutation: lost-disk-keeps-vote
+  yield* noteLostData(agent);
+  agent.hasMemberEnded = false;
+  const code = yield* perform("startMember");
+  if (code !== undefined) {
+    if (agent.isStopping || (yield* agent.engine()).hasPromised || agent.record.order === undefined) return code;
+    return yield* giveUp(agent, refusal("Rookery's server did not start. Its output says why."));
+  }
+  let outcome: Served;
+  try {
+    const serving = new Serving(agent, yield* agent.engine());
+    if (agent.record.stage !== "taken") yield* agent.write({ stage: "taken" });
+    outcome = yield* serving.attend();
+    if (outcome.next === "finish") {
+      yield* perform("disconnect");
+      yield* perform("say", "The takeover is finished. ZooKeeper's old files are removed.");
+    }
+    if (outcome.next === "finish" || outcome.next === "end") yield* perform("awaitMember");
+  } finally {
+    yield* perform("stopMember");
+  }
+  agent.answer = undefined;
+  if (outcome.next === "release" && !(yield* agent.engine()).hasPromised) {
+    agent.failure = outcome.why ?? agent.failure;
+    yield* release(agent);
+    yield* perform("say", "The vote is ZooKeeper's again. Rookery follows it.");
+    if (!(yield* agent.canStartZooKeeper())) yield* ignoringFailure(tellReleased(agent));
+  } else if (outcome.next === "return") yield* goBack(agent, outcome.order);
+  else if (outcome.next !== "finish") yield* abandon(agent);
+  return outcome.next === "end" || outcome.next === "finish" ? yield* perform("awaitMember") : undefined;
+}
+
+/** A server that follows speaks through its own ZooKeeper. In a pod none will come before the image changes. */
+function* tellReleased(agent: AgentState): Task<void> {
+  if (!(yield* perform("hasSession"))) return;
+  agent.problem = "start ZooKeeper on this host";
+  yield* agent.publish("following", agent.record.doneWith, yield* perform("readControl", false));
+  yield* agent.pause(TOLD_MS);
+}
+
+function* goBack(agent: AgentState, order: string): Task<void> {
+  try {
+    yield* handOver(agent, { doneWith: order });
+  } catch (error) {
+    // A write that has failed may still have reached the disk.
+    const written = yield* perform("readRecord");
+    if (written?.stage !== "taken") throw error;
+    agent.record = written;
+    agent.failure = messageOf(error);
+    yield* perform("logFailedRollback", agent.failure);
+    yield* abandon(agent);
+    yield* agent.write({ doneWith: order });
+  }
+}
+
+/** Gives the vote to ZooKeeper. If ZooKeeper starts neither here nor as a quorum elsewhere, the member gets it again. */
+function* handOver(agent: AgentState, change: Partial<TakeoverRecord> = {}): Task<void> {
+  try {
+    yield* giveBack(agent, change);
+  } catch (error) {
+    if (codeOf(error) !== "NOT_STARTED") throw error;
+    const serving = (yield* perform("askSrvr", agent.others)).filter((one) => one !== undefined);
+    // Without a command to be done with, the member would at once return its vote again.
+    const isOfUse = agent.record.doneWith !== undefined && !(serving.length > 0 && areAllZooKeeper(serving));
+    // mutation: reclaim-after-failed-start
+    if (isOfUse) yield* reclaim(agent);
+    if (agent.record.stage !== "taken")
+      throw refusal(`${messageOf(error)} Fix that, and run \`rookery serve\` here again: it starts ZooKeeper.`);
+    agent.failure = messageOf(error);
+    yield* perform("logFailedRollback", agent.failure);
+  }
+}

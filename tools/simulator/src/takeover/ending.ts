@@ -1,0 +1,115 @@
+/** After the faults, one side must come to serve. An operator may help only where the hosts cannot safely decide by themselves. */
+import { giveBackStopped } from "@rookery/takeover/internal";
+import { ORDER_MS } from "./faults.ts";
+import type { Host } from "./host.ts";
+import type { Script, World } from "./world.ts";
+
+/** Longer than the automatic abort takes, so that a side which serves this long is not about to be stopped. */
+const STABLE_MS = 35_000;
+const RECOVERY_MS = 120_000;
+
+export function* expectOneSideServes(world: World): Script<void> {
+  if (!(yield* comesToServe(world))) {
+    if (!needsOperator(world)) return fail(world, "serves", "neither side serves");
+    world.counts.remedies++;
+    yield* followStatus(world);
+    if (!(yield* comesToServe(world)))
+      return fail(world, "remedy", "neither side serves after the commands that `status` prints");
+  }
+  const leftOut = () => world.hosts.find((host) => host.server?.mode === undefined && !mayBeLeftOut(host));
+  // A host that has returned its vote by hand has no process that could take `go` back. The order then ends by its age.
+  if (leftOut() !== undefined && world.hosts.some(({ record }) => record?.stage === "returned")) {
+    world.stepDate(ORDER_MS);
+    yield STABLE_MS;
+  }
+  const left = leftOut();
+  if (left !== undefined)
+    fail(world, "rejoins", `host ${left.id} does not join ${world.members.term ? "Rookery" : "ZooKeeper"}`);
+}
+
+function* comesToServe(world: World): Script<boolean> {
+  const beganMs = world.now;
+  for (; world.now < beganMs + RECOVERY_MS + STABLE_MS; yield 1000) {
+    const term = world.members.term ?? world.zooKeepers.term;
+    const isOpen = world.hosts.some(({ server }) => server?.mode !== undefined && server.takesClients);
+    if (term !== undefined && isOpen && world.now - Math.max(term.sinceMs, beganMs) >= STABLE_MS) return true;
+  }
+  return false;
+}
+
+/** Whether neither side has a majority of votes that work, also with those that may move by themselves. */
+function needsOperator({ hosts, plan }: World): boolean {
+  const voters = hosts.filter(({ votes }) => votes);
+  const isZooKeepers = (host: Host) =>
+    !host.zooKeeper.cannotStart && host.image !== "Rookery" && (!isTaken(host) || mayAbort(host));
+  const isRookerys = (host: Host) =>
+    !isFaultyMember(host) && host.disk?.belongs === true && (isTaken(host) || mayReclaim(host));
+  return [isZooKeepers, isRookerys].every((side) => 2 * voters.filter(side).length <= plan.voters);
+}
+
+/** The cases that DESIGN.md lists under "Where an operator is needed". */
+function mayBeLeftOut(host: Host): boolean {
+  const { world, zooKeeper, record, disk } = host;
+  const { term } = world.members;
+  // It has missed a rollback, and the others have begun another takeover.
+  if (term !== undefined && disk?.belongs === true && disk.clusterId !== term.leader.disk.clusterId) return true;
+  if (term !== undefined)
+    return (
+      isFaultyMember(host) ||
+      record?.stage === "returned" ||
+      record?.stage === "returning" ||
+      host.image === "ZooKeeper"
+    );
+  if (zooKeeper.cannotStart || host.image === "Rookery") return true;
+  if (isTaken(host) && disk?.hasPromised !== true) return record?.order === undefined;
+  if (isTaken(host)) {
+    const { order } = world.zooKeepers.term?.committed.view ?? {};
+    return order?.kind !== "return" || order.id === record?.doneWith;
+  }
+  // ZooKeeper's leader admits a server with a higher promise only after its next election.
+  return zooKeeper.files.acceptedEpoch > (world.zooKeepers.term?.epoch ?? 0);
+}
+
+function isTaken({ record, disk }: Host): boolean {
+  return record === undefined ? disk?.belongs === true : record.stage === "taken";
+}
+
+function mayAbort(host: Host): boolean {
+  return host.record?.order !== undefined && host.disk?.hasPromised === false && canStartZooKeeper(host);
+}
+
+function mayReclaim(host: Host): boolean {
+  return host.zooKeeper.cannotStart && host.record?.doneWith !== undefined && canStartZooKeeper(host);
+}
+
+/** Rookery needs to have seen the process. */
+function canStartZooKeeper({ id, world, record }: Host): boolean {
+  return record?.launch !== undefined && !world.plan.manual.includes(id);
+}
+
+function isFaultyMember({ id, world: { plan } }: Host): boolean {
+  return plan.rookeryFault === "links" || (plan.rookeryFault !== "none" && plan.faultyHosts.includes(id));
+}
+
+/** Repairs ZooKeeper, and does on each host what `status` prints there. */
+function* followStatus(world: World): Script<void> {
+  world.note("an operator helps");
+  world.isZooKeeperRepaired = true;
+  for (const host of world.hosts) {
+    if (!isTaken(host)) continue;
+    host.endProgram("for return --here");
+    host.run((agent) => giveBackStopped(agent, "return"));
+  }
+  yield 20_000;
+  for (const host of world.hosts) {
+    if (host.image === "Rookery" && !host.zooKeeper.isFenced) world.faults.restoreImage(host);
+    host.startZooKeeperSoon();
+  }
+}
+
+function fail(world: World, rule: string, what: string): void {
+  const stages = world.hosts.map(
+    ({ record, server }) => `${record?.stage ?? "no stage"} (${server?.side ?? "no server"})`,
+  );
+  world.checker.fail(rule, `${what}: ${stages.join(", ")}`);
+}

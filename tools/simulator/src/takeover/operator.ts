@@ -1,0 +1,174 @@
+/** A person at a terminal. The real `planGo` and `planReturn` decide what each command orders. */
+import { isCoordinationError } from "@rookery/client";
+import {
+  finishStopped,
+  giveBackStopped,
+  hex,
+  type Order,
+  planGo,
+  planReturn,
+  type Survey,
+  TakeoverError,
+  type View,
+} from "@rookery/takeover/internal";
+import { ASK, giveOrder } from "./history.ts";
+import type { Host } from "./host.ts";
+import { Session } from "./session.ts";
+import type { Script, World } from "./world.ts";
+
+const ATTEMPTS = 5;
+const ANSWER_MS = 6000;
+const READY_MS = 20_000;
+
+type Command = (session: Session, host: Host) => Script<boolean>;
+
+export class Operator {
+  readonly #world: World;
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  *run(): Script<void> {
+    const { dice, plan, hosts } = this.#world;
+    if (plan.story === "pods") return yield* this.#replacePods();
+    if (dice.happens(0.25)) yield* this.#try((...all) => this.#go(...all, true));
+    yield* this.#try((...all) => this.#go(...all, false));
+    if (dice.happens(0.2)) {
+      yield dice.around(300);
+      yield* this.#once((session) => this.#release(session));
+      yield* this.#try((...all) => this.#go(...all, false));
+    }
+    if (plan.story === "by-hand") yield* this.#byHand();
+    if (plan.story === "go" || dice.happens(0.05)) {
+      if (dice.happens(0.4)) yield* this.#try((session) => this.#finish(session));
+      return;
+    }
+    yield* this.rollBack();
+    if (plan.story !== "again") return;
+    yield dice.between(5000, 15_000);
+    for (const host of hosts)
+      if (host.record?.stage === "returned" && host.program === undefined) host.run(finishStopped);
+    yield* this.#try((...all) => this.#go(...all, false));
+  }
+
+  rollBack(): Script<void> {
+    return this.#try((...all) => this.#return(...all));
+  }
+
+  /** As a StatefulSet does. It stops if the first pod does not get its vote. */
+  *#replacePods(): Script<void> {
+    const world = this.#world;
+    const { dice, hosts } = world;
+    const first = dice.below(hosts.length);
+    for (const host of [...hosts.slice(first), ...hosts.slice(0, first)]) {
+      [host.image, host.isServeEnabled] = ["Rookery", true];
+      host.zooKeeper.kill("its image is replaced");
+      yield world.restartDelay();
+      host.serve();
+      for (const endMs = world.now + READY_MS; host.member === undefined && world.now < endMs; ) yield 500;
+      if (hosts.every(({ record }) => record?.stage !== "taken")) return;
+      yield dice.around(2000);
+    }
+  }
+
+  /** Gives votes back on single hosts, whatever the others do. */
+  *#byHand(): Script<void> {
+    const { dice, hosts } = this.#world;
+    for (let left = dice.between(1, 3); left > 0; left--) {
+      yield dice.around(3000);
+      const [host, how] = [dice.one(hosts), dice.one(["release", "return"] as const)];
+      host.endProgram(`for ${how} --here`);
+      host.run((agent) => giveBackStopped(agent, how));
+    }
+  }
+
+  *#try(command: Command): Script<void> {
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      yield this.#world.dice.between(500, 4000);
+      if (yield* this.#once(command)) return;
+    }
+  }
+
+  /** The result says whether the command has given its order, or need not. */
+  *#once(command: Command): Script<boolean> {
+    const world = this.#world;
+    const host = world.dice.one(world.hosts);
+    const session = new Session(
+      host,
+      world.hosts.map(({ address }) => address),
+    );
+    try {
+      return yield* command(session, host);
+    } catch (error) {
+      if (!(error instanceof TakeoverError) && !isCoordinationError(error)) throw error;
+      world.note(`the operator is told: ${error.message.replaceAll("\n", "")}`);
+      return false;
+    }
+  }
+
+  *#go(session: Session, host: Host, isDry: boolean): Script<boolean> {
+    const before = yield* session.read();
+    const { order: standing } = before;
+    if (standing?.kind === "go" && !(standing.isDry && !isDry)) return true;
+    if ((yield* session.connect()).side === "Rookery") return true;
+    const survey = yield* this.#survey(session, host, before);
+    const order = survey && planGo(survey, isDry);
+    return survey !== undefined && (order === undefined || (yield* this.#give(session, order, survey.view)));
+  }
+
+  *#return(session: Session, host: Host): Script<boolean> {
+    const { dice } = this.#world;
+    const before = yield* session.read();
+    if (["prepare", "return", "finish"].includes(before.order?.kind ?? "")) return true;
+    if ((yield* session.connect()).side !== "Rookery") return false;
+    const survey = yield* this.#survey(session, host, before);
+    const order = survey && planReturn(survey, { atOnce: host.image === "Rookery" || dice.happens(0.4), anyway: true });
+    if (survey === undefined || order === undefined || !(yield* this.#give(session, order, survey.view))) return false;
+    if (!dice.happens(0.15)) return true;
+    // Ctrl-C.
+    yield dice.around(3000);
+    const view = yield* session.read();
+    if (view.order?.kind === "prepare")
+      yield* this.#give(session, { kind: "stay", id: order.id, why: "stopped" }, view);
+    return false;
+  }
+
+  *#release(session: Session): Script<boolean> {
+    if ((yield* session.connect()).side === "Rookery") return true;
+    return yield* this.#give(
+      session,
+      { kind: "release", id: this.#world.newId(), why: "asked" },
+      yield* session.read(),
+    );
+  }
+
+  *#finish(session: Session): Script<boolean> {
+    const view = yield* session.read();
+    const isServing = ({ id }: Host) => view.statuses.get(id)?.stage === "serving";
+    if (view.order?.kind === "prepare" || view.order?.kind === "return" || !this.#world.hosts.every(isServing))
+      return false;
+    return yield* this.#give(session, { kind: "finish", id: this.#world.newId() }, view);
+  }
+
+  /** Undefined if another order has come meanwhile. Now and then, servers that are down are left out with `--without`. */
+  *#survey(session: Session, { settings }: Host, before: View): Script<Survey | undefined> {
+    const world = this.#world;
+    const asked = yield* session.write(ASK);
+    if (asked === undefined) return undefined;
+    const leavesOut = world.dice.happens(0.3);
+    const present = world.hosts.filter(({ server }) => !leavesOut || server?.mode !== undefined).map(({ id }) => id);
+    for (const endMs = world.now + ANSWER_MS; ; yield 250) {
+      const view = yield* session.read();
+      const question = view.question ?? hex(asked.zxid);
+      if (view.orderZxid !== before.orderZxid) return undefined;
+      if (world.now > endMs || present.every((id) => view.statuses.get(id)?.answer?.question === question))
+        return { settings, present, view, question, id: world.newId(), say: () => {} };
+    }
+  }
+
+  *#give(session: Session, order: Order, view: View): Script<boolean> {
+    this.#world.note(`the operator orders ${JSON.stringify(order)}`);
+    return (yield* session.write(giveOrder(order, view))) !== undefined;
+  }
+}
