@@ -4,7 +4,7 @@ import type { TakeoverRecord } from "../agent/stage-file.ts";
 import type { Answer, Missing, Status, View } from "../control-messages.ts";
 import { isAlone, othersAddresses, ownAddress, ownId, type Settings } from "../settings.ts";
 import { messageOf } from "../takeover-error.ts";
-import { perform, type Task, waitUntil } from "./machine.ts";
+import { type Observed, perform, type Task, waitUntil } from "./machine.ts";
 import type { EngineFacts } from "./operations.ts";
 import { deniedText } from "./remedies.ts";
 
@@ -24,7 +24,7 @@ export interface CopyProgress {
   isImporting: boolean;
 }
 
-export class AgentState {
+export class AgentState implements Observed {
   // `step` sets these five from its inputs.
   nowMs = 0;
   dateMs = 0;

@@ -2,7 +2,6 @@
  * Runs the core as a state machine: `step(machine, input)` returns effects, and performs none. The order of durable steps is the safety
  * argument, so each stage is a generator that lists its steps in that order. It is suspended at each effect until the result is an input.
  */
-import type { AgentState } from "./agent-state.ts";
 import type { Call, Operations } from "./operations.ts";
 
 export type Event =
@@ -21,6 +20,15 @@ export interface Time {
   readonly nowMs: number;
   /** Since 1970. It is only compared with the time of a command. */
   readonly dateMs: number;
+}
+
+/** The part of an agent's state that follows from the inputs. */
+export interface Observed {
+  nowMs: number;
+  dateMs: number;
+  isStopping: boolean;
+  hasNews: boolean;
+  hasMemberEnded: boolean;
 }
 
 export type Input = Time & { readonly event: Event };
@@ -50,14 +58,14 @@ interface Suspended {
 
 /** Only {@link step} changes it. */
 export interface Machine {
-  readonly agent: AgentState;
+  readonly agent: Observed;
   readonly main: Task<unknown>;
   /** By the id of the effect that each task waits for. */
   readonly suspended: Map<number, Suspended>;
   lastId: number;
 }
 
-export function machineOf(agent: AgentState, main: Task<unknown>): Machine {
+export function machineOf(agent: Observed, main: Task<unknown>): Machine {
   return { agent, main, suspended: new Map(), lastId: 0 };
 }
 

@@ -1,12 +1,10 @@
 /** The rules of a takeover. The ids T1 to T5 are those of `packages/takeover/DESIGN.md`. */
 import type { Call } from "@rookery/takeover/internal";
 import { Violation } from "../violation.ts";
-import type { Server, Side } from "./ensemble.ts";
 import { contains, GENESIS, type Transaction } from "./history.ts";
-import type { Host } from "./host.ts";
-import type { World } from "./world.ts";
+import type { Checker, Host, Server, Side, World } from "./parts.ts";
 
-export class Checker {
+export class SimulatedChecker implements Checker {
   /** The first one. The core catches errors, so a throw alone would not end the run. */
   violation: Violation | undefined;
   readonly #world: World;

@@ -1,6 +1,6 @@
 /** `pnpm simulate --tier 3`. */
 import { planOf } from "./plan.ts";
-import { World } from "./world.ts";
+import { SimulatedWorld } from "./world.ts";
 
 export interface TakeoverOptions {
   readonly seeds: Iterable<number>;
@@ -19,13 +19,13 @@ export function takeoverCommand({ seeds, isSingle, twice, lines, transcript, fai
   for (const seed of seeds) {
     const trace: string[] = [];
     const plan = planOf(seed);
-    const { violation, events, ms, hash, counts } = new World(
+    const { violation, events, ms, hash, counts } = new SimulatedWorld(
       plan,
       isSingle ? (line) => trace.push(line) : undefined,
     ).run();
     for (const [name, count] of Object.entries({ seeds: 1, events, ...counts }))
       totals[name] = (totals[name] ?? 0) + count;
-    const differs = twice > 0 && seed % twice === 0 && new World(plan).run().hash !== hash;
+    const differs = twice > 0 && seed % twice === 0 && new SimulatedWorld(plan).run().hash !== hash;
     const failure = violation
       ? `${violation.rule}: ${violation.message}`
       : differs

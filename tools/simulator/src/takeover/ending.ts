@@ -1,8 +1,7 @@
 /** After the faults, one side must come to serve. An operator may help only where the hosts cannot safely decide by themselves. */
 import { giveBackStopped } from "@rookery/takeover/internal";
 import { ORDER_MS } from "./faults.ts";
-import type { Host } from "./host.ts";
-import type { Script, World } from "./world.ts";
+import type { Host, Script, World } from "./parts.ts";
 
 /** Longer than the automatic abort takes, so that a side which serves this long is not about to be stopped. */
 const STABLE_MS = 35_000;

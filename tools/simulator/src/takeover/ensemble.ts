@@ -3,27 +3,10 @@
  * its own, so a vote can move between any two. Tiers 1 and 2 test the real consensus.
  */
 import { type Change, contains, firstZxid, removeStatus, type Transaction } from "./history.ts";
-import type { Host } from "./host.ts";
-import type { Script, World } from "./world.ts";
-
-export type Side = "ZooKeeper" | "Rookery";
-
-/** What a server keeps on its disk. */
-export interface Replica {
-  acceptedEpoch: number;
-  currentEpoch: number;
-  last: Transaction;
-  applied: Transaction;
-  /** Servers with different ids refuse each other. Empty for a new disk, which joins any leader. */
-  clusterId: string;
-  belongs: boolean;
-  hasPromised: boolean;
-  /** The indexes between which the log has nothing, because the leader has sent a snapshot. */
-  gap?: { readonly from: number; readonly to: number } | undefined;
-}
+import type { Ensemble, Host, Replica, Script, Server, Side, Term, World } from "./parts.ts";
 
 /** One life of a server's process. */
-export class Server {
+class SimulatedServer implements Server {
   readonly host: Host;
   readonly side: Side;
   readonly disk: Replica;
@@ -51,15 +34,7 @@ export class Server {
   }
 }
 
-export interface Term {
-  readonly leader: Server;
-  readonly epoch: number;
-  readonly firstZxid: bigint;
-  readonly sinceMs: number;
-  committed: Transaction;
-}
-
-export class Ensemble {
+export class SimulatedEnsemble implements Ensemble {
   readonly side: Side;
   term: Term | undefined;
   readonly #world: World;
@@ -71,7 +46,7 @@ export class Ensemble {
   }
 
   add(host: Host, disk: Replica): Server {
-    const server = new Server(host, this.side, disk);
+    const server = new SimulatedServer(host, this.side, disk);
     this.#servers = [...this.#servers, server];
     return server;
   }

@@ -1,12 +1,12 @@
 /** Crashes, kills and partitions, until the faults end. */
-import type { Host } from "./host.ts";
+
+import type { Faults, Host, Script, World } from "./parts.ts";
 import type { Fault } from "./plan.ts";
-import type { Script, World } from "./world.ts";
 
 /** A command is taken back when it is older than ten minutes. */
 export const ORDER_MS = 660_000;
 
-export class Faults {
+export class SimulatedFaults implements Faults {
   readonly #world: World;
 
   constructor(world: World) {

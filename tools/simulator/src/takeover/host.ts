@@ -1,20 +1,19 @@
 /** One machine: a ZooKeeper server, Rookery's data directory and process, and whatever starts the two again. */
 import type { Settings, TakeoverRecord } from "@rookery/takeover";
 import { type AgentState, serve, type Task } from "@rookery/takeover/internal";
-import type { Replica, Server } from "./ensemble.ts";
-import { Program } from "./program.ts";
-import type { World } from "./world.ts";
-import { ZooKeeper } from "./zookeeper.ts";
+import type { Host, Program, Replica, Server, World, ZooKeeper } from "./parts.ts";
+import { SimulatedProgram } from "./program.ts";
+import { SimulatedZooKeeper } from "./zookeeper.ts";
 
 const CLIENT_PORT = 2181;
 
-export class Host {
+export class SimulatedHost implements Host {
   readonly world: World;
   readonly id: number;
   readonly address: string;
   readonly votes: boolean;
   readonly settings: Settings;
-  readonly zooKeeper: ZooKeeper = new ZooKeeper(this);
+  readonly zooKeeper: ZooKeeper = new SimulatedZooKeeper(this);
   /** Hosts reach each other if this is the same. */
   partition = 0;
   record: TakeoverRecord | undefined;
@@ -73,7 +72,7 @@ export class Host {
 
   /** Runs `serve`, or a command for a stopped server. */
   run(task: (agent: AgentState) => Task<unknown>): void {
-    this.program = new Program(this, task);
+    this.program = new SimulatedProgram(this, task);
     this.program.start();
   }
 

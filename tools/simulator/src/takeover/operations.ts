@@ -1,12 +1,9 @@
 /** The core's operations, performed on the model of a host. `packages/takeover/src/agent/handlers.ts` has the real ones. */
 import type { Base, Launch, Mark } from "@rookery/takeover";
 import { hex, type Operations, TakeoverError } from "@rookery/takeover/internal";
-import type { Replica } from "./ensemble.ts";
 import { contains, createMark, GENESIS, giveOrder, renewMark, type Transaction, upTo } from "./history.ts";
-import type { Host } from "./host.ts";
-import type { Program } from "./program.ts";
-import { Session } from "./session.ts";
-import type { Script } from "./world.ts";
+import type { Host, Program, Replica, Script, Session } from "./parts.ts";
+import { SimulatedSession } from "./session.ts";
 
 export type Handlers = {
   readonly [Name in keyof Operations]: (
@@ -351,7 +348,7 @@ function ensembleHandlers(program: Program) {
     warnOfZooKeepers: NOTHING,
     *connect(addresses): Script<void> {
       if (program.session !== undefined) return;
-      const opening = new Session(host, addresses);
+      const opening = new SimulatedSession(host, addresses);
       yield* opening.connect(2000 * addresses.length);
       program.session = opening;
     },

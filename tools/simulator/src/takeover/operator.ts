@@ -12,9 +12,8 @@ import {
   type View,
 } from "@rookery/takeover/internal";
 import { ASK, giveOrder } from "./history.ts";
-import type { Host } from "./host.ts";
-import { Session } from "./session.ts";
-import type { Script, World } from "./world.ts";
+import type { Host, Script, Session, World } from "./parts.ts";
+import { SimulatedSession } from "./session.ts";
 
 const ATTEMPTS = 5;
 const ANSWER_MS = 6000;
@@ -94,7 +93,7 @@ export class Operator {
   *#once(command: Command): Script<boolean> {
     const world = this.#world;
     const host = world.dice.one(world.hosts);
-    const session = new Session(
+    const session = new SimulatedSession(
       host,
       world.hosts.map(({ address }) => address),
     );

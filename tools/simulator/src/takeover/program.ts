@@ -12,10 +12,8 @@ import {
   type Task,
 } from "@rookery/takeover/internal";
 import { CLIENT_WRITE } from "./history.ts";
-import type { Host } from "./host.ts";
 import { type Handlers, handlersOf } from "./operations.ts";
-import type { Session } from "./session.ts";
-import type { Script } from "./world.ts";
+import type { Host, Program, Script, Session } from "./parts.ts";
 
 /** Each is done at once, and may fail before or after it has reached the disk. */
 const DISK_WRITES: readonly (keyof Operations)[] = [
@@ -33,7 +31,7 @@ const WRITES: ReadonlySet<keyof Operations> = new Set<keyof Operations>([
 
 const IO_ERROR = Object.assign(new Error("i/o error"), { code: "EIO" });
 
-export class Program {
+export class SimulatedProgram implements Program {
   readonly host: Host;
   session: Session | undefined;
   holdsBarrier = false;

@@ -1,17 +1,15 @@
 /** A model of a client's session, and of the control znodes as it reads and writes them. */
 import { CoordinationError } from "@rookery/client";
 import type { Status, View } from "@rookery/takeover/internal";
-import type { Server } from "./ensemble.ts";
 import { type Change, CLIENT_WRITE, type Owner, setStatus, type Transaction } from "./history.ts";
-import type { Host } from "./host.ts";
-import type { Script } from "./world.ts";
+import type { Host, Script, Server, Session } from "./parts.ts";
 
 const CALL_MS = 2000;
 const SESSION_MS = 20_000;
 const RECONNECT_MS = 350;
 const UNANSWERED = new CoordinationError("TIMEOUT", "no server has answered");
 
-export class Session implements Owner {
+export class SimulatedSession implements Session, Owner {
   addresses: readonly string[];
   lastZxid = 0n;
   /** Is called once, at the next change of the control znodes. */

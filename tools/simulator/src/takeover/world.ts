@@ -2,17 +2,15 @@
 import { Clock, type Stream, stream } from "@rookery/stage";
 import { Hash } from "../hash.ts";
 import { asViolation, type Violation } from "../violation.ts";
-import { Checker } from "./checker.ts";
+import { SimulatedChecker } from "./checker.ts";
 import { expectOneSideServes } from "./ending.ts";
-import { Ensemble, type Side } from "./ensemble.ts";
-import { Faults } from "./faults.ts";
+import { SimulatedEnsemble } from "./ensemble.ts";
+import { SimulatedFaults } from "./faults.ts";
 import { CLIENT_WRITE } from "./history.ts";
-import { Host } from "./host.ts";
+import { SimulatedHost } from "./host.ts";
 import { Operator } from "./operator.ts";
+import type { Ensemble, Host, Script, Side, World } from "./parts.ts";
 import type { Plan } from "./plan.ts";
-
-/** Yields the times for which it sleeps. */
-export type Script<T> = Generator<number, T, void>;
 
 export interface TakeoverResult {
   readonly violation: Violation | undefined;
@@ -27,15 +25,15 @@ const FIRST_DATE_MS = Date.UTC(2027, 0, 1);
 /** A run has a few ten thousand. More than this is a loop that never waits. */
 const EVENTS_MAX = 2_000_000;
 
-export class World {
+export class SimulatedWorld implements World {
   readonly plan: Plan;
   readonly dice: Stream;
   readonly isAlone: boolean;
   readonly hosts: readonly Host[];
-  readonly checker: Checker = new Checker(this);
-  readonly faults: Faults = new Faults(this);
-  readonly zooKeepers: Ensemble = new Ensemble(this, "ZooKeeper");
-  readonly members: Ensemble = new Ensemble(this, "Rookery");
+  readonly checker: SimulatedChecker = new SimulatedChecker(this);
+  readonly faults: SimulatedFaults = new SimulatedFaults(this);
+  readonly zooKeepers: SimulatedEnsemble = new SimulatedEnsemble(this, "ZooKeeper");
+  readonly members: SimulatedEnsemble = new SimulatedEnsemble(this, "Rookery");
   readonly counts = { cutovers: 0, rollbacks: 0, releases: 0, reclaims: 0, remedies: 0 };
   /** No timer fires sooner. Polling at the real rate would take most of a run's time, and show nothing more. */
   timerMsMin = 150;
@@ -54,7 +52,7 @@ export class World {
     this.plan = plan;
     this.dice = stream(plan.seed, "takeover");
     this.isAlone = plan.voters === 1;
-    this.hosts = Array.from({ length: plan.voters + plan.observers }, (_, at) => new Host(this, at + 1));
+    this.hosts = Array.from({ length: plan.voters + plan.observers }, (_, at) => new SimulatedHost(this, at + 1));
     this.#trace = trace;
   }
 

@@ -1,19 +1,10 @@
 /** A model of one ZooKeeper server's files and process. It starts as `packages/takeover/DESIGN.md` describes, in steps that can be interrupted. */
-import type { Replica, Server } from "./ensemble.ts";
 import { GENESIS } from "./history.ts";
-import type { Host } from "./host.ts";
-import type { Script } from "./world.ts";
+import type { Host, Process, Replica, Script, Server, ZooKeeper } from "./parts.ts";
 
 const BLOCKED = "a log has no valid header";
 
-interface Process {
-  readonly onFailure: (why: string) => void;
-  isAtBarrier: boolean;
-  /** Undefined while it loads. */
-  server: Server | undefined;
-}
-
-export class ZooKeeper {
+export class SimulatedZooKeeper implements ZooKeeper {
   readonly files: Replica = {
     acceptedEpoch: 0,
     currentEpoch: 0,
