@@ -44,6 +44,17 @@ def everything(client, top):
     return found
 
 
+def fill(ensemble, znodes):
+    client = connect(ensemble.addresses)
+    for part in range(znodes // 1000):
+        together = client.transaction()
+        together.create(f"/part-{part}")
+        for n in range(999):
+            together.create(f"/part-{part}/znode-{n}", b"x" * 100)
+        together.commit()
+    close(client)
+
+
 class Load:
     def __init__(self, ensemble):
         self.folder, self.chance = ensemble.folder, random.Random(SEED)

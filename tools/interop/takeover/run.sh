@@ -20,6 +20,11 @@ fi
 
 work=$(mktemp -d)
 javac -nowarn --release 17 -cp "$INTEROP_JARS/*" -d "$work/classes" "$interop/takeover/Load.java"
+for application in kafka solr; do
+  [[ " $* " =~ \ (all|applications|$application)\  ]] || continue
+  fetch_by_maven "$interop/takeover/$application/pom.xml" "$cache/$application-jars"
+  javac -nowarn -proc:none --release 17 -cp "$cache/$application-jars/*" -d "$work/$application" "$interop/takeover/$application"/*.java
+done
 start_kdc "$work/kdc" zkquorum/localhost
 trap 'kill $kdc_pid; [ -n "${KEEP:-}" ] || rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM

@@ -9,10 +9,12 @@ import time
 import urllib.request
 from pathlib import Path
 
+import applications  # noqa: F401 (its trials are among these)
 import cuts  # noqa: F401 (its trials are among these)
 import observer  # noqa: F401 (its trials are among these)
+import restarts  # noqa: F401 (its trials are among these)
 from hosts import JARS, LOGIN, PATIENCE, ROOKERY, expect, until, word
-from load import Load, close, connect, everything
+from load import Load, close, connect, everything, fill
 from plan import SEED, WORK, ensemble_of, run, secured, trial
 
 
@@ -675,17 +677,6 @@ def stopped_alone():
         client = connect(ensemble.addresses)
         expect(everything(client, "/still") == before, "the data is the same again")
         close(client)
-
-
-def fill(ensemble, znodes):
-    client = connect(ensemble.addresses)
-    for part in range(znodes // 1000):
-        together = client.transaction()
-        together.create(f"/part-{part}")
-        for n in range(999):
-            together.create(f"/part-{part}/znode-{n}", b"x" * 100)
-        together.commit()
-    close(client)
 
 
 @trial("figures", thousands={"znodes": 10_000}, hundred_thousand={"znodes": 100_000}, million={"znodes": 1_000_000})
