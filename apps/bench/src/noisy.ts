@@ -40,7 +40,7 @@ interface Measured {
   readonly p99Ms: readonly number[];
 }
 
-const COLUMNS = ["leader read", "leader write", "follower read", "follower write"];
+const COLUMNS = ["leader read", "leader write", "follower read", "follower write", "all"];
 
 export async function noisy(words: readonly string[]): Promise<number> {
   const options = readFlags(words, NOISY_FLAGS);
@@ -120,11 +120,12 @@ async function beside(name: FloodName, servers: readonly Server[], { warm, secon
     await once(worker, "message");
     await sleep(warm * 1000);
     const before = Atomics.load(order.answered, 0);
+    const all = new Histogram();
     const [after, ...p99Ms] = await Promise.all([
       sleep(seconds * 1000).then(() => Atomics.load(order.answered, 0)),
-      ...quiet.map((zk, at) => p99Of(zk, at % 2 === 1, seconds)),
+      ...quiet.map((zk, at) => p99Of(zk, at % 2 === 1, seconds, all)),
     ]);
-    return { floodPerSecond: (after - before) / seconds, p99Ms };
+    return { floodPerSecond: (after - before) / seconds, p99Ms: [...p99Ms, all.percentileUs(0.99) / 1000] };
   };
   try {
     return await Promise.race([run(), failed]);
@@ -134,8 +135,13 @@ async function beside(name: FloodName, servers: readonly Server[], { warm, secon
   }
 }
 
-async function p99Of(zk: Client, isWriter: boolean, seconds: number): Promise<number> {
+/** @param all - Also gets every latency. */
+async function p99Of(zk: Client, isWriter: boolean, seconds: number, all: Histogram): Promise<number> {
   const latency = new Histogram();
+  const record = (ms: number) => {
+    latency.record(ms);
+    all.record(ms);
+  };
   const limits = { timeoutMs: FAILED_MS };
   const calls: Promise<void>[] = [];
   for (const until = performance.now() + seconds * 1000; performance.now() < until; await sleep(QUIET_MS)) {
@@ -143,8 +149,8 @@ async function p99Of(zk: Client, isWriter: boolean, seconds: number): Promise<nu
     const call = isWriter ? zk.set(QUIET_PATH, "x", limits) : zk.get(QUIET_PATH, limits);
     calls.push(
       call.then(
-        () => latency.record(performance.now() - from),
-        () => latency.record(FAILED_MS),
+        () => record(performance.now() - from),
+        () => record(FAILED_MS),
       ),
     );
   }
