@@ -432,16 +432,17 @@ export function differs<Z, R>(_id: DifferenceId, expected: { readonly zookeeper:
 /** ZooKeeper's metrics of parts that Rookery does not have. */
 const METRICS_AT_ZERO = {
   "request processors and their queues":
-    "all with `processor`, `commitproc`, `commit_proc`, `final_proc` or `session_queue` in them, except `sync_processor_batch_size`; " +
+    "all with `processor`, `commitproc`, `commit_proc`, `final_proc` or `session_queue` in them, except `sync_processor_batch_size`, " +
+    "`sync_processor_queue_size` and `sync_processor_queue_flush_time_ms`; " +
     "`prep_process_time`, `close_session_prep_time`, `outstanding_changes_*`, `sync_process_time`, `commit_process_time`, " +
     "`proposal_process_time`, `om_*`, `request_commit_queued`, `*_write_committed_time_ms`",
   "the cache of replies, the cleaner of watches": "`response_packet_*`, `*dead_watcher*`",
   "reading the whole tree at the start": "`startup_txns_load_time`, `startup_snap_load_time`",
-  "bringing followers up to date": "`inflight_*_count`. `diff_count`, `snap_count` and `*_sync_time` are real",
-  others:
-    "`unrecoverable_error_count`, " +
-    "`revalidate_count`, `stale_replies`, `quit_leading_due_to_disloyal_voter`, `insecure_admin_count`, " +
-    "`cnxn_closed_without_zk_server_running`, `netty_queued_buffer_capacity`, `socket_closing_time`",
+  "running on after a fatal error; Rookery exits": "`unrecoverable_error_count`",
+  "Netty, blocking sockets, and replies that are built for closed connections":
+    "`netty_queued_buffer_capacity`, `socket_closing_time`, `stale_replies`",
+  "a leader that resigns over its followers' votes": "`quit_leading_due_to_disloyal_voter`",
+  "not measured: plain HTTP on an admin port with `admin.portUnification`": "`insecure_admin_count`",
 } as const;
 
 /** DIFFERENCES.md, made of the table. */
