@@ -266,7 +266,7 @@ export class Following {
     }
   }
 
-  /** Writes down how ZooKeeper was started. Its process may be gone when the vote is taken, and the way back must start it. */
+  /** Records how ZooKeeper was started. Its process may be gone when the vote is taken, and a rollback must start it. */
   *#noteLaunch(): Task<Launch | undefined> {
     const agent = this.#agent;
     const launch = yield* perform("findZooKeeper");

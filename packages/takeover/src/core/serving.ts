@@ -1,4 +1,4 @@
-/** The stage `taken`: stands by a member until the takeover is finished. It answers questions, and carries out the way back. */
+/** The stage `taken`: runs beside a member until the takeover is finished. It answers requests, and carries out a rollback. */
 import { areProved, isOverdue, type Order, OVERDUE, type Prepare, type View } from "../control-messages.ts";
 import { isQuorum, localAddress, serversOf } from "../settings.ts";
 import { hex, interruption, messageOf } from "../takeover-error.ts";
