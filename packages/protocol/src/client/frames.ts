@@ -52,6 +52,11 @@ export class FrameSplitter {
     return this.#heldEnd - this.#heldStart;
   }
 
+  /** During `onFrame`: whether the splitter is done with the frame's memory, so that the frame may be kept without a copy. */
+  get releasesFrame(): boolean {
+    return this.#heldStart === this.#heldEnd && this.#held.length > KEPT_BYTES;
+  }
+
   /** True from the moment when `onFrame` returned false until `resume`. */
   get stopped(): boolean {
     return this.#stopped;

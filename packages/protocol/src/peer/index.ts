@@ -51,7 +51,7 @@ export {
   type ServerMessage,
   type SnapshotMessage,
 } from "./messages.ts";
-export { decodePeerMessage, encodePeerMessage, type WireMessage } from "./peer-codec.ts";
+export { decodePeerMessage, encodePeerMessage, encodePeerParts, type WireMessage } from "./peer-codec.ts";
 export { PeerFrameSplitter } from "./peer-frames.ts";
 export {
   type CloseSession,

@@ -14,12 +14,13 @@ import {
   bytesHead,
   FIXED32,
   fixed32,
-  raw,
+  REFERRED_BYTES_MIN,
+  refer,
   reserve,
   safe,
   sint32,
   tag,
-  take,
+  takeParts,
   uint32,
   VARINT,
   written,
@@ -35,20 +36,19 @@ const FIELDS_BYTES_MAX = 64;
 
 /** The entries that were encoded last, and their bytes. All receivers get the same entries, so these are encoded once. */
 let lastEntries: readonly Entry[] = [];
-let lastBytes: Buffer = Buffer.alloc(0);
+let lastParts: readonly Uint8Array[] = [];
 
 export function writeAppend({ epoch, prev, entries, commit, sentAt }: Of<"append">): void {
   if (entries.length > 0) {
     follow(prev, entries[0] as Entry);
     if (entries !== lastEntries) {
-      lastBytes = encodeEntries(entries);
+      lastParts = encodeEntries(entries);
       lastEntries = entries;
     }
   }
   begin();
   if (entries.length > 0) {
-    reserve(lastBytes.length + FIELDS_BYTES_MAX);
-    raw(lastBytes);
+    for (let i = lastParts.length - 1; i >= 0; i--) refer(lastParts[i] as Uint8Array);
   }
   safeField(sentAt, 4);
   safeField(commit, 3);
@@ -57,13 +57,13 @@ export function writeAppend({ epoch, prev, entries, commit, sentAt }: Of<"append
   bytesHead(0, 1);
 }
 
-function encodeEntries(entries: readonly Entry[]): Buffer {
-  let room = 0;
+function encodeEntries(entries: readonly Entry[]): Uint8Array[] {
+  let copiedBytes = 0;
   for (const { payload } of entries) {
-    room += payload.length + FIELDS_BYTES_MAX;
+    copiedBytes += (payload.length < REFERRED_BYTES_MIN ? payload.length : 0) + FIELDS_BYTES_MAX;
   }
   begin();
-  reserve(room);
+  reserve(copiedBytes);
   for (let i = entries.length - 1; i >= 0; i--) {
     const entry = entries[i] as Entry;
     if (i > 0) {
@@ -74,13 +74,19 @@ function encodeEntries(entries: readonly Entry[]): Buffer {
       uint32Field(entry.epoch, 4);
     }
     if (entry.payload.length > 0) {
-      bytes(entry.payload, 3);
+      referringField(entry.payload, 3);
     }
     fixed32Field(entry.chain, 2);
     uint32Field(entry.kind, 1);
     bytesHead(before, 5);
   }
-  return take();
+  return takeParts();
+}
+
+function referringField(value: Uint8Array, field: number): void {
+  const before = written();
+  refer(value);
+  bytesHead(before, field);
 }
 
 /**
@@ -167,7 +173,7 @@ export function writeForward({ first, requests, identities, acceptsAnyOrder }: O
     const request = requests[i] as (typeof requests)[number];
     const before = written();
     if (request.body.length > 0) {
-      bytes(request.body, 6);
+      referringField(request.body, 6);
     }
     uint32Field(request.identity, 5);
     sint32Field(request.opcode, 4);

@@ -7,6 +7,7 @@ import {
   decodePeerMessage,
   type Entry,
   encodePeerMessage,
+  encodePeerParts,
   longOfNumber,
   PeerFrameSplitter,
   type Position,
@@ -39,6 +40,26 @@ describe("a message between members", () => {
         expect(decodePeerMessage(encodePeerMessage(message))).toEqual(message);
       }),
       { numRuns: 200 },
+    );
+  });
+
+  it("refers to long payloads instead of copying them, for each receiver", () => {
+    const lengths = fc.array(fc.constantFrom(0, 5, 8191, 8192, 70_000), { minLength: 1, maxLength: 12 });
+    fc.assert(
+      fc.property(lengths, (each) => {
+        const entries = each.map((length, n) => ({ ...entry(11 + n, 3, 5 + n), payload: Buffer.alloc(length, n + 1) }));
+        for (const commit of [9, 10]) {
+          const message = { ...append(PREV, entries), commit };
+          const parts = encodePeerParts(message);
+          for (const { payload } of entries) expect(parts.includes(payload)).toBe(payload.length >= 8192);
+          const decoded = decodePeerMessage(Buffer.concat(parts)) as typeof message;
+          expect({ ...decoded, entries: [] }).toEqual({ ...message, entries: [] });
+          expect(decoded.entries.map(({ payload }, n) => entries[n]?.payload.equals(payload))).toEqual(
+            each.map(() => true),
+          );
+        }
+      }),
+      { numRuns: 50 },
     );
   });
 

@@ -25,7 +25,7 @@ import {
 import { writeAppend, writeAppendAck, writeForward, writeForwardReply, writeHeartbeat } from "./message-writer.ts";
 import type { PeerMessage } from "./messages.ts";
 import { fail, ProtoReader } from "./proto-reader.ts";
-import { begin, fixed32, peek, raw, reserve, take, written } from "./proto-writer.ts";
+import { begin, fixed32, refer, takeParts, written } from "./proto-writer.ts";
 import type { Long } from "./transaction.ts";
 
 /** Everything that can stand in a frame. */
@@ -52,6 +52,15 @@ const PLANES = ["control", "bulk", "pulse"] as const;
  * @throws Error if an append's entries do not follow `prev` without a gap, which only a bug can cause.
  */
 export function encodePeerMessage(message: WireMessage): Buffer {
+  const parts = encodePeerParts(message);
+  return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
+}
+
+/**
+ * The frame of {@link encodePeerMessage} in parts, for a vectored write. Long payloads are parts of their own and are not copied, so
+ * they must not change until the frame is sent.
+ */
+export function encodePeerParts(message: WireMessage): readonly Uint8Array[] {
   switch (message.type) {
     case "append":
       writeAppend(message);
@@ -71,14 +80,18 @@ export function encodePeerMessage(message: WireMessage): Buffer {
     default: {
       const envelope = peer.Envelope.encode(envelopeOf(message) as peer.Envelope.$Properties).finish();
       begin();
-      reserve(envelope.length + PEER_HEAD_BYTES);
-      raw(envelope);
+      refer(envelope);
     }
   }
   const length = written();
-  fixed32(crc32(peek()));
+  fixed32(0);
   fixed32(length);
-  return take();
+  const parts = takeParts();
+  const head = parts[0] as Buffer;
+  let checksum = crc32(head.subarray(PEER_HEAD_BYTES));
+  for (let i = 1; i < parts.length; i++) checksum = crc32(parts[i] as Uint8Array, checksum);
+  head.writeUInt32LE(checksum, 4);
+  return parts;
 }
 
 /**

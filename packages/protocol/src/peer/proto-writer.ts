@@ -12,16 +12,54 @@ export const FIXED32 = 5;
 
 const NOTHING = Buffer.alloc(0);
 const SLAB_BYTES = 65_536;
+/** A shorter value is cheaper to copy than to send as a part of its own. */
+export const REFERRED_BYTES_MIN = 8192;
 
 /** Memory before `at` is free. Memory behind `at` was handed out, or belongs to the message being written. */
 let slab: Buffer = NOTHING;
 let at = 0;
 /** Where the message being written ends. */
 let end = 0;
+/** The values that the message refers to, last first. `behind` bytes of the slab follow each. */
+let references: { readonly behind: number; readonly value: Uint8Array }[] = [];
+let referredBytes = 0;
 
 /** Begins a message. A message that was begun and not taken is dropped. */
 export function begin(): void {
   end = at;
+  if (referredBytes > 0) dropReferences();
+}
+
+function dropReferences(): void {
+  references = [];
+  referredBytes = 0;
+}
+
+/** Like {@link take}, for a message that was written with {@link refer}. */
+export function takeParts(): Uint8Array[] {
+  const own = take();
+  if (referredBytes === 0) return [own];
+  const parts: Uint8Array[] = [];
+  let from = 0;
+  for (const { behind, value } of references.reverse()) {
+    const to = own.length - behind;
+    if (to > from) parts.push(own.subarray(from, to));
+    parts.push(value);
+    from = to;
+  }
+  if (from < own.length) parts.push(own.subarray(from));
+  dropReferences();
+  return parts;
+}
+
+/** Like {@link raw}, but a long value is not copied. It must not change afterwards, and the message needs {@link takeParts}. */
+export function refer(value: Uint8Array): void {
+  if (value.length < REFERRED_BYTES_MIN) {
+    raw(value);
+    return;
+  }
+  references.push({ behind: end - at, value });
+  referredBytes += value.length;
 }
 
 /** The bytes of the message, in memory that is never written again. They may share a slab of 64 KiB with other messages. */
@@ -37,12 +75,7 @@ export function take(): Buffer {
 
 /** How many bytes the message has so far. Call this before a nested message, and hand the result to {@link bytesHead} after it. */
 export function written(): number {
-  return end - at;
-}
-
-/** The bytes that the message has so far. Valid until the next byte is written. */
-export function peek(): Buffer {
-  return slab.subarray(at, end);
+  return end - at + referredBytes;
 }
 
 /** Writes a tag. The field number must be 15 or less, so that the tag is one byte. */

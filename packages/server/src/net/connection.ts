@@ -178,6 +178,9 @@ export class Connection implements Transport {
   private readonly onFrame = (buffer: Buffer, start: number, end: number): boolean => {
     if (buffer === this.chunk) return this.member.requests.receive(this.client, buffer, start, end);
     this.slot = "none";
+    // A frame that fills little of its memory is copied all the same, since only its own bytes count against the bounds.
+    if (this.splitter.releasesFrame && end - start > buffer.length * 0.9)
+      return this.member.requests.receive(this.client, buffer, start, end);
     const own = Buffer.from(buffer.subarray(start, end));
     return this.member.requests.receive(this.client, own, 0, own.length);
   };

@@ -3,6 +3,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { writeAtOnce } from "./descriptors.ts";
+import { SocketOutput } from "./socket-output.ts";
 
 async function pair(): Promise<{ readonly own: Socket; readonly other: Socket }> {
   const server = createServer().listen(0, "127.0.0.1");
@@ -39,5 +40,24 @@ describe.skipIf(process.platform === "win32")("writeAtOnce", () => {
     const { own } = await pair();
     own.destroy();
     expect(writeAtOnce(own, Buffer.from("late"))).toBe(0);
+  });
+});
+
+describe("SocketOutput", () => {
+  it("keeps the order of its parts when the kernel takes only some of them, and reports the end of the backlog", async () => {
+    const { own, other } = await pair();
+    const parts = Array.from({ length: 40 }, (_, n) => Buffer.alloc(n % 2 === 0 ? 7 : 1 << 20, n));
+    const output: SocketOutput = new SocketOutput(own, () => own.end(String(output.pendingBytes)));
+    for (const part of parts.slice(0, 30)) output.add(part);
+    output.flush();
+    expect(output.pendingBytes).toBeGreaterThan(0);
+    for (const part of parts.slice(30)) output.add(part);
+    expect((await buffer(other)).equals(Buffer.concat([...parts, Buffer.from("0")]))).toBe(true);
+  });
+
+  it("reports the end of a backlog that the kernel took at once", async () => {
+    const { own, other } = await pair();
+    new SocketOutput(own, () => own.end("!")).add(Buffer.from("all"));
+    expect(String(await buffer(other))).toBe("all!");
   });
 });

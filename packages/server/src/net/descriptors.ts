@@ -1,5 +1,5 @@
 /** The descriptors of the process: whether it may open another file or socket, how many are left, and writes past Node's streams. */
-import { closeSync, openSync, writeSync } from "node:fs";
+import { closeSync, openSync, writeSync, writevSync } from "node:fs";
 import type { Socket } from "node:net";
 import { devNull } from "node:os";
 
@@ -31,11 +31,11 @@ export function descriptorOf(socket: Socket): number | undefined {
  * Hands bytes to the kernel, if none wait in the socket. Returns how many the kernel has taken. This call is cheaper than `socket.write`.
  * The caller gives the rest to `socket.write`, which also reports errors. The socket must have no TLS.
  */
-export function writeAtOnce(socket: Socket, bytes: Uint8Array): number {
+export function writeAtOnce(socket: Socket, bytes: Uint8Array | Uint8Array[]): number {
   const descriptor = socket.writableLength === 0 && socket.writable ? (descriptorOf(socket) ?? -1) : -1;
   if (descriptor < 0) return 0;
   try {
-    return writeSync(descriptor, bytes);
+    return Array.isArray(bytes) ? writevSync(descriptor, bytes) : writeSync(descriptor, bytes);
   } catch {
     return 0;
   }

@@ -17,6 +17,7 @@ import {
 import type { Older } from "../member/base/peers.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
 import { plainAddress } from "../net/connection.ts";
+import { SocketOutput } from "../net/socket-output.ts";
 import type { Proof } from "../secure/acceptor.ts";
 import { ensembleProof, type Founder } from "./ensemble-proof.ts";
 import type { PeerBounds } from "./peer-bounds.ts";
@@ -110,7 +111,8 @@ export class PeerConnection {
   private handling = false;
   /** TLS or the login is under way, and no message may come yet. */
   private securing = false;
-  private corked = false;
+  /** Undefined until messages may be sent. */
+  private output: SocketOutput | undefined;
   private congestion = false;
   private wroteSinceCheck = false;
   private silentChecks = 0;
@@ -180,7 +182,7 @@ export class PeerConnection {
   private talk(socket: Socket, dialled: (Dialled & { readonly plane: Plane }) | undefined): void {
     this.socket = socket;
     socket.on("data", (chunk: Buffer) => this.onData(chunk));
-    socket.on("drain", () => this.onDrain());
+    this.output = new SocketOutput(socket, () => this.onDrain());
     // TLS or the login may have paused the socket.
     socket.resume();
     if (dialled !== undefined) this.write(this.owner.helloTo(dialled.sid, dialled.plane, this));
@@ -207,7 +209,7 @@ export class PeerConnection {
 
   /** Whether so much waits to be sent that other messages should wait. */
   get congested(): boolean {
-    return this.socket.writableLength > CONGESTED_BYTES;
+    return (this.output?.pendingBytes ?? 0) > CONGESTED_BYTES;
   }
 
   /** Whether nothing has come for a while, though the other side sends something all the time. */
@@ -215,20 +217,14 @@ export class PeerConnection {
     return this.silentChecks >= SILENT_CHECKS_DOUBTFUL;
   }
 
-  /** Sends a frame in one write with all others of this turn. */
-  send(frame: Buffer): void {
-    if (this.ended) return;
-    if (!this.corked) {
-      this.corked = true;
-      this.socket.cork();
-      process.nextTick(() => {
-        this.corked = false;
-        this.socket.uncork();
-      });
-    }
+  /** Sends a frame, whole or in parts, in one write with all others of this event-loop iteration. */
+  send(frame: Uint8Array | readonly Uint8Array[]): void {
+    const { output } = this;
+    if (this.ended || output === undefined) return;
     this.wroteSinceCheck = true;
-    this.socket.write(frame);
-    const waiting = this.socket.writableLength;
+    if (frame instanceof Uint8Array) output.add(frame);
+    else for (const part of frame) output.add(part);
+    const waiting = output.pendingBytes;
     if (waiting > this.owner.bounds.outputBytesMax) this.destroy(`${waiting} bytes wait to be sent`);
     else if (waiting > CONGESTED_BYTES) this.congestion = true;
   }
@@ -355,6 +351,7 @@ export class PeerConnection {
     this.write({ type: "helloReject", reason });
     this.ended = true;
     this.reason = "refused";
+    this.output?.flush();
     this.socket.end();
     this.deadline?.stop();
     this.deadline = this.owner.runtime.after(LAST_WORD_MS_MAX, () => this.socket.destroy());

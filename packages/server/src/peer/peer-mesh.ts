@@ -16,6 +16,7 @@
 import { BlockList, connect as connectSocket, createServer, isIP, isIPv6, type Server, type Socket } from "node:net";
 import {
   encodePeerMessage,
+  encodePeerParts,
   formatOfPeer,
   type Hello,
   isBulk,
@@ -380,11 +381,10 @@ export class PeerMesh implements PeerNetwork {
     const peer = this.peers.get(to);
     const control = peer?.connections.control;
     if (peer === undefined || control === undefined || control.ended) return;
-    const frame = encodePeerMessage(message);
     // mutation: heartbeat-connection
-    if (isBulk(message)) this.sendBulk(peer, frame);
-    else if (isPulse(message)) (this.pulseFor(peer, message) ?? control).send(frame);
-    else control.send(frame);
+    if (isBulk(message)) this.sendBulk(peer, encodePeerMessage(message));
+    else if (isPulse(message)) (this.pulseFor(peer, message) ?? control).send(encodePeerParts(message));
+    else control.send(encodePeerParts(message));
   }
 
   /**

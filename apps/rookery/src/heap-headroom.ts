@@ -1,0 +1,40 @@
+/**
+ * Keeps V8's full collections rare. V8 lets a small heap grow by about 15 MiB before the next one, and counts new buffers against that. A
+ * server that takes large writes would then collect ten times a second.
+ */
+import { totalmem } from "node:os";
+import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+
+const MIB = 2 ** 20;
+const HEADROOM_BYTES_MAX = 96 * MIB;
+/** The share of the process's memory that garbage may take, and the memory below which there is none to spare. */
+const HEADROOM_SHARE = 0.05;
+const BASE_BYTES = 160 * MIB;
+const STEP_PERCENT = 50;
+/** V8's own choice is as good below this. */
+const PERCENT_MIN = 150;
+const SAMPLE_MS = 500;
+
+/** By how much the old generation may grow between two full collections. 0 leaves that to V8. */
+export function growthPercent(oldBytes: number, processBytes: number): number {
+  const headroom = Math.min(HEADROOM_BYTES_MAX, HEADROOM_SHARE * (processBytes - BASE_BYTES));
+  const percent = Math.floor((100 * headroom) / Math.max(oldBytes, 16 * MIB) / STEP_PERCENT) * STEP_PERCENT;
+  return percent < PERCENT_MIN ? 0 : percent;
+}
+
+/** V8 takes only a percentage, so this adjusts it as the heap grows. An operator's own flag stays in force. */
+export function keepHeapHeadroom(): void {
+  if (process.execArgv.some((flag) => /^--heap[-_]growing[-_]percent/.test(flag))) return;
+  const processBytes = Math.min(totalmem(), process.constrainedMemory() || totalmem());
+  let current = 0;
+  const adjust = () => {
+    let oldBytes = 0;
+    for (const { space_name: name, space_used_size: bytes } of getHeapSpaceStatistics())
+      if (!name.startsWith("new_")) oldBytes += bytes;
+    const percent = growthPercent(oldBytes, processBytes);
+    if (percent !== current) setFlagsFromString(`--heap-growing-percent=${percent}`);
+    current = percent;
+  };
+  adjust();
+  setInterval(adjust, SAMPLE_MS).unref();
+}
