@@ -1,72 +1,97 @@
-/** The page on troubleshooting names what the server says, and nothing that it does not say. */
-import { readdirSync, readFileSync } from "node:fs";
+/** The troubleshooting page lists every log code and error of the server, and nothing else. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { messagesOf } from "./messages.ts";
+import { ANYTHING, codeProblems, messagesOf } from "./messages.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const PAGE = readFileSync(new URL("../pages/troubleshooting.md", import.meta.url), "utf8");
 
-/** Everything that runs in a server. */
-const SERVER = ["consensus", "credentials", "server", "storage", "storage-lmdb", "takeover"].map(
-  (name) => `packages/${name}/src`,
-);
+/** These packages do not run in a server. */
+const CLIENT_SIDE = new Set(["client", "recipes", "shell"]);
+/** Their errors go to API callers and to offline commands. The page may list them, and need not. */
+const ERRORS_OPTIONAL = /^packages\/(?:admin|backup|protocol|storage-sqlite|tree|zookeeper-.*)$/;
 
-function sourcesBelow(folder: string): readonly string[] {
-  return readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
+function sourcesOf(directory: string): readonly string[] {
+  const source = join(ROOT, directory, "src");
+  return (existsSync(source) ? readdirSync(source, { recursive: true, encoding: "utf8" }) : [])
     .filter((name) => name.endsWith(".ts") && !/\.test\.ts$|^testing\/|^shell\/|^memory|suite/.test(name))
-    .map((name) => readFileSync(join(ROOT, folder, name), "utf8"));
+    .map((name) => readFileSync(join(source, name), "utf8"));
 }
 
-/** What the columns named "Message" hold, as patterns: an ellipsis stands for anything. */
-function rowsOf(page: string): ReadonlyMap<string, RegExp> {
+/** The cells of the columns named "Message": an optional code, then a text in which an ellipsis stands for anything. */
+function rowsOf(page: string) {
   const tables = page.split(/^(?=\| Message )/m).slice(1);
   const cells = tables.flatMap((table) => [...(table.split("\n\n")[0] ?? "").matchAll(/^\| (.+?) \|/gm)].slice(2));
-  return new Map(
-    cells.map(([, cell = ""]) => [
-      cell,
-      new RegExp(
-        cell
-          .split("…")
-          .map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"))
-          .join("[\\s\\S]*?"),
-        "i",
-      ),
-    ]),
-  );
+  return cells.map(([, cell = ""]) => {
+    const [, code, text = ""] = /^(?:`(\w+)` )?(.*)/.exec(cell) ?? [];
+    const parts = text.split(ANYTHING).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+    return { cell, code, pattern: new RegExp(parts.join("[\\s\\S]*?"), "i") };
+  });
 }
 
-describe("the page on troubleshooting", () => {
+describe("the troubleshooting page", () => {
   const rows = rowsOf(PAGE);
-  const messages = [...SERVER, "apps/rookery/src"].flatMap(sourcesBelow).map(messagesOf);
+  const packages = readdirSync(join(ROOT, "packages")).filter((name) => !CLIENT_SIDE.has(name));
+  const sources = [...packages.map((name) => `packages/${name}`), "apps/rookery"].flatMap((directory) =>
+    sourcesOf(directory).map((source) => ({ directory, ...messagesOf(source) })),
+  );
+  const logged = sources.flatMap(({ logged }) => logged);
 
-  it("names every warning, error and refusal of the server", () => {
-    const told = new Set(messages.flatMap(({ told }) => told));
-    expect(told.size).toBeGreaterThan(80);
-    expect([...told].filter((text) => ![...rows.values()].some((row) => row.test(text)))).toEqual([]);
+  it("can rely on one code for each log message", () => {
+    expect(logged.length).toBeGreaterThan(120);
+    expect(codeProblems(logged)).toEqual([]);
   });
 
-  it("names nothing that the server does not say", () => {
-    const backup = sourcesBelow("packages/backup/src").map(messagesOf);
-    const all = [...new Set([...messages, ...backup].flatMap(({ all }) => all))];
-    expect([...rows].filter(([, row]) => !all.some((text) => row.test(text))).map(([cell]) => cell)).toEqual([]);
+  it("has a row for every log code", () => {
+    expect(logged.filter(({ code }) => !rows.some((row) => row.code === code))).toEqual([]);
+  });
+
+  it("has a row for every error that stops a server", () => {
+    const errors = new Set(sources.flatMap(({ directory, errors }) => (ERRORS_OPTIONAL.test(directory) ? [] : errors)));
+    expect(errors.size).toBeGreaterThan(20);
+    expect([...errors].filter((text) => !rows.some(({ pattern }) => pattern.test(text)))).toEqual([]);
+  });
+
+  it("quotes only codes and texts that exist", () => {
+    const all = [...new Set(sources.flatMap(({ all }) => all))];
+    const stale = rows.filter(({ code, pattern }) => {
+      const texts = code === undefined ? all : logged.filter((one) => one.code === code).flatMap(({ texts }) => texts);
+      // A message that is composed elsewhere can be any text.
+      return !(code !== undefined && texts.includes(ANYTHING) ? all : texts).some((text) => pattern.test(text));
+    });
+    expect(stale.map(({ cell }) => cell)).toEqual([]);
   });
 });
 
 describe("the messages of a source", () => {
-  it("are found with what stands for their values", () => {
-    const source = `
+  it("are found with their codes, and with an ellipsis for each value", () => {
+    const { logged, errors } = messagesOf(`
       const remedy = "raise it";
-      this.#logger?.warn({ a }, \`no \${a ? "room" : "time"}; \${remedy} by \${bytes}\`);
-      logger.info({}, "all is well");
-      this.refusals.tell("key", {}, "refused: " + key);
-      throw new StorageError("FULL", "no room");`;
-    expect(messagesOf(source).told).toEqual([
-      "no room; raise it by …",
-      "no time; raise it by …",
-      "refused: …",
-      "no room",
+      this.#logger?.warn({ code: "A_B", a }, \`no \${a ? "space" : "time"}; \${remedy} by \${bytes}\`);
+      logger[level]({ code: up ? "IS_UP" : "IS_DOWN" }, up ? "up" : "down");
+      logger.debug({}, "details");
+      logger.warn({ code, ...fields }, message);
+      this.refusals.tell("key", { code: "C_D" }, "refused: " + key);
+      yield warning("E_F", "odd");
+      throw new StorageError("FULL", "disk full");`);
+    expect(logged).toEqual([
+      { code: "A_B", texts: ["no space; raise it by …", "no time; raise it by …"] },
+      { code: "IS_UP", texts: ["up"] },
+      { code: "IS_DOWN", texts: ["down"] },
+      { code: "C_D", texts: ["refused: …"] },
+      { code: "E_F", texts: ["odd"] },
     ]);
+    expect(errors).toEqual(["disk full"]);
+  });
+
+  it.each([
+    ['logger.info({}, "a")', '"a" has no literal code as its first field'],
+    ['logger.error({ code }, "a")', '"a" has no literal code as its first field'],
+    ['logger.fatal({ code: "oops" }, "a")', "oops is not of the form SUBJECT_EVENT"],
+    ['logger.warn({ code: "A_B" }, "a"); logger.warn({ code: "A_B" }, "b")', 'A_B stands for both "a" and "b"'],
+  ])("are rejected in %s", (source, problem) => {
+    expect(codeProblems(messagesOf(source).logged)).toEqual([problem]);
   });
 });

@@ -129,13 +129,16 @@ export async function openOperatorPorts(
     try {
       const server = await start();
       open.push(server);
-      logger.info({ key, ...server.address }, "a port for operators is open");
+      logger.info({ code: "HTTP_PORT_OPEN", key, ...server.address }, "a port for operators is open");
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
-      const why = code === "EADDRINUSE" ? "another program has it; choose another" : message;
-      // Whoever has not asked for the port need not hear of it.
+      const why = code === "EADDRINUSE" ? "it is in use (EADDRINUSE); choose another" : message;
+      // A default port that nobody configured is no reason for a warning.
       const level = values[key] === undefined ? "info" : "warn";
-      logger[level]({ key, port, code }, `port ${port} (${key}) cannot be had, and the server goes on without: ${why}`);
+      logger[level](
+        { code: "HTTP_PORT_UNAVAILABLE", key, port, errorCode: code },
+        `cannot bind port ${port} (${key}); continuing without it: ${why}`,
+      );
     }
   }
 }

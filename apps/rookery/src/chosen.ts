@@ -1,6 +1,6 @@
 /** The value that counts for each setting, and where it comes from. */
 import { slipIn } from "./as-typed.ts";
-import { discreet, doubt, type Finding, type Given, idle, problem } from "./said.ts";
+import { discreet, doubt, type Finding, type Given, idle, problem, warning } from "./said.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey, type Values } from "./settings.ts";
 import { asJavaReads } from "./system-properties.ts";
@@ -25,8 +25,8 @@ export class Chosen {
     if (value === undefined) this.drop(key);
     else if (!this.#take(key, { ...given, value })) return [problem(wrong, message)];
     if (value === undefined && given.value === "") return [idle({ ...given, harmless: true }, "it is empty")];
-    const said = `${key}=${discreet(given.value)} counts as ${value ?? "not set"}: it ${message} (${given.place})`;
-    return [doubt({ ...wrong, message }, said)];
+    const said = `${key}=${discreet(given.value)} is treated as ${value ?? "not set"}: it ${message} (${given.place})`;
+    return [doubt({ ...wrong, message }, warning("SETTING_COERCED", said))];
   }
 
   /** The default counts again. */

@@ -82,7 +82,7 @@ describe("who wins", () => {
   it("of two equal keys in a file the later, with a warning if they differ", () => {
     const { values, warnings } = accepted({ file: "tickTime=1\ntickTime=2\nclientPort=3\nclientPort=3" });
     expect(values).toEqual({ tickTime: 2, clientPort: 3 });
-    expect(warnings).toEqual(["tickTime stands twice: zoo.cfg:2 counts, zoo.cfg:1 does not"]);
+    expect(warnings).toEqual(["tickTime is set twice: zoo.cfg:2 overrides zoo.cfg:1"]);
   });
 });
 
@@ -194,10 +194,10 @@ describe("refusals", () => {
       "snapcount is not a setting and has no effect: did you mean snapCount? (zoo.cfg:3)",
       "frobnicate is not a setting and has no effect (zoo.cfg:4)",
       "znode.container.checkInterval is not a setting and has no effect: did you mean znode.container.checkIntervalMs? (zoo.cfg:5)",
-      '4lw.commands.whitelist: "ruko" is no four-letter word: did you mean ruok? (zoo.cfg:6)',
+      '4lw.commands.whitelist: "ruko" is not a four-letter word: did you mean ruok? (zoo.cfg:6)',
     ]);
     expect(refused({ file: "4lw.commands.whitelist=ruok,ruko", flags: { strictConfig: true } })).toEqual([
-      'zoo.cfg:1 | 4lw.commands.whitelist = ruok,ruko | "ruko" is no four-letter word: did you mean ruok?',
+      'zoo.cfg:1 | 4lw.commands.whitelist = ruok,ruko | "ruko" is not a four-letter word: did you mean ruok?',
     ]);
     expect(refused({ file, flags: { strictConfig: true } })).toEqual([
       "zoo.cfg:1 | tikTime = 1 | is not a setting: did you mean tickTime?",
@@ -665,7 +665,9 @@ describe("values that ZooKeeper starts with", () => {
   ] as const)("%s=%s counts as %s with a warning, and is refused as a flag", (key, text, value) => {
     const { values, warnings } = accepted({ file: `${key}=${text}\nstandaloneEnabled=false\nserver.1=a:1:2\nmyid=1` });
     expect(values[key]).toBe(value);
-    expect(warnings).toEqual([expect.stringContaining(`${key}=${text} counts as ${value ?? "not set"}: it must be`)]);
+    expect(warnings).toEqual([
+      expect.stringContaining(`${key}=${text} is treated as ${value ?? "not set"}: it must be`),
+    ]);
     expect(refused({ flags: { [key]: text } })).toHaveLength(1);
   });
 
@@ -710,7 +712,10 @@ describe("a name that ZooKeeper overlooks", () => {
   it("counts with a warning otherwise, and does not stop the start", () => {
     expect(accepted({ file: "zookeeper.maxCnxns=8\nzookeeper.emulate353TTLNodes=true" })).toMatchObject({
       values: { maxCnxns: 8 },
-      warnings: [expect.stringContaining("zookeeper.maxCnxns counts here"), expect.stringContaining("has no effect")],
+      warnings: [
+        expect.stringContaining("zookeeper.maxCnxns takes effect here"),
+        expect.stringContaining("has no effect"),
+      ],
     });
   });
 });

@@ -13,10 +13,10 @@ import {
   type Heard,
   idle,
   isSecret,
+  type Notice,
   type Problem,
   problem,
   type Said,
-  warning,
 } from "./said.ts";
 import { NUMBERED_KEYS, SETTING_KEYS, type SettingKey, type Values, variableOf } from "./settings.ts";
 import { type Ensemble, settleEnsemble } from "./settle-ensemble.ts";
@@ -39,8 +39,10 @@ export interface Configuration {
   /** ZooKeeper's keys that have no effect here. */
   readonly withoutEffect: readonly Given[];
   readonly warnings: readonly string[];
-  /** Told at the level info. */
+  /** Logged at the level info. */
   readonly notes: readonly string[];
+  /** The warnings and notes with their log codes. */
+  readonly notices: readonly Notice[];
   readonly logins: Logins;
 }
 
@@ -70,7 +72,7 @@ function outcomeOf(list: readonly Heard[], said: Said): Outcome {
   return rest.every((heard, at) => heard === list[at]) ? { ok: false, problems } : outcomeOf(rest, said);
 }
 
-type Settled = Omit<Configuration, "withoutEffect" | "warnings" | "notes">;
+type Settled = Omit<Configuration, "withoutEffect" | "warnings" | "notes" | "notices">;
 
 function* settle(list: readonly Heard[], said: Said): Generator<Finding, Settled> {
   const chosen = new Chosen();
@@ -96,7 +98,7 @@ function judgeOtherKey(given: Given): Finding {
     return unknownKey(given, closest(given.key, [...SETTING_KEYS, ...ZOOKEEPER_KEYS, ...numbered]));
   }
   if (verdict.type === "refuse") return problem({ ...given, secret: isSecret(given.key) }, verdict.message);
-  if (verdict.type === "warn") return warning(`${verdict.message} (${given.place})`);
+  if (verdict.type === "warn") return { ...verdict.warning, text: `${verdict.warning.text} (${given.place})` };
   const { type: _, ...why } = verdict;
   return idle({ ...given, ...why });
 }
@@ -105,8 +107,7 @@ function byKind(findings: readonly Finding[], { strictConfig, dataDir }: Values)
   const problems: Problem[] = [];
   const doubts: Problem[] = [];
   const withoutEffect: Given[] = [];
-  const warnings: string[] = [];
-  const notes: string[] = [];
+  const notices: Notice[] = [];
   // If the key of the data folder is misspelt, the server must not use the default folder instead.
   const isRefused = ({ near }: Problem) =>
     strictConfig === true || (dataDir === undefined && (near === "dataDir" || near === variableOf("dataDir")));
@@ -114,7 +115,14 @@ function byKind(findings: readonly Finding[], { strictConfig, dataDir }: Values)
     if (finding.type === "problem") problems.push(finding.problem);
     else if (finding.type === "idle") withoutEffect.push(finding.given);
     else if (finding.type === "doubt" && isRefused(finding.problem)) doubts.push(finding.problem);
-    else (finding.type === "note" ? notes : warnings).push(finding.text);
+    else notices.push(finding.type === "doubt" ? finding.warning : finding);
   }
-  return { problems: [...problems, ...doubts], withoutEffect, warnings, notes };
+  const texts = (kind: Notice["type"]) => notices.filter(({ type }) => type === kind).map(({ text }) => text);
+  return {
+    problems: [...problems, ...doubts],
+    withoutEffect,
+    warnings: texts("warning"),
+    notes: texts("note"),
+    notices,
+  };
 }

@@ -43,7 +43,7 @@ describe("dataDir", () => {
       ["/zk;", "/zk"],
     ] as const) {
       for (const said of [{ file: `dataDir=${typed}` }, { variable: typed }, { flag: typed }]) {
-        expect(judge(said)).toMatch(new RegExp(`^refused: is the folder .*\\. Write ${meant}$`));
+        expect(judge(said)).toMatch(new RegExp(`^refused: is the directory .*\\. Write ${meant}$`));
       }
     }
     expect(judge({ variable: "$(pwd)/zk" })).toMatch(/variables are not filled in here$/);

@@ -17,11 +17,12 @@ export function* judgeFolder({ holdsData = () => false, variables }: Said, chose
   const given = chosen.origins.get("dataDir");
   if (given === undefined) return;
   const { value, quoted, place } = given;
-  const warn = (message: string) => warning(`dataDir = ${JSON.stringify(discreet(value))} ${message} (${place})`);
+  const warn = (message: string) =>
+    warning("DATA_DIR_SUSPICIOUS", `dataDir = ${JSON.stringify(discreet(value))} ${message} (${place})`);
   if (quoted !== undefined && holdsData(resolve(quoted))) {
     // The quotes belonged to the name when this folder was made.
     yield* chosen.offer("dataDir", { ...given, value: quoted });
-    yield warn(`holds no data, but ${resolve(quoted)} does, with the quotes: it is used. Rename it to be rid of them`);
+    yield warn(`holds no data, but ${resolve(quoted)} does, with the quotes: it is used. Rename it to remove them`);
     return;
   }
   const slip = lostBackslash(given) ?? slipIn(value);
@@ -31,7 +32,7 @@ export function* judgeFolder({ holdsData = () => false, variables }: Said, chose
   }
   const meant = given.entry !== undefined && lostBackslash(given) ? undefined : asShell(value, variables);
   const advice = meant === undefined || isCommented(value) ? "" : `. Write ${meant}`;
-  const message = `is the folder ${discreet(resolve(value))}: ${slip}${advice}`;
+  const message = `is the directory ${discreet(resolve(value))}: ${slip}${advice}`;
   if (isCommented(value) || holdsData(resolve(value))) yield warn(message);
   else yield problem(given, message);
 }
@@ -49,6 +50,7 @@ export function* judgeLogFolder(chosen: Chosen): Generator<Finding> {
   if (slip === undefined) return;
   chosen.drop("dataLogDir");
   yield warning(
+    "DATA_LOG_DIR_IGNORED",
     `dataLogDir = ${JSON.stringify(discreet(value))} has no effect: ${slip}. The log stays where it is (${place})`,
   );
 }

@@ -83,8 +83,9 @@ describe("what a server says", () => {
   });
 
   it("in its log is shown without what only programs need", () => {
-    const line = '{"level":"warn","time":"2026-01-02T03:04:05.678Z","pid":7,"peer":2,"msg":"a peer is gone"}';
-    expect(readable(line)).toBe("03:04:05.678 warn a peer is gone  peer=2");
+    const line =
+      '{"level":"warn","time":"2026-01-02T03:04:05.678Z","pid":7,"code":"PEER_GONE","peer":2,"msg":"a peer is gone"}';
+    expect(readable(line)).toBe("03:04:05.678 warn a peer is gone  code=PEER_GONE peer=2");
     expect(readable('{"level":"error","err":{"message":"no room"},"msg":"stopped"}')).toBe("error stopped: no room");
   });
 

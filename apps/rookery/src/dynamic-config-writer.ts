@@ -25,7 +25,10 @@ export function followReconfigs({ admin, stopped }: RunningServer, sources: Said
       seen = config;
       await writeConfigFiles(config, sources);
     } catch (error) {
-      logger.warn({ error: (error as Error).message }, "cannot write the dynamic configuration file");
+      logger.warn(
+        { code: "DYNAMIC_CONFIG_WRITE_FAILED", error: (error as Error).message },
+        "cannot write the dynamic configuration file",
+      );
     } finally {
       isBusy = false;
     }

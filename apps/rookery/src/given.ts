@@ -1,6 +1,6 @@
 /** What holds for the keys and values of all sources. */
 import { trimmed, unquoted } from "./as-typed.ts";
-import { doubt, type Finding, type Given, isSecret, SOURCES } from "./said.ts";
+import { doubt, type Finding, type Given, isSecret, SOURCES, warning } from "./said.ts";
 import { NUMBERED_KEYS, type NumberedKey, SETTINGS, type SettingKey } from "./settings.ts";
 import { judgeZookeeperKey } from "./zookeeper-keys.ts";
 
@@ -27,7 +27,7 @@ export function unknownKey(given: Given, near: string | undefined): Finding {
   const hint = near === undefined ? "" : `: did you mean ${near}?`;
   return doubt(
     { ...given, near, message: `is not a setting${hint}`, secret: isSecret(given.key) },
-    `${given.key} is not a setting and has no effect${hint} (${given.place})`,
+    warning("SETTING_UNKNOWN", `${given.key} is not a setting and has no effect${hint} (${given.place})`),
   );
 }
 

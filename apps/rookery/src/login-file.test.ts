@@ -77,7 +77,7 @@ server.3=zk3:2888:3888;2181`;
       learner: { user: "peer", password: "peerpass" },
       demanded: true,
     });
-    expect(warnings).toEqual([expect.stringContaining("requireClientAuthScheme demands nothing")]);
+    expect(warnings).toEqual([expect.stringContaining("requireClientAuthScheme enforces nothing")]);
   });
 
   it("may name Kafka's login module, whose users ZooKeeper reads by itself", () => {

@@ -36,7 +36,8 @@ export function* settleLogins(said: Said, chosen: Chosen): Generator<Finding, Lo
   const password = chosen.origins.get("SASLAuthenticationProvider.superPassword");
   if (password !== undefined && logins.sasl?.users?.has("super") !== true)
     yield warning(
-      `SASLAuthenticationProvider.superPassword has no effect without user_super in the login file (${password.place})`,
+      "SUPER_PASSWORD_IGNORED",
+      `SASLAuthenticationProvider.superPassword has no effect without user_super in the JAAS file (${password.place})`,
     );
   return logins;
 }

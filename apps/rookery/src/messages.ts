@@ -35,9 +35,9 @@ export function greet(
 }
 
 export function announce(configuration: Configuration, logger: Logger): void {
-  for (const warning of configuration.warnings) logger.warn({}, warning);
-  for (const note of configuration.notes) logger.info({}, note);
-  for (const idle of configuration.withoutEffect) logger[idle.harmless === true ? "info" : "warn"]({}, idleLine(idle));
+  for (const { type, code, text } of configuration.notices) logger[type === "note" ? "info" : "warn"]({ code }, text);
+  for (const idle of configuration.withoutEffect)
+    logger[idle.harmless === true ? "info" : "warn"]({ code: "SETTING_IGNORED" }, idleLine(idle));
 }
 
 /** Describes every problem: the given value, its place, and what to do about it. */

@@ -228,7 +228,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
       const lines = logLines(child.stderr);
       const { port } = await logged(lines, "serving");
       const clients = Array.from({ length: 256 }, () => connect(Number(port), "127.0.0.1").on("error", () => {}));
-      const warning = await logged(lines, "no file descriptor is left");
+      const warning = await logged(lines, "out of file descriptors");
       expect(warning).toMatchObject({ level: "warn", limit: 256 });
       expect(warning.connections).toBeLessThan(256 - 32);
       expect(readdirSync(`/proc/${child.pid}/fd`).length).toBeLessThan(256 - 16);

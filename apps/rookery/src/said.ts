@@ -58,11 +58,18 @@ export interface Problem extends Given {
   readonly near?: string | undefined;
 }
 
+/** A line that a start logs. `code` is its stable log code. */
+export interface Notice {
+  readonly type: "warning" | "note";
+  readonly code: string;
+  readonly text: string;
+}
+
 /** What a step has to say about the settings. Steps yield their findings, and `configure` alone collects them. */
 export type Finding =
   | { readonly type: "problem"; readonly problem: Problem }
-  | { readonly type: "doubt"; readonly problem: Problem; readonly text: string }
-  | { readonly type: "warning" | "note"; readonly text: string }
+  | { readonly type: "doubt"; readonly problem: Problem; readonly warning: Notice }
+  | Notice
   | { readonly type: "idle"; readonly given: Given };
 
 /** One item in the list of a source. */
@@ -73,18 +80,18 @@ export function problem(given: Omit<Problem, "message">, message: string): Findi
   return { type: "problem", problem: { ...given, message } };
 }
 
-/** ZooKeeper starts with it. So it is a problem with `strictConfig`, and otherwise the warning `text`. */
-export function doubt(problem: Problem, text: string): Finding {
-  return { type: "doubt", problem, text };
+/** ZooKeeper starts with it. So it is a problem with `strictConfig`, and otherwise a warning. */
+export function doubt(problem: Problem, warning: Notice): Finding {
+  return { type: "doubt", problem, warning };
 }
 
-export function warning(text: string): Finding {
-  return { type: "warning", text };
+export function warning(code: string, text: string): Notice {
+  return { type: "warning", code, text };
 }
 
-/** Told at the level info. */
-export function note(text: string): Finding {
-  return { type: "note", text };
+/** Logged at the level info. */
+export function note(code: string, text: string): Notice {
+  return { type: "note", code, text };
 }
 
 /** A value that has no effect. */

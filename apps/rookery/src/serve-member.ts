@@ -154,9 +154,12 @@ async function runOnce(
       }));
     await refuseSuperseded(folder, engine, ensemble?.clusterId);
     const { tornAt, tornBytes, ...recovery } = engine.recovery;
-    logger.info({ folder, ...recovery }, "storage is open");
+    logger.info({ code: "STORAGE_READY", folder, ...recovery }, "storage is open");
     if (tornAt !== undefined) {
-      logger.warn({ tornAt, tornBytes }, "cut an unfinished write off the log; nobody was told that it had succeeded");
+      logger.warn(
+        { code: "LOG_TAIL_TRUNCATED", tornAt, tornBytes },
+        "truncated an incomplete write at the end of the log; it was never acknowledged",
+      );
     }
     if (replacement !== undefined) await install(replacement, folder, engine, logger);
     const starting = startServer(
@@ -169,14 +172,17 @@ async function runOnce(
     // moment.
     const started = await Promise.race([starting, stopping]);
     if (typeof started === "string") {
-      logger.info({ signal: started }, "stopped before it served");
+      logger.info({ code: "SERVER_STOPPED_EARLY", signal: started }, "stopped during startup");
       return OK;
     }
     server = started;
     onStarted?.(server, engine);
     const backed = new Backed(engine, (patienceMs) => started.commitConfirmed(patienceMs));
     control = await openControl(folder, backed).catch((error: Error) => {
-      logger.warn({ error: error.message }, "backups of this server can only be taken while it is stopped");
+      logger.warn(
+        { code: "CONTROL_SOCKET_FAILED", error: error.message },
+        "cannot open the control socket; online backups are unavailable",
+      );
       return undefined;
     });
     const endWatching = watchCopies(folder, engine, logger);
@@ -200,7 +206,7 @@ async function runOnce(
       port: options.clientPort ?? DEFAULT_OPTIONS.clientPort,
       own: ownOf(ensemble),
     });
-    if (message === undefined) logger.error({ err: error }, "the server could not start");
+    if (message === undefined) logger.error({ code: "SERVER_START_FAILED", err: error }, "the server failed to start");
     else complain(message);
     return code;
   }
@@ -208,7 +214,7 @@ async function runOnce(
     if (attended?.peers === undefined) greet(server, folder, ensemble, admin);
     notifySystemd("READY=1");
   }
-  logger.info(server.address, "serving");
+  logger.info({ code: "SERVER_STARTED", ...server.address }, "serving");
   attended?.onStarted(server, admin);
   const ended = await Promise.race([stopping, server.stopped.then(none, asFailure), wanted]);
   if (typeof ended !== "string") {
@@ -221,8 +227,8 @@ async function runOnce(
     if (!("failure" in ended)) return close().then(() => ended);
     if (ended.failure instanceof Error && ended.failure.name === "StateDiscarded") {
       logger.warn(
-        { folder },
-        "discarding this server's outdated state, since the disk cannot hold the leader's beside it",
+        { code: "STATE_DISCARDED", folder },
+        "discarding this server's outdated state: the disk has no space for the leader's snapshot beside it",
       );
       return close().then(none);
     }
@@ -232,10 +238,13 @@ async function runOnce(
       complain(refusal);
       return FAILED;
     }
-    logger.error({ err: ended.failure }, "the server failed and has stopped; what was acknowledged is on disk");
+    logger.error(
+      { code: "SERVER_FAILED", err: ended.failure },
+      "the server failed and has stopped; acknowledged writes are on disk",
+    );
     return FAILED;
   }
-  logger.info({ signal: ended }, "stopping");
+  logger.info({ code: "SERVER_STOPPING", signal: ended }, "stopping");
   await tellServer(audit, "serverStop", "invoked");
   if (ended !== "halt") notifySystemd("STOPPING=1");
   try {
@@ -243,10 +252,10 @@ async function runOnce(
     await (ended === "halt" ? server.halt() : server.stop());
     await server.stopped;
   } catch (error) {
-    logger.error({ err: error }, "the server failed while it stopped");
+    logger.error({ code: "SERVER_STOP_FAILED", err: error }, "the server failed during shutdown");
     return FAILED;
   }
-  logger.info({}, "stopped");
+  logger.info({ code: "SERVER_STOPPED" }, "stopped");
   return OK;
 }
 
@@ -254,10 +263,16 @@ async function runOnce(
 async function install(replacement: Replacement, folder: string, engine: StorageEngine, logger: Logger): Promise<void> {
   try {
     const { path } = await replacement.install(folder, engine);
-    logger.warn({ before: path }, "the data was replaced over the admin port; this snapshot has what was there before");
+    logger.warn(
+      { code: "ADMIN_RESTORE_DONE", before: path },
+      "the data was replaced over the admin port; this snapshot has what was there before",
+    );
   } catch (error) {
     replacement.failed(error as Error);
-    logger.error({ error: (error as Error).message }, "the data could not be replaced, and stays as it was");
+    logger.error(
+      { code: "ADMIN_RESTORE_FAILED", error: (error as Error).message },
+      "the restore failed; the data is unchanged",
+    );
   }
 }
 
@@ -268,8 +283,8 @@ async function forgetVouching({ serving }: RunningServer, folder: string, logger
     await rm(join(folder, VOUCHED_FILE), { force: true });
   } catch (error) {
     logger.warn(
-      { error: (error as Error).message },
-      `remove ${VOUCHED_FILE} from the data folder: it is not needed any more`,
+      { code: "INITIALIZE_FILE_LEFT", error: (error as Error).message },
+      `cannot remove the file ${VOUCHED_FILE} from the data directory; remove it manually`,
     );
   }
 }

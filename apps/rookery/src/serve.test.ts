@@ -117,7 +117,7 @@ describe("what a start warns of", () => {
     const outcome = configure({ read, flags: {}, variables: {}, file: { path: "zoo.cfg", text } });
     if (!outcome.ok) throw new Error("refused");
     expect(shown(outcome.configuration).split("\n").slice(0, 2)).toEqual([
-      "# Warning: tickTime stands twice: zoo.cfg:2 counts, zoo.cfg:1 does not",
+      "# Warning: tickTime is set twice: zoo.cfg:2 overrides zoo.cfg:1",
       '# Warning: dataLogDir = "$FAST" has no effect: variables are not filled in here. The log stays where it is (zoo.cfg:3)',
     ]);
     expect(shown(outcome.configuration)).toContain(

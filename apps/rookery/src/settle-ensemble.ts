@@ -42,7 +42,7 @@ export function* settleEnsemble(
     .flatMap((line) => membership({ server: [line], weight: [], group: [] }).problems);
   const { members, problems, warnings, withoutEffect } = membership({ server, weight, group });
   yield* [...ofHidden, ...problems].map((line) => problem(line, line.message));
-  yield* warnings.map(warning);
+  yield* warnings.map(({ code, text }) => warning(code, text));
   yield* withoutEffect.map((line) => idle(line));
   const numbered = [...server, ...weight, ...group];
   const [only] = members;
@@ -129,6 +129,7 @@ function* settleMember(members: readonly Placed[], chosen: Chosen): Generator<Fi
     if (peerType !== undefined && peerType !== own.member.role) {
       const place = chosen.origins.get("peerType")?.place;
       yield warning(
+        "PEER_TYPE_IGNORED",
         `peerType=${peerType} (${place}) has no effect: ${own.given.key} says ${own.member.role} (${own.given.place})`,
       );
     }
@@ -136,8 +137,9 @@ function* settleMember(members: readonly Placed[], chosen: Chosen): Generator<Fi
   if (values["readonlymode.enabled"] === true && values.localSessionsEnabled !== true) {
     const place = chosen.origins.get("readonlymode.enabled")?.place;
     yield warning(
-      `readonlymode.enabled=true (${place}) without localSessionsEnabled: while there is no quorum nobody can be given a session, ` +
-        "so new clients are turned away, as by ZooKeeper; set both",
+      "READ_ONLY_WITHOUT_LOCAL_SESSIONS",
+      `readonlymode.enabled=true (${place}) without localSessionsEnabled: no session can be created without a quorum, ` +
+        "so new clients are rejected, as in ZooKeeper; set both",
     );
   }
   const sid = own?.member.sid ?? 0;

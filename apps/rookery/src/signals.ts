@@ -34,7 +34,7 @@ export function firstSignal(): Promise<Signal> {
  */
 export function exitOnSurprise(logger: Logger): void {
   const onSurprise = (error: unknown) => {
-    logger.error({ err: error }, "something failed that nothing was prepared for; the process ends");
+    logger.error({ code: "UNCAUGHT_ERROR", err: error }, "uncaught error; exiting");
     process.exit(FAILED);
   };
   process.on("uncaughtException", onSurprise);

@@ -17,7 +17,10 @@ export async function recordSuperseded(directory: string, failure: unknown, logg
   try {
     await writeFile(join(directory, FILE), `${clusterId}\n${message}\n`, { flush: true });
   } catch (error) {
-    logger.error({ err: error }, "cannot record that this ensemble has stopped; do not restart this server as it is");
+    logger.error(
+      { code: "SUPERSEDED_WRITE_FAILED", err: error },
+      "cannot record that this ensemble is superseded; do not restart this server",
+    );
   }
 }
 

@@ -46,7 +46,8 @@ export function* underOtherName(name: string, given: Given): Generator<Finding, 
     return false;
   }
   yield warning(
-    `${name} counts here, though ZooKeeper overlooks it: write ${key} in zoo.cfg, or leave it out (${place})`,
+    "SETTING_PREFIXED",
+    `${name} takes effect here, though ZooKeeper ignores it: write ${key} in zoo.cfg, or remove it (${place})`,
   );
   return true;
 }

@@ -33,17 +33,21 @@ export function* checkTogether(chosen: Chosen, ensemble: boolean): Generator<Fin
   const words = chosen.origins.get("4lw.commands.whitelist");
   for (const word of words === undefined ? [] : unknownWords(values["4lw.commands.whitelist"] ?? [])) {
     const near = closest(word, FOUR_LETTER_WORDS);
-    const message = `${JSON.stringify(word)} is no four-letter word${near === undefined ? "" : `: did you mean ${near}?`}`;
+    const message = `${JSON.stringify(word)} is not a four-letter word${near === undefined ? "" : `: did you mean ${near}?`}`;
     if (values.strictConfig === true) yield* chosen.blame("4lw.commands.whitelist", message);
-    else yield warning(`4lw.commands.whitelist: ${message} (${words?.place})`);
+    else yield warning("FOUR_LETTER_WORD_UNKNOWN", `4lw.commands.whitelist: ${message} (${words?.place})`);
   }
   if (values.forceSync === "no") {
     const place = chosen.origins.get("forceSync")?.place;
-    yield warning(
-      (values.storageEngine ?? DEFAULT_ENGINE) === DEFAULT_ENGINE
-        ? `forceSync=no: writes are acknowledged before they are on the disk, so a crash of the machine can lose them and corrupt the log (${place})`
-        : `forceSync=no may have no effect: the storage engine ${values.storageEngine} decides when it flushes (${place})`,
-    );
+    yield (values.storageEngine ?? DEFAULT_ENGINE) === DEFAULT_ENGINE
+      ? warning(
+          "FSYNC_DISABLED",
+          `forceSync=no: writes are acknowledged before they are on the disk, so a crash of the machine can lose them and corrupt the log (${place})`,
+        )
+      : warning(
+          "FORCE_SYNC_IGNORED",
+          `forceSync=no may have no effect: the storage engine ${values.storageEngine} decides when it flushes (${place})`,
+        );
   }
   const pause = values.outputBytesPause;
   const limit = values.outputBytesMax;

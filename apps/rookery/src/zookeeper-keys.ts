@@ -5,12 +5,13 @@
  */
 
 import { getFips } from "node:crypto";
+import { type Notice, warning } from "./said.ts";
 import { OF_CLIENTS, WITHOUT_EFFECT } from "./without-effect.ts";
 
 /** What to do about a key with a value: nothing, warn the operator, or refuse it for a reason. */
 export type Verdict =
   | { readonly type: "no-effect"; readonly why: string; readonly harmless?: true }
-  | { readonly type: "warn"; readonly message: string }
+  | { readonly type: "warn"; readonly warning: Notice }
   | { readonly type: "refuse"; readonly message: string };
 
 const SAME: Verdict = { type: "no-effect", why: "that is how it is here, too", harmless: true };
@@ -36,8 +37,10 @@ const RULES: readonly Rule[] = [
     key: "requireClientAuthScheme",
     judge: () => ({
       type: "warn",
-      message:
-        "requireClientAuthScheme demands nothing, here as in ZooKeeper: clients must log in with sessionRequireClientSASLAuth=true",
+      warning: warning(
+        "AUTH_SCHEME_NOT_ENFORCED",
+        "requireClientAuthScheme enforces nothing, as in ZooKeeper: to require authentication, set sessionRequireClientSASLAuth=true",
+      ),
     }),
   },
   // `members.ts` judges server.N, weight.N and group.N, since it sees all of them.
@@ -101,7 +104,9 @@ function fipsMode(value: string): Verdict {
   if (value.toLowerCase() !== "true" || getFips() === 1) return SAME;
   return {
     type: "warn",
-    message:
-      "fips-mode=true: this Node does not run in FIPS mode, which OpenSSL must have a module for; start it with node --force-fips",
+    warning: warning(
+      "FIPS_MODE_OFF",
+      "fips-mode=true: this Node does not run in FIPS mode, which needs OpenSSL's FIPS module; start it with node --force-fips",
+    ),
   };
 }

@@ -1,4 +1,7 @@
-/** Takes what a member logs. It has pino's shape: fields first, then one sentence. A client's mistake is `debug`, never `error`. */
+/**
+ * Receives a member's log, in pino's shape: fields first, then the message. From `info` up, `fields.code` identifies the message and is
+ * stable across releases. A client's mistake is `debug`, never `error`.
+ */
 export interface Logger {
   debug(fields: object, message: string): void;
   info(fields: object, message: string): void;

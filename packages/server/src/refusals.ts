@@ -9,6 +9,8 @@ const REPEAT_MS = 60_000;
 /** How many addresses are named per limit and minute. */
 const ADDRESSES_MAX = 8;
 
+type Fields = { readonly code: string; readonly [name: string]: unknown };
+
 export class Refusals {
   private readonly logger: Logger;
   private readonly runtime: Pick<Runtime, "monotonicMs">;
@@ -24,24 +26,24 @@ export class Refusals {
 
   /**
    * @param setting - The limit as zoo.cfg spells it. There must be a fixed number of these, because each is remembered.
-   * @param fields - What was asked for, by whom, and the limit.
+   * @param fields - The log code, the request, the client and the limit.
    * @param message - Says what was refused, in words.
    */
-  tell(setting: string, fields: object, message: string): void {
+  tell(setting: string, fields: Fields, message: string): void {
     const key = setting.replace(/[: ].*/s, "").replaceAll(".", "_");
     this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
     this.warn(setting, fields, message);
   }
 
   /** Like {@link tell}, for what is no refusal or is counted elsewhere. */
-  warn(setting: string, fields: object, message: string): void {
+  warn(setting: string, { code, ...fields }: Fields, message: string): void {
     const nowMs = this.runtime.monotonicMs();
     let last = this.told.get(setting);
     if (last === undefined || nowMs - last.atMs >= REPEAT_MS) {
       last = { atMs: nowMs, unsaid: last?.unsaid ?? 0, addresses: new Set() };
       this.told.set(setting, last);
     }
-    const address = "address" in fields ? fields.address : undefined;
+    const address = fields.address;
     if (last.addresses.has(address) || last.addresses.size >= ADDRESSES_MAX) {
       last.unsaid++;
       return;
@@ -49,6 +51,6 @@ export class Refusals {
     last.addresses.add(address);
     const more = last.unsaid === 0 ? {} : { moreSinceLastWarning: last.unsaid };
     last.unsaid = 0;
-    this.logger.warn({ setting, ...fields, ...more }, message);
+    this.logger.warn({ code, setting, ...fields, ...more }, message);
   }
 }

@@ -78,6 +78,7 @@ it("refuses a request above jute.maxbuffer with one warning that names both leng
   }
   expect(warnings).toEqual([
     {
+      code: "REQUEST_TOO_LARGE",
       ...{ setting: "jute.maxbuffer", address: "127.0.0.1", session: expect.any(String), bytes: 1001, limit: 1000 },
       port: expect.any(Number),
       message: "a request is longer than jute.maxbuffer: its connection was closed",

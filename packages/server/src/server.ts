@@ -100,7 +100,10 @@ export async function startServerOn(
 ): Promise<RunningServer> {
   const { options: shares, bounds, limits, largeFramesMax, excess } = budgetOf(memoryOfProcess(), options);
   if (excess !== undefined)
-    logger.warn(excess, "the memory settings exceed the process's memory: it may be killed before a limit is reached");
+    logger.warn(
+      { code: "MEMORY_OVERCOMMITTED", ...excess },
+      "the memory settings exceed the process's memory: it may be killed before a limit is reached",
+    );
   const full: SettledOptions = { ...DEFAULT_OPTIONS, ...options, ...shares };
   const bootId = randomInt(1, 2 ** 48 - 1);
   let member: Member | undefined;
@@ -145,7 +148,7 @@ async function clientTls(options: SettledOptions, logger: Logger): Promise<TlsId
   if (identity.material.trusted === 0 && identity.options.clientAuth !== "none") {
     const who =
       identity.options.clientAuth === "need" ? "no client can connect over TLS" : "a client's certificate is refused";
-    logger.warn({}, `${who}: name a trust store (ssl.trustStore.location), or say ssl.clientAuth=none`);
+    logger.warn({ code: "TRUST_STORE_MISSING" }, `${who}: set ssl.trustStore.location, or ssl.clientAuth=none`);
   }
   return identity;
 }

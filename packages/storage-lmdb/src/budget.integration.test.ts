@@ -67,7 +67,7 @@ describe("a full disk", () => {
   it("takes new data when a segment of the usual size would use up the reserve", async () => {
     await using disk = await diskOf(18).open({ segmentBytes: 8 * MIB });
     for (let round = 0; round < 60; round++) await disk.write(numbered(1, Buffer.alloc(200_000, round)));
-    expect(disk.logged.filter((line) => line.startsWith("room in"))).toEqual([]);
+    expect(disk.logged.filter((line) => line.startsWith("disk space in"))).toEqual([]);
   });
 
   it("gives up its state for another member's only if that one fits alone, and keeps the log", async () => {
@@ -134,7 +134,7 @@ describe("a stalled reader", () => {
     for (let round = 0; round < 60; round++) await scatter(disk, chance, 2500);
     expect(stateBytes).toBeLessThan(16 * MIB);
     expect(() => snapshot.get(0, Buffer.from(keyOf(1)))).toThrow(expect.objectContaining({ code: "FULL" }));
-    expect(disk.logged.filter((line) => line.startsWith("room in"))).toEqual([]);
+    expect(disk.logged.filter((line) => line.startsWith("disk space in"))).toEqual([]);
   });
 
   it("expires when it is opened during a commit that needs the pages it holds", async () => {
@@ -159,7 +159,7 @@ describe("a stalled reader", () => {
     disk.engine.log.pin(0, { onExpired: () => (hasExpired = true) });
     for (let round = 0; round < 80; round++) await disk.write(numbered(1, Buffer.alloc(200_000, round)));
     expect(hasExpired).toBe(true);
-    expect(disk.logged.filter((line) => line.startsWith("room in"))).toEqual([]);
+    expect(disk.logged.filter((line) => line.startsWith("disk space in"))).toEqual([]);
   });
 });
 
@@ -180,7 +180,7 @@ describe("a compaction", () => {
     const chance = new Chance(2);
     const before = new Map(disk.rows);
     const snapshot = disk.engine.state.snapshot();
-    while (!disk.logged.includes("the state was compacted"))
+    while (!disk.logged.includes("compacted the state"))
       await disk.write(
         Array.from({ length: 4 }, () => [
           keyOf(6 * chance.below(550)),

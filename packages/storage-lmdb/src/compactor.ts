@@ -89,12 +89,15 @@ export class Compactor {
     try {
       while (!this.#isStopping && (await copy.step(state)));
       if (await this.#switchTo(copy, state)) {
-        logger?.info({ ...pages, ms: Math.round(performance.now() - beganMs) }, "the state was compacted");
+        logger?.info(
+          { code: "COMPACTION_DONE", ...pages, ms: Math.round(performance.now() - beganMs) },
+          "compacted the state",
+        );
         return undefined;
       }
     } catch (error) {
       reason = (error as Error).message;
-      logger?.warn({ reason }, "a compaction of the state was given up");
+      logger?.warn({ code: "COMPACTION_ABORTED", reason }, "aborted a compaction of the state");
     } finally {
       this.#copy = undefined;
     }

@@ -117,9 +117,8 @@ export class DiskRoom implements Room {
     const { name, log } = this.#medium;
     if (copiesOnWrite) {
       logger?.warn(
-        { folder: name },
-        `${name} is on a file system that copies on write (btrfs, ZFS), which keeps no room for the log beforehand: ` +
-          "writes are refused earlier there, and other programs should not fill that disk",
+        { code: "COPY_ON_WRITE_DISK", folder: name },
+        `${name} is on a copy-on-write file system (btrfs, ZFS), which cannot preallocate the log; writes are rejected earlier, and other programs must not fill the disk`,
       );
     }
     this.#lookSoon();
@@ -405,7 +404,10 @@ export class DiskRoom implements Room {
     if (!log.hasSpare && !this.#stopped && this.nextSegmentBytes(false) > 0) void log.prepare();
     if (space !== this.space) {
       this.space = space;
-      this.#options.logger?.warn({ space, freeBytes: this.freeBytes }, `room in ${name}: ${space}`);
+      this.#options.logger?.warn(
+        { code: "DISK_SPACE_CHANGED", space, freeBytes: this.freeBytes },
+        `disk space in ${name}: ${space}`,
+      );
       this.#onChange();
     }
     if (!this.#mayCompact || this.#stopped) return;
@@ -445,7 +447,7 @@ export class DiskRoom implements Room {
       this.stateBytes = await files.size(statePath).catch(() => 0);
       this.freeBytes = Math.max(0, await this.#freeNow());
     } catch (error) {
-      logger?.warn({ error }, `cannot tell the free room of ${name}`);
+      logger?.warn({ code: "DISK_SPACE_UNKNOWN", error }, `cannot read the free disk space of ${name}`);
       return false;
     }
     this.#count();

@@ -240,8 +240,9 @@ async function openLocked(
     if (damage !== undefined || opened === undefined) {
       // If the log holds every entry since the first, an empty state is enough, since the entries are replayed into it. If not, the
       // damaged state stays until an installation replaces it.
-      const what = stateLost === undefined ? "the state is made anew from the log" : "another server's is needed";
-      if (damage !== DISCARDED) logger?.warn({ folder, damage }, `the state was damaged: ${what}`);
+      const what = stateLost === undefined ? "rebuilding it from the log" : "it must be fetched from another server";
+      if (damage !== DISCARDED)
+        logger?.warn({ code: "STATE_CORRUPT", folder, damage }, `the state is corrupt: ${what}`);
       await opened?.close();
       check = undefined;
       const path = stateLost === undefined ? stateFolder(folder, ++number) : join(folder, NO_STATE);
@@ -419,6 +420,14 @@ function report(
 ): void {
   if (logger === undefined) return;
   const fields = { folder, created, replayEntries, tornBytes, tornAt, elapsedMs };
-  if (tornBytes > 0) logger.warn(fields, `cut a torn tail of ${tornBytes} bytes, never acknowledged, from ${tornAt}`);
-  else logger.info(fields, created ? `made ${folder}` : `opened ${folder}`);
+  if (tornBytes > 0)
+    logger.warn(
+      { code: "LOG_TORN_TAIL", ...fields },
+      `cut a torn tail of ${tornBytes} bytes, never acknowledged, from ${tornAt}`,
+    );
+  else
+    logger.info(
+      { code: created ? "STORAGE_CREATED" : "STORAGE_OPENED", ...fields },
+      created ? `made ${folder}` : `opened ${folder}`,
+    );
 }

@@ -75,12 +75,12 @@ export async function placeLog(folder: string, wanted: string | undefined, logge
   } catch (error) {
     if (!(await exists(link))) await fs.rename(aside, link);
     logger?.warn(
-      { from: found, to: target, reason: (error as Error).message },
-      `the log stays in ${found}, since it cannot be moved to ${target}: ${(error as Error).message}`,
+      { code: "LOG_MOVE_FAILED", from: found, to: target, reason: (error as Error).message },
+      `cannot move the log to ${target}; it stays in ${found}: ${(error as Error).message}`,
     );
     return found;
   }
-  logger?.info({ from: found, to: target }, `the log was moved to ${target}`);
+  logger?.info({ code: "LOG_MOVED", from: found, to: target }, `moved the log to ${target}`);
   return target;
 }
 

@@ -267,7 +267,10 @@ export class LmdbMedium implements EngineMedium, Judged {
       }
     } catch (error) {
       if (this.#isOver || this.#isDamaged) return;
-      this.#parts.logger?.warn({ error }, "cannot look at the state");
+      this.#parts.logger?.warn(
+        { code: "STATE_CHECK_FAILED", error },
+        "the background integrity check of the state failed",
+      );
       if ((error as StorageError).code === "FAILED") this.engine?.fail(error as StorageError);
     }
   }
@@ -391,7 +394,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     try {
       await this.#parts.files.removeFolder(path);
     } catch (error) {
-      this.#parts.logger?.warn({ error }, `cannot remove ${path}, which is of no use any more`);
+      this.#parts.logger?.warn({ code: "FILE_REMOVE_FAILED", error }, `cannot remove the obsolete file ${path}`);
     }
   }
 
@@ -414,7 +417,7 @@ export class LmdbMedium implements EngineMedium, Judged {
   failed(error: StorageError): void {
     this.#failure = error;
     this.log.stop(error);
-    this.#parts.logger?.warn({ code: error.code }, error.message);
+    this.#parts.logger?.warn({ code: "STORAGE_FAILED", errorCode: error.code }, error.message);
   }
 
   async close(): Promise<void> {

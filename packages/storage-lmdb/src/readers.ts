@@ -101,7 +101,10 @@ export class Readers {
       await state.retire();
     } catch (error) {
       if (reader.pinned !== undefined)
-        logger?.info({ reason: (error as Error).message }, "a slow reader keeps its snapshot");
+        logger?.info(
+          { code: "READER_COPY_FAILED", reason: (error as Error).message },
+          "cannot copy the state for a slow reader; it keeps its snapshot open",
+        );
     }
     reader.isMoving = false;
     await copy.remove();

@@ -49,7 +49,7 @@ class Observer:
         self.process.send_signal(signal.SIGTERM)
         expect(self.process.wait(PATIENCE) == 0, "the observer stops in order")
         expect({path.name for path in self.data.iterdir()} <= {"observer.lock", "control"}, "the copy is removed")
-        expect(not self.lines("another digest"), "a digest differs")
+        expect(not self.lines("OBSERVER_DIGEST_MISMATCH"), "a digest differs")
         compared = max(line.get("compared", 0) for line in self.lines("ZooKeeper's leader"))
         expect((compared > 0) == (release != "3.5"), f"{compared} digests are compared")
         return compared
@@ -170,7 +170,7 @@ def observer_under_load(release):
             observer.process.send_signal(signal.SIGCONT)
             until(lambda: "SNAP" in observer.joins()[joins:], "the observer begins anew")
             load.works()
-            expect(not observer.lines("another digest"), "a digest differs")
+            expect(not observer.lines("OBSERVER_DIGEST_MISMATCH"), "a digest differs")
             observer.process.kill(), observer.process.wait()
             observer = Observer(ensemble).serves()
             count = load.works()

@@ -272,7 +272,7 @@ def busy_dry_run():
             mark = load.own.exists("/zookeeper/rookery").mzxid
             ensemble[1].takeover("go", "--dry-run", says="The dry run has passed")
             ensemble.ready()
-            expect(any("asks another server" in host.output() for host in ensemble.hosts), "a copy has had a gap")
+            expect(any("TAKEOVER_FETCHING" in host.output() for host in ensemble.hosts), "a copy has had a gap")
             expect(load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid == mark, "no copy has started over")
             go(ensemble)
             print(f"  {load.works()} writes are all there")
@@ -350,7 +350,7 @@ def away():
             count = len(load.made)
             until(lambda: len(load.made) > count + 700, "the others go on")
             late.start_zookeeper()
-            until(lambda: "asks another server" in late.output(), "the copy finds its gap")
+            until(lambda: "TAKEOVER_FETCHING" in late.output(), "the copy finds its gap")
             ensemble.ready()
             expect(load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid == mark, "no copy has started over")
             others = [host for host in ensemble.hosts if host is not late]
@@ -358,7 +358,7 @@ def away():
             others[0].takeover("go", "--without", str(late.id), says="The ensemble is Rookery's")
             load.works()
             late.start_zookeeper()
-            until(lambda: "a ZooKeeper server runs at the address of a member" in others[0].output(), "the old server is noticed")
+            until(lambda: "TAKEOVER_STRAY_ZOOKEEPER" in others[0].output(), "the old server is noticed")
             late.serve()
             ensemble.served_by("Rookery")
             until(lambda: others[0].figure("disks_replaced", others[0].port) == 1, "the new disk gets the vote")

@@ -74,15 +74,20 @@ export function watchCopies(dataFolder: string, engine: Pick<StorageEngine, "spa
     if (!isShort && totalOf(copies) <= (await freeIn(folder))) return;
     await rm(oldest.path, { force: true });
     logger.warn(
-      { removed: oldest.path, bytes: oldest.bytes },
-      "removed an old snapshot, since the data needs its room",
+      { code: "SAVED_SNAPSHOT_REMOVED", removed: oldest.path, bytes: oldest.bytes },
+      "removed an old snapshot to free disk space for the data",
     );
   };
   const timer = setInterval(() => {
     if (looking) return;
     looking = true;
     look()
-      .catch((error: Error) => logger.warn({ folder, error: error.message }, "cannot look after old snapshots"))
+      .catch((error: Error) =>
+        logger.warn(
+          { code: "SAVED_SNAPSHOTS_UNREADABLE", folder, error: error.message },
+          "cannot check the snapshots directory",
+        ),
+      )
       .finally(() => {
         looking = false;
       });

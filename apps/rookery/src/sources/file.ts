@@ -24,7 +24,7 @@ export function* fromFile({ file }: Said): Generator<Heard> {
     const final = last.get(entry.key);
     if (final === undefined) yield entry;
     else if (final.value !== entry.value)
-      yield warning(`${entry.key} stands twice: ${final.place} counts, ${entry.place} does not`);
+      yield warning("SETTING_DUPLICATE", `${entry.key} is set twice: ${final.place} overrides ${entry.place}`);
   }
   yield* gathered([...last.values()]);
 }
@@ -38,10 +38,14 @@ export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generat
     const place = `${path}:${entry.line}`;
     const name = trimmed(entry.key);
     if (latin1Lines.includes(entry.line))
-      yield warning(`${name} is not saved as UTF-8, and is read as ISO-8859-1, as by ZooKeeper (${place})`);
+      yield warning(
+        "CONFIG_NOT_UTF8",
+        `${name} is not saved as UTF-8, and is read as ISO-8859-1, as by ZooKeeper (${place})`,
+      );
     const swallowed = entry.joined.find(isEntry);
     if (swallowed !== undefined) {
       yield warning(
+        "CONFIG_LINE_CONTINUED",
         `the backslash at the end of a line makes ${JSON.stringify(discreet(swallowed))} a part of ${name} (${place})`,
       );
     }

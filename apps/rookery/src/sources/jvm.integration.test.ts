@@ -96,12 +96,12 @@ describe("flags for a JVM", () => {
   it("that have no effect are named in one line, without their values", () => {
     expect(started({}, { JVMFLAGS: "-Xmx1g -Dzookeeper.log.dir=/l -Dtoken=hunter2" })).toMatchObject({
       warnings: [],
-      notes: ["these flags for a JVM have no effect: -Xmx1g -Dzookeeper.log.dir -Dtoken (variable JVMFLAGS)"],
+      notes: ["these JVM flags have no effect: -Xmx1g -Dzookeeper.log.dir -Dtoken (variable JVMFLAGS)"],
     });
     const { values, warnings } = started({}, { KAFKA_OPTS: "-DdataDir=/other -Dzookeeper.flushDelay=5" });
     expect(values).toEqual({});
     expect(warnings).toEqual([
-      "these flags for a JVM have no effect: -DdataDir -Dzookeeper.flushDelay (variable KAFKA_OPTS)",
+      "these JVM flags have no effect: -DdataDir -Dzookeeper.flushDelay (variable KAFKA_OPTS)",
     ]);
   });
 

@@ -61,11 +61,15 @@ export function* fromJvm({ file, variables, read }: Said): Generator<Heard> {
     .filter(({ word }) => !given.get(word.replace(/^-D(zookeeper\.)?/, ""))?.place.startsWith("variable "));
   if (needShell.length + unread.length > 0) {
     const what = [...named(needShell), ...unread].join("; ");
-    yield warning(`scripts are read and not run, so put into zoo.cfg what these would set: ${what}`);
+    yield warning(
+      "JVM_SCRIPT_NOT_RUN",
+      `scripts are parsed, not executed; move to zoo.cfg what these would set: ${what}`,
+    );
   }
   const idle = unused.filter(({ word }) => word.startsWith("-") && !word.includes(UNKNOWN));
-  const tell = idle.some(({ word }) => isMissed(word)) ? warning : note;
-  if (idle.length > 0) yield tell(`these flags for a JVM have no effect: ${named(idle).join("; ")}`);
+  if (idle.length === 0) return;
+  const text = `these JVM flags have no effect: ${named(idle).join("; ")}`;
+  yield idle.some(({ word }) => isMissed(word)) ? warning("JVM_FLAGS_IGNORED", text) : note("JVM_FLAGS_IGNORED", text);
 }
 
 /** The flags of a variable: those of the environment, and then those that the scripts leave in it. */

@@ -39,6 +39,6 @@ function otherVariable(given: Given, known: readonly string[]): Heard {
   const bare = (name: string) => name.slice("ROOKERY_".length);
   const near = closest(bare(given.key), known.map(bare));
   return near === undefined
-    ? warning(`${given.place} is not a setting and has no effect`)
+    ? warning("VARIABLE_UNKNOWN", `${given.place} is not a setting and has no effect`)
     : unknownKey(given, `ROOKERY_${near}`);
 }

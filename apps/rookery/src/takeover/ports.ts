@@ -37,8 +37,8 @@ export async function showProgress(
   words.maxConnections = CONNECTIONS_MAX;
   words.on("error", ({ message }) => {
     logger.warn(
-      { key: "takeover.wordPort", port: wordPort },
-      `port ${wordPort} (takeover.wordPort) cannot be had, and the server goes on without: ${message}`,
+      { code: "TAKEOVER_PORT_UNAVAILABLE", key: "takeover.wordPort", port: wordPort },
+      `cannot bind port ${wordPort} (takeover.wordPort); continuing without it: ${message}`,
     );
   });
   const host = values.clientPortAddress === "*" ? undefined : values.clientPortAddress;

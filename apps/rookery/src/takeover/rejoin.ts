@@ -34,7 +34,9 @@ export async function serveOrRejoin(
     isRejoining = why === "halt";
   });
   const code = await serveMember(configuration, logger, ending, undefined, (server, engine) => {
-    look(server, engine).catch(({ message: problem }: Error) => logger.warn({ problem }, "the takeover is held up"));
+    look(server, engine).catch(({ message: problem }: Error) =>
+      logger.warn({ code: "TAKEOVER_BLOCKED", problem }, "the takeover is blocked; retrying"),
+    );
   });
   if (code !== 0 || !isRejoining) return code;
   process.stdout.write("The takeover of this ensemble is not finished. This server takes part in it again.\n");

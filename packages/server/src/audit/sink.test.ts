@@ -17,14 +17,14 @@ describe("an audit log whose reader does not keep up", () => {
     sink.write(event);
     stream.writableLength = 8 << 20;
     for (let count = 0; count < 3; count++) sink.write(event);
-    expect([written.length, errors]).toEqual([1, [{ file: "standard error" }]]);
+    expect([written.length, errors]).toEqual([1, [{ code: "AUDIT_LOG_OVERFLOW", file: "standard error" }]]);
     stream.writableLength = 0;
     sink.write(event);
-    expect([written.length, errors[1]]).toEqual([2, { file: "standard error", lost: 3 }]);
+    expect([written.length, errors[1]]).toEqual([2, { code: "AUDIT_LINES_DROPPED", file: "standard error", lost: 3 }]);
     stream.writableLength = 8 << 20;
     sink.write(event);
     await sink.close();
-    expect(errors.at(-1)).toEqual({ file: "standard error", lost: 1 });
+    expect(errors.at(-1)).toEqual({ code: "AUDIT_LINES_DROPPED", file: "standard error", lost: 1 });
   });
 });
 
@@ -63,6 +63,6 @@ describe("an audit log in a file", () => {
     sink.write(event);
     sink.write(event);
     await sink.close();
-    expect(errors.at(-1)).toEqual({ file: "/dev/full", lost: 2 });
+    expect(errors.at(-1)).toEqual({ code: "AUDIT_LINES_DROPPED", file: "/dev/full", lost: 2 });
   });
 });

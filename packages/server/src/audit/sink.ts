@@ -72,12 +72,18 @@ class Losses {
   add(lines = 1): void {
     this.lost += lines;
     if (lines > 0 && this.lost === lines)
-      this.logger.error({ file: this.file }, "what takes the audit log does not keep up: lines of it are lost");
+      this.logger.error(
+        { code: "AUDIT_LOG_OVERFLOW", file: this.file },
+        "the audit log's destination is too slow; dropping lines",
+      );
   }
 
   tell(): void {
     if (this.lost === 0) return;
-    this.logger.error({ file: this.file, lost: this.lost }, "so many lines of the audit log were lost");
+    this.logger.error(
+      { code: "AUDIT_LINES_DROPPED", file: this.file, lost: this.lost },
+      "audit log lines were dropped",
+    );
     this.lost = 0;
   }
 }
@@ -119,7 +125,7 @@ class FileSink implements AuditSink {
         await pause(GATHER_MS);
       } catch (error) {
         const fields = { file: this.file.path, error: (error as Error).message };
-        this.logger.error(fields, "the audit log cannot be written; it is tried again");
+        this.logger.error({ code: "AUDIT_WRITE_FAILED", ...fields }, "cannot write the audit log; retrying");
         await this.file.close().catch(() => {});
         await pause(RETRY_MS, undefined, { ref: false });
       }

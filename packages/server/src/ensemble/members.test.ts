@@ -136,13 +136,13 @@ describe("a warning", () => {
   it("tells of ensembles that tolerate less than they could", () => {
     expect(judge(...THREE).warnings).toEqual([]);
     expect(judge(...THREE.slice(1)).warnings).toEqual([
-      "two servers vote, so the ensemble stops when one is lost: three would go on",
+      { code: "TOO_FEW_VOTERS", text: "two servers vote, so the ensemble tolerates no failure: use three" },
     ]);
     expect(judge("server.1=a:1:2", "server.2=b:1:2:observer").warnings).toEqual([
-      "one server votes, so the ensemble stops when one is lost: three would go on",
+      { code: "TOO_FEW_VOTERS", text: "one server votes, so the ensemble tolerates no failure: use three" },
     ]);
     expect(judge(...THREE, "server.4=d:1:2").warnings).toEqual([
-      "4 servers vote, which tolerate no more losses than 3: an odd number is better",
+      { code: "EVEN_VOTER_COUNT", text: "4 voters tolerate no more failures than 3: use an odd number" },
     ]);
   });
 

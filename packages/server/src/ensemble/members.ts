@@ -28,11 +28,17 @@ export interface Placed<L extends Line = Line> {
 /** A line that is wrong. The message completes a sentence that begins with the line's key. */
 export type LineProblem<L extends Line = Line> = L & { readonly message: string };
 
+/** A line to log, with its log code. */
+interface Warning {
+  readonly code: string;
+  readonly text: string;
+}
+
 export interface Membership<L extends Line = Line> {
   /** In the order of ids. If a line cannot be read, its member is missing and there is a problem. */
   readonly members: readonly Placed<L>[];
   readonly problems: readonly LineProblem<L>[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
   /** Lines that change nothing. */
   readonly withoutEffect: readonly L[];
 }
@@ -45,7 +51,7 @@ const GROUP_MAX = 2 ** 31 - 1;
 
 export function membership<L extends Line>(lines: Lines<L>): Membership<L> {
   const problems: LineProblem<L>[] = [];
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   const withoutEffect: L[] = [];
   const servers = numbered(lines.server, 0, ID_MAX, problems);
   const parsed = new Map<number, { readonly line: ServerLine; readonly given: L }>();
@@ -139,10 +145,13 @@ export function membership<L extends Line>(lines: Lines<L>): Membership<L> {
     } else if (lines.weight.length === 0 && lines.group.length === 0) {
       if (voters.length <= 2) {
         const who = voters.length === 1 ? "one server votes" : "two servers vote";
-        warnings.push(`${who}, so the ensemble stops when one is lost: three would go on`);
+        warnings.push(warning("TOO_FEW_VOTERS", `${who}, so the ensemble tolerates no failure: use three`));
       } else if (voters.length % 2 === 0) {
         warnings.push(
-          `${voters.length} servers vote, which tolerate no more losses than ${voters.length - 1}: an odd number is better`,
+          warning(
+            "EVEN_VOTER_COUNT",
+            `${voters.length} voters tolerate no more failures than ${voters.length - 1}: use an odd number`,
+          ),
         );
       }
     }
@@ -157,7 +166,15 @@ export function sidOf(id: number): number {
   return id >= 1 && id <= SID_MAX ? id : ((id + SID_MAX - 2) % (SID_MAX - 1)) + 1;
 }
 
-function checkIds<L extends Line>(members: readonly Placed<L>[], problems: LineProblem<L>[], warnings: string[]): void {
+function warning(code: string, text: string): Warning {
+  return { code, text };
+}
+
+function checkIds<L extends Line>(
+  members: readonly Placed<L>[],
+  problems: LineProblem<L>[],
+  warnings: Warning[],
+): void {
   const seen = new Map<number, Placed<L>>();
   for (const placed of members) {
     const { member, given } = placed;
@@ -166,7 +183,12 @@ function checkIds<L extends Line>(members: readonly Placed<L>[], problems: LineP
       const message = `cannot stand beside ${other.given.key} (${other.given.place}): both count as ${member.sid}. Choose an id from 1 to ${SID_MAX}`;
       problems.push({ ...given, message });
     } else if ((member.id ?? member.sid) !== member.sid) {
-      warnings.push(`${given.key} is called server ${member.sid} in log lines and in its data (${given.place})`);
+      warnings.push(
+        warning(
+          "SERVER_ID_MAPPED",
+          `${given.key} is called server ${member.sid} in log lines and in its data (${given.place})`,
+        ),
+      );
     }
     seen.set(member.sid, placed);
   }

@@ -340,7 +340,10 @@ describe("storage", () => {
     await runtime.advance(6000); // The state is committed after five seconds.
     engine.setSpace("low");
     await runtime.advance(100);
-    expect(told).toContainEqual({ heaviest: expect.arrayContaining([expect.objectContaining({ path: "/queue" })]) });
+    expect(told).toContainEqual({
+      code: "LARGEST_SUBTREES",
+      heaviest: expect.arrayContaining([expect.objectContaining({ path: "/queue" })]),
+    });
   });
 
   it("takes deletes while there is little room, also some at a time", async () => {

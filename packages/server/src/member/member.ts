@@ -208,7 +208,10 @@ export class Member {
     if (base.failure !== undefined) throw base.failure;
     const entries = boot.last.index - boot.applied.index;
     if (entries > 0)
-      logger.info({ entries, ms: Math.round(runtime.monotonicMs() - begunMs) }, "replayed the log behind the state");
+      logger.info(
+        { code: "LOG_REPLAYED", entries, ms: Math.round(runtime.monotonicMs() - begunMs) },
+        "replayed the log",
+      );
   }
 
   /** Which part hears of what from the driver of the consensus. */
@@ -298,7 +301,10 @@ export class Member {
     this.sessions.remember();
     this.endRecount = recountDigest(base);
     const { applied, nodeCount } = base.tree;
-    base.logger.info({ index: applied.index, znodes: nodeCount }, "a snapshot of the leader's was installed");
+    base.logger.info(
+      { code: "SNAPSHOT_INSTALLED", index: applied.index, znodes: nodeCount },
+      "a snapshot of the leader's was installed",
+    );
   }
 
   /** Closes every client and commits the state. @param isGentle - Whether it first hands the lead over and lets what was proposed finish. */

@@ -64,7 +64,7 @@ export class RoleChanges {
       (role.leading !== undefined) !== leads || role.forwarding?.leader !== (follows ? state.leader : undefined);
     if (changed) {
       const { phase, epoch, leader } = state;
-      base.logger.info({ role: state.role, phase, epoch, leader }, "role changed");
+      base.logger.info({ code: "ROLE_CHANGED", role: state.role, phase, epoch, leader }, "role changed");
       const early = this.early.all;
       this.leave();
       if (leads) this.lead();

@@ -167,7 +167,7 @@ export class Connection implements Transport {
       const fields = { ...whoIs(this.client), bytes: value, limit: frameBytesMax };
       this.refusals.tell(
         "jute.maxbuffer",
-        fields,
+        { code: "REQUEST_TOO_LARGE", ...fields },
         "a request is longer than jute.maxbuffer: its connection was closed",
       );
     } else {
@@ -236,7 +236,10 @@ export class Connection implements Transport {
     try {
       return make();
     } catch (error) {
-      this.logger.error({ word, error: (error as Error).message }, "a four-letter word could not be answered");
+      this.logger.error(
+        { code: "FOUR_LETTER_WORD_FAILED", word, error: (error as Error).message },
+        "a four-letter word failed",
+      );
       return undefined;
     }
   }

@@ -58,8 +58,9 @@ describe("listening", () => {
     expect(portOf(successor)).toBe(port);
     expect(said).toEqual([
       {
+        code: "LISTEN_RETRY",
         ...{ address: "127.0.0.1", port, reason: "the port is still taken", attempt: 1 },
-        message: "cannot listen yet, and tries again: without end (electionPortBindRetry)",
+        message: "cannot bind the port yet; retrying indefinitely (electionPortBindRetry)",
       },
     ]);
   });

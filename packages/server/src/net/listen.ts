@@ -61,10 +61,10 @@ export async function listen(server: Server, place: ListenPlace, patience: Patie
       const reason = PASSING[(error as NodeJS.ErrnoException).code ?? ""];
       if (reason === undefined || attempt === attempts) throw Object.assign(error as Error, { address, port });
       if (attempt % ATTEMPTS_PER_WARNING === 1) {
-        const until = attempts === 0 ? "without end" : `${attempts} times in all`;
+        const until = attempts === 0 ? "indefinitely" : `up to ${attempts} times`;
         logger.warn(
-          { address, port, reason, attempt },
-          `cannot listen yet, and tries again: ${until} (electionPortBindRetry)`,
+          { code: "LISTEN_RETRY", address, port, reason, attempt },
+          `cannot bind the port yet; retrying ${until} (electionPortBindRetry)`,
         );
       }
     }

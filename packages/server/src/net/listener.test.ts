@@ -69,6 +69,6 @@ it("opens the port to which a reconfig sends clients, at once and after a restar
   expect([await root(third), await root(second)]).toEqual([expect.any(Buffer), "ECONNREFUSED"]);
   warnings.length = 0;
   await move(third, peer);
-  await vi.waitFor(() => expect(warnings.join()).toMatch(/cannot listen where the ensemble says/));
+  await vi.waitFor(() => expect(warnings.join()).toMatch(/cannot bind the reconfigured address/));
   expect(await root(own)).toBeInstanceOf(Buffer);
 });

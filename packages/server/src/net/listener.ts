@@ -156,7 +156,11 @@ export class Listener {
     await listen(server, { host, port, backlog: clientPortListenBacklog }, { attempts, logger });
     server.on("error", (error) => {
       if ((error as NodeJS.ErrnoException).code === "EMFILE") this.tellNoDescriptors();
-      else logger.error({ error: error.message }, "the client port failed to accept");
+      else
+        logger.error(
+          { code: "CLIENT_ACCEPT_FAILED", error: error.message },
+          "cannot accept a connection on the client port",
+        );
     });
     return server;
   }
@@ -180,8 +184,8 @@ export class Listener {
     const remedy = "raise the limit: ulimit -n, or LimitNOFILE= of the systemd unit";
     this.refusals.tell(
       "ulimit -n",
-      fields,
-      `no file descriptor is left for clients, so new connections are closed; ${remedy}`,
+      { code: "FILE_DESCRIPTORS_EXHAUSTED", ...fields },
+      `out of file descriptors; closing new client connections; ${remedy}`,
     );
   }
 
@@ -211,7 +215,11 @@ export class Listener {
     if (reached !== undefined) {
       const [setting, limit] = reached;
       this.member.base.stats.metrics.connection_rejected++;
-      this.refusals.tell(setting, { address, held, limit }, `connection refused: ${setting} is reached`);
+      this.refusals.tell(
+        setting,
+        { code: "CONNECTION_LIMIT_REACHED", address, held, limit },
+        `connection refused: ${setting} is reached`,
+      );
       socket.destroy();
       return false;
     }
@@ -241,7 +249,11 @@ export class Listener {
   private onRefused(address: string, reason: string): void {
     this.member.base.stats.metrics.unsuccessful_handshake++;
     const kind = reason.replace(/;.*| \(.*/, "");
-    this.refusals.tell(`TLS: ${kind}`, { address, reason }, "a client's connection was refused");
+    this.refusals.tell(
+      `TLS: ${kind}`,
+      { code: "CLIENT_TLS_REJECTED", address, reason },
+      "rejected a client's TLS connection",
+    );
   }
 
   private overTls(tls: TlsAcceptor, socket: Socket, plain: boolean): void {

@@ -47,11 +47,14 @@ export class MovedPort {
       const server = await this.host.open(place);
       if (this.closed) server.close();
       else this.server = server;
-      logger.info({ address, port, for: whom }, "listening where the ensemble says since its last change, too");
+      logger.info(
+        { code: "RECONFIG_PORT_OPEN", address, port, for: whom },
+        "also listening on the reconfigured address",
+      );
     } catch (error) {
       logger.warn(
-        { address, port, for: whom, reason: (error as Error).message },
-        "cannot listen where the ensemble says that this server is, and goes on at the port of its settings",
+        { code: "RECONFIG_PORT_UNAVAILABLE", address, port, for: whom, reason: (error as Error).message },
+        "cannot bind the reconfigured address; continuing on the configured port",
       );
     }
   }

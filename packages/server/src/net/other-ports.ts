@@ -31,12 +31,20 @@ export class OtherPorts {
     const wanted = () => this.servers.get(key) === server;
     try {
       await listen(server, place, { attempts: 0, wanted, logger });
-      server.on("error", (error) => logger.error({ error: error.message }, "the peer port failed to accept"));
+      server.on("error", (error) =>
+        logger.error(
+          { code: "PEER_ACCEPT_FAILED", error: error.message },
+          "cannot accept a connection on the peer port",
+        ),
+      );
       if (!wanted()) server.close();
     } catch (error) {
       if (!wanted()) return;
       const fields = { address: place.host, port: place.port, reason: (error as Error).message };
-      logger.warn(fields, "cannot listen on one of its addresses, and goes on with the others");
+      logger.warn(
+        { code: "PEER_ADDRESS_UNAVAILABLE", ...fields },
+        "cannot bind one of this server's addresses; continuing with the others",
+      );
     }
   }
 }

@@ -103,8 +103,8 @@ export class Names {
     if (nowMs - (this.warnedMs.get(name) ?? Number.NEGATIVE_INFINITY) < REPEAT_MS) return;
     this.warnedMs.set(name, nowMs);
     this.logger.warn(
-      { name },
-      `the name server takes more than ${SLOW_MS} ms for another member's name: see resolv.conf, or name the members by address`,
+      { code: "SLOW_DNS", name },
+      `resolving a peer's host name takes more than ${SLOW_MS} ms; check resolv.conf, or use IP addresses`,
     );
   }
 }

@@ -237,8 +237,8 @@ describe("members that are connected", () => {
   it("are told of other server lines, and connected all the same", async () => {
     const [one, two] = await pair({ configHash: 1 }, { configHash: 2 });
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
-    expect(one.logged.join()).toContain("server lines name other servers");
-    expect(two.logged.join()).toContain("server lines name other servers");
+    expect(one.logged.join()).toContain("server.N lines have other servers");
+    expect(two.logged.join()).toContain("server.N lines have other servers");
   });
 
   it("need not belong to an ensemble yet", async () => {
@@ -379,7 +379,7 @@ describe("a member that is known by a name", () => {
     await asked;
     const wire = new Wire((await called)[0]);
     expect(await wire.reads("hello")).toMatchObject({ fromSid: 1 });
-    expect(one.logged.join()).toMatch(/name server takes more than.*two\.example/);
+    expect(one.logged.join()).toMatch(/host name takes more than.*two\.example/);
   });
 
   it("is waited for while nobody knows its name, beside a member that is there", async () => {
@@ -585,7 +585,7 @@ describe("bytes that no member sends", () => {
     await shakenHands(two.mesh.port);
     await two.hears("up 1");
     expect(two.said.filter((line) => line !== "turn")).toEqual(["up 1"]);
-    expect(two.logged.join()).toContain("a stranger at the peer port");
+    expect(two.logged.join()).toContain("unknown caller on the peer port");
   });
 
   it("are waited for only so long", async () => {
@@ -686,7 +686,7 @@ describe("two connections of one kind", () => {
     await called.closed();
     await shakenHands(two.mesh.port);
     await two.hears("up 1");
-    expect(two.logged).toEqual([expect.stringMatching(/^connected to another member/)]);
+    expect(two.logged).toEqual([expect.stringMatching(/^connected to a peer/)]);
   });
 
   it("are one: of two bulk calls at a time, that of the lower id counts", async () => {

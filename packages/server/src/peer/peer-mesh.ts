@@ -226,7 +226,9 @@ export class PeerMesh implements PeerNetwork {
     await this.listen();
     this.home = this.place;
     this.keepOtherPorts();
-    this.server.on("error", (error) => logger.error({ error: error.message }, "the peer port failed to accept"));
+    this.server.on("error", (error) =>
+      logger.error({ code: "PEER_ACCEPT_FAILED", error: error.message }, "cannot accept a connection on the peer port"),
+    );
     this.warnOfExposure();
     this.checks = runtime.every(silenceMs / CHECKS_PER_SILENCE, () => {
       for (const connection of this.connections) connection.check();
@@ -371,9 +373,8 @@ export class PeerMesh implements PeerNetwork {
     const addresses = [...new Set(hosts.flatMap((host) => publicAddresses(host)))];
     if (addresses.length === 0) return;
     logger.warn(
-      { addresses, port: address.port },
-      "the port for other servers can be reached by public addresses, and whoever may speak there can do anything to the data: " +
-        "set sslQuorum or quorum.auth.enableSasl, or listen on an address of an inner network",
+      { code: "PEER_PORT_EXPOSED", addresses, port: address.port },
+      "the peer port is on a public address without authentication, which gives full access to the data; set sslQuorum or quorum.auth.enableSasl, or listen on a private network",
     );
   }
 
@@ -658,12 +659,12 @@ export class PeerMesh implements PeerNetwork {
   private onControlUp({ sid, address }: PeerConnection, { configHash, bootId }: Hello): void {
     const { logger } = this.options;
     this.tellings.delete(sid);
-    logger.info({ sid, address, bootId }, "connected to another member");
+    logger.info({ code: "PEER_CONNECTED", sid, address, bootId }, "connected to a peer");
     // A server that is about to join knows other lines.
     if (configHash !== this.options.configHash && !this.isOpen) {
       logger.warn(
-        { sid, configHash, own: this.options.configHash },
-        "another member's server lines name other servers, roles or weights than this one's: make them the same",
+        { code: "PEER_CONFIG_MISMATCH", sid, configHash, own: this.options.configHash },
+        "a peer's server.N lines have other servers, roles or weights than this server's; make them identical",
       );
     }
     this.handlers.onLinkUp(sid);
@@ -773,9 +774,13 @@ export class PeerMesh implements PeerNetwork {
     const { logger } = this.options;
     const peer = this.peers.get(sid);
     if (malformed && !established) this.tell(0, `${connection.address} speaks something else: ${reason}`, undefined);
-    else if (malformed) logger.warn({ sid, plane, reason }, "connection to another member closed");
-    else if (established) logger.info({ sid, plane, reason }, "connection to another member closed");
-    else logger.debug({ sid, plane, reason }, "no connection to another member");
+    else if (malformed)
+      logger.warn(
+        { code: "PEER_PROTOCOL_ERROR", sid, plane, reason },
+        "closed a peer connection after a malformed message",
+      );
+    else if (established) logger.info({ code: "PEER_DISCONNECTED", sid, plane, reason }, "a peer connection closed");
+    else logger.debug({ sid, plane, reason }, "cannot establish a peer connection");
     if (peer === undefined) return;
     // A control connection that gives way to another one says nothing about its network.
     const hasFailed = plane === "control" ? (peer.connections.control ?? connection) === connection : !established;
@@ -839,8 +844,8 @@ export class PeerMesh implements PeerNetwork {
     if (!isNew && nowMs - before.atMs < REPEAT_MS) return;
     this.tellings.set(sid, { reason, atMs: nowMs });
     this.options.logger.warn(
-      { sid, reason },
-      sid === 0 ? "a stranger at the peer port" : "no connection to another member",
+      { code: sid === 0 ? "PEER_UNKNOWN" : "PEER_REJECTED", sid, reason },
+      sid === 0 ? "rejected an unknown caller on the peer port" : "cannot establish a peer connection",
     );
     handler?.();
   }

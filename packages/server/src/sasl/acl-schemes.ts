@@ -26,7 +26,11 @@ export function aclSchemes(options: ServerOptions, refusals: Refusals): Readonly
 }
 
 export function tellOfProvider(refusals: Refusals, scheme: string, reason: string, address?: string): void {
-  refusals.tell(`authProvider ${scheme}`, { scheme, reason, address }, "an authentication provider has failed");
+  refusals.tell(
+    `authProvider ${scheme}`,
+    { code: "AUTH_PROVIDER_FAILED", scheme, reason, address },
+    "an authentication provider failed",
+  );
 }
 
 /** Source: ZooKeeper 3.9, SASLAuthenticationProvider. */

@@ -87,7 +87,11 @@ export function watchForRc4(keytab: Keytab, logger: Logger): (user?: string) => 
   let told = false;
   const tell = (user?: string) => {
     const fields = { keytab: keytab.path, principal: keytab.principal, user };
-    if (!told) logger.warn(fields, "Kerberos uses RC4, which is weak: give the principal keys for AES");
+    if (!told)
+      logger.warn(
+        { code: "KERBEROS_RC4", ...fields },
+        "Kerberos uses RC4, which is weak; create AES keys for the principal",
+      );
     told = true;
   };
   if (keytab.newest().every(({ type }) => type === RC4)) tell();

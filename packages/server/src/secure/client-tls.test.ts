@@ -247,7 +247,7 @@ describe("TLS for clients", () => {
 
   it("trusts no public authority where no trust store is named", async () => {
     await using server = await serve({ trustStore: undefined });
-    expect(server.warnings.join("\n")).toMatch(/no client can connect over TLS: name a trust store/);
+    expect(server.warnings.join("\n")).toMatch(/no client can connect over TLS: set ssl.trustStore.location/);
     expect(await ask(server.port, client)).toBe("");
   });
 });

@@ -14,7 +14,10 @@ export function warnOfEnds({ chains, trust, lists }: Material, name: string, now
   const own = mostUrgent(leaves, ENDING_DAYS, nowMs);
   if (own !== undefined) {
     const { subject, validTo } = own.one.x509;
-    logger.warn({ for: name, subject, validTo }, `this server's certificate ${own.what}: renew it`);
+    logger.warn(
+      { code: "CERTIFICATE_EXPIRING", for: name, subject, validTo },
+      `this server's certificate ${own.what}; renew it`,
+    );
   }
 
   // An anchor whose key has a later certificate in the store has been renewed.
@@ -27,7 +30,10 @@ export function warnOfEnds({ chains, trust, lists }: Material, name: string, now
   if (trusted !== undefined) {
     const { one, count, what } = trusted;
     const fields = { for: name, subject: one.name, validTo: one.x509.validTo, count };
-    logger.warn(fields, `an authority or a trusted certificate ${what}: renew it, or take it out`);
+    logger.warn(
+      { code: "CA_CERTIFICATE_EXPIRING", ...fields },
+      `a CA or trusted certificate ${what}; renew or remove it`,
+    );
   }
 
   const latest = lists
@@ -37,7 +43,10 @@ export function warnOfEnds({ chains, trust, lists }: Material, name: string, now
   if (listed !== undefined) {
     const { one, count, what } = listed;
     const fields = { for: name, file: one.file, validTo: new Date(one.toMs).toISOString(), count };
-    logger.warn(fields, `a list of revoked certificates ${what}: renew it, or all of its authority are refused`);
+    logger.warn(
+      { code: "CRL_EXPIRING", ...fields },
+      `a CRL ${what}; renew it, or all certificates of its CA are rejected`,
+    );
   }
 }
 

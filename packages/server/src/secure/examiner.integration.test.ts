@@ -452,11 +452,9 @@ describe("a server with TLS", () => {
   const ending = forge("root", undefined, CA, { days: [-1, 20.5], key: root.key });
 
   it("warns weeks before an authority or a list ends", async () => {
-    expect(await warningsOf(trusting([oldRoot, ending]))).toMatch(
-      /^an authority .* within 21 days.*CN=root.*"count":2}$/,
-    );
+    expect(await warningsOf(trusting([oldRoot, ending]))).toMatch(/^a CA .* within 21 days.*CN=root.*"count":2}$/);
     expect(await warningsOf(trusting([root], listOf(root, [], [-1, 12.5])))).toMatch(
-      /^a list .* within 13 days.*\.crl/,
+      /^a CRL .* within 13 days.*\.crl/,
     );
   });
 
@@ -529,6 +527,6 @@ describe("a server with TLS", () => {
       cipherSuites,
     };
     expect(await atClientPort(tls, [bob])).toBe(SERVED);
-    expect(await warningsOf(tls)).toMatch(/left out.*\["TLS_DHE_DSS_WITH_3DES_EDE_CBC_SHA"\]/);
+    expect(await warningsOf(tls)).toMatch(/ignoring cipher suites.*\["TLS_DHE_DSS_WITH_3DES_EDE_CBC_SHA"\]/);
   });
 });

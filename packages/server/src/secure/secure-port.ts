@@ -36,7 +36,11 @@ export async function openSecurePort({ name, tls, plain }: SecurePortOptions, lo
   }
   const refusals = new Refusals(logger, RUNTIME);
   const onRefused = (address: string, reason: string) =>
-    refusals.tell(name, { address, reason }, "a connection to a port for operators was refused");
+    refusals.tell(
+      name,
+      { code: "HTTP_TLS_REJECTED", address, reason },
+      "rejected a TLS connection to the admin or metrics port",
+    );
   const acceptor = new TlsAcceptor({ identity, runtime: RUNTIME, onRefused, checksAddresses: false });
   return {
     accept(socket, serve) {

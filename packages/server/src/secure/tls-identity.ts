@@ -46,7 +46,10 @@ export class TlsIdentity {
     this.examiner = new Examiner(options, () => this.material, runtime);
     const { lacking } = usableSuites(options.cipherSuites);
     if (lacking.length > 0)
-      logger.warn({ for: name, suites: lacking }, "cipher suites that Node's OpenSSL lacks are left out");
+      logger.warn(
+        { code: "CIPHER_SUITES_UNSUPPORTED", for: name, suites: lacking },
+        "ignoring cipher suites that Node's OpenSSL does not support",
+      );
     this.warnOfEnd();
     this.timers.push(runtime.every(12 * HOUR_MS, () => this.warnOfEnd()));
     if (options.reload) this.timers.push(runtime.every(LOOK_MS, () => void this.look()));
@@ -84,13 +87,16 @@ export class TlsIdentity {
       this.material = material;
       this.onChange(material);
       const { subject, validTo } = material.certificate;
-      this.logger.info({ for: this.name, subject, validTo }, "changed certificates are in use for new connections");
+      this.logger.info(
+        { code: "CERTIFICATES_RELOADED", for: this.name, subject, validTo },
+        "reloaded the certificates; new connections use them",
+      );
       this.warnOfEnd();
     } catch (error) {
       const reason = (error as Error).message;
       this.logger.warn(
-        { for: this.name, reason },
-        "changed certificates cannot be used; those from before stay in use until the files change again",
+        { code: "CERTIFICATE_RELOAD_FAILED", for: this.name, reason },
+        "cannot reload the certificates; the previous ones stay in use until the files change again",
       );
     } finally {
       this.looking = false;

@@ -90,16 +90,20 @@ function programHandlers({ host }: Context) {
     newSecret,
     checkStart: () => checkStart(host),
     say: (line) => host.say(line),
-    logProblem: (problem) => host.logger.warn({ problem }, "the takeover is held up"),
+    logProblem: (problem) =>
+      host.logger.warn({ code: "TAKEOVER_BLOCKED", problem }, "the takeover is blocked; retrying"),
     logFailedRollback: (problem) =>
-      host.logger.error({ problem }, "the vote could not be given back to ZooKeeper, and the member goes on"),
+      host.logger.error(
+        { code: "TAKEOVER_ROLLBACK_FAILED", problem },
+        "cannot roll back to ZooKeeper; Rookery keeps the vote",
+      ),
   } satisfies Partial<Handlers>;
 }
 
 function zooKeeperHandlers({ host }: Context) {
   let lastStart: { failure?: string } = {};
   const logZooKeeperDown = (why: string) =>
-    host.logger.warn({ why }, "the vote is ZooKeeper's again, and ZooKeeper does not run: start it");
+    host.logger.warn({ code: "TAKEOVER_ZOOKEEPER_DOWN", why }, "rolled back, but ZooKeeper is not running; start it");
   return {
     logZooKeeperDown,
     block: () => block(host),
@@ -133,7 +137,11 @@ function engineHandlers({ host, signal }: Context, held: Held) {
     hasData: () => host.hasData(),
     removeData: () => host.removeData(),
     importBase(mark) {
-      if (typeof mark !== "string") host.logger.info({ mark: mark.zxid }, "reads ZooKeeper's data up to the mark");
+      if (typeof mark !== "string")
+        host.logger.info(
+          { code: "TAKEOVER_IMPORTING", mark: mark.zxid },
+          "importing ZooKeeper's data up to the cutover zxid",
+        );
       return host.importBase(mark, signal);
     },
     async openEngine() {
@@ -211,7 +219,10 @@ function copyHandlers({ host, agent }: Context, held: Held) {
     async beginRepair(applied, problem) {
       repair = await GapRepair.begin(host.settings, copy(), applied);
       if (repair === undefined) return false;
-      host.logger.info({ problem }, "asks another server for the transactions that ZooKeeper's log lacks");
+      host.logger.info(
+        { code: "TAKEOVER_FETCHING", problem },
+        "fetching transactions that ZooKeeper's log lacks from another server",
+      );
       return true;
     },
     async repairGap(statuses) {
@@ -360,8 +371,8 @@ function warnOfZooKeepers({ settings, logger }: Host): void {
     const socket = connect({ host, port, timeout: 2000 }, () => {
       socket.destroy();
       logger.error(
-        { server: idOf(other), host, port },
-        "a ZooKeeper server runs at the address of a member; a majority of such servers would serve old data: stop it",
+        { code: "TAKEOVER_STRAY_ZOOKEEPER", server: idOf(other), host, port },
+        "ZooKeeper is running at a member's address; a majority of such servers would serve stale data; stop it",
       );
     });
     socket

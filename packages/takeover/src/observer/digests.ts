@@ -38,7 +38,10 @@ export class Digests {
       this.#differences = this.#digest.matches(theirs) ? 0 : this.#differences + 1;
       if (this.#differences === 0) this.compared++;
       if (this.#differences === 1)
-        this.#logger.warn({ zxid: hex(zxid) }, "the observer's tree has another digest than ZooKeeper's leader says");
+        this.#logger.warn(
+          { code: "OBSERVER_DIGEST_MISMATCH", zxid: hex(zxid) },
+          "the observer's digest differs from that of ZooKeeper's leader",
+        );
       if (this.#differences >= DIFFERENCES_MAX)
         throw new TakeoverError("DIFFERS", `Behind ${hex(zxid)} the observer still has another digest than ZooKeeper.`);
     };

@@ -202,7 +202,7 @@ describe("an observer of ZooKeeper's", () => {
     for (const life of [1, 2]) {
       const call = await observer.joined();
       const { client } = await observer.client(call, at(1, 2));
-      const lost = once(observer.events, "the observer has lost ZooKeeper's leader");
+      const lost = once(observer.events, "the observer lost its connection to ZooKeeper's leader");
       // Five are right, one is the leader's mistake, five are right, and sixteen are wrong.
       for (let n = 1; n <= 27; n++) {
         const { watch, fired } = watching();

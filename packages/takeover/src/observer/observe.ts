@@ -127,7 +127,10 @@ class Observer {
     const refusals = new Map<string, number>();
     let problem = "no server listens on its quorum port";
     const tell = () => {
-      logger.warn({ problem, called: servers.flat().map(placeText) }, "the observer finds no leader of ZooKeeper's");
+      logger.warn(
+        { code: "OBSERVER_NO_LEADER", problem, called: servers.flat().map(placeText) },
+        "the observer cannot find ZooKeeper's leader",
+      );
       timer = setTimeout(tell, TELL_EVERY_MS);
     };
     let timer = setTimeout(tell, TELL_AFTER_MS);
@@ -167,9 +170,14 @@ class Observer {
       for (;;) peer.onPacket(await link.packet());
     } catch (error) {
       const fields = { leader, compared: peer?.digests?.compared };
-      if (this.#over.signal.aborted) logger.info(fields, "the observer leaves ZooKeeper's leader");
+      if (this.#over.signal.aborted)
+        logger.info({ code: "OBSERVER_LEFT", ...fields }, "the observer is disconnecting from ZooKeeper's leader");
       else if (codeOf(error) === "REFUSED") throw error;
-      else logger.warn({ ...fields, problem: messageOf(error) }, "the observer has lost ZooKeeper's leader");
+      else
+        logger.warn(
+          { code: "OBSERVER_DISCONNECTED", ...fields, problem: messageOf(error) },
+          "the observer lost its connection to ZooKeeper's leader",
+        );
       if (codeOf(error) === "STALE") this.#peer = undefined;
     } finally {
       link.close();
@@ -198,7 +206,7 @@ class Observer {
     const { zxid, config } = brought;
     const by = "tree" in brought ? "SNAP" : "DIFF";
     logger.info(
-      { leader: placeText(link.place), epoch, zxid: hex(zxid), by },
+      { code: "OBSERVER_JOINED", leader: placeText(link.place), epoch, zxid: hex(zxid), by },
       "the observer has joined ZooKeeper's leader",
     );
     this.#epoch = epoch;

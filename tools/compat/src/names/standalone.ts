@@ -98,6 +98,7 @@ export async function standalone(context: Context, names: Names): Promise<void> 
     const types = [typeof level, Date.parse(time) > 0 ? "time" : "", typeof pid, typeof msg];
     const message = masked(msg, context.directory);
     names.add("log", `every line has ${types.join(", ")} as level, time, pid, msg`, `${level}: ${message}`);
+    if (typeof fields.code === "string") names.add("log", `${level}: code ${fields.code}`);
     names.add("log", ...Object.keys(fields).map((key) => `${message} has ${key}`));
   }
   for (const line of readFileSync(context.path("audit.log"), "utf8").trim().split("\n")) {

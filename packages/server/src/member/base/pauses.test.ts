@@ -14,5 +14,5 @@ it("warns of a slow disk when clients have waited for it, and counts it in any c
   pauses.flushed(500, false);
   expect([stats.metrics.slow_flush_count, warned.length]).toEqual([1, 0]);
   pauses.flushed(500, true);
-  expect([stats.metrics.slow_flush_count, warned]).toEqual([2, [{ flushMs: 500, limit: 100 }]]);
+  expect([stats.metrics.slow_flush_count, warned]).toEqual([2, [{ code: "SLOW_FSYNC", flushMs: 500, limit: 100 }]]);
 });

@@ -43,10 +43,10 @@ export class Pauses {
     this.stats.metrics.jvm_pause_time_ms.add(pauseMs);
     const { pauseInfoMs, pauseWarnMs } = this.limits;
     if (pauseMs < pauseInfoMs) return;
-    const fields = { pauseMs: Math.round(pauseMs) };
-    const message = "the process stood still: no client was answered meanwhile";
-    if (pauseMs < pauseWarnMs) this.logger.info(fields, message);
-    else this.logger.warn(fields, `${message}; look for swapping, a paused machine, or too little CPU time`);
+    this.logger[pauseMs < pauseWarnMs ? "info" : "warn"](
+      { code: "PROCESS_PAUSED", pauseMs: Math.round(pauseMs) },
+      "the process was paused and served no requests; check for GC pauses, swapping or CPU starvation",
+    );
   }
 
   /** @param isAsked - Whether clients have waited for it. If nobody has, it is counted, and is no reason for a warning. */
@@ -63,8 +63,8 @@ export class Pauses {
     this.toldMs = nowMs;
     this.unsaid = 0;
     this.logger.warn(
-      { flushMs: Math.round(ms), limit: this.limits.slowFlushMs, ...more },
-      "the disk took long to make writes durable, and clients waited for it (fsync.warningthresholdms)",
+      { code: "SLOW_FSYNC", flushMs: Math.round(ms), limit: this.limits.slowFlushMs, ...more },
+      "slow fsync delayed clients (fsync.warningthresholdms)",
     );
   }
 }

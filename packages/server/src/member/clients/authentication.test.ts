@@ -161,7 +161,7 @@ describe("a scheme that people bring", () => {
       expect(ann.take()).toEqual(["-4: zxid 0 err -115"]);
       expect(ann.closed).toBe("ended");
     }
-    const told = said.filter((line) => line.includes("provider has failed"));
+    const told = said.filter((line) => line.includes("provider failed"));
     expect(told).toHaveLength(3);
     expect(told.join()).toContain("no such token: (hidden)");
     expect(said.join()).not.toContain("s3cret");
@@ -179,7 +179,7 @@ describe("a scheme that people bring", () => {
     expect(server.failures).toEqual([]);
     expect(warn).toHaveBeenCalledExactlyOnceWith(
       expect.objectContaining({ scheme: "team", reason: "it throws where ACLs are judged: oops" }),
-      "an authentication provider has failed",
+      "an authentication provider failed",
     );
   });
 });

@@ -85,7 +85,11 @@ export class Authentication {
       stats.metrics.ensemble_auth_fail++;
       const { address } = client.transport;
       const fields = { address, meant: name.slice(0, NAME_LENGTH_SHOWN), names };
-      this.base.refusals.tell("ensembleAuthName", fields, "a client means another ensemble: its connection was closed");
+      this.base.refusals.tell(
+        "ensembleAuthName",
+        { code: "CLIENT_WRONG_ENSEMBLE", ...fields },
+        "connection closed: the client expects another ensemble name",
+      );
       this.connections.drop(client, "the client means another ensemble");
       return false;
     }
@@ -236,8 +240,8 @@ export class Authentication {
     const { address } = client.transport;
     const isRequired = options.enforceAuthSchemes?.includes("sasl") ?? false;
     stats.metrics.auth_failed_count++;
-    logger.debug({ address, reason }, "a SASL login failed");
-    this.base.refusals.tell("sasl", { address, reason }, "a SASL login failed");
+    logger.debug({ address, reason }, "SASL authentication failed");
+    this.base.refusals.tell("sasl", { code: "SASL_FAILED", address, reason }, "SASL authentication failed");
     if (this.login?.admitFailed === true && !isRequired) return ErrorCode.OK;
     return isRequired ? ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH : ErrorCode.AUTHFAILED;
   }

@@ -31,11 +31,14 @@ export class LiveLimits {
     this.zxid = zxid;
     const { limits, problems } = readLimits(node?.wire.subarray(4, node.wire.length - STAT.bytes) ?? null);
     if (problems.length > 0)
-      logger.warn({ path: LIMITS_PATH, problems: problems.slice(0, 8) }, "invalid run-time limits are ignored");
+      logger.warn(
+        { code: "LIMITS_INVALID", path: LIMITS_PATH, problems: problems.slice(0, 8) },
+        "invalid run-time limits are ignored",
+      );
     this.limits = limits;
     this.setServer(limits.server ?? {});
     this.clients.set(limits);
-    logger.info({ limits }, "the run-time limits have changed");
+    logger.info({ code: "LIMITS_CHANGED", limits }, "the run-time limits have changed");
   }
 
   /** The logger outlives the member. */

@@ -36,7 +36,14 @@ describe("watches that are restored after a reconnect", () => {
     expect([codes(client), client.closed]).toEqual([[0], "destroyed"]);
     const session = client.sessionId.toString(16);
     expect(warnings).toEqual([
-      { setting: "watchBytesMax", address: "10.0.0.1", port: 1, session, users: ["digest:ann"] },
+      {
+        code: "CLIENT_LIMIT_REACHED",
+        setting: "watchBytesMax",
+        address: "10.0.0.1",
+        port: 1,
+        session,
+        users: ["digest:ann"],
+      },
     ]);
     expect(counts()).toEqual({ watchBytesMax: 1 });
   });

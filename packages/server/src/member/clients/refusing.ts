@@ -65,12 +65,16 @@ export function isSetWatches(opcode: number): boolean {
 
 /** Counts and logs that a client has reached a limit. @param setting - One of a fixed number of names. */
 export function tellRefused(base: Base, client: Client, setting: string, fields: object = {}): void {
-  base.refusals.tell(setting, { ...whoIs(client), ...fields }, `a client has reached a limit: ${setting}`);
+  reportLimit(base, setting, { ...whoIs(client), ...fields });
 }
 
 /** The leader decides this limit, and knows the client only by its identities. */
 export function tellAclTooLarge(base: Base, identities: readonly Identity[]): void {
-  base.refusals.tell("aclBytes", usersOf(identities), "a client has reached a limit: aclBytes");
+  reportLimit(base, "aclBytes", usersOf(identities));
+}
+
+function reportLimit(base: Base, setting: string, fields: object): void {
+  base.refusals.tell(setting, { code: "CLIENT_LIMIT_REACHED", ...fields }, `a client has reached a limit: ${setting}`);
 }
 
 /** The fields of a log line by which an operator finds a client. */

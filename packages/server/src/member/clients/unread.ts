@@ -29,7 +29,7 @@ export class Unread {
   culprit(client: Client, clients: Iterable<Client>): Client | undefined {
     const { outputBytesMax } = this.base.options;
     if (client.unreadBytes > outputBytesMax) {
-      this.tell("outputBytesMax", client, outputBytesMax, "closed: it does not read its replies");
+      this.tell("outputBytesMax", client, outputBytesMax, "it does not read its replies");
       return client;
     }
     let most = client;
@@ -39,14 +39,18 @@ export class Unread {
       if (one.unreadBytes > most.unreadBytes) most = one;
     }
     if (this.total <= this.bytesMax) return undefined;
-    const what = "closed: clients do not read their replies, and this one has left most of them";
+    const what = "clients do not read their replies, and this one has the largest backlog";
     this.tell("unreadBytesMax", most, this.bytesMax, what);
     return most;
   }
 
   private tell(setting: string, client: Client, limit: number, what: string): void {
     const fields = { ...whoIs(client), unreadBytes: client.unreadBytes, limit };
-    this.base.refusals.tell(setting, fields, `connection ${what} (${setting})`);
+    this.base.refusals.tell(
+      setting,
+      { code: "SLOW_CLIENT_CLOSED", ...fields },
+      `connection closed: ${what} (${setting})`,
+    );
   }
 }
 

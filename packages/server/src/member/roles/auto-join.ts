@@ -100,8 +100,8 @@ export class AutoJoin {
       if (nowMs - sinceMs < this.leaveMs || leading.changeMembers({ leavingServers: `${sid}` }) !== ErrorCode.OK)
         continue;
       logger.info(
-        { server: sid, awayMs: nowMs - sinceMs },
-        "a server is taken out that has been away for long (autoLeave)",
+        { code: "SERVER_AUTO_REMOVED", server: sid, awayMs: nowMs - sinceMs },
+        "removing a server that has been down for too long (autoLeave)",
       );
       return;
     }

@@ -31,7 +31,7 @@ export class EarlyMessages {
       this.held.push({ from, message });
       return;
     }
-    logger.warn({ peer: from }, "too much was asked of this leader before it was ready");
+    logger.warn({ code: "LEADER_BACKLOG_FULL", peer: from }, "too many requests arrived before this leader was ready");
     if (message.type !== "forward") return;
     // An answer to what comes behind these requests tells the follower that they are lost. Without it, their clients would wait for ever.
     const first = message.first + message.requests.length;

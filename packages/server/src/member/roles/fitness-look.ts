@@ -23,14 +23,18 @@ export function lookAtFitness(
     applied: tree.applied.index,
     committingMs,
   });
-  if (changed && fitness.why === undefined) logger.warn({}, "this server is fit again");
-  else if (changed) logger.warn({ why: fitness.why }, `this server is not fit to lead: ${fitness.why}`);
+  if (changed && fitness.why === undefined) logger.warn({ code: "SERVER_HEALTHY" }, "this server is healthy again");
+  else if (changed)
+    logger.warn(
+      { code: "SERVER_UNHEALTHY", why: fitness.why },
+      `this server is unhealthy and should not lead: ${fitness.why}`,
+    );
   replication.setFit(fitness.fit);
   replication.setRoom(engine.space === "ok");
   if (wasBehind || !role.isBehind) return;
   logger.warn(
-    { behindMs: fitness.behindMs },
-    "this server's data is behind the committed log: its clients are sent to other servers",
+    { code: "APPLY_LAG", behindMs: fitness.behindMs },
+    "this server lags behind the committed log; its clients are sent to other servers",
   );
   connections.dropAll("this server's data is behind the committed log");
 }

@@ -68,7 +68,7 @@ export class Leaderless {
     const { options, logger, turn } = this.base;
     if (this.role.isReadOnly || turn.nowMs - this.role.leaderlessSinceMs < Math.max(2000, options.tickTimeMs)) return;
     this.role.isReadOnly = true;
-    logger.warn({}, "there is no quorum: serving reads only, to clients that accept it");
+    logger.warn({ code: "READ_ONLY_MODE" }, "no quorum: serving reads only, to clients that allow read-only mode");
   }
 
   /** Warns now and then, and says why no client is served. */
@@ -76,6 +76,6 @@ export class Leaderless {
     const { nowMs } = this.base.turn;
     if (nowMs < Math.max(this.role.leaderlessSinceMs + EXPLAIN_AFTER_MS, this.explainedMs + EXPLAIN_EVERY_MS)) return;
     this.explainedMs = nowMs;
-    this.base.logger.warn({ missing: this.replication.core.missing }, this.why);
+    this.base.logger.warn({ code: "NO_LEADER", missing: this.replication.core.missing }, this.why);
   }
 }

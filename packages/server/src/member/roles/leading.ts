@@ -112,7 +112,7 @@ export class Leading {
       if (hard) stats.quotaRefused(path);
       base.refusals.warn(
         hard ? "hard quota" : "soft quota",
-        { path, what, limit, hard },
+        { code: hard ? "QUOTA_EXCEEDED" : "SOFT_QUOTA_EXCEEDED", path, what, limit, hard },
         hard ? "a write was refused by a quota" : "a soft quota is exceeded",
       );
     });
@@ -250,7 +250,10 @@ export class Leading {
     const { replication } = this;
     const { engine, logger } = this.base;
     if (replication.mayPropose(bytes) === "never") {
-      logger.warn({ session: session?.id.toString(16), bytes }, "a request is too long for the log and is refused");
+      logger.warn(
+        { code: "LOG_ENTRY_TOO_LARGE", session: session?.id.toString(16), bytes },
+        "request rejected: too large for a log entry",
+      );
       return ErrorCode.BADARGUMENTS;
     }
     if (engine.space !== "low" && !replication.core.lacksRoom) return ErrorCode.OK;
@@ -282,7 +285,8 @@ export class Leading {
     const line = request?.joiningServers ?? "";
     if (!line.startsWith(`server.${from}=`) || line.includes(",")) return ErrorCode.BADARGUMENTS;
     const code = this.changeMembers({ joiningServers: line });
-    if (code === ErrorCode.OK) logger.info({ server: from, line }, "a server joins by itself (autoJoin)");
+    if (code === ErrorCode.OK)
+      logger.info({ code: "SERVER_AUTO_JOINED", server: from, line }, "adding a server to the ensemble (autoJoin)");
     return code === ErrorCode.OK ? ErrorCode.RECONFIGINPROGRESS : code;
   }
 
@@ -614,7 +618,10 @@ export class Leading {
       return;
     }
     stats.metrics.stale_sessions_expired++;
-    logger.info({ session: session.id.toString(16), timeoutMs: session.timeoutMs }, "session expired");
+    logger.info(
+      { code: "SESSION_EXPIRED", session: session.id.toString(16), timeoutMs: session.timeoutMs },
+      "session expired",
+    );
     this.voidRequests(session);
     this.decideCommand(proposalOf(undefined, session, 0, OpCode.closeSession, turn.nowMs), 0);
   }

@@ -232,7 +232,7 @@ describe("the servers of a changed ensemble", () => {
     for (const sid of [2, 3, 4]) await cluster.restart(sid);
     await cluster.untilAllServe();
     expect(warnings).toHaveLength(3);
-    expect(warnings[0]).toContain("the server lines in the settings are not those of the ensemble");
+    expect(warnings[0]).toContain("the configured server.N lines differ");
     const reader = await cluster.open(2);
     const [config] = await cluster.ask(reader, requests.get(1, "/zookeeper/config"));
     expect(configOf(config).text).toEqual([line(2), line(3), line(4)]);

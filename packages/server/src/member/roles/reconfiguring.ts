@@ -60,7 +60,7 @@ export class Reconfiguring {
   ): number {
     const { membership, replication } = this;
     const refuse = (code: number, reason: string) => {
-      this.base.logger.info({ code, reason }, "the ensemble may not be changed so");
+      this.base.logger.info({ code: "RECONFIG_REJECTED", errorCode: code, reason }, "reconfiguration rejected");
       return code;
     };
     const { ensemble, version } = membership;

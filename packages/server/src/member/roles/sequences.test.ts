@@ -22,7 +22,10 @@ it("the leader warns once of a parent that has used half of its sequence numbers
   const { warnings, highest, next } = await start(2 ** 30 - 1);
   expect([await next(), warnings.length]).toEqual(["1: /lock/n1073741823", 0]);
   expect([await next(), await next()]).toEqual(["1: /lock/n1073741824", "1: /lock/n1073741825"]);
-  expect([warnings, highest()]).toEqual([[{ path: "/lock", counter: 2 ** 30, left: 2 ** 30 - 1 }], 2 ** 30 + 2]);
+  expect([warnings, highest()]).toEqual([
+    [{ code: "SEQUENCE_HALF_USED", path: "/lock", counter: 2 ** 30, left: 2 ** 30 - 1 }],
+    2 ** 30 + 2,
+  ]);
 });
 
 it.each([2 ** 31 - 1, -(2 ** 31), -5])(

@@ -36,8 +36,8 @@ export class Sequences {
     }
     this.base.refusals.tell(
       "sequenceNumbers",
-      { path: parent, session: sessionIdOf(who).toString(16) },
-      "a sequential create was refused: its parent has no sequence numbers left. Delete the parent and create it again",
+      { code: "SEQUENCE_EXHAUSTED", path: parent, session: sessionIdOf(who).toString(16) },
+      "sequential create rejected: the parent has no sequence numbers left; delete and recreate it",
     );
   };
 
@@ -48,8 +48,8 @@ export class Sequences {
     if (this.warned.size === 0) this.warnedSinceMs = turn.nowMs;
     this.warned.add(path);
     logger.warn(
-      { path, counter, left: SEQUENCE_END - counter },
-      "a parent has used more than half of its sequence numbers. Delete it and create it again before they run out",
+      { code: "SEQUENCE_HALF_USED", path, counter, left: SEQUENCE_END - counter },
+      "a parent znode has used more than half of its sequence numbers; delete and recreate it before they run out",
     );
   }
 }

@@ -44,7 +44,7 @@ export class Voteless {
     else if (this.warnAtMs === undefined) this.warnAtMs = nowMs + WARN_AFTER_MS;
     else if (nowMs >= this.warnAtMs) {
       this.warnAtMs = nowMs + WARN_EVERY_MS;
-      this.base.logger.warn({}, why);
+      this.base.logger.warn({ code: "DISK_WITHOUT_VOTE" }, why);
     }
   }
 }

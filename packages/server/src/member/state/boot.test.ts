@@ -82,7 +82,7 @@ describe("a voter whose disk was emptied", () => {
       const isReplaced = () => cluster.member(cluster.leader).base.stats.metrics.disks_replaced === times;
       await cluster.until(() => isReplaced() && cluster.member(emptied).role.mode === "follower", 10_000);
     }
-    expect(told).toContain("a server had lost its disk: the new one has all data and the vote of the old one now");
+    expect(told).toContain("a server's replacement disk has caught up and now has its vote");
     expect(cluster.member(emptied).membership.isLogged).toBe(false);
     const reader = await cluster.open(emptied);
     expect(await cluster.ask(reader, requests.exists(1, "/a"))).toEqual(["1: ok"]);

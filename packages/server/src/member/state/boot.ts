@@ -58,7 +58,10 @@ function traceTo(logger: Logger): CoreConfig["trace"] {
     logger.debug({ ...detail }, `consensus: ${what}`);
     if (what !== TOO_OLD || told.has(detail.peer)) return;
     told.add(detail.peer);
-    logger.warn({ ...detail }, "a server of an earlier release cannot follow an ensemble that was changed: upgrade it");
+    logger.warn(
+      { code: "PEER_TOO_OLD", ...detail },
+      "a server of an earlier release cannot follow a reconfigured ensemble; upgrade it",
+    );
   };
 }
 

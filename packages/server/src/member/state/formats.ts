@@ -126,13 +126,13 @@ export class Formats {
     const { logger } = this.base;
     if (fromMs === undefined) {
       logger.info(
-        { format },
-        "data and messages may have this format from now on; servers that do not know it are too old",
+        { code: "FORMAT_ACTIVATED", format },
+        "the new data format is active; servers that do not support it cannot join",
       );
     } else {
       logger.info(
-        { format, from: new Date(fromMs).toISOString() },
-        "all servers know a new format; until it is used, the release before can take this data back",
+        { code: "FORMAT_PENDING", format, from: new Date(fromMs).toISOString() },
+        "all servers support a new data format; a rollback is possible until it is activated",
       );
     }
     this.tell();

@@ -40,8 +40,8 @@ export async function fetchState(
     install: (from: number, installation: Installation, position: LogPosition) => {
       if (!isUsable(engine, position)) {
         logger.warn(
-          { peer: from, index: position.index },
-          "that server's state is older than what this one's log begins with",
+          { code: "STATE_FETCH_TOO_OLD", peer: from, index: position.index },
+          "the peer's state is older than the start of this server's log",
         );
         return false;
       }
@@ -60,7 +60,7 @@ export async function fetchState(
     heardMs = runtime.monotonicMs();
     const all = [...linked].sort((a, b) => a - b);
     asked = all.find((sid) => sid > asked) ?? (all[0] as number);
-    logger.info({ peer: asked }, "asking another server for its state");
+    logger.info({ code: "STATE_FETCH_STARTED", peer: asked }, "fetching the state from a peer");
     const any = { position: NOTHING, table: 0, key: new Uint8Array(0), rows: 0, checksum: 0, credits: 1 };
     peers.send(asked, { type: "snapshotRequest", ...any });
   };
@@ -95,7 +95,10 @@ export async function fetchState(
   try {
     await peers.start();
     await ended;
-    logger.warn({ index: engine.state.applied.index, peer: asked }, "the state was taken from another server");
+    logger.warn(
+      { code: "STATE_FETCHED", index: engine.state.applied.index, peer: asked },
+      "recovered the state from a peer",
+    );
   } finally {
     timer.stop();
     await snapshots.stop();

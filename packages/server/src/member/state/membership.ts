@@ -54,9 +54,13 @@ export class Membership {
     const theirs = linesOf(membersOf(newest));
     if (ours === theirs) return;
     this.base.logger.warn(
-      { version: versionText(newest.version), settings: ours.split("\n"), ensemble: theirs.split("\n") },
-      "the server lines in the settings are not those of the ensemble, which clients have changed since: the ensemble's count, " +
-        "and the settings can be brought up to date with what /zookeeper/config says",
+      {
+        code: "SERVER_LINES_OUTDATED",
+        version: versionText(newest.version),
+        settings: ours.split("\n"),
+        ensemble: theirs.split("\n"),
+      },
+      "the configured server.N lines differ from the ensemble's dynamic configuration, which takes precedence; update them from /zookeeper/config",
     );
   }
 
@@ -90,13 +94,13 @@ export class Membership {
       if (replaced.length === 0) return telling;
       stats.metrics.disks_replaced += replaced.length;
       logger.info(
-        { servers: replaced },
-        "a server had lost its disk: the new one has all data and the vote of the old one now",
+        { code: "DISK_REPLACED", servers: replaced },
+        "a server's replacement disk has caught up and now has its vote",
       );
     } else if (entry.kind === ENTRY.reconfigDone) {
       logger.info(
-        { version: this.version, servers: this.ensemble?.members.map(({ sid }) => sid) },
-        "the ensemble changed",
+        { code: "ENSEMBLE_RECONFIGURED", version: this.version, servers: this.ensemble?.members.map(({ sid }) => sid) },
+        "the ensemble was reconfigured",
       );
     }
     return telling;

@@ -166,7 +166,10 @@ export class Replication {
         onDrained: (sid) => this.input((now) => this.core.resume(now, sid)),
         onBulkDown: (sid) => this.events.onPeerMessage(sid, BULK_DOWN),
         onRefused: (sid, reason) =>
-          ports.logger.warn({ peer: sid, reason }, "a peer and this server do not fit together"),
+          ports.logger.warn(
+            { code: "PEER_INCOMPATIBLE", peer: sid, reason },
+            "a peer is incompatible with this server",
+          ),
       };
     }
     this.core = new Core(config, boot, this.now());

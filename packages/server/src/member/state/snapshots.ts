@@ -185,7 +185,10 @@ export class Snapshots {
     this.rearm(sending);
     this.sayAgain(sending);
     const offer = this.offerOf(snapshot);
-    logger.info({ peer: to, index: position.index, bytes: offer.bytes }, "sending a snapshot");
+    logger.info(
+      { code: "SNAPSHOT_SENDING", peer: to, index: position.index, bytes: offer.bytes },
+      "sending a snapshot",
+    );
     this.replication.send(to, offer);
   }
 
@@ -196,8 +199,8 @@ export class Snapshots {
     this.close(sending);
     if (!wanted || finished) return;
     this.base.logger.warn(
-      { peer: to, index: position.index },
-      "a snapshot transfer holds too much disk space and starts over",
+      { code: "SNAPSHOT_RESTARTED", peer: to, index: position.index },
+      "a snapshot transfer holds too much disk space; restarting it",
     );
     this.replication.send(to, { type: "snapshotGone", position });
     this.replication.snapshotFailed(to);
@@ -232,7 +235,10 @@ export class Snapshots {
     const { runtime, logger } = this.base;
     sending.timer.stop();
     sending.timer = runtime.after(STALLED_MS, () => {
-      logger.warn({ peer: sending.to, index: sending.position.index }, "the receiver of a snapshot stalls");
+      logger.warn(
+        { code: "SNAPSHOT_STALLED", peer: sending.to, index: sending.position.index },
+        "a snapshot transfer has stalled at the receiver",
+      );
       this.close(sending);
       this.replication.snapshotFailed(sending.to);
     });
@@ -289,7 +295,7 @@ export class Snapshots {
       const { position, to } = sending;
       this.replication.send(to, { type: "snapshotChunk", position, rows, count, checksum, done });
       if (!done) continue;
-      this.base.logger.info({ peer: to, index: position.index, rows: count }, "a snapshot was sent");
+      this.base.logger.info({ code: "SNAPSHOT_SENT", peer: to, index: position.index, rows: count }, "sent a snapshot");
       sending.finished = true;
       sending.timer.stop();
       sending.timer = this.base.runtime.after(KEPT_MS, () => this.close(sending));
@@ -384,7 +390,10 @@ export class Snapshots {
         // The offer is of no use if a snapshot is being put in force, or if what has been applied here is newer or as good.
         if (this.replication.installing || offer.position.index <= this.base.engine.state.applied.index) continue;
         if (this.stopped || this.isTooLarge(offer)) continue;
-        this.base.logger.info({ peer: from, index: offer.position.index, bytes: offer.bytes }, "receiving a snapshot");
+        this.base.logger.info(
+          { code: "SNAPSHOT_RECEIVING", peer: from, index: offer.position.index, bytes: offer.bytes },
+          "receiving a snapshot",
+        );
         const installation = await this.base.engine.install(offer.position);
         this.receiving = {
           from,
@@ -439,8 +448,8 @@ export class Snapshots {
     receiving.checksum.addAll(chunk.rows, rows?.length ?? 0);
     if (rows === undefined || receiving.checksum.value !== chunk.checksum) {
       this.base.logger.warn(
-        { peer: from, rows: before.rows },
-        "a piece of a snapshot was damaged on its way; asking for it again",
+        { code: "SNAPSHOT_CHUNK_CORRUPT", peer: from, rows: before.rows },
+        "received a corrupt snapshot chunk; requesting it again",
       );
       receiving.checksum = new Checksum(before.rows, before.value);
       this.resumeLater();
@@ -474,7 +483,10 @@ export class Snapshots {
     const { engine, logger, runtime } = this.base;
     if (this.stopped) return;
     if (await engine.discardState?.(bytes)) throw new StateDiscarded();
-    logger.error({ error: message }, "no room on the disk for a snapshot of the leader's");
+    logger.error(
+      { code: "SNAPSHOT_NO_DISK_SPACE", error: message },
+      "no room on the disk for the leader's snapshot; free disk space",
+    );
     const { freeBytes } = engine.sizes();
     if (freeBytes !== undefined) this.tooLarge = { bytes, freeBytes, untilMs: runtime.monotonicMs() + TOO_LARGE_MS };
   }
@@ -522,7 +534,10 @@ export class Snapshots {
     receiving.over = true;
     const members = offer.members && readMembers(offer.members);
     if (this.replication.install(from, installation, offer.position, offer.epochs, members)) return;
-    this.base.logger.info({ peer: from, index: offer.position.index }, "a snapshot was overtaken and is thrown away");
+    this.base.logger.info(
+      { code: "SNAPSHOT_OBSOLETE", peer: from, index: offer.position.index },
+      "discarding an obsolete snapshot",
+    );
     this.abort(installation);
   }
 
@@ -538,8 +553,8 @@ export class Snapshots {
     this.retry?.stop();
     this.retry = undefined;
     this.base.logger.info(
-      { peer: receiving.from, index: receiving.offer.position.index, why },
-      "a snapshot was given up",
+      { code: "SNAPSHOT_ABORTED", peer: receiving.from, index: receiving.offer.position.index, why },
+      "aborted a snapshot transfer",
     );
     this.abort(receiving.installation);
   }

@@ -13,9 +13,10 @@ export class SpaceReports {
   tell(space: Space): void {
     const { options, logger } = this.base;
     const fields = { space, folder: options.dataFolder };
-    if (space === "ok") logger.warn(fields, "there is room on the disk again: writes are accepted");
+    if (space === "ok")
+      logger.warn({ code: "WRITES_RESUMED", ...fields }, "disk space is available again; accepting writes");
     else {
-      logger.error(fields, "there is too little room on the disk: writes are refused until there is more");
+      logger.error({ code: "WRITES_SUSPENDED", ...fields }, "out of disk space; rejecting writes until space is freed");
       this.tellHeaviest();
     }
   }
@@ -33,7 +34,11 @@ export class SpaceReports {
     const step = () => {
       const { done, value } = weighing.next();
       if (done !== true) timer = runtime.after(WEIGHING_PAUSE_MS, step);
-      else if (value.length > 0) logger.warn({ heaviest: value }, "deletes are taken: these znodes hold the most data");
+      else if (value.length > 0)
+        logger.warn(
+          { code: "LARGEST_SUBTREES", heaviest: value },
+          "deletes are still accepted; these subtrees hold the most data",
+        );
     };
     step();
   }
