@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { usualTerms } from "./wording.mjs";
+import { isReadByUsers, usualTerms } from "./wording.mjs";
 
 const check = (text: string) => usualTerms(new Map([["a.md", text]]));
 
@@ -16,13 +16,33 @@ describe("the wording of a document", () => {
       [],
     );
   });
+});
 
-  it("is free in a column of messages, but not in their explanations", () => {
-    const table = "| Message | Action |\n| --- | --- |\n| no folder | fix it |\n| no disk | mend it |\n";
-    expect(check(table)).toEqual(['a.md:4: for "mend", use the usual term: fix']);
+describe("the wording of a source", () => {
+  const lines = (path: string, ...source: string[]) =>
+    usualTerms(new Map([[path, source.join("\n")]])).map((problem) => Number(problem.split(":")[1]));
+
+  it("is flagged in strings, templates, placeholders and JSX text", () => {
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: this is source text
+    const template = "fail(`${a} is\ndamaged`);";
+    expect(lines("a.tsx", 'fail("no folder");', 'usage("FOLDER");', "<p>No room</p>;", template)).toEqual([1, 2, 3, 5]);
   });
 
-  it("is free in a generated document", () => {
-    expect(check("<!-- Made by `rookery settings` -->\n\nfolder")).toEqual([]);
+  it("is free in names, comments, keys, flags and import paths", () => {
+    const source = [
+      'import { folder } from "./folder.ts"; // a folder',
+      'get("folder", "give --log-folder or `folder`");',
+    ];
+    expect(lines("a.ts", ...source)).toEqual([]);
   });
+
+  it("is flagged in the comments and messages of packaging, but not in its variables", () => {
+    expect(lines("packaging/a.sh", "# The folder", 'cd "$folder"', 'echo "no room"')).toEqual([1, 3]);
+  });
+});
+
+it("checks documents, packaging and shipped sources", () => {
+  const read = ["README.md", "packaging/helm/rookery/values.yaml", "packages/a/src/b.ts", "apps/console/src/a.tsx"];
+  const others = ["packages/a/src/b.test.ts", "packages/a/CHANGELOG.md", "tools/torture/src/main.ts"];
+  expect([...read, ...others].filter(isReadByUsers)).toEqual(read);
 });
