@@ -348,12 +348,18 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@rookery/config':
+        specifier: workspace:^
+        version: link:../../packages/config
       '@rookery/credentials':
         specifier: workspace:^
         version: link:../../packages/credentials
       '@rookery/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@rookery/shell':
+        specifier: workspace:^
+        version: link:../../packages/shell
       '@rookery/storage':
         specifier: workspace:^
         version: link:../../packages/storage
@@ -385,9 +391,6 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@microsoft/api-extractor@7.60.1(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)
@@ -397,9 +400,6 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
 
   packages/admin:
     dependencies:
@@ -455,6 +455,9 @@ importers:
       '@rookery/tree':
         specifier: workspace:^
         version: link:../tree
+      '@rookery/zookeeper-files':
+        specifier: workspace:^
+        version: link:../zookeeper-files
     devDependencies:
       '@rookery/client':
         specifier: workspace:^
@@ -514,6 +517,40 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/config:
+    dependencies:
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@rookery/server':
+        specifier: workspace:^
+        version: link:../server
+      '@rookery/storage-lmdb':
+        specifier: workspace:^
+        version: link:../storage-lmdb
+    devDependencies:
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.60.1(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 6.0.3
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/consensus:
     dependencies:
@@ -662,6 +699,46 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
 
+  packages/shell:
+    dependencies:
+      '@rookery/client':
+        specifier: workspace:^
+        version: link:../client
+      '@rookery/config':
+        specifier: workspace:^
+        version: link:../config
+      '@rookery/credentials':
+        specifier: workspace:^
+        version: link:../credentials
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@rookery/server':
+        specifier: workspace:^
+        version: link:../server
+      picocolors:
+        specifier: ^1.1.1
+        version: 1.1.1
+    devDependencies:
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.60.1(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 6.0.3
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/storage:
     dependencies:
       '@rookery/protocol':
@@ -760,6 +837,9 @@ importers:
       '@rookery/tree':
         specifier: workspace:^
         version: link:../tree
+      '@rookery/zookeeper-files':
+        specifier: workspace:^
+        version: link:../zookeeper-files
     devDependencies:
       '@rookery/testkit':
         specifier: workspace:^
@@ -795,6 +875,37 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.60.1(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 6.0.3
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/zookeeper-files:
+    dependencies:
+      '@rookery/consensus':
+        specifier: workspace:^
+        version: link:../consensus
+      '@rookery/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@rookery/storage':
+        specifier: workspace:^
+        version: link:../storage
+      '@rookery/tree':
+        specifier: workspace:^
+        version: link:../tree
+    devDependencies:
+      '@rookery/testkit':
+        specifier: workspace:^
+        version: link:../../tools/testkit
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@microsoft/api-extractor@7.60.1(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)

@@ -1,9 +1,5 @@
-import { copyFile, cp } from "node:fs/promises";
-import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { cp } from "node:fs/promises";
 import { defineConfig } from "tsup";
-
-const { resolve } = createRequire(import.meta.url);
 
 export default defineConfig({
   entry: ["src/cli.ts"],
@@ -17,7 +13,5 @@ export default defineConfig({
   async onSuccess() {
     // The console's page, which the admin port serves.
     await cp("../console/dist", "dist/console", { recursive: true });
-    // A development dependency goes into dist, as far as it is used. The whole of zod takes a tenth of the start.
-    await copyFile(join(dirname(resolve("zod")), "LICENSE"), "dist/LICENSE-zod.txt");
   },
 });

@@ -16,7 +16,7 @@ const ERRORS_OPTIONAL = /^packages\/(?:admin|backup|protocol|storage-sqlite|tree
 function sourcesOf(directory: string): readonly string[] {
   const source = join(ROOT, directory, "src");
   return (existsSync(source) ? readdirSync(source, { recursive: true, encoding: "utf8" }) : [])
-    .filter((name) => name.endsWith(".ts") && !/\.test\.ts$|^testing\/|^shell\/|^memory|suite/.test(name))
+    .filter((name) => name.endsWith(".ts") && !/\.test\.ts$|^testing\/|^memory|suite/.test(name))
     .map((name) => readFileSync(join(source, name), "utf8"));
 }
 

@@ -4,10 +4,10 @@ import { constants, existsSync, readFileSync } from "node:fs";
 import { cp, mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, isAbsolute, join, normalize, resolve, sep } from "node:path";
+import { DEFAULT_ENGINE } from "@rookery/config/internal";
 import { type EngineOptions, type EnginePackage, type StorageEngine, StorageError } from "@rookery/storage";
 import { replaceFile } from "@rookery/storage/internal";
 import { isFile, loadPackage } from "./packages.ts";
-import { DEFAULT_ENGINE } from "./settings/where.ts";
 
 /** The file with the engine's name. It is missing for the default engine. */
 const NAME_FILE = "engine";

@@ -1,21 +1,21 @@
 /** The command line as people see it: commands, flags and help. Other files do the work of the commands. */
+
+import type { ConfigurationInput, NumberedKey } from "@rookery/config";
+import type { Setting } from "@rookery/config/internal";
+import { flagOf, NUMBERED, NUMBERED_KEYS, reference, SETTING_KEYS, SETTINGS } from "@rookery/config/internal";
 import { Command, CommanderError, type Help, InvalidArgumentError, Option } from "commander";
 import manifest from "../package.json" with { type: "json" };
 import { addBackupCommands } from "./backup/commands.ts";
-import { addBootstrap } from "./bootstrap.ts";
-import { CERTS_DAYS_MAX, certs } from "./certs.ts";
-import { addCompact } from "./compact.ts";
-import { completion, SHELLS } from "./completion.ts";
-import { CLIENT_PORT_MAX, dev, SERVERS_MAX } from "./dev.ts";
-import { addDigest } from "./digest.ts";
+import { addBootstrap } from "./commands/bootstrap.ts";
+import { CERTS_DAYS_MAX, certs } from "./commands/certs.ts";
+import { addCompact } from "./commands/compact.ts";
+import { completion, SHELLS } from "./commands/completion.ts";
+import { addDigest } from "./commands/digest.ts";
+import { type ServeRequest, serve } from "./commands/serve.ts";
+import { addShell } from "./commands/shell.ts";
+import { addStatus } from "./commands/status.ts";
+import { CLIENT_PORT_MAX, dev, SERVERS_MAX } from "./dev/dev.ts";
 import { INVALID_INVOCATION } from "./exit-codes.ts";
-import { reference } from "./reference.ts";
-import type { Said } from "./said.ts";
-import { type ServeRequest, serve } from "./serve.ts";
-import type { Setting } from "./settings/setting.ts";
-import { flagOf, NUMBERED, NUMBERED_KEYS, type NumberedKey, SETTING_KEYS, SETTINGS } from "./settings.ts";
-import { addShell } from "./shell/program.ts";
-import { addStatus } from "./status.ts";
 import { addTakeover } from "./takeover/program.ts";
 
 /** Runs any command but `shell`. `words` have neither the program nor the script in front. Resolves to the exit code. */
@@ -184,7 +184,7 @@ function numberBetween(min: number, max: number): (text: string) => number {
 type Options = Readonly<Record<string, string | true | readonly string[] | undefined>>;
 
 function requestOf(options: Options): ServeRequest {
-  const flags: { -readonly [K in keyof Said["flags"]]: Said["flags"][K] } = {};
+  const flags: { -readonly [K in keyof ConfigurationInput["flags"]]: ConfigurationInput["flags"][K] } = {};
   for (const key of SETTING_KEYS) {
     const value = options[new Option(`${flagOf(key)} <x>`).attributeName()];
     if (typeof value === "string" || value === true) flags[key] = value;

@@ -1,24 +1,27 @@
 /** Hands the files and the environment of this process to `configuration.ts`. */
+
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { slipIn, unquoted } from "./as-typed.ts";
-import { type Configuration, configure } from "./configuration.ts";
-import { holdsData } from "./data-folder.ts";
-import { complain, explain } from "./messages.ts";
-import type { FileRead, Said } from "./said.ts";
-import { CONFIG_VARIABLE } from "./sources/variables.ts";
-import { codeOf, REASONS } from "./start-failure.ts";
-import { decodeText, type TextFile } from "./text-file.ts";
+import type { ConfigurationInput, FileRead } from "@rookery/config";
+import { type Configuration, configure, formatProblems } from "@rookery/config";
+import { CONFIG_VARIABLE, slipIn, unquoted } from "@rookery/config/internal";
+import { decodeText, type TextFile } from "@rookery/config/text";
+import picocolors from "picocolors";
+import { holdsData } from "./data-directory.ts";
+import { codeOf, colour, complain, REASONS } from "./errors.ts";
 
 export interface SettingsRequest {
-  readonly flags: Said["flags"];
-  readonly numberedFlags: Said["numberedFlags"];
+  readonly flags: ConfigurationInput["flags"];
+  readonly numberedFlags: ConfigurationInput["numberedFlags"];
   readonly configPath: string | undefined;
-  readonly isOutsider?: Said["isOutsider"];
-  readonly isMyidOptional?: Said["isMyidOptional"];
+  readonly isOutsider?: ConfigurationInput["isOutsider"];
+  readonly isMyidOptional?: ConfigurationInput["isMyidOptional"];
 }
 
-export type ReadSettings = Configuration & { readonly file: Said["file"]; readonly sources?: Said };
+export type ReadSettings = Configuration & {
+  readonly file: ConfigurationInput["file"];
+  readonly sources?: ConfigurationInput;
+};
 
 /** The settings from flags, variables and a file. Undefined if they cannot be used; the operator has been told why then. */
 export async function configurationOf(request: SettingsRequest): Promise<ReadSettings | undefined> {
@@ -26,15 +29,15 @@ export async function configurationOf(request: SettingsRequest): Promise<ReadSet
   if (said === undefined) return undefined;
   const outcome = configure(said);
   if (outcome.ok) return { ...outcome.configuration, file: said.file, sources: said };
-  complain(explain(outcome.problems));
+  complain(formatProblems(outcome.problems, picocolors.createColors(colour(process.stderr))));
   return undefined;
 }
 
 /** All sources of settings, unchecked. Undefined if the file cannot be read; the operator has been told why then. */
-export async function sourcesOf(request: SettingsRequest): Promise<Said | undefined> {
+export async function sourcesOf(request: SettingsRequest): Promise<ConfigurationInput | undefined> {
   const { flags, numberedFlags = {}, isOutsider, isMyidOptional } = request;
   const configPath = unquoted(request.configPath ?? process.env[CONFIG_VARIABLE] ?? "") || undefined;
-  let file: Said["file"];
+  let file: ConfigurationInput["file"];
   if (configPath !== undefined) {
     const read = await readConfig(configPath);
     if (read === undefined) return undefined;

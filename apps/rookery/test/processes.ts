@@ -11,7 +11,7 @@ import { RawClient } from "@rookery/testkit/client";
 import { reservePorts } from "@rookery/testkit/ports";
 import { type Command, environment, Process } from "@rookery/testkit/process";
 import { afterEach, beforeEach, onTestFinished } from "vitest";
-import { ELECTION_PORT_AWAY, PEER_PORT_AWAY } from "../src/dev.ts";
+import { ELECTION_PORT_AWAY, PEER_PORT_AWAY } from "../src/dev/dev.ts";
 
 const main = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 

@@ -5,8 +5,7 @@ import { acls, formatSessionId, JuteReader, OpCode, opName, stat as statCodec } 
 import { tellingOf } from "@rookery/server/internal";
 import { EPOCH_START, type LogEntry } from "@rookery/storage";
 import { type Change, decodeTransaction, KIND, type StoredZnode, sessionIdOf } from "@rookery/tree";
-import { zxidText } from "./positions.ts";
-import { aclIn, type ZkTransaction } from "./zookeeper/tree.ts";
+import { aclIn, type ZkTransaction, zxidText } from "@rookery/zookeeper-files";
 
 /** A znode with everything that a client can see of it, and its TTL. */
 export interface DescribedZnode {

@@ -7,8 +7,7 @@
 import { crc32 } from "node:zlib";
 import type { LogEntry, LogPosition, StateChange } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
-import { BackupError } from "./backup-error.ts";
-import { ByteSource } from "./byte-source.ts";
+import { BackupError, ByteSource } from "@rookery/zookeeper-files";
 
 const MAGIC = Buffer.from("ROOKBAK1", "latin1");
 const FORMAT = 1;

@@ -3,10 +3,10 @@ import { GENESIS_ROW } from "@rookery/consensus";
 import { writeEpochs } from "@rookery/server/internal";
 import { chainOf, type LogPosition, type StorageEngine } from "@rookery/storage";
 import { rowsOfState } from "@rookery/tree";
-import { beginLife, type Clock, firstEpoch, SYSTEM_CLOCK, useNewestFormat } from "../new-life.ts";
-import { positionOf } from "../positions.ts";
-import { putRows } from "../restore.ts";
-import type { ZkTree } from "./tree.ts";
+import type { ZkTree } from "@rookery/zookeeper-files";
+import { beginLife, type Clock, firstEpoch, SYSTEM_CLOCK, useNewestFormat } from "./new-life.ts";
+import { positionOf } from "./positions.ts";
+import { putRows } from "./restore.ts";
 
 /**
  * Puts the data into an empty engine. Zxids go on.

@@ -1,12 +1,12 @@
 import { FORMAT } from "@rookery/protocol/peer";
 import { Tree } from "@rookery/tree";
+import { ZkTree } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { bytesOf, openEngine, partOf, startWorld } from "../test/world.ts";
+import { importTree, replaceTree } from "./import.ts";
 import { type Clock, firstEpoch } from "./new-life.ts";
 import { restore } from "./restore.ts";
 import { takeFull } from "./take.ts";
-import { importTree, replaceTree } from "./zookeeper/import.ts";
-import { ZkTree } from "./zookeeper/tree.ts";
 
 /** A clock that goes on by itself only while somebody waits for it. */
 class OwnClock implements Clock {

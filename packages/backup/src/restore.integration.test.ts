@@ -1,7 +1,6 @@
+import { BackupError, zxidText } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { bytesOf, everything, openEngine, partOf, startWorld } from "../test/world.ts";
-import { BackupError } from "./backup-error.ts";
-import { zxidText } from "./positions.ts";
 import { restore, verify } from "./restore.ts";
 import { takeFull, takeIncrement } from "./take.ts";
 

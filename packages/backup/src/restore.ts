@@ -9,10 +9,10 @@ import {
   TRANSACTION,
 } from "@rookery/storage";
 import { decodeTransaction, MEMBERS_KEY, TABLE } from "@rookery/tree";
-import { BackupError } from "./backup-error.ts";
+import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
 import { BLOCK_BYTES, type Block, type End, type Head, readBlocks } from "./format.ts";
 import { beginLife, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./new-life.ts";
-import { follows, isAfter, positionOf, zxidOf, zxidText } from "./positions.ts";
+import { follows, isAfter, positionOf } from "./positions.ts";
 import { replay } from "./replay.ts";
 
 /** One file of a backup. */

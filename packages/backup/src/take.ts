@@ -9,8 +9,7 @@ import {
   type TransactionLog,
 } from "@rookery/storage";
 import { decodeTransaction, STATE_TABLES } from "@rookery/tree";
-import { BackupError } from "./backup-error.ts";
-import { contentsOfState } from "./contents.ts";
+import { BackupError, contentsOfState } from "@rookery/zookeeper-files";
 import { BLOCK_BYTES, BlockWriter, encodeEntry, encodeRow, type Head } from "./format.ts";
 import { follows, positionOf } from "./positions.ts";
 

@@ -12,7 +12,7 @@ import {
   TRANSACTION,
 } from "@rookery/storage";
 import { type Change, encodeTransaction, KIND, STATE_TABLES } from "@rookery/tree";
-import { contentsOfState } from "../src/contents.ts";
+import { contentsOfState } from "@rookery/zookeeper-files";
 import type { Source } from "../src/folder/back-up.ts";
 import type { Clock } from "../src/new-life.ts";
 import { replay } from "../src/replay.ts";

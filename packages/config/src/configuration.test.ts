@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { type Configuration, configure } from "./configuration.ts";
-import type { Said } from "./said.ts";
-import { dashed, SETTING_KEYS, variableOf, wired } from "./settings.ts";
+import type { ConfigurationInput } from "./input.ts";
+import { dashed, SETTING_KEYS, toOptions, variableOf } from "./settings.ts";
 
-interface Saying extends Partial<Pick<Said, "flags" | "numberedFlags" | "variables">> {
+interface Saying extends Partial<Pick<ConfigurationInput, "flags" | "numberedFlags" | "variables">> {
   readonly file?: string;
   /** Other files, by path. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
-function say({ file, files = {}, ...rest }: Saying): Said {
-  const read: Said["read"] = (path) => {
+function say({ file, files = {}, ...rest }: Saying): ConfigurationInput {
+  const read: ConfigurationInput["read"] = (path) => {
     const text = files[path];
     return text === undefined ? { text, missing: true, reason: "it does not exist" } : { text };
   };
@@ -87,10 +87,10 @@ describe("who wins", () => {
 });
 
 describe("what the server is told", () => {
-  const options = (file: string) => wired(accepted({ file }).values).server;
+  const options = (file: string) => toOptions(accepted({ file }).values).server;
 
   it("is nothing when nothing was said", () => {
-    expect(wired({})).toEqual({ server: {}, ensemble: {}, engine: {} });
+    expect(toOptions({})).toEqual({ server: {}, ensemble: {}, engine: {} });
   });
 
   it("is every setting, in the server's words", () => {
@@ -239,7 +239,7 @@ ssl.quorum.keyStore.location=/q
 ssl.quorum.enabledProtocols=TLSv1.2,TLSv1.3,SSLv2Hello
 ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
     });
-    expect(wired(values)).toEqual({
+    expect(toOptions(values)).toEqual({
       server: {
         secureClientPort: 2281,
         tls: {
@@ -511,7 +511,7 @@ describe("an ensemble", () => {
       'flag --myid | myid = 2 | contradicts "1" in /data/myid: leave one of them',
     ]);
     expect(accepted({ file, files: myid("2"), flags: { myid: "2" } }).ensemble?.sid).toBe(2);
-    const read: Said["read"] = () => ({ text: undefined, missing: false, reason: "this user may not" });
+    const read: ConfigurationInput["read"] = () => ({ text: undefined, missing: false, reason: "this user may not" });
     expect(configure({ ...say({ file, flags: { myid: "2" } }), read })).toMatchObject({
       problems: [{ place: "/data/myid", message: "cannot be read: this user may not" }],
     });
@@ -695,7 +695,7 @@ describe("values that ZooKeeper starts with", () => {
 
   it("open isro with readonlymode.enabled, also on a server alone", () => {
     const { values } = accepted({ file: "readonlymode.enabled=true\n4lw.commands.whitelist=ruok" });
-    expect(wired(values).server.fourLetterWords).toEqual(["ruok", "isro"]);
+    expect(toOptions(values).server.fourLetterWords).toEqual(["ruok", "isro"]);
   });
 });
 

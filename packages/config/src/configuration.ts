@@ -3,41 +3,42 @@
  * checked, even if another one hides it. All problems are reported at once, each with its key, value and place and with what is allowed.
  * `read-settings.ts` reads the files and the environment.
  */
-import { Chosen } from "./chosen.ts";
-import { judgeFolder, judgeLogFolder } from "./data-folder.ts";
-import { familyOf, isSetting, unknownKey } from "./given.ts";
-import { type Logins, settleLogins } from "./login-file.ts";
+
+import { closest } from "@rookery/protocol/internal";
+import { checkTogether } from "./cross-checks.ts";
+import { judgeFolder, judgeLogFolder } from "./data-directory.ts";
 import {
+  type Assignment,
+  type ConfigurationInput,
   type Finding,
-  type Given,
-  type Heard,
   idle,
   isSecret,
   type Notice,
   type Problem,
   problem,
-  type Said,
-} from "./said.ts";
+  type SourceItem,
+} from "./input.ts";
+import { type Logins, settleLogins } from "./jaas.ts";
+import { familyOf, isSetting, unknownKey } from "./keys.ts";
+import { type Ensemble, settleEnsemble } from "./resolve-ensemble.ts";
+import { Selection } from "./selection.ts";
 import { NUMBERED_KEYS, SETTING_KEYS, type SettingKey, type Values, variableOf } from "./settings.ts";
-import { type Ensemble, settleEnsemble } from "./settle-ensemble.ts";
+import { fromVariables } from "./sources/environment.ts";
 import { fromFile } from "./sources/file.ts";
 import { fromFlags } from "./sources/flags.ts";
 import { fromJvm } from "./sources/jvm.ts";
-import { fromVariables } from "./sources/variables.ts";
-import { closest } from "./spelling.ts";
-import { checkTogether } from "./together.ts";
 import { judgeZookeeperKey, ZOOKEEPER_KEYS } from "./zookeeper-keys.ts";
 
 export interface Configuration {
   readonly values: Values;
   /** Where the value of each key comes from. */
-  readonly origins: ReadonlyMap<SettingKey, Given>;
+  readonly origins: ReadonlyMap<SettingKey, Assignment>;
   /** Undefined if the server runs alone. */
   readonly ensemble: Ensemble | undefined;
   /** The server.N, weight.N and group.N lines that count. */
-  readonly numbered: readonly Given[];
+  readonly numbered: readonly Assignment[];
   /** ZooKeeper's keys that have no effect here. */
-  readonly withoutEffect: readonly Given[];
+  readonly withoutEffect: readonly Assignment[];
   readonly warnings: readonly string[];
   /** Logged at the level info. */
   readonly notes: readonly string[];
@@ -50,12 +51,12 @@ export type Outcome =
   | { readonly ok: true; readonly configuration: Configuration }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
-export function configure(said: Said): Outcome {
+export function configure(said: ConfigurationInput): Outcome {
   // From the weakest source to the strongest, so that the last value counts.
   return outcomeOf([...fromJvm(said), ...fromFile(said), ...fromVariables(said), ...fromFlags(said)], said);
 }
 
-function outcomeOf(list: readonly Heard[], said: Said): Outcome {
+function outcomeOf(list: readonly SourceItem[], said: ConfigurationInput): Outcome {
   const findings: Finding[] = [];
   const steps = settle(list, said);
   let step = steps.next();
@@ -74,9 +75,9 @@ function outcomeOf(list: readonly Heard[], said: Said): Outcome {
 
 type Settled = Omit<Configuration, "withoutEffect" | "warnings" | "notes" | "notices">;
 
-function* settle(list: readonly Heard[], said: Said): Generator<Finding, Settled> {
-  const chosen = new Chosen();
-  const lines: Given[] = [];
+function* settle(list: readonly SourceItem[], said: ConfigurationInput): Generator<Finding, Settled> {
+  const chosen = new Selection();
+  const lines: Assignment[] = [];
   for (const heard of list) {
     if ("type" in heard) yield heard;
     else if (isSetting(heard.key)) yield* chosen.offer(heard.key, heard);
@@ -91,7 +92,7 @@ function* settle(list: readonly Heard[], said: Said): Generator<Finding, Settled
   return { values: chosen.values, origins: chosen.origins, ensemble, numbered, logins };
 }
 
-function judgeOtherKey(given: Given): Finding {
+function judgeOtherKey(given: Assignment): Finding {
   const verdict = judgeZookeeperKey(given.key, given.value);
   if (verdict === undefined) {
     const numbered = NUMBERED_KEYS.map((family) => `${family}${/\.\d+$/.exec(given.key)?.[0] ?? ".N"}`);
@@ -106,7 +107,7 @@ function judgeOtherKey(given: Given): Finding {
 function byKind(findings: readonly Finding[], { strictConfig, dataDir }: Values) {
   const problems: Problem[] = [];
   const doubts: Problem[] = [];
-  const withoutEffect: Given[] = [];
+  const withoutEffect: Assignment[] = [];
   const notices: Notice[] = [];
   // If the key of the data folder is misspelt, the server must not use the default folder instead.
   const isRefused = ({ near }: Problem) =>

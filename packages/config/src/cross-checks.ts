@@ -1,13 +1,14 @@
 /** Checks values that can only be wrong together. */
-import { FOUR_LETTER_WORDS } from "@rookery/server";
-import type { Chosen } from "./chosen.ts";
-import { type Finding, warning } from "./said.ts";
-import { ELECTION_TIMEOUT_MIN_MS, ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
-import { unknownWords } from "./settings/kinds.ts";
-import { DEFAULT_ENGINE } from "./settings/where.ts";
-import { closest } from "./spelling.ts";
 
-export function* checkTogether(chosen: Chosen, ensemble: boolean): Generator<Finding> {
+import { closest } from "@rookery/protocol/internal";
+import { FOUR_LETTER_WORDS } from "@rookery/server";
+import { type Finding, warning } from "./input.ts";
+import type { Selection } from "./selection.ts";
+import { ELECTION_TIMEOUT_MIN_MS, ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
+import { DEFAULT_ENGINE } from "./settings/general.ts";
+import { unknownWords } from "./settings/kinds.ts";
+
+export function* checkTogether(chosen: Selection, ensemble: boolean): Generator<Finding> {
   const { values } = chosen;
   const tick = values.tickTime ?? 3000;
   const { syncLimit = ENSEMBLE_DEFAULTS.syncLimit, electionTimeout } = values;

@@ -4,9 +4,9 @@
  */
 import { resolve } from "node:path";
 import { configure } from "./configuration.ts";
-import { familyOf } from "./given.ts";
-import { parseProperties } from "./properties.ts";
-import type { NamedFile, Said } from "./said.ts";
+import type { ConfigurationInput, NamedFile } from "./input.ts";
+import { familyOf } from "./keys.ts";
+import { parseProperties } from "./text/properties.ts";
 
 export interface DynamicFile {
   readonly path: string;
@@ -24,8 +24,9 @@ export function dynamicFileOf(staticPath: string, config: string): DynamicFile |
  * The text of a zoo.cfg that names the dynamic file. **Invariant**: the server can start from it. Undefined if it could not, as when the reconfig
  * has removed this server.
  */
-export function staticTextOf(file: NamedFile, dynamic: DynamicFile, sources: Said): string | undefined {
-  const read: Said["read"] = (path) => (path === dynamic.path ? { text: dynamic.text } : sources.read(path));
+export function staticTextOf(file: NamedFile, dynamic: DynamicFile, sources: ConfigurationInput): string | undefined {
+  const read: ConfigurationInput["read"] = (path) =>
+    path === dynamic.path ? { text: dynamic.text } : sources.read(path);
   const starts = (text: string) => {
     const outcome = configure({ ...sources, read, file: { ...file, text } });
     // With the line of one other server alone, a removed server would start as a standalone one.

@@ -1,9 +1,10 @@
 /** What the parts of `configuration.ts` share: which settings were given, by whom and where, and what became of them. */
-import type { PropertyEntry } from "./properties.ts";
-import type { NumberedKey, SettingKey } from "./settings.ts";
-import type { TextFile } from "./text-file.ts";
 
-export interface Said {
+import type { NumberedKey, SettingKey } from "./settings.ts";
+import type { PropertyEntry } from "./text/properties.ts";
+import type { TextFile } from "./text/text-file.ts";
+
+export interface ConfigurationInput {
   /** Options of the command line by setting; `true` for a flag without a value. */
   readonly flags: Readonly<Partial<Record<SettingKey, string | true>>>;
   /** `--server`, `--weight` and `--group`, each as `N=…`. */
@@ -33,7 +34,7 @@ export const SOURCES = ["jvm", "file", "variable", "flag"] as const;
 export type Source = (typeof SOURCES)[number];
 
 /** One value that somebody has given. */
-export interface Given {
+export interface Assignment {
   readonly key: string;
   readonly value: string;
   /** Such as `zoo.cfg:3`, `flag --tick-time` or `variable ROOKERY_TICK_TIME`. */
@@ -49,7 +50,7 @@ export interface Given {
   readonly harmless?: true;
 }
 
-export interface Problem extends Given {
+export interface Problem extends Assignment {
   /** Completes a sentence that begins with the key. */
   readonly message: string;
   /** The value must not be shown. */
@@ -70,10 +71,10 @@ export type Finding =
   | { readonly type: "problem"; readonly problem: Problem }
   | { readonly type: "doubt"; readonly problem: Problem; readonly warning: Notice }
   | Notice
-  | { readonly type: "idle"; readonly given: Given };
+  | { readonly type: "idle"; readonly given: Assignment };
 
 /** One item in the list of a source. */
-export type Heard = Given | Finding;
+export type SourceItem = Assignment | Finding;
 
 /** The server does not start. */
 export function problem(given: Omit<Problem, "message">, message: string): Finding {
@@ -95,7 +96,7 @@ export function note(code: string, text: string): Notice {
 }
 
 /** A value that has no effect. */
-export function idle(given: Given, why?: string): Finding {
+export function idle(given: Assignment, why?: string): Finding {
   return { type: "idle", given: why === undefined ? given : { ...given, why } };
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { configure } from "./configuration.ts";
-import { systemProperties } from "./jvm-flags.ts";
-import { shown } from "./messages.ts";
+import { formatConfiguration } from "./report.ts";
+import { systemProperties } from "./text/jvm-flags.ts";
 
 const DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule";
 const KERBEROS = "com.sun.security.auth.module.Krb5LoginModule";
@@ -133,7 +133,7 @@ server.3=zk3:2888:3888;2181`;
     const said = ["java.security.auth.login.config=/jaas", "SASLAuthenticationProvider.superPassword=hunter3"];
     const configuration = accepted(said.join("\n"), { "/jaas": USERS });
     expect(configuration.logins.sasl?.users?.get("super")).toBe("hunter3");
-    expect(shown(configuration)).not.toMatch(/hunter|bobsecret/);
+    expect(formatConfiguration(configuration)).not.toMatch(/hunter|bobsecret/);
   });
 
   it("is not needed for ACLs that name users of SASL", () => {

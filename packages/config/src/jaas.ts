@@ -9,11 +9,11 @@ import {
   type SaslOptions,
   type SaslSecrets,
 } from "@rookery/server";
-import type { Chosen } from "./chosen.ts";
-import { loginFilePath } from "./jvm-flags.ts";
-import { type Finding, type Said, warning } from "./said.ts";
+import { type ConfigurationInput, type Finding, warning } from "./input.ts";
+import type { Selection } from "./selection.ts";
 import { isBrought, SASL_CLASS } from "./settings/sasl.ts";
 import type { SettingKey, Values } from "./settings.ts";
+import { jaasFilePath } from "./text/jvm-flags.ts";
 
 export interface Logins {
   readonly sasl: SaslOptions | undefined;
@@ -29,7 +29,7 @@ type Blame = (key: SettingKey, message: string) => undefined;
 const LOGIN_FILE = "java.security.auth.login.config";
 const DEFAULT_KEYTAB = "/etc/krb5.keytab";
 
-export function* settleLogins(said: Said, chosen: Chosen): Generator<Finding, Logins> {
+export function* settleLogins(said: ConfigurationInput, chosen: Selection): Generator<Finding, Logins> {
   const problems: Finding[] = [];
   const logins = loginsOf(said, chosen.values, (key, message) => void problems.push(...chosen.blame(key, message)));
   yield* problems;
@@ -42,7 +42,7 @@ export function* settleLogins(said: Said, chosen: Chosen): Generator<Finding, Lo
   return logins;
 }
 
-function loginsOf({ read, variables }: Said, values: Values, blame: Blame): Logins {
+function loginsOf({ read, variables }: ConfigurationInput, values: Values, blame: Blame): Logins {
   const { authProvider = [] } = values;
   const providers = authProvider.filter(isBrought);
   const sections = sectionsOf(values, read, blame);
@@ -154,10 +154,10 @@ function credentialsOf(
 }
 
 /** The sections of the login file. Undefined if there is no file, or if it cannot be used. */
-function sectionsOf(values: Values, read: Said["read"], blame: Blame): Sections | undefined {
+function sectionsOf(values: Values, read: ConfigurationInput["read"], blame: Blame): Sections | undefined {
   const path = values[LOGIN_FILE];
   if (path === undefined) return undefined;
-  const file = read(resolve(loginFilePath(path)));
+  const file = read(resolve(jaasFilePath(path)));
   if (file.text === undefined) return blame(LOGIN_FILE, `cannot be read: ${file.reason}`);
   try {
     return readJaas(file.text, (name) => (name === "user.home" ? homedir() : undefined));
@@ -207,7 +207,11 @@ function keysOf(
 }
 
 /** The `default_realm` of krb5.conf. Undefined if there is none. */
-function defaultRealm(values: Values, read: Said["read"], variables: Said["variables"]): string | undefined {
+function defaultRealm(
+  values: Values,
+  read: ConfigurationInput["read"],
+  variables: ConfigurationInput["variables"],
+): string | undefined {
   const paths = (values["java.security.krb5.conf"] ?? variables.KRB5_CONFIG ?? "/etc/krb5.conf").split(":");
   for (const path of paths) {
     const realm = /^\s*default_realm\s*=\s*(\S+)/m.exec(read(resolve(path)).text ?? "")?.[1];

@@ -1,11 +1,11 @@
 /** What holds for the keys and values of all sources. */
 import { trimmed, unquoted } from "./as-typed.ts";
-import { doubt, type Finding, type Given, isSecret, SOURCES, warning } from "./said.ts";
+import { doubt, type Finding, type Assignment, isSecret, SOURCES, warning } from "./input.ts";
 import { NUMBERED_KEYS, type NumberedKey, SETTINGS, type SettingKey } from "./settings.ts";
 import { judgeZookeeperKey } from "./zookeeper-keys.ts";
 
 /** The value that is meant, without the blanks and quotes around it. */
-export function typed(text: string): Pick<Given, "value" | "quoted"> {
+export function typed(text: string): Pick<Assignment, "value" | "quoted"> {
   const quoted = trimmed(text);
   const value = unquoted(quoted);
   return value === quoted ? { value } : { value, quoted };
@@ -17,13 +17,13 @@ export function familyOf(key: string): NumberedKey | undefined {
 }
 
 /** The lines that count, if lines come from several sources: only those of the strongest source. */
-export function strongest(lines: readonly Given[]): readonly Given[] {
+export function strongest(lines: readonly Assignment[]): readonly Assignment[] {
   const source = SOURCES.findLast((source) => lines.some((line) => line.source === source));
   return lines.filter((line) => line.source === source);
 }
 
 /** ZooKeeper makes a system property of a key that it does not know, and goes on. */
-export function unknownKey(given: Given, near: string | undefined): Finding {
+export function unknownKey(given: Assignment, near: string | undefined): Finding {
   const hint = near === undefined ? "" : `: did you mean ${near}?`;
   return doubt(
     { ...given, near, message: `is not a setting${hint}`, secret: isSecret(given.key) },

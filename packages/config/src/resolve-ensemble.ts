@@ -4,16 +4,16 @@ import { join, resolve } from "node:path";
 import { DEFAULT_OPTIONS } from "@rookery/server";
 import { type Placed as AnyPlaced, membership } from "@rookery/server/internal";
 import { slipIn } from "./as-typed.ts";
-import type { Chosen } from "./chosen.ts";
-import { familyOf, strongest, typed } from "./given.ts";
-import { type Finding, type Given, idle, problem, type Said, SOURCES, warning } from "./said.ts";
+import { type Assignment, type ConfigurationInput, type Finding, idle, problem, SOURCES, warning } from "./input.ts";
+import { familyOf, strongest, typed } from "./keys.ts";
+import type { Selection } from "./selection.ts";
 import { type EnsembleOptions, idOf } from "./server-line.ts";
 import { ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
-import { DEFAULT_DATA_DIR } from "./settings/where.ts";
-import { ENSEMBLE_KEYS, type NumberedKey, type SettingKey, wired } from "./settings.ts";
+import { DEFAULT_DATA_DIR } from "./settings/general.ts";
+import { ENSEMBLE_KEYS, type NumberedKey, type SettingKey, toOptions } from "./settings.ts";
 import { entriesOf } from "./sources/file.ts";
 
-type Placed = AnyPlaced<Given>;
+type Placed = AnyPlaced<Assignment>;
 
 /** Whether a server with an empty disk may vote is not a setting. */
 export type Ensemble = Omit<EnsembleOptions, "vouched">;
@@ -21,7 +21,7 @@ export type Ensemble = Omit<EnsembleOptions, "vouched">;
 interface Settled {
   readonly ensemble: Ensemble | undefined;
   /** The lines that count. */
-  readonly numbered: readonly Given[];
+  readonly numbered: readonly Assignment[];
 }
 
 /**
@@ -29,9 +29,9 @@ interface Settled {
  * @param given - Every server.N, weight.N and group.N line, from all sources.
  */
 export function* settleEnsemble(
-  { read, isOutsider, isMyidOptional }: Said,
-  given: readonly Given[],
-  chosen: Chosen,
+  { read, isOutsider, isMyidOptional }: ConfigurationInput,
+  given: readonly Assignment[],
+  chosen: Selection,
 ): Generator<Finding, Settled> {
   const lines = [...given, ...(yield* dynamicLines(read, given, chosen.origins.get("dynamicConfigFile")))];
   const of = (family: NumberedKey) => lines.filter(({ key }) => familyOf(key) === family);
@@ -58,10 +58,10 @@ export function* settleEnsemble(
 
 /** Reads the file that ZooKeeper writes when the ensemble changes. It holds the members and nothing else. */
 function* dynamicLines(
-  read: Said["read"],
-  others: readonly Given[],
-  origin: Given | undefined,
-): Generator<Finding, readonly Given[]> {
+  read: ConfigurationInput["read"],
+  others: readonly Assignment[],
+  origin: Assignment | undefined,
+): Generator<Finding, readonly Assignment[]> {
   if (origin === undefined) return [];
   const path = origin.value;
   for (const line of others) {
@@ -94,7 +94,7 @@ function* dynamicLines(
  * A single server line describes this server, as in the files that ZooKeeper's container image writes. Its client address counts. Settings
  * of ensembles have no effect.
  */
-function* settleStandalone(only: Placed | undefined, chosen: Chosen): Generator<Finding> {
+function* settleStandalone(only: Placed | undefined, chosen: Selection): Generator<Finding> {
   if (only !== undefined && only.member.role === "observer") {
     yield problem(only.given, "this server runs alone and cannot observe another");
   } else if (only !== undefined) {
@@ -115,11 +115,11 @@ function* settleStandalone(only: Placed | undefined, chosen: Chosen): Generator<
   }
 }
 
-function idleAlone(given: Given): Finding {
+function idleAlone(given: Assignment): Finding {
   return idle({ ...given, harmless: true }, "this server runs alone");
 }
 
-function* settleMember(members: readonly Placed[], chosen: Chosen): Generator<Finding, Ensemble> {
+function* settleMember(members: readonly Placed[], chosen: Selection): Generator<Finding, Ensemble> {
   const values = chosen.values;
   const own = members.find(({ member }) => idOf(member) === values.myid);
   if (own !== undefined) {
@@ -143,15 +143,15 @@ function* settleMember(members: readonly Placed[], chosen: Chosen): Generator<Fi
     );
   }
   const sid = own?.member.sid ?? 0;
-  return { ...ENSEMBLE_DEFAULTS, ...wired(values).ensemble, sid, members: members.map(({ member }) => member) };
+  return { ...ENSEMBLE_DEFAULTS, ...toOptions(values).ensemble, sid, members: members.map(({ member }) => member) };
 }
 
 /** Takes this server's id from the file in the data folder, as ZooKeeper does, or from the setting. The two must not disagree. */
 function* settleMyid(
   members: readonly Placed[],
-  lines: readonly Given[],
-  read: Said["read"],
-  chosen: Chosen,
+  lines: readonly Assignment[],
+  read: ConfigurationInput["read"],
+  chosen: Selection,
 ): Generator<Finding> {
   const { dataDir, myid } = chosen.values;
   const path = join(resolve(dataDir ?? DEFAULT_DATA_DIR), "myid");
@@ -161,7 +161,7 @@ function* settleMyid(
   if (file.text !== undefined) {
     // ZooKeeper reads only the first line.
     const [first = ""] = file.text.split(/[\r\n]/, 1);
-    const given: Given = { key: "myid", ...typed(first), place: path, source: "file" };
+    const given: Assignment = { key: "myid", ...typed(first), place: path, source: "file" };
     if (said === undefined) yield* chosen.offer("myid", given);
     else if (Number(given.value) !== myid) {
       const message = `contradicts ${JSON.stringify(given.value)} in ${path}: leave one of them`;
@@ -194,7 +194,7 @@ function quoted(path: string): string {
 function* adoptClientAddress(
   { member, given: line }: Placed,
   as: "standalone" | "member",
-  chosen: Chosen,
+  chosen: Selection,
 ): Generator<Finding> {
   const { clientHost, clientPort, secureClientHost, secureClientPort } = member;
   if (clientPort !== undefined) yield* adopt("clientPort", `${clientPort}`);
@@ -216,7 +216,7 @@ function* adoptClientAddress(
 }
 
 /** Clients and the other servers cannot use the same port, unless each has an address of its own. */
-function* checkOwnPorts({ member, given: line }: Placed, chosen: Chosen): Generator<Finding> {
+function* checkOwnPorts({ member, given: line }: Placed, chosen: Selection): Generator<Finding> {
   const { clientPort = DEFAULT_OPTIONS.clientPort, clientPortAddress, quorumListenOnAllIPs } = chosen.values;
   if (clientPort !== member.peerPort) return;
   const apart = isOneAddress(clientPortAddress) && isOneAddress(member.host) && clientPortAddress !== member.host;

@@ -1,18 +1,18 @@
 /** The value that counts for each setting, and where it comes from. */
 import { slipIn } from "./as-typed.ts";
-import { discreet, doubt, type Finding, type Given, idle, problem, warning } from "./said.ts";
+import { discreet, doubt, type Finding, type Assignment, idle, problem, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey, type Values } from "./settings.ts";
 import { asJavaReads } from "./system-properties.ts";
 
-export class Chosen {
+export class Selection {
   readonly #values: Partial<Record<SettingKey, unknown>> = {};
-  readonly #origins = new Map<SettingKey, Given>();
+  readonly #origins = new Map<SettingKey, Assignment>();
   readonly values = this.#values as Values;
-  readonly origins: ReadonlyMap<SettingKey, Given> = this.#origins;
+  readonly origins: ReadonlyMap<SettingKey, Assignment> = this.#origins;
 
   /** Checks one value. If it is good, it wins over the values that came before. */
-  offer(key: SettingKey, given: Given): readonly Finding[] {
+  offer(key: SettingKey, given: Assignment): readonly Finding[] {
     if (this.#take(key, given)) return [];
     const { allowed, secret }: Setting = SETTINGS[key];
     const slip = slipIn(given.value);
@@ -41,7 +41,7 @@ export class Chosen {
     return given === undefined ? [] : [problem(given, message)];
   }
 
-  #take(key: SettingKey, given: Given): boolean {
+  #take(key: SettingKey, given: Assignment): boolean {
     const { schema }: Setting = SETTINGS[key];
     const result = schema.safeParse(given.value);
     if (!result.success) return false;

@@ -11,14 +11,14 @@ import { ADMIN } from "./settings/admin.ts";
 import { AUDIT } from "./settings/audit.ts";
 import { CONNECTIONS } from "./settings/connections.ts";
 import { ENSEMBLE } from "./settings/ensemble.ts";
+import { WHERE } from "./settings/general.ts";
 import { METRICS } from "./settings/metrics.ts";
 import { OPERATION } from "./settings/operation.ts";
 import { SASL } from "./settings/sasl.ts";
-import { SECURE } from "./settings/secure.ts";
 import type { Destination, EnsembleDefaults, Options, Setting } from "./settings/setting.ts";
 import { TAKEOVER } from "./settings/takeover.ts";
 import { THROTTLES } from "./settings/throttles.ts";
-import { WHERE } from "./settings/where.ts";
+import { SECURE } from "./settings/tls.ts";
 import { ZNODES } from "./settings/znodes.ts";
 
 export const SETTINGS = {
@@ -119,7 +119,7 @@ export function variableOf(key: string): string {
 }
 
 /** The options that the settings become, by the part of the server that takes them. */
-export interface Wired {
+export interface ResolvedOptions {
   /** The server's own options, without the ensemble. */
   readonly server: Partial<ServerOptions>;
   readonly ensemble: Partial<EnsembleDefaults> & { readonly tls?: TlsOptions };
@@ -134,7 +134,7 @@ type Wires = (typeof SETTINGS)[SettingKey]["to"];
 const FORGOTTEN: Readonly<Record<Exclude<Exclude<keyof Options, `engine.${string}`>, Wires>, never>> = {};
 
 /** An option that nobody has set must be absent. An undefined value would hide the default. */
-export function wired(values: Values): Wired {
+export function toOptions(values: Values): ResolvedOptions {
   const options = { server: { ...FORGOTTEN }, ensemble: {}, engine: {}, tls: {}, peerTls: {} } as Record<
     string,
     Record<string, unknown>
@@ -157,7 +157,7 @@ export function wired(values: Values): Wired {
   return {
     server: { ...server, ...(isEmpty(tls) ? {} : { tls }) },
     ensemble: { ...ensemble, ...(isEmpty(peerTls) ? {} : { tls: peerTls }) },
-    engine: engine as Wired["engine"],
+    engine: engine as ResolvedOptions["engine"],
   };
 }
 

@@ -2,7 +2,7 @@
  * How ZooKeeper reads settings. It parses some keys of zoo.cfg itself, and refuses wrong values of these. Every other key becomes the system
  * property `zookeeper.KEY`, and Java makes something of any value there. Source: QuorumPeerConfig.parseProperties.
  */
-import { type Finding, type Given, idle, warning } from "./said.ts";
+import { type Assignment, type Finding, idle, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey } from "./settings.ts";
 
@@ -36,7 +36,7 @@ export function isPropertyName(name: string): boolean {
  * Judges a setting under a name that ZooKeeper overlooks, and returns whether it counts. It does, since earlier releases took it. But ACLs
  * that held under ZooKeeper must not fall.
  */
-export function* underOtherName(name: string, given: Given): Generator<Finding, boolean> {
+export function* underOtherName(name: string, given: Assignment): Generator<Finding, boolean> {
   const { key, place } = given;
   if (key === "skipACL" || key === "IPAuthenticationProvider.usexforwardedfor") {
     yield idle(

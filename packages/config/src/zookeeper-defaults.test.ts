@@ -4,7 +4,7 @@ import { DEFAULT_OPTIONS } from "@rookery/server";
 import { describe, expect, it } from "vitest";
 import { ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
 import type { Setting } from "./settings/setting.ts";
-import { SETTING_KEYS, SETTINGS, wired } from "./settings.ts";
+import { SETTING_KEYS, SETTINGS, toOptions } from "./settings.ts";
 
 /** Defaults that differ on purpose. None of them deletes data or grants access to it. */
 const DIFFERENT: Readonly<Record<string, string>> = {
@@ -41,8 +41,8 @@ const settingOf = (key: string): Setting => SETTINGS[key as keyof typeof SETTING
 const SHARED = SETTING_KEYS.filter((key) => settingOf(key).ours !== true);
 
 /** The options of a server, with the defaults filled in. */
-function optionsOf(values: Parameters<typeof wired>[0]): object {
-  const { server, ensemble } = wired(values);
+function optionsOf(values: Parameters<typeof toOptions>[0]): object {
+  const { server, ensemble } = toOptions(values);
   return {
     server: { ...DEFAULT_OPTIONS, ...server, tls: { ...DEFAULT_OPTIONS.tls, ...server.tls } },
     ensemble: {
@@ -60,7 +60,13 @@ describe.each(["3.8.6", "3.9.5"])("a server that sets nothing, beside ZooKeeper 
   // kills mutation: keep-unused-containers
   it("has the options that ZooKeeper's defaults would give it", () => {
     expect(compared.length).toBeGreaterThan(80);
-    const values = Object.fromEntries(compared.map((key) => [key, settingOf(key).schema.parse(theirs.get(key))]));
+    const values = Object.fromEntries(
+      compared.map((key) => {
+        const parsed = settingOf(key).schema.safeParse(theirs.get(key) as string);
+        if (!parsed.success) throw new Error(`ZooKeeper's default of ${key} is rejected`);
+        return [key, parsed.data];
+      }),
+    );
     expect(optionsOf({})).toEqual(optionsOf(values));
   });
 

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { configure } from "./configuration.ts";
-import { explain, shown } from "./messages.ts";
-import type { Said } from "./said.ts";
+import type { ConfigurationInput } from "./input.ts";
+import { formatConfiguration, formatProblems } from "./report.ts";
 
 const fixture = readFileSync(new URL("../test/zookeeper-keys.properties", import.meta.url), "utf8");
 const lines = fixture.split("\n").filter((line) => /^[^#]/.test(line));
-const read: Said["read"] = () => ({ text: undefined, missing: true, reason: "it does not exist" });
+const read: ConfigurationInput["read"] = () => ({ text: undefined, missing: true, reason: "it does not exist" });
 
 describe("every key of ZooKeeper's", () => {
   it("is honoured, or the start says what there is instead", () => {
@@ -27,7 +27,7 @@ describe("every key of ZooKeeper's", () => {
   it("is told the same by --show-config, and no secret is", () => {
     for (const line of lines) {
       const outcome = configure({ read, flags: {}, variables: {}, file: { path: "zoo.cfg", text: line } });
-      const text = outcome.ok ? shown(outcome.configuration) : explain(outcome.problems);
+      const text = outcome.ok ? formatConfiguration(outcome.configuration) : formatProblems(outcome.problems);
       expect(text).toContain(line.split("=", 1)[0]?.replace(/\.(\d+|x)$/, ""));
       if (/password=|superDigest=/i.test(line)) expect(text).not.toContain(line.slice(line.indexOf("=") + 1));
     }
@@ -42,14 +42,15 @@ describe("every key of ZooKeeper's", () => {
       ["java.security.auth.login.config", "/none"],
     ] as const;
     for (const [key, value] of refusals) {
-      const start = (more: Partial<Said>) => configure({ read, flags: {}, variables: {}, file: undefined, ...more });
+      const start = (more: Partial<ConfigurationInput>) =>
+        configure({ read, flags: {}, variables: {}, file: undefined, ...more });
       const inFile = start({ file: { path: "zoo.cfg", text: `${key}=${value}` } });
       const [problem] = inFile.ok ? [] : inFile.problems;
       expect(problem).toMatchObject({ key });
       const variables = { SERVER_JVMFLAGS: `-Xmx1g -Dzookeeper.${key}=${value} -Dzookeeper.maxCnxns=7 -Dversion=1` };
       const outcome = start({ variables });
       expect(outcome).toMatchObject({ ok: true, configuration: { values: { maxCnxns: 7 } } });
-      expect(outcome.ok && shown(outcome.configuration)).toContain(
+      expect(outcome.ok && formatConfiguration(outcome.configuration)).toContain(
         `# ${key}=${value} (variable SERVER_JVMFLAGS) has no effect: ${problem?.message}\n`,
       );
       const strict = start({ variables, flags: { strictConfig: true } });

@@ -5,11 +5,17 @@
 import { readFile } from "node:fs/promises";
 import type { ConnectionOptions, SecureVersion } from "node:tls";
 import type { ConnectOptions } from "@rookery/client";
-import { identityOptions, opensslCiphers, readKeyStore, toPem, usableSuites } from "@rookery/credentials";
-import { JaasError, type JaasModule, readJaas } from "@rookery/server";
-import { loginFilePath, systemProperties } from "../jvm-flags.ts";
-import { parseProperties } from "../properties.ts";
-import { decodeText } from "../text-file.ts";
+import { decodeText, jaasFilePath, parseProperties, systemProperties } from "@rookery/config/text";
+import {
+  identityOptions,
+  JaasError,
+  type JaasModule,
+  opensslCiphers,
+  readJaas,
+  readKeyStore,
+  toPem,
+  usableSuites,
+} from "@rookery/credentials";
 import { Failure } from "./failure.ts";
 
 /** The properties by their names without `zookeeper.`. */
@@ -93,7 +99,7 @@ async function loginOf(properties: Properties): Promise<Pick<ConnectOptions, "sa
   const section = properties.get("sasl.clientconfig") ?? "Client";
   let modules: readonly JaasModule[] | undefined;
   try {
-    modules = readJaas(decodeText(await read(loginFilePath(path))).text).get(section);
+    modules = readJaas(decodeText(await read(jaasFilePath(path))).text).get(section);
   } catch (error) {
     if (error instanceof JaasError) throw new Failure(`${path}, ${error.message}`);
     throw error;

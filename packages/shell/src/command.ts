@@ -3,7 +3,7 @@ import type { ConnectionOptions } from "node:tls";
 import type { Client } from "@rookery/client";
 import type { OptionSpecs } from "./arguments.ts";
 import type { Output } from "./output.ts";
-import type { WatchDesk } from "./watch-desk.ts";
+import type { WatchDesk } from "./watch-registry.ts";
 
 export interface Command {
   readonly name: string;
@@ -66,6 +66,8 @@ export interface Run {
 /** What commands may do to the shell itself. */
 export interface ShellControl {
   readonly servers: string;
+  /** The version of Rookery. */
+  readonly version: string;
   readonly isInteractive: boolean;
   /** The TLS options for the servers. Undefined without TLS. */
   readonly tls: ConnectionOptions | undefined;

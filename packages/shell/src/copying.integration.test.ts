@@ -5,7 +5,7 @@ import { type Client, connect, OPEN_ACL, retry } from "@rookery/client";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { openShell } from "../../test/shell.ts";
+import { openShell } from "../test/shell.ts";
 
 let here: TestServer;
 let there: TestServer;

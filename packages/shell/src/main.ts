@@ -1,7 +1,7 @@
 /** `rookery shell`: one command, commands from standard input, or a person at a terminal. */
 import type { ConnectOptions } from "@rookery/client";
+import { textLines } from "@rookery/config/text";
 import picocolors from "picocolors";
-import { textLines } from "../text-lines.ts";
 import { connectOptionsOf } from "./client-configuration.ts";
 import { COMMANDS } from "./commands/index.ts";
 import { failureOf } from "./failure.ts";
@@ -10,8 +10,16 @@ import { Output } from "./output.ts";
 import { converse } from "./prompt.ts";
 import { Shell, type ShellOptions } from "./shell.ts";
 
-/** Resolves with the exit code. */
-export async function shell(words: readonly string[]): Promise<number> {
+export interface RunShellOptions {
+  /** The version of Rookery that the `version` command prints. */
+  readonly version: string;
+}
+
+/**
+ * Runs the shell on the standard streams of this process, and resolves with its exit code.
+ * @param words - The command-line arguments: zkCli's options, then an optional command.
+ */
+export async function runShell(words: readonly string[], { version }: RunShellOptions): Promise<number> {
   const { stdout, stderr, stdin } = process;
   const outIsTerminal = stdout.isTTY === true;
   const colour = picocolors.isColorSupported && (outIsTerminal || process.env.FORCE_COLOR !== undefined);
@@ -35,7 +43,7 @@ export async function shell(words: readonly string[]): Promise<number> {
   const waits = COMMANDS.find(({ name }) => name === command[0])?.opensSessions === true;
   let suspend: (() => () => void) | undefined;
   const options: ShellOptions = {
-    ...{ servers, timeoutMs, readOnly, json, quiet, output, isInteractive },
+    ...{ servers, timeoutMs, readOnly, json, quiet, output, isInteractive, version },
     connectOptions,
     patient: isInteractive || waitForConnection,
     waits,

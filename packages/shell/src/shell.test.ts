@@ -1,7 +1,7 @@
 /** The shell's commands against a real server, and what it makes of lines, options and mistakes. */
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openShell } from "../../test/shell.ts";
+import { openShell } from "../test/shell.ts";
 import { complete } from "./complete.ts";
 
 let server: TestServer;

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { ConnectionOptions } from "node:tls";
 import { type Client, type ConnectOptions, connect, isCoordinationError } from "@rookery/client";
-import { closest } from "../spelling.ts";
+import { closest } from "@rookery/protocol/internal";
 import { parseArguments } from "./arguments.ts";
 import type { Command, Run, ShellControl } from "./command.ts";
 import { COMMANDS } from "./commands/index.ts";
@@ -11,11 +11,12 @@ import { Failure, failureOf, INTERRUPTED } from "./failure.ts";
 import { Link, notReached } from "./link.ts";
 import type { Output } from "./output.ts";
 import { hex } from "./stat-text.ts";
-import { type ToldEvent, WatchDesk } from "./watch-desk.ts";
+import { type ToldEvent, WatchDesk } from "./watch-registry.ts";
 import { splitLine } from "./words.ts";
 
 export interface ShellOptions {
   readonly servers: string;
+  readonly version: string;
   readonly timeoutMs: number;
   readonly readOnly: boolean;
   readonly connectOptions: ConnectOptions;
@@ -60,6 +61,10 @@ export class Shell implements ShellControl {
 
   get servers(): string {
     return this.link.servers;
+  }
+
+  get version(): string {
+    return this.options.version;
   }
 
   get isInteractive(): boolean {

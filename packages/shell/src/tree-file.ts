@@ -10,9 +10,8 @@
 import { createReadStream, existsSync } from "node:fs";
 import { open, readFile, rename, rm, stat } from "node:fs/promises";
 import { OPEN_ACL } from "@rookery/client";
+import { decodeText, textLines } from "@rookery/config/text";
 import { unknownName } from "@rookery/protocol/internal";
-import { decodeText } from "../text-file.ts";
-import { textLines } from "../text-lines.ts";
 import { aclEntryOf, aclText } from "./acl-text.ts";
 import { dataJson, dataOfJson } from "./data-text.ts";
 import { Failure } from "./failure.ts";

@@ -1,7 +1,7 @@
 /** For tests of the shell: one in the test's process, whose output is text. */
 import { Writable } from "node:stream";
-import { Output } from "../src/shell/output.ts";
-import { Shell, type ShellOptions } from "../src/shell/shell.ts";
+import { Output } from "../src/output.ts";
+import { Shell, type ShellOptions } from "../src/shell.ts";
 
 export interface Heard extends AsyncDisposable {
   readonly shell: Shell;
@@ -27,7 +27,7 @@ export function openShell(servers: string, options: Partial<ShellOptions> = {}, 
     ...{ outIsTerminal: isTerminal, errIsTerminal: isTerminal, colour: false },
   });
   const shell = new Shell({
-    ...{ servers, timeoutMs: 10_000, readOnly: false, connectOptions: {}, patient: false },
+    ...{ servers, version: "1.2.3", timeoutMs: 10_000, readOnly: false, connectOptions: {}, patient: false },
     ...{ isInteractive: isTerminal, json: false, quiet: true, output },
     ...options,
   });

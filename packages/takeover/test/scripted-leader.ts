@@ -1,8 +1,8 @@
 /** A quorum port on the loopback address, at which a test plays ZooKeeper's leader packet by packet. */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { ByteSource, type ZkTransaction } from "@rookery/backup";
 import { JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
+import { ByteSource, type ZkTransaction } from "@rookery/zookeeper-files";
 import { onTestFinished } from "vitest";
 import { PACKET, SIGNATURE } from "../src/observer/packets.ts";
 import { at, transactionOf } from "./stopped-host.ts";

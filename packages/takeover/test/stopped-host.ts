@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { toZooKeeper, transactionBehind, writeLog, writeSnapshot, type ZkTransaction } from "@rookery/backup";
 import { type EnsembleMember, SILENT, STATE_TABLES } from "@rookery/server";
 import { GENESIS, type MemoryEngine, openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { type Change, KIND, Tree } from "@rookery/tree";
+import { toZooKeeper, transactionBehind, writeLog, writeSnapshot, type ZkTransaction } from "@rookery/zookeeper-files";
 import { onTestFinished } from "vitest";
 import { importBase } from "../src/agent/initial-import.ts";
 import { MARK } from "../src/control-messages.ts";

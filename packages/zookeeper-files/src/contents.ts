@@ -1,10 +1,7 @@
-/** The znodes and sessions of a state. The state may be in an engine, in a backup, or in ZooKeeper's files. */
+/** The znodes and sessions of a state, in one form for a storage engine and for ZooKeeper's files. */
 import { KEY_BYTES_MAX, type StateSnapshot } from "@rookery/storage";
 import { StoredState, type StoredZnode, TABLE } from "@rookery/tree";
-import { BackupError } from "./backup-error.ts";
-import { readBlocks } from "./format.ts";
-import type { Part } from "./restore.ts";
-import type { ZkNode, ZkTree } from "./zookeeper/tree.ts";
+import type { ZkNode, ZkTree } from "./tree.ts";
 
 export interface Contents {
   /** The timeout of each session, in milliseconds. */
@@ -36,28 +33,6 @@ export function contentsOfState(snapshot: StateSnapshot): Contents {
         yield* read;
         from = read.length < ROWS_AT_ONCE ? undefined : Buffer.concat([last, ZERO]);
         await new Promise(setImmediate);
-      }
-    },
-  };
-}
-
-/** Reads a full backup. It reads the file twice: znodes refer to ACL lists, and the lists come behind the znodes. */
-export async function contentsOfBackup({ name, open }: Part): Promise<Contents> {
-  const state = new StoredState();
-  for await (const block of readBlocks(open(), name)) {
-    if (block.type === "head" && block.head.kind !== "full") {
-      throw new BackupError("GAP", `${name} is an increment, which holds changes and no state. Print it as a log.`);
-    }
-    if (block.type !== "rows") continue;
-    for (const { table, key, value } of block.rows) state.learn(table, key, value as Uint8Array);
-  }
-  return {
-    sessions: state.sessions,
-    async *znodes() {
-      for await (const block of readBlocks(open(), name)) {
-        if (block.type !== "rows") continue;
-        for (const { table, key, value } of block.rows)
-          if (table === TABLE.node) yield state.znode(key, value as Uint8Array);
       }
     },
   };

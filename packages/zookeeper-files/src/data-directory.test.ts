@@ -3,20 +3,18 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
-import { bytesOf, everything, openEngine, partOf, startWorld } from "../../test/world.ts";
-import { BackupError } from "../backup-error.ts";
-import { contentsOfZooKeeper } from "../contents.ts";
-import { describeZnode } from "../describe.ts";
+import { bytesOf, streamOf } from "../test/streams.ts";
 import { adler32 } from "./adler.ts";
-import { readZooKeeper } from "./folder.ts";
-import { importTree } from "./import.ts";
+import { BackupError } from "./backup-error.ts";
+import { contentsOfZooKeeper } from "./contents.ts";
+import { readZooKeeper } from "./data-directory.ts";
 import { readLog } from "./log.ts";
 import { readSnapshot } from "./snapshot.ts";
 import { ZkTree } from "./tree.ts";
-import { writeSnapshot, writeTree } from "./write.ts";
+import { writeTree } from "./write.ts";
 
 /** Data of ZooKeeper 3.9.5 from three runs, each ended by kill -9. One snapshot is plain, one snappy and one gz. */
-const GOLDEN = fileURLToPath(new URL("../../test/golden/version-2", import.meta.url));
+const GOLDEN = fileURLToPath(new URL("../test/golden/version-2", import.meta.url));
 let folder: string;
 
 beforeEach(async () => {
@@ -33,62 +31,6 @@ async function pathsIn(dataDir: string): Promise<string[]> {
 const ALL = ["/", "/a", "/a/c", "/e", "/guarded", "/later2", "/later3", "/t"];
 
 describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
-  it("is served as it was, and zxids go on", async () => {
-    const { tree, epoch } = await readZooKeeper({ dataDir: folder });
-    const { zxid } = tree;
-    const engine = openEngine();
-    const position = await importTree(engine, tree, epoch);
-    expect(BigInt(position.counter)).toBe(zxid);
-    await using world = await startWorld(engine);
-    const seen = await everything(world.zk);
-    expect([...seen.keys()].filter((path) => !path.startsWith("/zookeeper")).sort()).toEqual(ALL);
-    expect(seen.get("/a")).toMatchObject({
-      data: Buffer.from("2").toString("base64"),
-      stat: { czxid: 2n, mzxid: 3n, version: 1, cversion: 3, numChildren: 1 },
-    });
-    expect(seen.get("/guarded")).toMatchObject({ acl: [{ perms: 1, scheme: "ip", id: "10.0.0.1" }, { perms: 31 }] });
-    const { stat } = await world.zk.create("/next");
-    expect(stat.czxid).toBeGreaterThan(zxid);
-  });
-
-  it("keeps its sessions, whose ids are given to nobody else, though the clock has gone back", async () => {
-    const { tree, epoch } = await readZooKeeper({ dataDir: folder });
-    // Of the server 1, and of a time to come.
-    const far = (1n << 56n) | (BigInt.asUintN(56, BigInt(Date.now() + 86_400_000) << 16n) & ((1n << 56n) - 1n));
-    tree.sessions
-      .set(far, 40_000)
-      .set(far - 5n, 40_000)
-      .set((2n << 56n) | 1n, 40_000);
-    const engine = openEngine();
-    await importTree(engine, tree, epoch);
-    await using world = await startWorld(engine);
-    expect(BigInt(world.zk.sessionId)).toBe(far + 1n);
-  });
-
-  it("goes back to ZooKeeper as a snapshot with every field", async () => {
-    const { tree, epoch } = await readZooKeeper({ dataDir: folder });
-    const engine = openEngine();
-    await importTree(engine, tree, epoch);
-    const snapshot = engine.state.snapshot();
-    const read = async (pieces: AsyncIterable<Uint8Array>) =>
-      readSnapshot(partOf(await bytesOf(pieces)).open(), "written");
-    const written = await read(writeSnapshot(snapshot));
-    const withoutDigest = await read(writeSnapshot(snapshot, { digest: false }));
-    snapshot.close();
-    await engine.close();
-    expect(written.zxid).toBe(tree.zxid);
-    expect(written.sessions).toEqual(tree.sessions);
-    const describe = async (of: ZkTree) => {
-      const all = [];
-      for await (const znode of contentsOfZooKeeper(of).znodes()) all.push(describeZnode(znode));
-      return all.sort((a, b) => (a.path < b.path ? -1 : 1));
-    };
-    const expected = await describe(tree);
-    expect(await describe(written)).toEqual(expected);
-    expect(await describe(withoutDigest)).toEqual(expected);
-    expect(await describe(await read(writeTree(tree)))).toEqual(expected);
-  });
-
   it("is read whichever parts the settings of the server have left out of a snapshot", async () => {
     const digest = Buffer.alloc(20);
     digest.writeBigInt64BE(0x7n, 0);
@@ -109,7 +51,7 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
         sum.write("\0\0\0\x01/", 8);
         bytes = Buffer.concat([bytes, part, sum]);
       }
-      expect(await readSnapshot(partOf(bytes).open(), "a snapshot")).toMatchObject({ zxid });
+      expect(await readSnapshot(streamOf(bytes), "a snapshot")).toMatchObject({ zxid });
     }
   });
 
@@ -147,11 +89,11 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
   it("is refused whichever bit of a snapshot has changed", async () => {
     for (const name of (await readdir(folder)).filter((one) => one.startsWith("snapshot."))) {
       const bytes = await readFile(join(folder, name));
-      const { zxid } = await readSnapshot(partOf(bytes).open(), name);
+      const { zxid } = await readSnapshot(streamOf(bytes), name);
       for (let at = 0; at < bytes.length; at++) {
         const changed = Buffer.from(bytes);
         changed[at] = (changed[at] as number) ^ (1 << (at % 8));
-        const outcome = await readSnapshot(partOf(changed).open(), name).catch((error: unknown) => error);
+        const outcome = await readSnapshot(streamOf(changed), name).catch((error: unknown) => error);
         if (outcome instanceof BackupError) continue;
         // Some bits of a compressed file have no meaning, and others can change without changing the contents.
         expect(name).not.toBe("snapshot.0");
@@ -184,6 +126,6 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
 
 async function zxidsOf(bytes: Buffer): Promise<bigint[]> {
   const zxids: bigint[] = [];
-  for await (const { zxid } of readLog(partOf(bytes).open(), "log")) zxids.push(zxid);
+  for await (const { zxid } of readLog(streamOf(bytes), "log")) zxids.push(zxid);
   return zxids;
 }

@@ -5,7 +5,7 @@
 import { createReadStream } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { BackupError } from "../backup-error.ts";
+import { BackupError } from "./backup-error.ts";
 import { digestOfZooKeeper } from "./digest.ts";
 import { isGap, type NumberedFile, type ZooKeeperFiles, type ZooKeeperFolders, zooKeeperFiles } from "./files.ts";
 import { readLog } from "./log.ts";

@@ -4,8 +4,8 @@
  */
 import { crc32 } from "node:zlib";
 import { KIND, type Operation, STAT, type StoredZnode, sessionIdOf, type Transaction, type Tree } from "@rookery/tree";
-import type { Contents } from "../contents.ts";
 import { CHARSETS, encode, isAscii } from "./charsets.ts";
+import type { Contents } from "./contents.ts";
 import { CONTAINER_OWNER, parentOf, STORED, TTL_MARK, type ZkNode, type ZkTree } from "./tree.ts";
 
 /** The Stat as ZooKeeper stores it. Its cversion counts creates, and its owner says what kind of znode this is. */

@@ -1,6 +1,6 @@
 /** Reads on in the log of a ZooKeeper server, which may be writing it. **Invariant**: no transaction is left out without an error. */
 import { createReadStream } from "node:fs";
-import { BackupError } from "../backup-error.ts";
+import { BackupError } from "./backup-error.ts";
 import { isGap, type NumberedFile, type ZooKeeperFolders, zooKeeperFiles } from "./files.ts";
 import { LOG_HEADER_BYTES, readRecords, recordBytesOf } from "./log.ts";
 import type { ZkTransaction } from "./tree.ts";

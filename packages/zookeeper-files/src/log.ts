@@ -3,9 +3,9 @@
  * with zeros, in room that was allocated and never used. Source: ZooKeeper 3.9, FileTxnLog.
  */
 import { JuteReader, JuteWriter } from "@rookery/protocol/client";
-import { BackupError } from "../backup-error.ts";
-import { ByteSource } from "../byte-source.ts";
 import { adler32 } from "./adler.ts";
+import { BackupError } from "./backup-error.ts";
+import { ByteSource } from "./byte-source.ts";
 import type { ZkTransaction } from "./tree.ts";
 
 const MAGIC = 0x5a4b_4c47;

@@ -2,8 +2,8 @@
  * Reads snappy in the framing of snappy-java: eight letters, two versions, and then blocks, each behind its length. Blocks are
  * decompressed as Google's description of the format says.
  */
-import { BackupError } from "../backup-error.ts";
-import { ByteSource } from "../byte-source.ts";
+import { BackupError } from "./backup-error.ts";
+import { ByteSource } from "./byte-source.ts";
 
 export const SNAPPY_MAGIC: Buffer = Buffer.from("\u0082SNAPPY\0", "latin1");
 /** Version 1, readable by readers of version 1. */

@@ -5,9 +5,9 @@
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { JuteReader, ProtocolError } from "@rookery/protocol/client";
-import { BackupError } from "../backup-error.ts";
-import { ByteSource } from "../byte-source.ts";
 import { adler32 } from "./adler.ts";
+import { BackupError } from "./backup-error.ts";
+import { ByteSource } from "./byte-source.ts";
 import { SNAPPY_MAGIC, unsnappy } from "./snappy.ts";
 import { aclIn, OPEN_ACL, STORED, ZkNode, ZkTree } from "./tree.ts";
 

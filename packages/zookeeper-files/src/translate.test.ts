@@ -3,18 +3,16 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { crc32 } from "node:zlib";
 import { JuteWriter, OpCode } from "@rookery/protocol/client";
-import { GENESIS, type LogEntry } from "@rookery/storage";
+import { GENESIS, type LogEntry, openMemoryEngine } from "@rookery/storage";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { applyTransaction, type Change, KIND, Tree } from "@rookery/tree";
+import { applyTransaction, type Change, KIND, STATE_TABLES, Tree } from "@rookery/tree";
 import { beforeEach, describe, expect, it } from "vitest";
-import { bytesOf, openEngine } from "../../test/world.ts";
-import { contentsOfState, contentsOfZooKeeper } from "../contents.ts";
-import { describeZnode } from "../describe.ts";
+import { bytesOf } from "../test/streams.ts";
 import { adler32 } from "./adler.ts";
 import { CHARSETS, encode } from "./charsets.ts";
-import { digestBehind, digestOfContents, digestOfZooKeeper, ZkDigest } from "./digest.ts";
-import { readZooKeeper } from "./folder.ts";
-import { installTree } from "./import.ts";
+import { contentsOfZooKeeper } from "./contents.ts";
+import { readZooKeeper } from "./data-directory.ts";
+import { digestOfZooKeeper, ZkDigest } from "./digest.ts";
 import { writeLog } from "./log.ts";
 import { LogTail } from "./log-tail.ts";
 import { readSnapshot } from "./snapshot.ts";
@@ -23,7 +21,7 @@ import { OPEN_ACL, type ZkTransaction, ZkTree } from "./tree.ts";
 import { writeTree } from "./write.ts";
 
 /** Data of ZooKeeper 3.9.5, with its digests. The zxids go from 1 to 14. */
-const GOLDEN = fileURLToPath(new URL("../../test/golden/version-2", import.meta.url));
+const GOLDEN = fileURLToPath(new URL("../test/golden/version-2", import.meta.url));
 let dataDir: string;
 
 beforeEach(() => {
@@ -63,37 +61,6 @@ async function zxidsOf(tail: LogTail, until?: bigint): Promise<bigint[]> {
 }
 
 describe("ZooKeeper's transactions as entries", () => {
-  it("lead from an import at any zxid to the late import, with ZooKeeper's digest behind each", async () => {
-    const described = async ({ znodes }: ReturnType<typeof contentsOfState>) => {
-      const all = [];
-      for await (const znode of znodes()) all.push(describeZnode(znode));
-      return all.sort((a, b) => (a.path < b.path ? -1 : 1));
-    };
-    const late = await readZooKeeper({ dataDir: GOLDEN });
-    expect(late.isDigestRight).toBe(true);
-    for (let until = 1n; until <= 14n; until++) {
-      await using engine = openEngine();
-      await installTree(engine, (await readZooKeeper({ dataDir: GOLDEN, until })).tree);
-      const tree = new Tree(engine.state, { cacheBytesMax: 1 << 20 });
-      const first = engine.state.snapshot();
-      let sum = await digestOfContents(contentsOfState(first));
-      first.close();
-      for await (const one of new LogTail({ dataDir: GOLDEN }, until).read()) {
-        const { transaction, digest } = fromZooKeeper(one);
-        const entry = transactionBehind(tree.applied, transaction);
-        await engine.log.append([entry], 0);
-        sum = digestBehind(tree, sum, transaction, () => applyTransaction(tree, entry, transaction));
-        expect(digest).toBe(one.zxid === 14n ? undefined : sum);
-      }
-      const { changes, applied } = tree.takeCommit();
-      await engine.state.commit(changes, applied);
-      const snapshot = engine.state.snapshot();
-      expect(await described(contentsOfState(snapshot))).toEqual(await described(contentsOfZooKeeper(late.tree)));
-      expect(contentsOfState(snapshot).sessions).toEqual(late.tree.sessions);
-      snapshot.close();
-    }
-  });
-
   it.each<Change>([
     create("/a", { data: null }),
     create("/é", { kind: KIND.ephemeral }),
@@ -270,7 +237,7 @@ describe("a path that is not ASCII", () => {
     );
     expect(await readZooKeeper({ dataDir })).toMatchObject({ isDigestRight: true, warnings: [] });
 
-    await using engine = openEngine();
+    await using engine = openMemoryEngine({ tables: STATE_TABLES });
     const tree = new Tree(engine.state, { cacheBytesMax: 1 << 20 });
     const digest = await ZkDigest.of(contentsOfZooKeeper(empty));
     const { transaction } = fromZooKeeper(created);

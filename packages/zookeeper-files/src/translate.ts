@@ -15,9 +15,9 @@ import {
   sessionIdOf,
   type Transaction,
 } from "@rookery/tree";
-import { BackupError } from "../backup-error.ts";
-import { zxidOf, zxidText } from "../positions.ts";
+import { BackupError } from "./backup-error.ts";
 import { aclIn, OPEN_ACL, type ZkTransaction } from "./tree.ts";
+import { zxidOf, zxidText } from "./zxid.ts";
 
 const ERROR = -1;
 const DIGEST_VERSION = 2;

@@ -5,12 +5,12 @@
 import { JuteWriter } from "@rookery/protocol/client";
 import type { StateSnapshot } from "@rookery/storage";
 import { type StoredZnode, TABLE } from "@rookery/tree";
-import { type Contents, contentsOfState, contentsOfZooKeeper } from "../contents.ts";
-import { zxidOf } from "../positions.ts";
 import { adler32 } from "./adler.ts";
+import { type Contents, contentsOfState, contentsOfZooKeeper } from "./contents.ts";
 import { storedOf, ZkDigest } from "./digest.ts";
 import { MAGIC, VERSION } from "./snapshot.ts";
 import { OPEN_ACL, STORED, type ZkTree } from "./tree.ts";
+import { zxidOf } from "./zxid.ts";
 
 const DIGEST_VERSION = 2;
 const PIECE_BYTES = 256 * 1024;

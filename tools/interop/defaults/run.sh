@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks that apps/rookery/test/zookeeper-defaults has the defaults of ZooKeeper's released jars. `run.sh --write` rewrites the files.
-# apps/rookery/src/zookeeper-defaults.test.ts compares Rookery's defaults with them.
+# Checks that packages/config/test/zookeeper-defaults has the defaults of ZooKeeper's released jars. `run.sh --write` rewrites the files.
+# packages/config/src/zookeeper-defaults.test.ts compares Rookery's defaults with them.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 heading "the defaults of ZooKeeper's releases"
 need_java
@@ -9,7 +9,7 @@ fetch_release 3.8.6
 
 for pair in "3.8.6 $cache/zookeeper-3.8.6" "$zookeeper_version $INTEROP_JARS"; do
   read -r version jars <<<"$pair"
-  file=$repo/apps/rookery/test/zookeeper-defaults/$version.properties
+  file=$repo/packages/config/test/zookeeper-defaults/$version.properties
   found=$(
     echo "# Read from the jars of ZooKeeper $version by tools/interop/defaults/run.sh --write."
     java -cp "$jars/*" "$interop/defaults/Defaults.java" "$jars/zookeeper-$version.jar"

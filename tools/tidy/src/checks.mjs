@@ -45,8 +45,21 @@ const MAY_USE = new Map(
     admin: ["server", "client"],
     client: ["protocol"],
     recipes: ["client"],
-    backup: ["consensus", "server", "tree", "storage", "protocol"],
-    takeover: ["backup", "client", "consensus", "credentials", "server", "tree", "storage", "protocol"],
+    config: ["server", "storage-lmdb", "protocol"],
+    shell: ["client", "config", "credentials", "server", "protocol"],
+    "zookeeper-files": ["consensus", "tree", "storage", "protocol"],
+    backup: ["zookeeper-files", "consensus", "server", "tree", "storage", "protocol"],
+    takeover: [
+      "backup",
+      "zookeeper-files",
+      "client",
+      "consensus",
+      "credentials",
+      "server",
+      "tree",
+      "storage",
+      "protocol",
+    ],
   }),
 );
 
@@ -64,6 +77,8 @@ const MAY_DEPEND_ON = new Map(
     admin: ["@hono/node-server", "hono"],
     // Cron expressions with time zones and summer time. It has no dependencies, and runs on Node, Bun and Deno.
     recipes: ["croner"],
+    // Terminal colours that honour NO_COLOR, in one small file.
+    shell: ["picocolors"],
     // Amazon's credential providers follow STS, single sign-on and the metadata services as these change. Only a backup to S3 loads them.
     rookery: ["@aws-sdk/credential-provider-node", "commander", "picocolors", "pino", "zod"],
   }),

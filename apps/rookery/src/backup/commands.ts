@@ -1,9 +1,8 @@
 /** The command line of the commands for stored data. The code that does the work is loaded when a command is called. */
 import { resolve } from "node:path";
+import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { complain } from "../messages.ts";
-import { DEFAULT_DATA_DIR } from "../settings/where.ts";
-import { REASONS } from "../start-failure.ts";
+import { complain, REASONS } from "../errors.ts";
 import { Refusal } from "./refusal.ts";
 import { type ServerFlags, settingsToCreate, settingsToRead } from "./server-settings.ts";
 

@@ -35,7 +35,7 @@ export interface Control {
 }
 
 /** What a backup must know of the engine that it is taken from. */
-export interface Given {
+export interface Assignment {
   readonly engine: StorageEngine;
   /** When it was asked for. */
   readonly askedMs: number;
@@ -65,7 +65,7 @@ export class Backed {
     this.#commit = commit;
   }
 
-  give<T>(act: (given: Given) => Promise<T>, what: "state" | "log" = "state"): Promise<T> {
+  give<T>(act: (given: Assignment) => Promise<T>, what: "state" | "log" = "state"): Promise<T> {
     return this.#lines[what].enter(async () => {
       const askedMs = Date.now();
       let full: StorageError | undefined;
@@ -155,7 +155,7 @@ async function answerBackup(
 }
 
 async function pourBackup(
-  { engine, askedMs, isCurrent, full }: Given,
+  { engine, askedMs, isCurrent, full }: Assignment,
   after: LogPosition | undefined,
   answer: ServerResponse,
 ): Promise<void> {
@@ -182,7 +182,7 @@ async function* explaining(pieces: AsyncIterable<Uint8Array>, answer: ServerResp
 }
 
 /** Sends the state in ZooKeeper's format. */
-async function pourSnapshot({ engine, full }: Given, answer: ServerResponse): Promise<void> {
+async function pourSnapshot({ engine, full }: Assignment, answer: ServerResponse): Promise<void> {
   if (full !== undefined) throw full;
   const snapshot = engine.state.snapshot({ onExpired: () => {} });
   try {

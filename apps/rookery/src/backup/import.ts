@@ -1,6 +1,6 @@
 /** `rookery import`: makes a data folder from the data of a stopped ZooKeeper server. */
 import { importTree, readZooKeeper, type ZooKeeperRange, zxidText } from "@rookery/backup";
-import { fillFolder } from "./new-folder.ts";
+import { fillFolder } from "./new-directory.ts";
 import { Progress } from "./progress.ts";
 
 export interface ImportRequest extends ZooKeeperRange {

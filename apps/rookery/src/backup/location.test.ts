@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { storeAt } from "./place.ts";
+import { storeAt } from "./location.ts";
 
 it("a secret in the wrong place is refused, and never repeated", async () => {
   const key = "AGE-SECRET-KEY-1QQQSECRET";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type DescribedTransaction, zxidOf, zxidText } from "@rookery/backup";
 import { makeDirectory, syncTree } from "@rookery/storage/internal";
 import { cutStoredLog, lockFolder, readStoredLog } from "@rookery/storage-lmdb";
-import type { Keys } from "./place.ts";
+import type { Keys } from "./location.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
 import { transactionsAt } from "./stored.ts";

@@ -7,11 +7,11 @@ import { STATE_TABLES } from "@rookery/server";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
+import { serve } from "../commands/serve.ts";
 import { openEngine } from "../engine.ts";
-import { serve } from "../serve.ts";
 import { cut } from "./log.ts";
+import { fillFolder } from "./new-directory.ts";
 import { writeNewFile } from "./new-file.ts";
-import { fillFolder } from "./new-folder.ts";
 import { readStopped } from "./source.ts";
 
 const segmentBytes = 1 << 20;

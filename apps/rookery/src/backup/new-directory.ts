@@ -10,8 +10,8 @@ import { sidOf } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { makeDirectory, replaceFile } from "@rookery/storage/internal";
 import { lockFolder } from "@rookery/storage-lmdb";
+import { DRAFT } from "../data-directory.ts";
 import { openEngine } from "../engine.ts";
-import { DRAFT } from "./draft.ts";
 import { syncFolder } from "./new-file.ts";
 import { Refusal } from "./refusal.ts";
 

@@ -16,8 +16,8 @@ import {
 import { STATE_TABLES } from "@rookery/server";
 import { KEY_BYTES_MAX } from "@rookery/storage";
 import { ownerOf } from "../engine.ts";
-import { fillFolder } from "./new-folder.ts";
-import { isBucket, isFolderName, type Keys, partAt, storeAt } from "./place.ts";
+import { isBucket, isFolderName, type Keys, partAt, storeAt } from "./location.ts";
+import { fillFolder } from "./new-directory.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { createZnode, freePorts, readZnode, useRookery } from "../../test/processes.ts";
 
 const ENGINE = new URL("../../../../packages/storage-lmdb/dist/index.js", import.meta.url);
-const GOLDEN = fileURLToPath(new URL("../../../../packages/backup/test/golden", import.meta.url));
+const GOLDEN = fileURLToPath(new URL("../../../../packages/zookeeper-files/test/golden", import.meta.url));
 const at = useRookery();
 const write = (name: string, text: string) => writeFileSync(join(at.folder, name), text);
 const read = (name: string) => readFileSync(join(at.folder, name), "utf8");

@@ -1,7 +1,7 @@
 /** The settings of the server whose data a command reads or creates. They are resolved as `rookery serve` resolves them. */
 import { resolve } from "node:path";
+import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import { configurationOf } from "../read-settings.ts";
-import { DEFAULT_DATA_DIR } from "../settings/where.ts";
 
 /** The flags of a command that stand for settings of the server. */
 export interface ServerFlags {

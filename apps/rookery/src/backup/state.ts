@@ -1,7 +1,7 @@
 /** `rookery state`: prints stored znodes, as lines for people or as JSON, or the subtrees with the most data. */
 import { type Contents, describeZnode } from "@rookery/backup";
+import type { Keys } from "./location.ts";
 import { isWithin } from "./log.ts";
-import type { Keys } from "./place.ts";
 import { sizeText } from "./progress.ts";
 import { withContents } from "./stored.ts";
 

@@ -14,11 +14,11 @@ import {
   readSnapshot,
   readZooKeeper,
 } from "@rookery/backup";
+import { DEFAULT_ENGINE } from "@rookery/config/internal";
 import type { LogEntry } from "@rookery/storage";
 import { readStoredLog } from "@rookery/storage-lmdb";
 import { ownerOf } from "../engine.ts";
-import { DEFAULT_ENGINE } from "../settings/where.ts";
-import { isBucket, type Keys, partAt } from "./place.ts";
+import { isBucket, type Keys, partAt } from "./location.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
 

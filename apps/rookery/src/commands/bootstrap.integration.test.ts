@@ -1,7 +1,7 @@
 /** How an ensemble of processes comes to exist, and what happens to a second one on its addresses. */
 import { setTimeout as after } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { ask, createZnode, freePorts, readZnode, type Started, useRookery } from "../test/processes.ts";
+import { ask, createZnode, freePorts, readZnode, type Started, useRookery } from "../../test/processes.ts";
 
 const { run, start } = useRookery();
 

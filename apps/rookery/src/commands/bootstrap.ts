@@ -1,8 +1,8 @@
 /** `rookery bootstrap`: gives empty servers the one-time permit to bootstrap their ensemble, unless one exists. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, InvalidArgumentError } from "commander";
+import { FAILED, OK } from "../exit-codes.ts";
 import { ADMIN_PORT, addUrl } from "./admin-address.ts";
-import { FAILED, OK } from "./exit-codes.ts";
 
 const ANSWER_MS = 5000;
 const RETRY_MS = 500;

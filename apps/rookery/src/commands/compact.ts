@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { type Command, InvalidArgumentError } from "commander";
+import { FAILED, OK } from "../exit-codes.ts";
 import { ADMIN_PORT, addUrl } from "./admin-address.ts";
-import { FAILED, OK } from "./exit-codes.ts";
 
 const ANSWER_CHARS_MAX = 65_536;
 

@@ -1,7 +1,8 @@
 /** Scripts that teach a shell to complete the commands and flags of a program. */
+
+import type { Setting } from "@rookery/config/internal";
+import { flagOf, SETTING_KEYS, SETTINGS } from "@rookery/config/internal";
 import type { Command, Option } from "commander";
-import type { Setting } from "./settings/setting.ts";
-import { flagOf, SETTING_KEYS, SETTINGS } from "./settings.ts";
 
 export const SHELLS = ["bash", "zsh", "fish"] as const;
 

@@ -1,13 +1,15 @@
 import { resolve } from "node:path";
-import { checkTls } from "./check-tls.ts";
-import { prepareFolder, TAKEOVER } from "./data-folder.ts";
-import { INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "./exit-codes.ts";
-import { openLog } from "./log.ts";
-import { keepRotating } from "./log-rotation.ts";
-import { announce, complain, shown } from "./messages.ts";
-import { configurationOf, type SettingsRequest } from "./read-settings.ts";
-import { serveMember } from "./serve-member.ts";
-import { DEFAULT_DATA_DIR } from "./settings/where.ts";
+import { formatConfiguration } from "@rookery/config";
+import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
+import { prepareFolder, TAKEOVER } from "../data-directory.ts";
+import { complain } from "../errors.ts";
+import { INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
+import { configurationOf, type SettingsRequest } from "../read-settings.ts";
+import { checkTls } from "../serve/check-tls.ts";
+import { openLog } from "../serve/log.ts";
+import { keepRotating } from "../serve/log-rotation.ts";
+import { serveMember } from "../serve/member.ts";
+import { announce } from "../serve/startup-messages.ts";
 
 export interface ServeRequest extends SettingsRequest {
   readonly showConfig: boolean;
@@ -19,7 +21,7 @@ export async function serve(request: ServeRequest): Promise<number> {
   if (configuration === undefined) return INVALID_INVOCATION;
   if (request.showConfig) {
     const { mistakes, warnings } = await checkTls(configuration.values, configuration.ensemble !== undefined);
-    process.stdout.write(shown({ ...configuration, warnings: [...configuration.warnings, ...warnings] }));
+    process.stdout.write(formatConfiguration({ ...configuration, warnings: [...configuration.warnings, ...warnings] }));
     for (const mistake of mistakes) complain(mistake);
     return mistakes.length === 0 ? OK : INVALID_INVOCATION;
   }
@@ -32,12 +34,13 @@ export async function serve(request: ServeRequest): Promise<number> {
     configuration.values["datadir.autocreate"] ?? true,
     configuration.file !== undefined,
   );
-  if (obstacle === TAKEOVER) return (await import("./takeover/serve.ts")).serveTakeover(request, configuration, logger);
+  if (obstacle === TAKEOVER)
+    return (await import("../takeover/serve.ts")).serveTakeover(request, configuration, logger);
   if (obstacle !== undefined) {
     complain(obstacle);
     return UNABLE_TO_ACCESS_DATADIR;
   }
   if (configuration.file !== undefined && configuration.values["takeover.login"] !== undefined)
-    return (await import("./takeover/rejoin.ts")).serveOrRejoin(request, configuration, logger);
+    return (await import("../takeover/rejoin.ts")).serveOrRejoin(request, configuration, logger);
   return serveMember(configuration, logger);
 }

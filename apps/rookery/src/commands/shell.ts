@@ -2,8 +2,9 @@
  * Describes `rookery shell` for help and completion. `invocation.ts` reads the command line itself: zkCli's options have one hyphen and
  * several letters, and the words behind a shell command belong to that command.
  */
+
+import { COMMANDS } from "@rookery/shell/internal";
 import { Argument, type Command, Option } from "commander";
-import { COMMANDS } from "./commands/index.ts";
 
 export function addShell(program: Command): void {
   const names = COMMANDS.map(({ name }) => name);

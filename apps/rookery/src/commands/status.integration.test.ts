@@ -1,9 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { PassThrough } from "node:stream";
 import { startTestEnsemble, startTestServer } from "@rookery/server/testing";
+import { Output, Shell } from "@rookery/shell/internal";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { openShell } from "../test/shell.ts";
 import { status } from "./status.ts";
 
 /** What `rookery status` prints on standard output, and its exit code. */
@@ -17,6 +18,21 @@ async function statusOf(server: string | undefined, config?: string) {
     out.mockRestore();
     err.mockRestore();
   }
+}
+
+/** A shell in this process. `says` runs a line and returns what it printed on both streams. */
+function openShell(servers: string, timeoutMs = 10_000) {
+  const stream = new PassThrough({ encoding: "utf8" });
+  const output = new Output({ out: stream, err: stream, outIsTerminal: false, errIsTerminal: false, colour: false });
+  const shell = new Shell({
+    ...{ servers, timeoutMs, output, version: "1.2.3", connectOptions: {} },
+    ...{ readOnly: false, patient: false, isInteractive: false, json: false, quiet: false },
+  });
+  const says = async (line: string): Promise<string> => {
+    await shell.execute(line);
+    return stream.read() ?? "";
+  };
+  return { shell, says, [Symbol.asyncDispose]: () => shell.close() };
 }
 
 it("status finds the server by its configuration, as zkServer.sh does, and ends with 1 when it does not answer", async () => {
@@ -46,7 +62,7 @@ it("status and the shell say of a server that runs why it serves nobody, as its 
   const ensemble = await startTestEnsemble();
   onTestFinished(() => ensemble.stop());
   const [one, two, three] = ensemble.servers;
-  await using open = openShell(`${one?.connectString}`, { quiet: false });
+  await using open = openShell(`${one?.connectString}`);
   await open.says("ls /");
   const killedMs = Math.floor(Date.now() / 1000) * 1000;
   await Promise.all([two?.kill(), three?.kill()]);
@@ -65,7 +81,7 @@ it("status and the shell say of a server that runs why it serves nobody, as its 
   expect(Date.parse(/Server 3 has been missing since (\S+Z)/.exec(why)?.[1] ?? "")).toBeGreaterThanOrEqual(killedMs);
 
   const waiting = open.says("ls /");
-  await using heard = openShell(`${one?.connectString},${two?.connectString}`, { timeoutMs: 6000, quiet: false });
+  await using heard = openShell(`${one?.connectString},${two?.connectString}`, 6000);
   const reason = `${one?.connectString} is running, and says: ${why}`;
   expect(await heard.says("get /")).toBe(
     `Waiting for a session. ${reason}\nKeeperErrorCode = ConnectionLoss for /\n${reason}\n`,

@@ -1,18 +1,12 @@
 /** `rookery status`: says whether a server answers, and what its role is. It works like `zkServer.sh status`, and has its exit codes. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import type { ConfigurationInput } from "@rookery/config";
+import { DEFAULT_DATA_DIR, fromFile, fromJvm, fromVariables } from "@rookery/config/internal";
+import { decodeText, parseProperties } from "@rookery/config/text";
+import { addressesOf, addressText, ask, connectOptionsOf, ofSrvr, whyNotServing } from "@rookery/shell/internal";
 import { type Command, Option } from "commander";
-import { parseProperties } from "./properties.ts";
-import { sourcesOf } from "./read-settings.ts";
-import type { Said } from "./said.ts";
-import { DEFAULT_DATA_DIR } from "./settings/where.ts";
-import { connectOptionsOf } from "./shell/client-configuration.ts";
-import { addressesOf, addressText, ask, whyNotServing } from "./shell/four-letter.ts";
-import { ofSrvr } from "./shell/server-figures.ts";
-import { fromFile } from "./sources/file.ts";
-import { fromJvm } from "./sources/jvm.ts";
-import { fromVariables } from "./sources/variables.ts";
-import { decodeText } from "./text-file.ts";
+import { sourcesOf } from "../read-settings.ts";
 
 const ANSWER_MS = 5000;
 
@@ -80,7 +74,7 @@ interface Place {
  * The address that the settings give for clients: `clientPort`, the server's own `server.N` line, or `secureClientPort`. Other settings are not
  * checked, so that a user who may not read the server's key stores can ask.
  */
-function placeOf(sources: Said): Place {
+function placeOf(sources: ConfigurationInput): Place {
   const path = sources.file?.path;
   const given = [...fromJvm(sources), ...fromFile(sources), ...fromVariables(sources)];
   const settings = new Map(given.flatMap((one) => ("type" in one ? [] : [[one.key, one.value.trim()] as const])));

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFailed } from "vitest";
-import { ask, freePorts, useRookery } from "../test/processes.ts";
+import { ask, freePorts, useRookery } from "../../test/processes.ts";
 
 const at = useRookery();
 const { run, startDev } = at;

@@ -1,9 +1,9 @@
+import type { ConfigurationInput } from "@rookery/config";
+import { configure } from "@rookery/config";
 import { describe, expect, it } from "vitest";
-import { configure } from "./configuration.ts";
 import { flagsOf } from "./dev.ts";
-import { describeEnd, parseCommand, type Row, readable, table } from "./dev-words.ts";
 import { parseSrvr } from "./local-server.ts";
-import type { Said } from "./said.ts";
+import { describeEnd, parseCommand, type Row, readable, table } from "./prompt.ts";
 
 describe("the flags of a server on this machine", () => {
   const request = { servers: 3, clientPort: 2181, dataDir: "/dev-data", fresh: false, settings: ["--tick-time=500"] };
@@ -12,7 +12,7 @@ describe("the flags of a server on this machine", () => {
   function configured(flags: readonly string[]) {
     const of = (name: string) =>
       flags.filter((flag) => flag.startsWith(`--${name}=`)).map((flag) => flag.slice(name.length + 3));
-    const read: Said["read"] = () => ({ text: undefined, missing: true, reason: "it does not exist" });
+    const read: ConfigurationInput["read"] = () => ({ text: undefined, missing: true, reason: "it does not exist" });
     return configure({
       flags: {
         clientPort: of("client-port").join(),

@@ -10,8 +10,8 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { makeDirectory } from "@rookery/storage/internal";
 import picocolors from "picocolors";
-import { BECAME, COMMANDS_HELP, type Deed, describeEnd, parseCommand, readable, serves, table } from "./dev-words.ts";
 import { LocalServer, type Role } from "./local-server.ts";
+import { BECAME, COMMANDS_HELP, type Deed, describeEnd, parseCommand, readable, serves, table } from "./prompt.ts";
 
 export interface DevRequest {
   /** How many servers there are, 1 to {@link SERVERS_MAX}. A single one runs alone. */

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";
-import { DEV_VARIABLE } from "./sources/variables.ts";
+import { DEV_VARIABLE } from "@rookery/config/internal";
 
 /** The state of the process. */
 export type ProcessState = "running" | "paused" | "stopped";

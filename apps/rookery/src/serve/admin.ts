@@ -8,11 +8,11 @@ import type {
   Standby,
   TakenSnapshot,
 } from "@rookery/admin";
+import { type SettingKey, toOptions, type Values } from "@rookery/config";
+import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import type { AdminPort, SecurePort, TlsOptions } from "@rookery/server";
 import type { Logger } from "pino";
-import { type LastBackup, watchLastBackup } from "./backup/last-backup.ts";
-import { DEFAULT_DATA_DIR } from "./settings/where.ts";
-import { type SettingKey, type Values, wired } from "./settings.ts";
+import { type LastBackup, watchLastBackup } from "../backup/last-backup.ts";
 
 /** The folder where the build puts the console's page, beside this program. */
 const CONSOLE_FOLDER = new URL("./console/", import.meta.url);
@@ -156,7 +156,7 @@ interface Secured {
 function tlsOfAdmin(values: Values): Secured | undefined {
   const isForced = values["admin.forceHttps"] === true;
   if (!isForced && values["admin.portUnification"] !== true) return undefined;
-  const { ensemble, server } = wired(values);
+  const { ensemble, server } = toOptions(values);
   const stores = ensemble.tls?.keyStore === undefined ? server.tls : ensemble.tls;
   const clientAuth = values["admin.needClientAuth"] === true ? "need" : "none";
   return { tls: { ...stores, clientAuth }, plain: !isForced };

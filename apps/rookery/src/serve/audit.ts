@@ -1,7 +1,8 @@
 /** The audit log of a server that `rookery serve` runs. It also records that the server started and stopped. */
+
+import type { Values } from "@rookery/config";
 import type { AuditSink } from "@rookery/server";
 import type { Logger } from "pino";
-import type { Values } from "./settings.ts";
 
 /**
  * Undefined if the settings ask for no audit log. Rejects with the system's error if its file cannot be written, since no change may go

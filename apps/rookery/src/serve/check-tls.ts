@@ -1,7 +1,8 @@
 /** Finds out for `--show-config` whether a start would fail over its TLS settings. */
+
+import { toOptions, type Values } from "@rookery/config";
 import { TLS_DEFAULTS, type TlsOptions } from "@rookery/server";
 import { checkTlsSettings, loadMaterial } from "@rookery/server/internal";
-import { type Values, wired } from "./settings.ts";
 
 export interface TlsFindings {
   /** Settings that cannot work anywhere. */
@@ -11,7 +12,7 @@ export interface TlsFindings {
 }
 
 export async function checkTls(values: Values, isEnsemble: boolean): Promise<TlsFindings> {
-  const { server, ensemble } = wired(values);
+  const { server, ensemble } = toOptions(values);
   const used = new Map<string, TlsOptions | undefined>();
   if (server.secureClientPort !== undefined || server.clientPortUnification) used.set("ssl.*", server.tls);
   if (isEnsemble && (ensemble.secure || ensemble.secureAndPlain)) used.set("ssl.quorum.*", ensemble.tls);

@@ -3,16 +3,16 @@ import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
 import { access, chmod, chown, copyFile, readFile, realpath, rename, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import type { ConfigurationInput } from "@rookery/config";
+import { dynamicFileOf, staticTextOf } from "@rookery/config/internal";
 import type { Logger, RunningServer } from "@rookery/server";
-import { syncFolder } from "./backup/new-file.ts";
-import { dynamicFileOf, staticTextOf } from "./dynamic-config.ts";
-import { readIfThere } from "./read-settings.ts";
-import type { Said } from "./said.ts";
+import { syncFolder } from "../backup/new-file.ts";
+import { readIfThere } from "../read-settings.ts";
 
 const POLL_MS = 100;
 
 /** Runs until the server stops. @param sources - The sources of the settings that it has started with. */
-export function followReconfigs({ admin, stopped }: RunningServer, sources: Said, logger: Logger): void {
+export function followReconfigs({ admin, stopped }: RunningServer, sources: ConfigurationInput, logger: Logger): void {
   let seen: string | undefined;
   let isBusy = false;
   const poll = async () => {
@@ -39,7 +39,7 @@ export function followReconfigs({ admin, stopped }: RunningServer, sources: Said
 }
 
 /** Each step leaves files from which the server starts. */
-export async function writeConfigFiles(config: string, sources: Said): Promise<void> {
+export async function writeConfigFiles(config: string, sources: ConfigurationInput): Promise<void> {
   const path = sources.file?.path;
   const dynamic = path === undefined ? undefined : dynamicFileOf(path, config);
   if (path === undefined || dynamic === undefined) return;

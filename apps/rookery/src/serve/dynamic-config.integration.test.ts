@@ -2,7 +2,7 @@ import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { expect, it } from "vitest";
-import { freePorts, useRookery } from "../test/processes.ts";
+import { freePorts, useRookery } from "../../test/processes.ts";
 
 const at = useRookery();
 

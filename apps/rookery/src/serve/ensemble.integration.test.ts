@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { connect, retry } from "@rookery/client";
 import { describe, expect, it } from "vitest";
-import { ask, createZnode, freePorts, readZnode, type Started, useRookery } from "../test/processes.ts";
+import { ask, createZnode, freePorts, readZnode, type Started, useRookery } from "../../test/processes.ts";
 
 const at = useRookery();
 const { run, start, startDev } = at;

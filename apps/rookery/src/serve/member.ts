@@ -2,24 +2,23 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { formatConfiguration, type ResolvedOptions, toOptions } from "@rookery/config";
+import { DEFAULT_DATA_DIR, type EnsembleOptions, namesX509, ownOf } from "@rookery/config/internal";
 import type { AuditSink, AuthenticationProvider, OwnPeers, RunningServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "pino";
+import type { Control } from "../backup/control.ts";
+import type { Replacement } from "../backup/replacement.ts";
+import { openEngine } from "../engine.ts";
+import { complain, sentence } from "../errors.ts";
+import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
+import type { ReadSettings } from "../read-settings.ts";
 import { type OperatorPorts, openOperatorPorts } from "./admin.ts";
 import { openAudit, tellServer } from "./audit.ts";
-import type { Control } from "./backup/control.ts";
-import type { Replacement } from "./backup/replacement.ts";
-import { openEngine } from "./engine.ts";
-import { FAILED, INVALID_INVOCATION, OK } from "./exit-codes.ts";
-import { complain, greet, shown } from "./messages.ts";
 import { loadProviders } from "./providers.ts";
-import type { ReadSettings } from "./read-settings.ts";
-import { type EnsembleOptions, ownOf } from "./server-line.ts";
-import { namesX509 } from "./settings/sasl.ts";
-import { DEFAULT_DATA_DIR } from "./settings/where.ts";
-import { type Wired, wired } from "./settings.ts";
 import { exitOnSurprise, firstSignal, notifySystemd, type Signal } from "./signals.ts";
-import { sentence, whyNotStarted, whyRefused } from "./start-failure.ts";
+import { whyNotStarted, whyRefused } from "./start-failure.ts";
+import { greet } from "./startup-messages.ts";
 import { recordSuperseded, refuseSuperseded } from "./superseded.ts";
 
 /** ZooKeeper's name for the file by which an operator vouches that a server with an empty folder may vote. */
@@ -47,7 +46,7 @@ export async function serveMember(
 ): Promise<number> {
   const { values, ensemble } = configuration;
   const folder = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
-  const options = wired(values);
+  const options = toOptions(values);
   const { sasl, peers, providers } = configuration.logins;
   let authenticationProviders: readonly AuthenticationProvider[];
   try {
@@ -76,7 +75,7 @@ export async function serveMember(
     complain(`The audit log cannot be written: ${(error as Error).message}. Choose another file with audit.file.`);
     return FAILED;
   }
-  const admin = await openOperatorPorts(values, shown(configuration), logger);
+  const admin = await openOperatorPorts(values, formatConfiguration(configuration), logger);
   if (stopping === undefined) exitOnSurprise(logger);
   const surroundings = {
     admin,
@@ -101,7 +100,7 @@ export async function serveMember(
 }
 
 /** As with ZooKeeper, a server with a port for TLS and no other has no port without TLS. */
-function portsOf({ clientPort, secureClientPort }: Wired["server"]): Wired["server"] {
+function portsOf({ clientPort, secureClientPort }: ResolvedOptions["server"]): ResolvedOptions["server"] {
   return clientPort === undefined && secureClientPort !== undefined ? { clientPort: -1 } : {};
 }
 
@@ -122,16 +121,16 @@ interface Surroundings {
  */
 async function runOnce(
   folder: string,
-  { server: options, engine: engineOptions }: Wired,
+  { server: options, engine: engineOptions }: ResolvedOptions,
   ensemble: EnsembleOptions | undefined,
   logger: Logger,
   { admin, audit, storageEngine, stopping, attended, sources, onStarted }: Surroundings,
   replacement: Replacement | undefined,
 ): Promise<number | Replacement | undefined> {
   const { DEFAULT_OPTIONS, STATE_TABLES, startServer } = await import("@rookery/server");
-  const { Backed, openControl } = await import("./backup/control.ts");
-  const { takeSnapshot, watchCopies } = await import("./backup/snapshots.ts");
-  const { restoreSnapshot } = await import("./backup/replacement.ts");
+  const { Backed, openControl } = await import("../backup/control.ts");
+  const { takeSnapshot, watchCopies } = await import("../backup/snapshots.ts");
+  const { restoreSnapshot } = await import("../backup/replacement.ts");
   let server: RunningServer;
   let control: Control | undefined;
   let onWanted: (replacement: Replacement) => void = () => {};

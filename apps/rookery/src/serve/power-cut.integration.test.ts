@@ -5,8 +5,8 @@ import { Process, run } from "@rookery/testkit/process";
 import { rookeryCommand } from "@rookery/testkit/server";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
-import { createZnode } from "../test/processes.ts";
-import { straceTo, unflushedIn } from "../test/unflushed.ts";
+import { createZnode } from "../../test/processes.ts";
+import { straceTo, unflushedIn } from "../../test/unflushed.ts";
 
 const canTrace = spawnSync("strace", ["--seccomp-bpf", "-f", "-z", "-e", "trace=fsync", "true"]).status === 0;
 

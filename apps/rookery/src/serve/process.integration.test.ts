@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import { ask, createZnode, readZnode, useRookery } from "../test/processes.ts";
+import { ask, createZnode, readZnode, useRookery } from "../../test/processes.ts";
 
 const at = useRookery();
 const { run, start, startIn } = at;

@@ -1,6 +1,6 @@
 /** Loads authentication providers that people bring, as npm packages or files. */
 import type { AuthenticationProvider } from "@rookery/server";
-import { loadPackage } from "./packages.ts";
+import { loadPackage } from "../packages.ts";
 
 /** How long to wait for a provider to get ready, in milliseconds. */
 const READY_MS_MAX = 30_000;

@@ -1,8 +1,8 @@
 /** What passes between a server's process and whoever runs it. `launcher/main.js` takes the signals until this file is loaded. */
 import { spawn } from "node:child_process";
+import { DEV_VARIABLE } from "@rookery/config/internal";
 import type { Logger } from "pino";
-import { FAILED } from "./exit-codes.ts";
-import { DEV_VARIABLE } from "./sources/variables.ts";
+import { FAILED } from "../exit-codes.ts";
 
 export type Signal = "SIGTERM" | "SIGINT";
 

@@ -1,7 +1,7 @@
 /** `DISK_ROUNDS=200 SEED=7 pnpm exec vitest run small-disks` runs seeded rounds in place of the fixed one. */
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, it } from "vitest";
-import { canMountAt, type Round, roundOf, SmallDisks } from "../test/small-disks.ts";
+import { canMountAt, type Round, roundOf, SmallDisks } from "../../test/small-disks.ts";
 
 const count = Number(process.env.DISK_ROUNDS ?? 0);
 const first = Number(process.env.SEED ?? 1);

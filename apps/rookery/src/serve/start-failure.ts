@@ -1,18 +1,8 @@
 /** Says why a server did not start, and what the operator can do. */
-import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "./exit-codes.ts";
-import { type EnsembleMember, idOf } from "./server-line.ts";
 
-/** Why the system refuses a path, by the code of its error. */
-export const REASONS: Readonly<Record<string, string>> = {
-  ENOENT: "it does not exist",
-  EACCES: "this user may not",
-  EPERM: "this user may not",
-  EISDIR: "it is a folder",
-  EEXIST: "a file of that name is in the way",
-  ENOTDIR: "a part of its path is a file",
-  EROFS: "the file system is read-only",
-  ENOSPC: "the disk is full",
-};
+import { type EnsembleMember, idOf } from "@rookery/config/internal";
+import { codeOf, sentence } from "../errors.ts";
+import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 
 /** The folder, address and port that the server tried to start with. */
 export interface Attempt {
@@ -119,14 +109,4 @@ export function whyRefused(error: unknown, folder: string): string | undefined {
 
 function portOf(error: unknown): number | undefined {
   return error instanceof Error && "port" in error && typeof error.port === "number" ? error.port : undefined;
-}
-
-/** The error's message as a sentence. Storage and consensus say what is wrong, where, and what to do. */
-export function sentence(error: unknown): string {
-  const { message } = error as Error;
-  return `${message.slice(0, 1).toUpperCase()}${message.slice(1)}${/[.!?]$/.test(message) ? "" : "."}`;
-}
-
-export function codeOf(error: unknown): string {
-  return error instanceof Error && "code" in error ? String(error.code) : "";
 }

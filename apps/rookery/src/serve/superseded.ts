@@ -6,7 +6,7 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "pino";
-import { codeOf } from "./start-failure.ts";
+import { codeOf } from "../errors.ts";
 
 const FILE = "superseded";
 

@@ -1,11 +1,10 @@
 /** Does the work of the commands below `rookery takeover`. */
 import { Commands, check, finishHere, giveBackHere, type Host, readRecord, TakeoverError } from "@rookery/takeover";
+import { codeOf, complain, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
-import { openLog } from "../log.ts";
-import { complain } from "../messages.ts";
 import { configurationOf } from "../read-settings.ts";
-import { firstSignal } from "../signals.ts";
-import { codeOf, sentence } from "../start-failure.ts";
+import { openLog } from "../serve/log.ts";
+import { firstSignal } from "../serve/signals.ts";
 import { hostOf } from "./host.ts";
 import { alone } from "./serve.ts";
 

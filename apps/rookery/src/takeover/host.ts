@@ -1,7 +1,19 @@
 /** Gives `@rookery/takeover` this host: its settings, its engine, its ports and its member. */
 import { resolve } from "node:path";
 import { connect } from "@rookery/client";
+import { type SettingKey, toOptions } from "@rookery/config";
+import {
+  DEFAULT_DATA_DIR,
+  DEFAULT_ENGINE,
+  isPropertyName,
+  isSecret,
+  isSetting,
+  listOfKey,
+  namesX509,
+} from "@rookery/config/internal";
+import { propertyOf, wordsOf } from "@rookery/config/text";
 import { DEFAULT_OPTIONS, type OwnPeers, type RunningServer, STATE_TABLES } from "@rookery/server";
+import { addressesOf, ask, connectOptionsOf } from "@rookery/shell/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { removeLmdbData } from "@rookery/storage-lmdb";
 import {
@@ -14,21 +26,12 @@ import {
   TakeoverError,
 } from "@rookery/takeover";
 import type { Logger } from "pino";
-import type { OperatorPorts } from "../admin.ts";
 import { Backed, openControl } from "../backup/control.ts";
 import { openEngine, ownerOf } from "../engine.ts";
-import { isSetting } from "../given.ts";
-import { propertyOf, wordsOf } from "../jvm-flags.ts";
 import { configurationOf, type ReadSettings, type SettingsRequest } from "../read-settings.ts";
-import { isSecret } from "../said.ts";
-import { serveMember } from "../serve-member.ts";
-import { listOfKey, namesX509 } from "../settings/sasl.ts";
-import { DEFAULT_DATA_DIR, DEFAULT_ENGINE } from "../settings/where.ts";
-import { type SettingKey, wired } from "../settings.ts";
-import { connectOptionsOf } from "../shell/client-configuration.ts";
-import { addressesOf, ask } from "../shell/four-letter.ts";
-import type { Signal } from "../signals.ts";
-import { isPropertyName } from "../system-properties.ts";
+import type { OperatorPorts } from "../serve/admin.ts";
+import { serveMember } from "../serve/member.ts";
+import type { Signal } from "../serve/signals.ts";
 import { importElsewhere } from "./importer.ts";
 import { showProgress } from "./ports.ts";
 import { connectionFactsOf, tryStart } from "./readiness.ts";
@@ -64,7 +67,7 @@ export async function hostOf(
     );
   }
   const engineOptions = () => ({
-    ...wired(configuration.values).engine,
+    ...toOptions(configuration.values).engine,
     folder: settings.dataDir,
     tables: STATE_TABLES,
     sid: settings.sid,
@@ -116,12 +119,12 @@ export async function hostOf(
 /** @param isSecure - Whether Rookery speaks TLS as a client. */
 function settingsOf({ values, ensemble, logins, origins }: ReadSettings, isSecure = false): Settings {
   const { clientPort = DEFAULT_OPTIONS.clientPort, clientPortAddress = "*", secureClientPort } = values;
-  const hasTls = secureClientPort !== undefined || wired(values).server.clientPortUnification === true;
+  const hasTls = secureClientPort !== undefined || toOptions(values).server.clientPortUnification === true;
   const providers = logins.providers.length === 0 ? [] : ["*"];
   const jvmFlags = wordsOf(values["takeover.jvmFlags"] ?? "");
   // ZooKeeper reads neither Rookery's flags nor its environment variables, and jute.maxbuffer not from zoo.cfg.
   const comesFrom = (key: SettingKey, ...sources: string[]) => sources.includes(origins.get(key)?.source ?? "");
-  const { frameBytesMax } = comesFrom("jute.maxbuffer", "jvm") ? wired(values).server : DEFAULT_OPTIONS;
+  const { frameBytesMax } = comesFrom("jute.maxbuffer", "jvm") ? toOptions(values).server : DEFAULT_OPTIONS;
   return {
     dataDir: resolve(values.dataDir ?? DEFAULT_DATA_DIR),
     dataLogDir: values.dataLogDir && resolve(values.dataLogDir),

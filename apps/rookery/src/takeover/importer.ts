@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { totalmem } from "node:os";
 import type { EngineOptions } from "@rookery/storage";
 import { type Base, importBase, type Mark, type Settings, TakeoverError } from "@rookery/takeover";
-import { SEGMENT_BYTES } from "../backup/new-folder.ts";
+import { SEGMENT_BYTES } from "../backup/new-directory.ts";
 import { openEngine } from "../engine.ts";
 
 /** The word behind `rookery takeover` by which the process is started. */

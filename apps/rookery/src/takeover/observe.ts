@@ -2,18 +2,18 @@
 import { existsSync, realpathSync } from "node:fs";
 import { mkdir, readdir } from "node:fs/promises";
 import { basename, dirname, join, resolve, sep } from "node:path";
+import { toOptions, type Values } from "@rookery/config";
 import { DEFAULT_OPTIONS, STATE_TABLES } from "@rookery/server";
 import { addressesOf } from "@rookery/server/internal";
 import { lockFolder, removeLmdbData } from "@rookery/storage-lmdb";
 import { type ObserverHost, observe } from "@rookery/takeover";
 import { openEngine } from "../engine.ts";
+import { codeOf, complain, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
-import { openLog } from "../log.ts";
-import { announce, complain } from "../messages.ts";
 import { configurationOf, type ReadSettings } from "../read-settings.ts";
-import { type Values, wired } from "../settings.ts";
-import { exitOnSurprise, firstSignal } from "../signals.ts";
-import { codeOf, sentence } from "../start-failure.ts";
+import { openLog } from "../serve/log.ts";
+import { exitOnSurprise, firstSignal } from "../serve/signals.ts";
+import { announce } from "../serve/startup-messages.ts";
 import { startMember } from "./host.ts";
 
 export interface Wanted {
@@ -56,7 +56,7 @@ export async function observeZooKeeper(wanted: Wanted): Promise<number> {
   void stopping.then(() => asked.abort());
   exitOnSurprise(logger);
   announce(theirs, logger);
-  const { server, engine: engineOptions } = wired(values);
+  const { server, engine: engineOptions } = toOptions(values);
   let hasGreeted = false;
   const host: ObserverHost = {
     id: wanted.myid,

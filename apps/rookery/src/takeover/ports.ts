@@ -1,12 +1,12 @@
 /** The ports that show how following goes. ZooKeeper has the usual ones meanwhile. */
 import { createServer, type Socket } from "node:net";
+import { formatConfiguration } from "@rookery/config";
 import { DescriptorBudget } from "@rookery/server/internal";
 import type { Progress } from "@rookery/takeover";
 import type { Logger } from "pino";
-import { openOperatorPorts } from "../admin.ts";
-import { shown } from "../messages.ts";
 import type { ReadSettings } from "../read-settings.ts";
-import { notifySystemd } from "../signals.ts";
+import { openOperatorPorts } from "../serve/admin.ts";
+import { notifySystemd } from "../serve/signals.ts";
 
 const WORD_MS = 5000;
 const CONNECTIONS_MAX = 64;
@@ -25,7 +25,7 @@ export async function showProgress(
     "admin.serverPort": adminPort ?? 0,
     "metricsProvider.className": false,
   };
-  const admin = await openOperatorPorts(own, shown(configuration), logger);
+  const admin = await openOperatorPorts(own, formatConfiguration(configuration), logger);
   admin.standBy(progress);
   const open = new Set<Socket>();
   const descriptors = new DescriptorBudget();

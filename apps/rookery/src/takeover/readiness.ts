@@ -1,17 +1,18 @@
 /** What this host can tell before a switch: whether a member would start, and how many clients it could hold. */
+
+import { toOptions } from "@rookery/config";
 import { type AdminPort, DEFAULT_OPTIONS, STATE_TABLES, startServer } from "@rookery/server";
 import { openMemoryEngine } from "@rookery/storage";
 import type { ConnectionFacts } from "@rookery/takeover";
-import { loadProviders } from "../providers.ts";
 import type { ReadSettings } from "../read-settings.ts";
-import { wired } from "../settings.ts";
+import { loadProviders } from "../serve/providers.ts";
 
 /** File descriptors that a server needs for itself. */
 const OWN_FILES = 128;
 
 /** Starts an empty server in memory with the settings for clients, on free ports of loopback, and stops it. */
 export async function tryStart({ values, logins }: ReadSettings): Promise<void> {
-  const { server: options } = wired(values);
+  const { server: options } = toOptions(values);
   const authenticationProviders = await loadProviders(logins.providers);
   const server = await startServer(openMemoryEngine({ tables: STATE_TABLES }), {
     ...options,
@@ -26,7 +27,7 @@ export async function tryStart({ values, logins }: ReadSettings): Promise<void> 
 }
 
 export function connectionFactsOf(admin: AdminPort, { values, ensemble }: ReadSettings): ConnectionFacts {
-  const { maxClientConnections, maxConnections } = { ...DEFAULT_OPTIONS, ...wired(values).server };
+  const { maxClientConnections, maxConnections } = { ...DEFAULT_OPTIONS, ...toOptions(values).server };
   const { connections, mode } = admin.server();
   const byAddress = new Map<string, number>();
   let busiest = 0;

@@ -4,8 +4,8 @@ import type { StorageEngine } from "@rookery/storage";
 import { MARK_PATH, rejoinTakeover } from "@rookery/takeover";
 import type { Logger } from "pino";
 import type { ReadSettings, SettingsRequest } from "../read-settings.ts";
-import { serveMember } from "../serve-member.ts";
-import { exitOnSurprise, firstSignal } from "../signals.ts";
+import { serveMember } from "../serve/member.ts";
+import { exitOnSurprise, firstSignal } from "../serve/signals.ts";
 import { hostOf } from "./host.ts";
 import { alone, serveTakeover } from "./serve.ts";
 

@@ -4,12 +4,11 @@ import { join } from "node:path";
 import { lockFolder } from "@rookery/storage-lmdb";
 import { runTakeover } from "@rookery/takeover";
 import type { Logger } from "pino";
-import { TAKEOVER_FOLDER } from "../data-folder.ts";
+import { TAKEOVER_FOLDER } from "../data-directory.ts";
+import { codeOf, complain, sentence } from "../errors.ts";
 import { FAILED, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
-import { complain } from "../messages.ts";
 import type { ReadSettings, SettingsRequest } from "../read-settings.ts";
-import { exitOnSurprise, firstSignal, type Signal } from "../signals.ts";
-import { codeOf, sentence } from "../start-failure.ts";
+import { exitOnSurprise, firstSignal, type Signal } from "../serve/signals.ts";
 import { hostOf } from "./host.ts";
 
 /** Resolves to the exit code. */

@@ -1,6 +1,6 @@
 /** One run of a backup into a folder: what a timer does on one server, while others do the same on theirs. */
 import type { LogPosition } from "@rookery/storage";
-import { BackupError } from "../backup-error.ts";
+import { BackupError } from "@rookery/zookeeper-files";
 import type { Head } from "../format.ts";
 import { isAfter } from "../positions.ts";
 import type { Added, AddOptions, BackupFolder } from "./backup-folder.ts";

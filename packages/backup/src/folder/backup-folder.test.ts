@@ -1,8 +1,8 @@
 /** What happens in a folder when real logs go into it. */
 import { readdirSync, readFileSync } from "node:fs";
+import { BackupError } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { clockAt, Ensemble, newDisk, seenIn } from "../../test/ensemble.ts";
-import { BackupError } from "../backup-error.ts";
 import { restore, type Until } from "../restore.ts";
 import { memoryStore } from "../store/memory-store.ts";
 import { takeFull } from "../take.ts";

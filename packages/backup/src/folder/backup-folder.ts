@@ -3,7 +3,7 @@
  * facts of a file are read once.
  */
 import type { LogPosition } from "@rookery/storage";
-import { BackupError } from "../backup-error.ts";
+import { BackupError } from "@rookery/zookeeper-files";
 import { endIn, type Head, readBlocks } from "../format.ts";
 import { Check, checked, type Part, type Verified, verify } from "../restore.ts";
 import type { ObjectStore } from "../store/object-store.ts";

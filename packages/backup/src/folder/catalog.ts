@@ -6,8 +6,8 @@
  * the same positions. A restore sees by the chain of the entries that this holds. The one exception is the tail of a full backup (`tails.ts`).
  */
 import type { LogPosition } from "@rookery/storage";
-import { BackupError } from "../backup-error.ts";
-import { isAfter, zxidOf, zxidText } from "../positions.ts";
+import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
+import { isAfter } from "../positions.ts";
 import type { Until } from "../restore.ts";
 import type { Backup } from "./facts.ts";
 import { hasTail, isDiscarded, mayHold } from "./tails.ts";

@@ -1,8 +1,7 @@
 /** Compresses backups, and reads them whether or not they are compressed. */
 import { pipeline, Readable } from "node:stream";
 import { createGunzip, createGzip, gunzipSync, gzipSync } from "node:zlib";
-import { BackupError } from "../backup-error.ts";
-import { ByteSource } from "../byte-source.ts";
+import { BackupError, ByteSource } from "@rookery/zookeeper-files";
 
 /** Level 3 takes a third of the time of the default, and gives files that are some percent larger. */
 const LEVEL = 3;

@@ -1,6 +1,6 @@
 /** Restores from a folder. Where files overlap, one that is damaged or gone does no harm. */
-import { BackupError } from "../backup-error.ts";
-import { isAfter, zxidOf } from "../positions.ts";
+import { BackupError, zxidOf } from "@rookery/zookeeper-files";
+import { isAfter } from "../positions.ts";
 import type { Part, Restored, Until } from "../restore.ts";
 import type { BackupFolder, Unusable } from "./backup-folder.ts";
 import { Catalog, type History, timeText } from "./catalog.ts";

@@ -4,11 +4,11 @@
  */
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { BackupError } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { clockAt, Ensemble, newDisk, type Seen, seenIn } from "../../test/ensemble.ts";
 import { FakeS3 } from "../../test/fake-s3.ts";
 import { FAULTS, type Fault, injecting } from "../../test/s3-faults.ts";
-import { BackupError } from "../backup-error.ts";
 import { restore, type Until } from "../restore.ts";
 import { memoryStore } from "../store/memory-store.ts";
 import type { ObjectStore } from "../store/object-store.ts";

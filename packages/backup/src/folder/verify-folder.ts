@@ -1,5 +1,5 @@
 /** Reads a whole folder, and says to which moments it leads. */
-import type { BackupError } from "../backup-error.ts";
+import type { BackupError } from "@rookery/zookeeper-files";
 import { readBlocks } from "../format.ts";
 import { Check } from "../restore.ts";
 import type { BackupFolder, Unusable } from "./backup-folder.ts";

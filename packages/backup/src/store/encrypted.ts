@@ -2,8 +2,9 @@
  * Encrypts objects with public keys before another store gets them, in the format of age. Whoever has one of the secret keys can read them,
  * with the program `age`, too. A server needs the public keys alone, and cannot read its own backups.
  */
+
+import { BackupError } from "@rookery/zookeeper-files";
 import type { Decrypter, Encrypter } from "age-encryption";
-import { BackupError } from "../backup-error.ts";
 import { unarmored } from "./armor.ts";
 import type { ObjectStore } from "./object-store.ts";
 

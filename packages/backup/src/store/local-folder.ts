@@ -6,7 +6,7 @@ import { type FileHandle, link, open, readdir, rename, stat, unlink } from "node
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { makeDirectory } from "@rookery/storage/internal";
-import { BackupError } from "../backup-error.ts";
+import { BackupError } from "@rookery/zookeeper-files";
 import type { ObjectStore, StoredObject } from "./object-store.ts";
 import { untilAborted } from "./until-aborted.ts";
 

@@ -1,5 +1,5 @@
 /** Keeps objects in memory, for tests. Every store of one map is another writer of the same place. */
-import { BackupError } from "../backup-error.ts";
+import { BackupError } from "@rookery/zookeeper-files";
 import type { ObjectStore } from "./object-store.ts";
 import { untilAborted } from "./until-aborted.ts";
 

@@ -1,8 +1,8 @@
 /** Sends signed requests to one bucket, and retries those that may succeed later. `s3-errors.ts` says which. */
 import { createHash, getFips } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { BackupError } from "@rookery/zookeeper-files";
 import type { AwsClient } from "aws4fetch";
-import { BackupError } from "../backup-error.ts";
 import { adviceFor, errorIn, redirectOf, remedyFor } from "./s3-errors.ts";
 import type { S3Credentials, S3Options } from "./s3-options.ts";
 import { element } from "./xml.ts";

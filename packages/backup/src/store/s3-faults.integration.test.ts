@@ -1,10 +1,11 @@
 /** Backups into a bucket that fails: each fault in each operation that it can hit. */
+
+import { BackupError } from "@rookery/zookeeper-files";
 import { beforeAll, describe, expect, it } from "vitest";
 import { Ensemble, newDisk } from "../../test/ensemble.ts";
 import { FakeS3, s3Error } from "../../test/fake-s3.ts";
 import { FAULTS, injecting } from "../../test/s3-faults.ts";
 import { bytesOf } from "../../test/world.ts";
-import { BackupError } from "../backup-error.ts";
 import { backUp } from "../folder/back-up.ts";
 import { BackupFolder } from "../folder/backup-folder.ts";
 import type { Backup } from "../folder/facts.ts";

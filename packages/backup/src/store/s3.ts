@@ -4,7 +4,7 @@
  */
 import { createHash, type Hash, randomBytes } from "node:crypto";
 import { posix } from "node:path";
-import { BackupError } from "../backup-error.ts";
+import { BackupError } from "@rookery/zookeeper-files";
 import type { ObjectStore, StoredObject } from "./object-store.ts";
 import { S3Client, type S3Request, TRIES } from "./s3-client.ts";
 import type { S3Options } from "./s3-options.ts";

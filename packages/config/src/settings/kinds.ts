@@ -1,9 +1,10 @@
 /** The kinds of values: how they are read from text, and how messages describe them. */
+
 import { getHashes } from "node:crypto";
 import { isIPv6 } from "node:net";
 import { FOUR_LETTER_WORDS } from "@rookery/server";
 import * as z from "zod";
-import type { Kind } from "./setting.ts";
+import type { Kind, Schema } from "./setting.ts";
 
 const INT32_MAX = 2 ** 31 - 1;
 
@@ -40,7 +41,9 @@ export function javaInteger(unit: string, min: number): Kind<number> {
 
 /** Also takes -1. ZooKeeper uses it to say "as if this line were not there". */
 export function orMinusOne(of: Kind<number>, meaning: string): Kind<number> {
-  const schema = z.union([z.literal("-1").transform(Number), of.schema]);
+  const schema: Schema<number> = {
+    safeParse: (text) => (text === "-1" ? { success: true, data: -1 } : of.schema.safeParse(text)),
+  };
   return { ...of, schema, allowed: `${of.allowed}, or -1 for ${meaning}` };
 }
 
@@ -72,7 +75,7 @@ export function oneOf<const T extends string>(choices: readonly T[], bare?: T): 
 
 /** For values that Java compares without regard to case. */
 export function anyCase<T extends string>(of: Kind<T>): Kind<T> {
-  return { ...of, schema: z.string().toLowerCase().pipe(of.schema) };
+  return { ...of, schema: { safeParse: (text) => of.schema.safeParse(text.toLowerCase()) } };
 }
 
 /** Providers can bring schemes of their own, so any name may be one. */

@@ -2,8 +2,8 @@
 import { DEFAULT_OPTIONS, TLS_DEFAULTS } from "@rookery/server";
 import * as z from "zod";
 import { hostName, kind, oneOf, trueOrFalse, wholeNumber } from "./kinds.ts";
-import { file, list, password, STORE_HELP, versions } from "./secure.ts";
 import { setting } from "./setting.ts";
+import { file, list, password, STORE_HELP, versions } from "./tls.ts";
 
 const PROVIDER = /^org\.apache\.zookeeper\.metrics\.(prometheus\.Prometheus|impl\.(Default|Null))MetricsProvider$/;
 

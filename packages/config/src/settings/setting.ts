@@ -1,12 +1,16 @@
 /** The form of a setting: a value that may be given, and the option of the server, its ensemble or its engine that it becomes. */
 import type { SettledOptions, SettledTlsOptions } from "@rookery/server";
 import type { LmdbEngineOptions } from "@rookery/storage-lmdb";
-import type * as z from "zod";
 import type { EnsembleOptions } from "../server-line.ts";
+
+/** Parses the text of a value. A zod schema fits, but zod is bundled, so the published declarations cannot name it. */
+export interface Schema<T> {
+  safeParse(text: string): { readonly success: true; readonly data: T } | { readonly success: false };
+}
 
 /** A kind of value: how it is read from text, how messages describe it, and what a flag's usage shows for it. */
 export interface Kind<T> {
-  readonly schema: z.ZodType<T, string>;
+  readonly schema: Schema<T>;
   /** Completes the sentence "must be …". */
   readonly allowed: string;
   readonly placeholder: string;

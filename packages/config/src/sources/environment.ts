@@ -1,8 +1,9 @@
 /** The settings of the variables that begin with ROOKERY_. */
-import { typed, unknownKey } from "../given.ts";
-import { type Given, type Heard, type Said, warning } from "../said.ts";
+
+import { closest } from "@rookery/protocol/internal";
+import { type Assignment, type ConfigurationInput, type SourceItem, warning } from "../input.ts";
+import { typed, unknownKey } from "../keys.ts";
 import { NUMBERED, NUMBERED_KEYS, SETTING_KEYS, type SettingKey, variableOf } from "../settings.ts";
-import { closest } from "../spelling.ts";
 import { ZOOKEEPER_KEYS } from "../zookeeper-keys.ts";
 import { numberedLine } from "./flags.ts";
 
@@ -11,7 +12,7 @@ export const CONFIG_VARIABLE = "ROOKERY_CONFIG";
 /** Set by `rookery dev`: the server stops when the process that started it is gone. */
 export const DEV_VARIABLE = "ROOKERY_DEV";
 
-export function* fromVariables({ variables }: Said): Generator<Heard> {
+export function* fromVariables({ variables }: ConfigurationInput): Generator<SourceItem> {
   const byVariable = new Map<string, SettingKey>(SETTING_KEYS.map((key) => [variableOf(key), key]));
   const numbered = NUMBERED_KEYS.map((family) => NUMBERED[family].variable);
   for (const [name, value] of Object.entries(variables)) {
@@ -23,7 +24,7 @@ export function* fromVariables({ variables }: Said): Generator<Heard> {
     if (/^(tcp|udp|sctp):\/\//.test(value) || /_(SERVICE_(HOST|PORT)(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)_\w+)$/.test(name))
       continue;
     const key = byVariable.get(name);
-    const given: Given = { key: key ?? name, ...typed(value), place: `variable ${name}`, source: "variable" };
+    const given: Assignment = { key: key ?? name, ...typed(value), place: `variable ${name}`, source: "variable" };
     const family = NUMBERED_KEYS.find((family) => NUMBERED[family].variable === name);
     if (family !== undefined) {
       for (const text of given.value.split(/[\s,]+/)) if (text !== "") yield numberedLine(family, text, given);
@@ -33,7 +34,7 @@ export function* fromVariables({ variables }: Said): Generator<Heard> {
 }
 
 /** Other programs may have variables with names like ours. So only a name that looks like a typing error counts as one. */
-function otherVariable(given: Given, known: readonly string[]): Heard {
+function otherVariable(given: Assignment, known: readonly string[]): SourceItem {
   const zookeeper = ZOOKEEPER_KEYS.find((key) => variableOf(key) === given.key);
   if (zookeeper !== undefined) return { ...given, key: zookeeper };
   const bare = (name: string) => name.slice("ROOKERY_".length);

@@ -1,22 +1,22 @@
 /** The settings of zoo.cfg. */
 import { trimmed } from "../as-typed.ts";
-import { familyOf, isSetting, typed, unknownKey } from "../given.ts";
-import { parseProperties } from "../properties.ts";
 import {
+  type Assignment,
+  type ConfigurationInput,
   discreet,
   type Finding,
-  type Given,
-  type Heard,
   type NamedFile,
   problem,
-  type Said,
+  type SourceItem,
   warning,
-} from "../said.ts";
+} from "../input.ts";
+import { familyOf, isSetting, typed, unknownKey } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { underOtherName } from "../system-properties.ts";
+import { parseProperties } from "../text/properties.ts";
 import { judgeZookeeperKey } from "../zookeeper-keys.ts";
 
-export function* fromFile({ file }: Said): Generator<Heard> {
+export function* fromFile({ file }: ConfigurationInput): Generator<SourceItem> {
   if (file === undefined) return;
   const given = yield* entriesOf(file);
   const last = new Map(given.filter(({ key }) => familyOf(key) === undefined).map((entry) => [entry.key, entry]));
@@ -29,11 +29,11 @@ export function* fromFile({ file }: Said): Generator<Heard> {
   yield* gathered([...last.values()]);
 }
 
-export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generator<Finding, readonly Given[]> {
+export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generator<Finding, readonly Assignment[]> {
   const { entries, problems } = parseProperties(text);
   for (const { line, message } of problems)
     yield problem({ key: "", value: "", place: `${path}:${line}`, source: "file" }, message);
-  const all: Given[] = [];
+  const all: Assignment[] = [];
   for (const entry of entries) {
     const place = `${path}:${entry.line}`;
     const name = trimmed(entry.key);
@@ -51,7 +51,7 @@ export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generat
     }
     // People copy the name of a system property into the file. ZooKeeper then puts a second zookeeper. before it.
     const key = name.replace(/^zookeeper\./, "");
-    const given: Given = { key, ...typed(entry.value), place, source: "file", entry };
+    const given: Assignment = { key, ...typed(entry.value), place, source: "file", entry };
     const isOverlooked = key !== name && isSetting(listOfKey(key) ?? key);
     if (key !== name && !isOverlooked && judgeZookeeperKey(key, given.value)?.type === "refuse")
       yield unknownKey({ ...given, key: name }, undefined);
@@ -61,8 +61,8 @@ export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generat
 }
 
 /** Joins `superUser=a` and `superUser.1=b` to one `superUser=a,b`, at the place of the first. */
-export function gathered(entries: readonly Given[]): readonly Given[] {
-  const lists = new Map<string, Given>();
+export function gathered(entries: readonly Assignment[]): readonly Assignment[] {
+  const lists = new Map<string, Assignment>();
   for (const entry of entries) {
     const key = listOfKey(entry.key) ?? entry.key;
     const before = lists.get(key);

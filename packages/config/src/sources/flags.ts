@@ -1,9 +1,10 @@
 /** The settings of the command line. */
-import { typed } from "../given.ts";
-import { type Given, type Heard, problem, type Said } from "../said.ts";
+
+import { type Assignment, type ConfigurationInput, problem, type SourceItem } from "../input.ts";
+import { typed } from "../keys.ts";
 import { flagOf, NUMBERED, NUMBERED_KEYS, type NumberedKey, SETTING_KEYS, SETTINGS } from "../settings.ts";
 
-export function* fromFlags({ flags, numberedFlags }: Said): Generator<Heard> {
+export function* fromFlags({ flags, numberedFlags }: ConfigurationInput): Generator<SourceItem> {
   for (const key of SETTING_KEYS) {
     const flag = flags[key];
     if (flag === undefined) continue;
@@ -20,13 +21,13 @@ export function* fromFlags({ flags, numberedFlags }: Said): Generator<Heard> {
 export function numberedLine(
   family: NumberedKey,
   text: string,
-  { place, source }: Pick<Given, "place" | "source">,
-): Heard {
+  { place, source }: Pick<Assignment, "place" | "source">,
+): SourceItem {
   const { value: whole } = typed(text);
   const at = whole.indexOf("=");
   const number = whole.slice(0, Math.max(at, 0)).trim();
   const key = number.startsWith(`${family}.`) ? number : `${family}.${number}`;
-  const given: Given = { key, ...typed(whole.slice(at + 1)), place, source };
+  const given: Assignment = { key, ...typed(whole.slice(at + 1)), place, source };
   if (family === "server" && /;\s*(server\.)?\d+=/.test(given.value))
     return problem(given, "names several servers: blanks or commas belong between them");
   return at >= 0 ? given : problem({ ...given, key: family }, `must be N=…, as ${NUMBERED[family].example}`);

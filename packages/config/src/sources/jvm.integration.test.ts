@@ -7,19 +7,19 @@ import { fileURLToPath } from "node:url";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 import { configure } from "../configuration.ts";
-import type { Said } from "../said.ts";
+import type { ConfigurationInput } from "../input.ts";
 import { readScripts } from "./script.ts";
 
 type Files = Readonly<Record<string, string>>;
 
-function reading(files: Files): Said["read"] {
+function reading(files: Files): ConfigurationInput["read"] {
   return (path) => {
     const text = files[path];
     return text === undefined ? { text, missing: true, reason: "it does not exist" } : { text };
   };
 }
 
-function started(files: Files, variables: Said["variables"] = {}) {
+function started(files: Files, variables: ConfigurationInput["variables"] = {}) {
   const outcome = configure({ flags: {}, variables, file: { path: "/conf/zoo.cfg", text: "" }, read: reading(files) });
   if (!outcome.ok) throw new Error(JSON.stringify(outcome.problems));
   return outcome.configuration;

@@ -3,14 +3,14 @@
  * and bin/zkServer.sh of ZooKeeper, and Kafka's zookeeper-server-start.sh.
  */
 import { dirname, join, resolve } from "node:path";
-import { isSetting, typed } from "../given.ts";
-import { propertyOf, wordsOf } from "../jvm-flags.ts";
-import { type Given, type Heard, note, type Said, warning } from "../said.ts";
+import { type Assignment, type ConfigurationInput, note, type SourceItem, warning } from "../input.ts";
+import { isSetting, typed } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { isPropertyName, underOtherName } from "../system-properties.ts";
+import { propertyOf, wordsOf } from "../text/jvm-flags.ts";
 import { judgeZookeeperKey } from "../zookeeper-keys.ts";
 import { gathered } from "./file.ts";
-import { type Assignment, readScripts, UNKNOWN } from "./script.ts";
+import { readScripts, type ShellAssignment, UNKNOWN } from "./script.ts";
 
 /** In the order of the JVM's command line, where the last one wins. */
 const VARIABLES = [
@@ -29,19 +29,19 @@ interface Flag {
   readonly place: string;
 }
 
-export function* fromJvm({ file, variables, read }: Said): Generator<Heard> {
+export function* fromJvm({ file, variables, read }: ConfigurationInput): Generator<SourceItem> {
   const folder = dirname(file?.path ?? "");
   // Our zkEnv.sh names the folder whose scripts it has run. What they set is in the variables then.
   const wereRun = variables.ZOOENVDIR !== undefined && resolve(variables.ZOOENVDIR) === resolve(folder);
   const paths = file === undefined || wereRun ? [] : SCRIPTS.map((name) => join(folder, name));
   const { assignments, unread } = readScripts(paths, { ZOOCFGDIR: resolve(folder), ...variables }, read);
   const flags = VARIABLES.flatMap((name) => flagsIn(name, variables[name] ?? "", assignments));
-  const given = new Map<string, Given>();
+  const given = new Map<string, Assignment>();
   const unused: Flag[] = [];
   for (const flag of flags) {
     const [name, value] = propertyOf(flag.word) ?? ["", ""];
     const key = name.replace(/^zookeeper\./, "");
-    const one: Given = { key, ...typed(value), place: flag.place, source: "jvm" };
+    const one: Assignment = { key, ...typed(value), place: flag.place, source: "jvm" };
     const setting = listOfKey(key) ?? key;
     if (flag.word.includes(UNKNOWN)) unused.push(flag);
     else if (!isSetting(setting)) {
@@ -73,7 +73,7 @@ export function* fromJvm({ file, variables, read }: Said): Generator<Heard> {
 }
 
 /** The flags of a variable: those of the environment, and then those that the scripts leave in it. */
-function flagsIn(variable: string, inherited: string, assignments: readonly Assignment[]): readonly Flag[] {
+function flagsIn(variable: string, inherited: string, assignments: readonly ShellAssignment[]): readonly Flag[] {
   const places = new Map(wordsOf(inherited).map((word) => [word, `variable ${variable}`]));
   let words: readonly string[] = [];
   for (const { name, value, place, certain } of assignments) {
@@ -85,7 +85,7 @@ function flagsIn(variable: string, inherited: string, assignments: readonly Assi
 }
 
 /** Flags that a script sets under a condition. They may be collected in a variable of any name. */
-function uncertainFlags(assignments: readonly Assignment[]): readonly Flag[] {
+function uncertainFlags(assignments: readonly ShellAssignment[]): readonly Flag[] {
   return assignments
     .filter(({ name, certain }) => !certain && name !== "CLIENT_JVMFLAGS")
     .flatMap(({ value, place }) => wordsOf(value).map((word) => ({ word, place })))

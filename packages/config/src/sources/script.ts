@@ -3,12 +3,12 @@
  * do what was meant for another program. Assignments and included files are followed. Conditions and commands are not.
  */
 import { resolve } from "node:path";
-import type { Said } from "../said.ts";
+import type { ConfigurationInput } from "../input.ts";
 
 /** Stands in a value for a part that only a shell could know. No variable can hold this character. */
 export const UNKNOWN = "\0";
 
-export interface Assignment {
+export interface ShellAssignment {
   readonly name: string;
   readonly value: string;
   readonly place: string;
@@ -17,7 +17,7 @@ export interface Assignment {
 }
 
 export interface Scripts {
-  readonly assignments: readonly Assignment[];
+  readonly assignments: readonly ShellAssignment[];
   /** The files that could not be read, each with the reason. */
   readonly unread: readonly string[];
 }
@@ -32,9 +32,13 @@ const DECLARING = ["export", "declare", "typeset", "readonly"];
 const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=(.*)$/s;
 
 /** Reads the scripts in their order. A script that does not exist is left out. */
-export function readScripts(paths: readonly string[], before: Said["variables"], read: Said["read"]): Scripts {
+export function readScripts(
+  paths: readonly string[],
+  before: ConfigurationInput["variables"],
+  read: ConfigurationInput["read"],
+): Scripts {
   const variables = new Map(Object.entries(before));
-  const assignments: Assignment[] = [];
+  const assignments: ShellAssignment[] = [];
   const unread: string[] = [];
   let files = 0;
   for (const path of paths) include(path, true);

@@ -22,7 +22,7 @@ export function propertyOf(word: string): Property | undefined {
 }
 
 /** The path that `java.security.auth.login.config` names. Java also takes a `file:` URL, and a second `=` before either. */
-export function loginFilePath(value: string): string {
+export function jaasFilePath(value: string): string {
   const place = value.replace(/^=/, "");
   const [, path] = /^file:(?:\/\/(?:localhost)?(?=\/))?(.*)$/is.exec(place) ?? [];
   return path === undefined ? place : unescaped(path);

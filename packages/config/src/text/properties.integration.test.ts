@@ -75,7 +75,7 @@ describe(java ? "beside java.util.Properties" : "beside java.util.Properties (sk
 
 /** Returns one line per text: its entries sorted by key, with key and value in base64, or "malformed". */
 function javaReads(texts: readonly string[]): readonly string[] {
-  const program = fileURLToPath(new URL("../test/PropertiesEntries.java", import.meta.url));
+  const program = fileURLToPath(new URL("../../test/PropertiesEntries.java", import.meta.url));
   const input = texts.map((text) => Buffer.from(text).toString("base64")).join("\n");
   const output = execFileSync("java", [program], { input: `${input}\n`, maxBuffer: 1 << 26 }).toString();
   return output.split("\n").slice(0, texts.length);

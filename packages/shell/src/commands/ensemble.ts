@@ -1,8 +1,7 @@
 /** zkCli's commands for the ensemble: config, reconfig. */
 import { readFileSync } from "node:fs";
 import type { GetResult, Zxid } from "@rookery/client";
-import { parseProperties } from "../../properties.ts";
-import { decodeText } from "../../text-file.ts";
+import { decodeText, parseProperties } from "@rookery/config/text";
 import type { Command } from "../command.ts";
 import { Failure } from "../failure.ts";
 import { statJson, statLines } from "../stat-text.ts";

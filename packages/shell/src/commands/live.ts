@@ -4,7 +4,7 @@ import type { Command, Run } from "../command.ts";
 import { Failure } from "../failure.ts";
 import { type Address, addressesOf, addressText } from "../four-letter.ts";
 import { byteText, durationMs } from "../quantities.ts";
-import { figuresOf, type ServerFigures } from "../server-figures.ts";
+import { figuresOf, type ServerFigures } from "../server-stats.ts";
 import { checkPath } from "./paths.ts";
 
 export const watch: Command = {

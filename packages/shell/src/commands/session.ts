@@ -1,6 +1,5 @@
 /** zkCli's commands for the shell itself: connect, close, quit, history, redo, version, and help. */
-import manifest from "../../../package.json" with { type: "json" };
-import { closest } from "../../spelling.ts";
+import { closest } from "@rookery/protocol/internal";
 import { type Command, hyphens, type Run } from "../command.ts";
 import { Failure } from "../failure.ts";
 
@@ -97,9 +96,9 @@ export const version: Command = {
   words: "none",
   isLocal: true,
   wordsMax: 0,
-  run({ line }) {
-    line(`ZooKeeper CLI version: ${ZOOKEEPER}, rookery ${manifest.version}`);
-    return { rookery: manifest.version, likeZooKeeper: ZOOKEEPER };
+  run({ line, shell }) {
+    line(`ZooKeeper CLI version: ${ZOOKEEPER}, rookery ${shell.version}`);
+    return { rookery: shell.version, likeZooKeeper: ZOOKEEPER };
   },
 };
 

@@ -1,7 +1,7 @@
 /** zkCli's commands for watches: addWatch, removewatches, printwatches. */
 import type { Command } from "../command.ts";
 import { Failure } from "../failure.ts";
-import type { WatchKind } from "../watch-desk.ts";
+import type { WatchKind } from "../watch-registry.ts";
 import { checkPath } from "./paths.ts";
 
 export const addWatch: Command = {

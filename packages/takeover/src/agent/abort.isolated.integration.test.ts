@@ -4,10 +4,10 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readZooKeeper } from "@rookery/backup";
 import { CoordinationError } from "@rookery/client";
 import type { StorageEngine } from "@rookery/storage";
 import { KIND } from "@rookery/tree";
+import { readZooKeeper } from "@rookery/zookeeper-files";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { at, MARKED, StoppedHost, written } from "../../test/stopped-host.ts";
 import type { Host, Loaded, Member } from "../host.ts";

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { writeLog, type ZkTransaction } from "@rookery/backup";
 import { connect } from "@rookery/client";
 import { startTestServer } from "@rookery/server/testing";
+import { writeLog, type ZkTransaction } from "@rookery/zookeeper-files";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { at, MARKED, StoppedHost, written } from "../../test/stopped-host.ts";
 import type { Status } from "../control-messages.ts";

@@ -5,8 +5,9 @@
  * The entries travel through a znode, a chunk at a time. They are committed, since a copy has nothing else (T3), and their chain shows that
  * both copies have the same history (T2).
  */
-import { zooKeeperFiles, zxidOf } from "@rookery/backup";
+
 import { chainOf, type LogEntry, type StorageEngine } from "@rookery/storage";
+import { zooKeeperFiles, zxidOf } from "@rookery/zookeeper-files";
 import type { Missing, Status } from "../control-messages.ts";
 import type { ControlZnodes } from "../control-znodes.ts";
 import { ownId, type Settings } from "../settings.ts";

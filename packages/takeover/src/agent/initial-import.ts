@@ -1,19 +1,19 @@
 /** The state with which a copy begins, and the ensemble that all copies with that state found (T2). */
 import { createHmac } from "node:crypto";
 import { createReadStream } from "node:fs";
+import { installTree } from "@rookery/backup";
+import { type Founder, quorumSystemOf } from "@rookery/consensus";
+import { foundersId } from "@rookery/server/internal";
+import type { StorageEngine } from "@rookery/storage";
+import { STAT, Tree } from "@rookery/tree";
 import {
   fromZooKeeper,
-  installTree,
   readLog,
   readZooKeeper,
   type ZkTransaction,
   type ZkTree,
   zooKeeperFiles,
-} from "@rookery/backup";
-import { type Founder, quorumSystemOf } from "@rookery/consensus";
-import { foundersId } from "@rookery/server/internal";
-import type { StorageEngine } from "@rookery/storage";
-import { STAT, Tree } from "@rookery/tree";
+} from "@rookery/zookeeper-files";
 import { MARK } from "../control-messages.ts";
 import { markOf, newSecret } from "../control-znodes.ts";
 import { type Settings, serversOf, votesText } from "../settings.ts";

@@ -2,21 +2,21 @@
  * A copy of a running ZooKeeper server, kept up from its log. The tree stays open, so a takeover has nothing left to do that grows with it.
  * **Invariant** (T3): the state has only what that server has applied. The end of its log may still be cut by an election.
  */
+
+import { applyEpochStart, replay } from "@rookery/backup";
+import { OpCode } from "@rookery/protocol/client";
+import { EPOCH_START, type LogEntry, type LogPosition, type StorageEngine, TRANSACTION } from "@rookery/storage";
+import { applyTransaction, decodeTransaction, Tree } from "@rookery/tree";
 import {
-  applyEpochStart,
   contentsOfState,
   epochStartBehind,
   fromZooKeeper,
   LogTail,
-  replay,
   transactionBehind,
   ZkDigest,
   type ZkTransaction,
   zxidOf,
-} from "@rookery/backup";
-import { OpCode } from "@rookery/protocol/client";
-import { EPOCH_START, type LogEntry, type LogPosition, type StorageEngine, TRANSACTION } from "@rookery/storage";
-import { applyTransaction, decodeTransaction, Tree } from "@rookery/tree";
+} from "@rookery/zookeeper-files";
 import { QUESTION } from "../control-znodes.ts";
 import type { Settings } from "../settings.ts";
 import { codeOf, hex, messageOf, refusal, TakeoverError } from "../takeover-error.ts";

@@ -2,11 +2,11 @@
 import { existsSync } from "node:fs";
 import { access, constants, stat, statfs } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { LogTail, zooKeeperFiles } from "@rookery/backup";
 import { type Client, isCoordinationError } from "@rookery/client";
 import { acls, JuteReader } from "@rookery/protocol/client";
 import type { StateReader } from "@rookery/storage";
 import { TABLE } from "@rookery/tree";
+import { LogTail, zooKeeperFiles } from "@rookery/zookeeper-files";
 import type { Finding } from "../control-messages.ts";
 import { MARK } from "../control-messages.ts";
 import { ControlZnodes } from "../control-znodes.ts";

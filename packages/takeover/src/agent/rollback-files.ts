@@ -2,6 +2,9 @@
 import { existsSync } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { isChange, membersOf, newestOf, rowsOf } from "@rookery/server/internal";
+import { type LogPosition, type Pin, type StorageEngine, TRANSACTION } from "@rookery/storage";
+import { decodeTransaction, KIND, type StoredZnode, Tree } from "@rookery/tree";
 import {
   BLOCKING_LOG,
   toZooKeeper,
@@ -11,10 +14,7 @@ import {
   type ZkTransaction,
   zooKeeperFiles,
   zxidOf,
-} from "@rookery/backup";
-import { isChange, membersOf, newestOf, rowsOf } from "@rookery/server/internal";
-import { type LogPosition, type Pin, type StorageEngine, TRANSACTION } from "@rookery/storage";
-import { decodeTransaction, KIND, type StoredZnode, Tree } from "@rookery/tree";
+} from "@rookery/zookeeper-files";
 import { DRAFT_PREFIX } from "../durable-files.ts";
 import type { Disks } from "../host.ts";
 import { isAlone, type Settings, votesText } from "../settings.ts";

@@ -1,5 +1,5 @@
 /** Whether ZooKeeper can hold what a rollback gives it. ZooKeeper's command line decides, not Rookery's settings. */
-import type { ZkDigest } from "@rookery/backup";
+import type { ZkDigest } from "@rookery/zookeeper-files";
 import type { Disks } from "../host.ts";
 import type { Settings } from "../settings.ts";
 import { refusal } from "../takeover-error.ts";

@@ -1,7 +1,6 @@
 import { createReadStream, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
-import { BLOCKING_LOG, readLog, readZooKeeper, type ZkTransaction, zxidOf } from "@rookery/backup";
 import { connect, retry } from "@rookery/client";
 import { OpCode } from "@rookery/protocol/client";
 import { type EnsembleMember, type RunningServer, startServer } from "@rookery/server";
@@ -9,6 +8,7 @@ import { startTestEnsemble, type TestEnsemble } from "@rookery/server/testing";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { type Change, KIND } from "@rookery/tree";
+import { BLOCKING_LOG, readLog, readZooKeeper, type ZkTransaction, zxidOf } from "@rookery/zookeeper-files";
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { at, MARKED, membersOf, StoppedHost, transactionOf, written } from "../../test/stopped-host.ts";
 import { MARK } from "../control-messages.ts";

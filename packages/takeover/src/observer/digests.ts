@@ -1,7 +1,8 @@
 /** Compares the tree that clients read with the digests that ZooKeeper's leader sends, from 3.6 on. */
-import type { Translated, ZkDigest } from "@rookery/backup";
+
 import type { Logger } from "@rookery/server";
 import type { Tree } from "@rookery/tree";
+import type { Translated, ZkDigest } from "@rookery/zookeeper-files";
 import { hex, TakeoverError } from "../takeover-error.ts";
 
 /**

@@ -1,9 +1,11 @@
 /** The data and the settings with which a member is the observer of {@link ZOOKEEPER}. */
-import { contentsOfState, installTree, ZkDigest, type ZkTree } from "@rookery/backup";
+
+import { installTree } from "@rookery/backup";
 import type { EnsembleMember, EnsembleOptions } from "@rookery/server";
 import { foundersId, readEpochs, writeEpochs } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { Tree } from "@rookery/tree";
+import { contentsOfState, ZkDigest, type ZkTree } from "@rookery/zookeeper-files";
 import { ZOOKEEPER } from "./joining.ts";
 
 const CACHE_BYTES = 1 << 20;

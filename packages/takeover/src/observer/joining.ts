@@ -2,9 +2,10 @@
  * An observer's way from the leader's first answer until it is up to date. **Invariant**: nothing of it counts before UPTODATE. A leader
  * without a quorum sends its log, too, and the end of that log may still be cut.
  */
-import { isGap, type ZkTransaction, type ZkTree } from "@rookery/backup";
+
 import { OpCode } from "@rookery/protocol/client";
 import { STAT } from "@rookery/tree";
+import { isGap, type ZkTransaction, type ZkTree } from "@rookery/zookeeper-files";
 import { hex, refusal, TakeoverError } from "../takeover-error.ts";
 import { CONFIG, idsIn, trueText, versionIn } from "./config-text.ts";
 import { ack, PACKET, type Packet, ping, transactionIn } from "./packets.ts";

@@ -1,8 +1,8 @@
 /** One connection to a quorum port. */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { ByteSource } from "@rookery/backup";
 import type { JuteReader } from "@rookery/protocol/client";
+import { ByteSource } from "@rookery/zookeeper-files";
 import type { Place } from "../settings.ts";
 import { PACKET_BYTES_MAX, type Packet, packetIn } from "./packets.ts";
 

@@ -4,10 +4,10 @@
  */
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readSentState, type ZkTree } from "@rookery/backup";
 import type { EnsembleMember, EnsembleOptions, Logger, OwnPeers } from "@rookery/server";
 import { addressesOf, RUNTIME } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
+import { readSentState, type ZkTree } from "@rookery/zookeeper-files";
 import type { Member } from "../host.ts";
 import { idOf, isEveryAddress, type Place, placeText } from "../settings.ts";
 import { codeOf, hex, messageOf, refusal } from "../takeover-error.ts";

@@ -1,5 +1,5 @@
-import { ByteSource, fromZooKeeper } from "@rookery/backup";
 import { JuteReader } from "@rookery/protocol/client";
+import { ByteSource, fromZooKeeper } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import * as packets from "./packets.ts";
 

@@ -2,9 +2,10 @@
  * The bytes of ZooKeeper's quorum port, as far as an observer reads and writes them. Nothing there has a length in front: a packet ends
  * where its fields end. Source: ZooKeeper 3.9, Leader, LearnerHandler and QuorumAuth.
  */
-import type { ZkTransaction } from "@rookery/backup";
+
 import { JuteReader, JuteWriter, ProtocolError } from "@rookery/protocol/client";
 import type { Identity } from "@rookery/tree";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
 
 export const PACKET = {
   request: 1,

@@ -1,5 +1,5 @@
-import { fromZooKeeper } from "@rookery/backup";
 import { createRequest, ErrorCode, multiRequest, OPEN_ACL, OpCode } from "@rookery/protocol/client";
+import { fromZooKeeper } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/scripted-leader.ts";
 import { at, transactionOf, written } from "../../test/stopped-host.ts";

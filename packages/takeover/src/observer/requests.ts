@@ -1,5 +1,5 @@
 /** Which writes of clients ZooKeeper's leader may get, and what a transaction must hold so that its reply is ZooKeeper's. */
-import type { ZkTransaction } from "@rookery/backup";
+
 import {
   type CreateRequest,
   type CreateTTLRequest,
@@ -13,6 +13,7 @@ import {
   requestCodec,
 } from "@rookery/protocol/client";
 import type { Change, Operation } from "@rookery/tree";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
 import { CONFIG } from "./config-text.ts";
 
 /**

@@ -5,13 +5,7 @@
  * **Invariant**: the member gets one batch at a time, and the next one when its tree has that. So the tree can be compared with ZooKeeper's
  * digest between two batches, and all that waits does so here, within a bound.
  */
-import {
-  epochStartBehind,
-  fromZooKeeper,
-  type Translated,
-  transactionBehind,
-  type ZkTransaction,
-} from "@rookery/backup";
+
 import { OpCode } from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
 import type { PeerMessage } from "@rookery/protocol/peer";
@@ -19,6 +13,13 @@ import type { OwnPeers } from "@rookery/server";
 import { IdentityReader, NO_HANDLERS, type PeerHandlers, type Runtime, type Timer } from "@rookery/server/internal";
 import type { LogEntry, LogPosition } from "@rookery/storage";
 import { type Change, sessionIdOf, type Tree } from "@rookery/tree";
+import {
+  epochStartBehind,
+  fromZooKeeper,
+  type Translated,
+  transactionBehind,
+  type ZkTransaction,
+} from "@rookery/zookeeper-files";
 import { hex, TakeoverError } from "../takeover-error.ts";
 import { idsIn } from "./config-text.ts";
 import type { Digests } from "./digests.ts";

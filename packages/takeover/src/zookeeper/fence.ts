@@ -9,7 +9,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { BLOCKING_LOG } from "@rookery/backup";
+import { BLOCKING_LOG } from "@rookery/zookeeper-files";
 import type { Disks } from "../host.ts";
 import { isAlone, type Settings } from "../settings.ts";
 import { codeOf, refusal } from "../takeover-error.ts";

@@ -8,7 +8,7 @@ import { type FileHandle, open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { writeLog } from "@rookery/backup";
+import { writeLog } from "@rookery/zookeeper-files";
 import type { Disks } from "../host.ts";
 import { codeOf } from "../takeover-error.ts";
 

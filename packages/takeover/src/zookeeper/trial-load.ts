@@ -7,8 +7,8 @@ import { type AddressInfo, connect as connectSocket, createServer } from "node:n
 import { basename, join } from "node:path";
 import type { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/backup";
 import { connect } from "@rookery/client";
+import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/zookeeper-files";
 import type { Launch } from "../agent/stage-file.ts";
 import type { Loaded } from "../host.ts";
 import { messageOf, refusal } from "../takeover-error.ts";

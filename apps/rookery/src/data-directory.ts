@@ -1,0 +1,62 @@
+/** Inspects and creates the data directory before a server opens it. */
+import { existsSync } from "node:fs";
+import { access, constants, readdir, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { makeDirectory } from "@rookery/storage/internal";
+import { codeOf, REASONS } from "./errors.ts";
+
+/** The directory, inside a data directory, in which a restore or an import is staged. No server starts while it exists. */
+export const DRAFT = "unfinished";
+
+/** Whether a folder is the data folder of a server. Such a folder has a log. */
+export function holdsData(folder: string): boolean {
+  return existsSync(join(folder, "log"));
+}
+
+/** The folder in which `@rookery/takeover` keeps its stage. */
+export const TAKEOVER_FOLDER = "takeover";
+/** The folder belongs to a ZooKeeper server, or to a takeover of one. */
+export const TAKEOVER = Symbol("takeover");
+
+/**
+ * Why the folder cannot be used, and what to do. Undefined if it can.
+ * @param hasFile - Whether a file gives the settings. Without ZooKeeper's own, nobody can tell where its server runs.
+ */
+export async function prepareFolder(
+  folder: string,
+  make: boolean,
+  hasFile = false,
+): Promise<string | typeof TAKEOVER | undefined> {
+  try {
+    if (make) await makeDirectory(folder);
+    if (!(await stat(folder)).isDirectory())
+      return `The data folder ${folder} is not a folder. Choose another with --data-dir.`;
+    await access(folder, constants.R_OK | constants.W_OK | constants.X_OK);
+    const names = await readdir(folder);
+    if (names.includes(DRAFT)) {
+      return (
+        `The data folder ${folder} holds a restore or an import that was not finished (${DRAFT}).\n` +
+        "Run that command again: it begins anew. Or empty the folder, but for myid."
+      );
+    }
+    if (existsSync(join(folder, TAKEOVER_FOLDER, "stage.json"))) return TAKEOVER;
+    // ZooKeeper may have a folder called log there, too. The image writes taken-over, also for a server that begins empty.
+    const isOurs =
+      ["log", "log.moved"].some((name) => names.includes(name)) &&
+      ["meta", "state", "taken-over"].some((name) => names.includes(name));
+    if (names.includes("version-2") && !isOurs) {
+      if (hasFile && (await readdir(join(folder, "version-2"))).length > 0) return TAKEOVER;
+      return (
+        `The data folder ${folder} holds ZooKeeper's data (version-2), which this server does not serve as it is.\n` +
+        "To take that server over, start with its zoo.cfg: rookery serve --config zoo.cfg.\n" +
+        `Or copy it into a new folder: rookery import ${folder} --data-dir NEW, with --log-dir if it has a dataLogDir. Then start with --data-dir NEW.`
+      );
+    }
+    return undefined;
+  } catch (error) {
+    const reason = REASONS[codeOf(error)] ?? (error as Error).message;
+    const hint =
+      codeOf(error) === "ENOENT" ? "Make it, or let datadir.autocreate be true." : "Choose another with --data-dir.";
+    return `The data folder ${folder} cannot be used: ${reason}.\n${hint}`;
+  }
+}

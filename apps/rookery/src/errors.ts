@@ -1,0 +1,34 @@
+/** Describes errors for the operator, and prints them. */
+import picocolors from "picocolors";
+
+/** Why the system refuses a path, by the code of its error. */
+export const REASONS: Readonly<Record<string, string>> = {
+  ENOENT: "it does not exist",
+  EACCES: "this user may not",
+  EPERM: "this user may not",
+  EISDIR: "it is a folder",
+  EEXIST: "a file of that name is in the way",
+  ENOTDIR: "a part of its path is a file",
+  EROFS: "the file system is read-only",
+  ENOSPC: "the disk is full",
+};
+
+/** The error's message as a sentence. Storage and consensus say what is wrong, where, and what to do. */
+export function sentence(error: unknown): string {
+  const { message } = error as Error;
+  return `${message.slice(0, 1).toUpperCase()}${message.slice(1)}${/[.!?]$/.test(message) ? "" : "."}`;
+}
+
+export function codeOf(error: unknown): string {
+  return error instanceof Error && "code" in error ? String(error.code) : "";
+}
+
+export function complain(message: string): void {
+  const { red } = picocolors.createColors(colour(process.stderr));
+  process.stderr.write(`${red("rookery:")} ${message}\n`);
+}
+
+/** picocolors looks only at standard output. It also honours NO_COLOR and FORCE_COLOR. */
+export function colour(stream: NodeJS.WriteStream): boolean {
+  return picocolors.isColorSupported && (stream.isTTY || process.env.FORCE_COLOR !== undefined);
+}

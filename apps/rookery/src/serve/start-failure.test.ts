@@ -1,0 +1,85 @@
+import { describe, expect, it } from "vitest";
+import { whyNotStarted } from "./start-failure.ts";
+
+function error(code: string, message = "no", syscall = "listen"): Error {
+  return Object.assign(new Error(message), { code, syscall });
+}
+
+describe("why a server did not start", () => {
+  const attempt = { folder: "/data", host: "127.0.0.1", port: 2181, own: undefined };
+  const why = (thrown: unknown) => whyNotStarted(thrown, attempt);
+
+  it("names a taken port and what to do", () => {
+    expect(why(error("EADDRINUSE"))).toEqual({
+      code: 1,
+      message:
+        "Port 2181 on 127.0.0.1 is taken by another program, perhaps another server.\n" +
+        "Stop that one, or choose another port: rookery serve --client-port 2182",
+    });
+  });
+
+  it("names an address that is not this machine's, and a port that needs rights", () => {
+    expect(why(error("EADDRNOTAVAIL")).message).toContain("127.0.0.1 is not an address of this machine");
+    expect(why(error("EACCES")).message).toContain("may not listen on port 2181");
+  });
+
+  it("says of a data folder that cannot be used what storage says, with ZooKeeper's exit code", () => {
+    expect(why(error("LOCKED", "another process holds it"))).toEqual({
+      code: 3,
+      message: "The data folder /data cannot be used.\nAnother process holds it.",
+    });
+  });
+
+  describe("in an ensemble", () => {
+    const own = {
+      ...({ sid: 2, role: "participant", host: "10.0.0.2", peerPort: 2888, electionPort: 3888 } as const),
+      ...{ clientHost: undefined, clientPort: 2181, weight: 1, group: 0 },
+    };
+    const whyOf = (thrown: Error, port?: number) =>
+      whyNotStarted(port === undefined ? thrown : Object.assign(thrown, { port }), { ...attempt, own });
+
+    it("tells the port for the other servers from that for clients", () => {
+      expect(whyOf(error("EADDRINUSE"), 2181).message).toContain("Port 2181 on 127.0.0.1 is taken");
+      expect(whyOf(error("EADDRINUSE"), 2888)).toEqual({
+        code: 1,
+        message:
+          "Port 2888 on 10.0.0.2, for the other servers, is taken by another program.\n" +
+          "Stop that one, or choose another first port in server.2, on every server of the ensemble.",
+      });
+      expect(whyOf(error("EADDRNOTAVAIL"), 2888).message).toContain("so server.2 cannot listen on it for the others");
+      expect(whyOf(error("ENOTFOUND"), 2888).message).toContain(
+        "A name that is published later is waited for with --election-port-bind-retry=0",
+      );
+      expect(
+        whyNotStarted(error("ENOTFOUND"), { ...attempt, host: "a", own: { ...own, clientHost: "a" } }).message,
+      ).toContain("Choose another behind the semicolon of server.2");
+      expect(whyOf(error("EACCES"), 2888).message).toContain("may not listen on port 2888");
+    });
+
+    it("says whose the folder is", () => {
+      const thrown = error("UNUSABLE", "/data belongs to member 1 of ensemble 0, and this is member 2 of 0.");
+      expect(whyOf(thrown).message).toContain("This server is member 2 of its ensemble, as its myid says.");
+      expect(whyOf(thrown).message).toContain("The data of a server that ran alone counts as member 1's");
+      const third = error("UNUSABLE", "/data belongs to member 3 of ensemble 0, and this is member 2 of 0.");
+      expect(whyOf(third).message).toMatch(/choose this server's own with --data-dir\.$/);
+      expect(why(thrown).message).toContain(
+        "This server has no server.N lines, so it runs alone and counts as member 1.",
+      );
+    });
+
+    it("says what consensus says of a disk that may not take part", () => {
+      for (const code of ["emptied", "rolledBack", "diverged"]) {
+        expect(whyOf(error(code, "the log ends too early. Empty the folder"))).toEqual({
+          code: 1,
+          message:
+            "The server cannot take part in its ensemble with its data in /data.\n" +
+            "The log ends too early. Empty the folder.",
+        });
+      }
+    });
+  });
+
+  it("leaves to the log what nobody foresaw", () => {
+    expect(why(new TypeError("x"))).toEqual({ code: 1, message: undefined });
+  });
+});

@@ -1,2 +1,0 @@
-/** "Did you mean …", as the libraries suggest it. */
-export { closest } from "@rookery/protocol/internal";

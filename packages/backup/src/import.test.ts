@@ -1,0 +1,115 @@
+import { fileURLToPath } from "node:url";
+import { applyTransaction, Tree } from "@rookery/tree";
+import {
+  contentsOfState,
+  contentsOfZooKeeper,
+  digestBehind,
+  digestOfContents,
+  fromZooKeeper,
+  LogTail,
+  readSnapshot,
+  readZooKeeper,
+  transactionBehind,
+  writeSnapshot,
+  writeTree,
+  type ZkTree,
+} from "@rookery/zookeeper-files";
+import { describe, expect, it } from "vitest";
+import { bytesOf, everything, openEngine, partOf, startWorld } from "../test/world.ts";
+import { describeZnode } from "./describe.ts";
+import { importTree, installTree } from "./import.ts";
+
+/** Data of ZooKeeper 3.9.5, with its digests. The zxids go from 1 to 14. */
+const GOLDEN = fileURLToPath(new URL("../../zookeeper-files/test/golden/version-2", import.meta.url));
+const ALL = ["/", "/a", "/a/c", "/e", "/guarded", "/later2", "/later3", "/t"];
+
+describe("the imported data of a ZooKeeper server", () => {
+  it("is served as it was, and zxids go on", async () => {
+    const { tree, epoch } = await readZooKeeper({ dataDir: GOLDEN });
+    const { zxid } = tree;
+    const engine = openEngine();
+    const position = await importTree(engine, tree, epoch);
+    expect(BigInt(position.counter)).toBe(zxid);
+    await using world = await startWorld(engine);
+    const seen = await everything(world.zk);
+    expect([...seen.keys()].filter((path) => !path.startsWith("/zookeeper")).sort()).toEqual(ALL);
+    expect(seen.get("/a")).toMatchObject({
+      data: Buffer.from("2").toString("base64"),
+      stat: { czxid: 2n, mzxid: 3n, version: 1, cversion: 3, numChildren: 1 },
+    });
+    expect(seen.get("/guarded")).toMatchObject({ acl: [{ perms: 1, scheme: "ip", id: "10.0.0.1" }, { perms: 31 }] });
+    const { stat } = await world.zk.create("/next");
+    expect(stat.czxid).toBeGreaterThan(zxid);
+  });
+
+  it("keeps its sessions, whose ids are given to nobody else, though the clock has gone back", async () => {
+    const { tree, epoch } = await readZooKeeper({ dataDir: GOLDEN });
+    // Of the server 1, and of a time to come.
+    const far = (1n << 56n) | (BigInt.asUintN(56, BigInt(Date.now() + 86_400_000) << 16n) & ((1n << 56n) - 1n));
+    tree.sessions
+      .set(far, 40_000)
+      .set(far - 5n, 40_000)
+      .set((2n << 56n) | 1n, 40_000);
+    const engine = openEngine();
+    await importTree(engine, tree, epoch);
+    await using world = await startWorld(engine);
+    expect(BigInt(world.zk.sessionId)).toBe(far + 1n);
+  });
+
+  it("goes back to ZooKeeper as a snapshot with every field", async () => {
+    const { tree, epoch } = await readZooKeeper({ dataDir: GOLDEN });
+    const engine = openEngine();
+    await importTree(engine, tree, epoch);
+    const snapshot = engine.state.snapshot();
+    const read = async (pieces: AsyncIterable<Uint8Array>) =>
+      readSnapshot(partOf(await bytesOf(pieces)).open(), "written");
+    const written = await read(writeSnapshot(snapshot));
+    const withoutDigest = await read(writeSnapshot(snapshot, { digest: false }));
+    snapshot.close();
+    await engine.close();
+    expect(written.zxid).toBe(tree.zxid);
+    expect(written.sessions).toEqual(tree.sessions);
+    const describe = async (of: ZkTree) => {
+      const all = [];
+      for await (const znode of contentsOfZooKeeper(of).znodes()) all.push(describeZnode(znode));
+      return all.sort((a, b) => (a.path < b.path ? -1 : 1));
+    };
+    const expected = await describe(tree);
+    expect(await describe(written)).toEqual(expected);
+    expect(await describe(withoutDigest)).toEqual(expected);
+    expect(await describe(await read(writeTree(tree)))).toEqual(expected);
+  });
+});
+
+describe("ZooKeeper's transactions as entries", () => {
+  it("lead from an import at any zxid to the late import, with ZooKeeper's digest behind each", async () => {
+    const described = async ({ znodes }: ReturnType<typeof contentsOfState>) => {
+      const all = [];
+      for await (const znode of znodes()) all.push(describeZnode(znode));
+      return all.sort((a, b) => (a.path < b.path ? -1 : 1));
+    };
+    const late = await readZooKeeper({ dataDir: GOLDEN });
+    expect(late.isDigestRight).toBe(true);
+    for (let until = 1n; until <= 14n; until++) {
+      await using engine = openEngine();
+      await installTree(engine, (await readZooKeeper({ dataDir: GOLDEN, until })).tree);
+      const tree = new Tree(engine.state, { cacheBytesMax: 1 << 20 });
+      const first = engine.state.snapshot();
+      let sum = await digestOfContents(contentsOfState(first));
+      first.close();
+      for await (const one of new LogTail({ dataDir: GOLDEN }, until).read()) {
+        const { transaction, digest } = fromZooKeeper(one);
+        const entry = transactionBehind(tree.applied, transaction);
+        await engine.log.append([entry], 0);
+        sum = digestBehind(tree, sum, transaction, () => applyTransaction(tree, entry, transaction));
+        expect(digest).toBe(one.zxid === 14n ? undefined : sum);
+      }
+      const { changes, applied } = tree.takeCommit();
+      await engine.state.commit(changes, applied);
+      const snapshot = engine.state.snapshot();
+      expect(await described(contentsOfState(snapshot))).toEqual(await described(contentsOfZooKeeper(late.tree)));
+      expect(contentsOfState(snapshot).sessions).toEqual(late.tree.sessions);
+      snapshot.close();
+    }
+  });
+});

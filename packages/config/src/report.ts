@@ -1,0 +1,63 @@
+/** Formats a configuration and its problems for the operator. Secrets are never printed. */
+import type { Configuration } from "./configuration.ts";
+import { type Assignment, discreet, isSecret, type Problem } from "./input.ts";
+import type { Setting } from "./settings/setting.ts";
+import { SETTING_KEYS, SETTINGS } from "./settings.ts";
+
+/** Terminal styling, as picocolors and chalk provide it. */
+export interface TextStyle {
+  readonly bold: (text: string) => string;
+  readonly dim: (text: string) => string;
+}
+
+const PLAIN: TextStyle = { bold: String, dim: String };
+
+/** Describes every problem: the given value, its place, and what to do about it. */
+export function formatProblems(problems: readonly Problem[], { bold, dim }: TextStyle = PLAIN): string {
+  const lines = problems.map(({ key, value, place, message, secret }) => {
+    const shownValue = secret === true || isHidden(key) ? "(hidden)" : JSON.stringify(discreet(value));
+    const said = key === "" ? "" : `${bold(visible(key))} = ${shownValue}  `;
+    return `  ${said}${dim(`(${place})`)}\n    ${message}`;
+  });
+  const count = problems.length === 1 ? "One setting is" : `${problems.length} settings are`;
+  return `${count} wrong, and the server does not start:\n\n${lines.join("\n")}\n\n\`rookery settings\` explains every setting.`;
+}
+
+/** Escapes control characters. A file that is no text would otherwise send them to the terminal. */
+function visible(text: string): string {
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
+  return /[\x00-\x1f]/.test(text) ? JSON.stringify(text) : text;
+}
+
+/** The settings that count, as a configuration file with the same meaning. Defaults are comments. */
+export function formatConfiguration(configuration: Configuration): string {
+  const { values, origins, numbered, withoutEffect } = configuration;
+  const warnings = configuration.warnings.map((warning) => `# Warning: ${warning}`);
+  const servers = numbered.filter(
+    (line) => !withoutEffect.some(({ key, place }) => key === line.key && place === line.place),
+  );
+  const lines = SETTING_KEYS.map((key) => {
+    const setting: Setting = SETTINGS[key];
+    const given = origins.get(key);
+    if (given === undefined || values[key] === undefined) return `# ${key}: ${setting.fallback} (default)`;
+    // The lines of that file follow below.
+    if (key === "dynamicConfigFile") return `# ${key}=${given.value} (${given.place})`;
+    return setting.secret === true
+      ? `# ${key}: hidden (${given.place})`
+      : `# ${given.place}\n${key}=${discreet(given.value).replaceAll("\\", "\\\\")}`;
+  });
+  const members = servers.map(({ key, value, place }) => `# ${place}\n${key}=${value}`);
+  const idle = [...withoutEffect.map(describeIgnored), ...configuration.notes].map((line) => `# ${line}`);
+  return `${[...warnings, ...lines, ...members, ...idle].join("\n")}\n`;
+}
+
+function isHidden(key: string): boolean {
+  const settings: Readonly<Record<string, Setting>> = SETTINGS;
+  return Object.hasOwn(settings, key) ? settings[key]?.secret === true : isSecret(key);
+}
+
+/** Says that a setting has no effect, and what takes its place. Printed at the start, and with `--show-config`. */
+export function describeIgnored({ key, value, place, why }: Assignment): string {
+  const said = `${key}=${isHidden(key) ? "(hidden)" : discreet(value)} (${place}) has no effect`;
+  return why === undefined ? said : `${said}: ${why}`;
+}
