@@ -1,6 +1,6 @@
 /** What holds for the keys and values of all sources. */
 import { trimmed, unquoted } from "./as-typed.ts";
-import { doubt, type Finding, type Assignment, isSecret, SOURCES, warning } from "./input.ts";
+import { type Assignment, doubt, type Finding, isSecret, SOURCES, warning } from "./input.ts";
 import { NUMBERED_KEYS, type NumberedKey, SETTINGS, type SettingKey } from "./settings.ts";
 import { judgeZookeeperKey } from "./zookeeper-keys.ts";
 

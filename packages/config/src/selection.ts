@@ -1,6 +1,6 @@
 /** The value that counts for each setting, and where it comes from. */
 import { slipIn } from "./as-typed.ts";
-import { discreet, doubt, type Finding, type Assignment, idle, problem, warning } from "./input.ts";
+import { type Assignment, discreet, doubt, type Finding, idle, problem, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey, type Values } from "./settings.ts";
 import { asJavaReads } from "./system-properties.ts";

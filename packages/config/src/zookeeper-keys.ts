@@ -5,8 +5,8 @@
  */
 
 import { getFips } from "node:crypto";
-import { type Notice, warning } from "./input.ts";
 import { OF_CLIENTS, WITHOUT_EFFECT } from "./ignored-keys.ts";
+import { type Notice, warning } from "./input.ts";
 
 /** What to do about a key with a value: nothing, warn the operator, or refuse it for a reason. */
 export type Verdict =
