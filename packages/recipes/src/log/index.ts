@@ -1,15 +1,15 @@
 export { LogFencedError, LogTruncatedError } from "./errors.ts";
 export type { WriterState } from "./layout.ts";
-export {
-  type AppendOptions,
-  type Fencing,
-  Log,
-  type LogBounds,
-  type LogCodec,
-  type LogEntry,
-  type LogOptions,
-  type LogRetention,
-  type LogStart,
-  type ReadOptions,
-  type TailOptions,
-} from "./log.ts";
+export { Log } from "./log.ts";
+export type {
+  AppendOptions,
+  Fencing,
+  LogBounds,
+  LogCodec,
+  LogEntry,
+  LogOptions,
+  LogRetention,
+  LogStart,
+  ReadOptions,
+  TailOptions,
+} from "./options.ts";
