@@ -99,3 +99,9 @@ export function textOf(lines: readonly Line[]): string {
   const said = new Map(lines.filter(([, value]) => value !== undefined));
   return [...said].map(([key, value = ""]) => `${key}=${value.replace(/\r?\n/g, "\\n")}\n`).join("");
 }
+
+/** The server lines in Rookery's own variable. Its deprecated name may hold the shell's connect string instead. */
+export function membersOf(variables: Container["variables"]): string | undefined {
+  const old = variables.get("ROOKERY_SERVERS");
+  return variables.get("ROOKERY_MEMBERS") ?? (old?.includes("=") ? old : undefined);
+}

@@ -2,11 +2,12 @@
  * The image's entrypoint runs this before a server: `main.js FAMILY CONF_FOLDER MEMORY_FOLDER`. It writes zoo.cfg and myid, and takes over
  * ZooKeeper's data. The server checks the values.
  */
+
 import { execFileSync, type StdioOptions, spawn, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Container, idOf, type Plan, Refusal, textOf, Variables, volumesIn } from "./container.ts";
+import { type Container, idOf, membersOf, type Plan, Refusal, textOf, Variables, volumesIn } from "./container.ts";
 import { FAMILIES, familyOf } from "./family.ts";
 import { takeOver } from "./take-over.ts";
 
@@ -119,7 +120,7 @@ function identify(dataDir: string, wanted: string): string {
 
 function serverIds(text: string): readonly string[] {
   const dynamic = valueIn(text, "dynamicConfigFile");
-  const own = variables.get("ROOKERY_SERVERS")?.replace(/(^|[\s,]+)(server\.)?/g, "\nserver.");
+  const own = membersOf(variables)?.replace(/(^|[\s,]+)(server\.)?/g, "\nserver.");
   const lines = own ?? (dynamic === undefined ? text : read(dynamic));
   return [...new Set([...lines.matchAll(/^\s*server\.(\d+)\b/gm)].map(([, id = ""]) => id))];
 }

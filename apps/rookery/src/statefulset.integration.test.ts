@@ -8,7 +8,7 @@ import { ask, freePorts, type Started, useRookery } from "../test/processes.ts";
 const PAGE = readFileSync(new URL("../../docs/pages/deploy.md", import.meta.url), "utf8");
 const MANIFEST = /^```yaml\n(apiVersion[\s\S]+?)^```/m.exec(PAGE)?.[1] ?? "";
 const PROBE = /readinessProbe: \{ httpGet: \{ path: "([^"]+)"/.exec(MANIFEST)?.[1];
-const SERVERS = /name: ROOKERY_SERVERS\n\s+value: >-\n((?:\s+\S+;2181\n)+)/.exec(MANIFEST)?.[1] ?? "";
+const SERVERS = /name: ROOKERY_MEMBERS\n\s+value: >-\n((?:\s+\S+;2181\n)+)/.exec(MANIFEST)?.[1] ?? "";
 const BOOTSTRAP = /args: \[(bootstrap, .+)\]/.exec(MANIFEST)?.[1] ?? "";
 const VARIABLES = [...MANIFEST.matchAll(/\{ name: (ROOKERY_\w+), value: "?([^" }]+)"? \}/g)].map(([, name, value]) => [
   name,
@@ -43,7 +43,7 @@ it("the StatefulSet of the manual begins, rolls, comes back, and grows and shrin
       ROOKERY_AUTO_LEAVE: "2000",
       ROOKERY_DATA_DIR: `data-rookery-${sid}`,
       ROOKERY_MYID: `${sid}`,
-      ROOKERY_SERVERS: servers,
+      ROOKERY_MEMBERS: servers,
     });
     pods[sid] = pod;
     meanwhile();

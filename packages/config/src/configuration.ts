@@ -23,7 +23,7 @@ import { familyOf, isSetting, unknownKey } from "./keys.ts";
 import { type Ensemble, settleEnsemble } from "./resolve-ensemble.ts";
 import { Selection } from "./selection.ts";
 import { NUMBERED_KEYS, SETTING_KEYS, type SettingKey, type Values, variableOf } from "./settings.ts";
-import { fromVariables } from "./sources/environment.ts";
+import { fromVariables, refuseAddressList } from "./sources/environment.ts";
 import { fromFile } from "./sources/file.ts";
 import { fromFlags } from "./sources/flags.ts";
 import { fromJvm } from "./sources/jvm.ts";
@@ -87,6 +87,7 @@ function* settle(list: readonly SourceItem[], said: ConfigurationInput): Generat
   yield* judgeFolder(said, chosen);
   yield* judgeLogFolder(chosen);
   const { ensemble, numbered } = yield* settleEnsemble(said, lines, chosen);
+  if (numbered.length === 0) yield* refuseAddressList(said);
   const logins = yield* settleLogins(said, chosen);
   yield* checkTogether(chosen, ensemble !== undefined);
   return { values: chosen.values, origins: chosen.origins, ensemble, numbered, logins };

@@ -67,7 +67,9 @@ Every server gets the same \`server.N\` lines, including its own. The file \`myi
 [Ensembles](../docs/pages/ensemble.md) covers the first start, changes and lost disks.
 
 - The lines can be in the configuration file, in \`dynamicConfigFile\`, in repeated flags \`--server\`, or in one environment variable:
-  \`ROOKERY_SERVERS="1=10.0.0.1:2888:3888;2181 2=10.0.0.2:2888:3888;2181"\`. Only the source with the highest precedence counts.
+  \`ROOKERY_MEMBERS="1=10.0.0.1:2888:3888;2181 2=10.0.0.2:2888:3888;2181"\`. Only the source with the highest precedence counts.
+- \`ROOKERY_SERVERS\` is the deprecated name of \`ROOKERY_MEMBERS\`. If it holds the shell's connect string, the server ignores it with a warning.
+  A server without server lines refuses a connect string with several addresses, which may be a mistaken list of members.
 - The server's own line gives its client port. A different \`clientPort\` is refused.
 - A single line describes a standalone server, unless \`standaloneEnabled\` is false.
 - A start refuses an ensemble that cannot work: no voter, two lines for one id, two servers at one address, a \`myid\` without a line,

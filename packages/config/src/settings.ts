@@ -67,7 +67,7 @@ export interface NumberedSetting {
 export const NUMBERED: Readonly<Record<NumberedKey, NumberedSetting>> = {
   server: {
     flag: "--server",
-    variable: "ROOKERY_SERVERS",
+    variable: "ROOKERY_MEMBERS",
     placeholder: "N=host:port:port",
     example: "1=10.0.0.1:2888:3888;2181",
     allowed: SERVER_LINE,

@@ -19,9 +19,15 @@ export interface Invocation {
 const DEFAULT_SERVERS = "localhost:2181";
 const DEFAULT_TIMEOUT_MS = 30_000;
 
-/** In a container of a server, the variable has the server.N lines for `rookery serve`. */
-function serversOf(variable: string | undefined): string {
-  return variable === undefined || /^\s*(server\.)?\d+=/.test(variable) ? DEFAULT_SERVERS : variable;
+const SERVER_LINES = /^["'\s]*(server\.)?\d+=/;
+
+/** `ROOKERY_SERVERS` is the deprecated name. In a server's container it holds the server lines instead, and is ignored. */
+function defaultServers({ ROOKERY_CONNECT_STRING: current, ROOKERY_SERVERS: old }: NodeJS.ProcessEnv): string {
+  if (current && SERVER_LINES.test(current))
+    throw new Failure("ROOKERY_CONNECT_STRING contains server lines, not a connect string", {
+      hint: "Set it to client addresses, such as 10.0.0.1:2181,10.0.0.2:2181. Server lines belong in ROOKERY_MEMBERS.",
+    });
+  return current || (old && !SERVER_LINES.test(old) ? old : DEFAULT_SERVERS);
 }
 
 /**
@@ -31,7 +37,7 @@ function serversOf(variable: string | undefined): string {
  * @throws Failure
  */
 export function parseInvocation(given: readonly string[]): Invocation {
-  let servers = serversOf(process.env.ROOKERY_SERVERS);
+  let servers: string | undefined;
   let timeoutMs = DEFAULT_TIMEOUT_MS;
   let configuration: string | undefined;
   const flags = { readOnly: false, waitForConnection: false, quiet: false, json: false, asksForSecure: false };
@@ -79,6 +85,7 @@ export function parseInvocation(given: readonly string[]): Invocation {
         throw new Failure(`There is no option ${option}`, { hint: "`rookery shell --help` lists them." });
     }
   }
+  servers ??= defaultServers(process.env);
   return { servers, timeoutMs, configuration, ...flags, command: given.slice(at) };
 }
 

@@ -67,6 +67,12 @@ describe("options", () => {
     // In a container of a server, the variable is for `rookery serve`.
     vi.stubEnv("ROOKERY_SERVERS", "1=a:2888:3888;2181 2=b:2888:3888;2181");
     expect(parseInvocation([]).servers).toBe("localhost:2181");
+    vi.stubEnv("ROOKERY_SERVERS", "old:1");
+    vi.stubEnv("ROOKERY_CONNECT_STRING", "new:1");
+    expect(parseInvocation([]).servers).toBe("new:1");
+    vi.stubEnv("ROOKERY_CONNECT_STRING", "1=a:2888:3888;2181");
+    expect(() => parseInvocation([])).toThrow("contains server lines");
+    expect(parseInvocation(["-server", "b:1"]).servers).toBe("b:1");
     vi.unstubAllEnvs();
     expect(() => parseInvocation(["-server"])).toThrow("no argument found for option -server");
     expect(() => parseInvocation(["-sever", "a"])).toThrow("-sever");

@@ -1,5 +1,5 @@
 /** The variables and defaults of the image `zookeeper`. */
-import { type Container, idOf, ifKept, type Line, linesOf, type Plan, split } from "../container.ts";
+import { type Container, idOf, ifKept, type Line, linesOf, membersOf, type Plan, split } from "../container.ts";
 
 export function official(container: Container): Plan {
   const get = (name: string) => container.variables.get(name);
@@ -7,10 +7,10 @@ export function official(container: Container): Plan {
   const servers = entries("ZOO_SERVERS");
   const extra = entries("ZOO_CFG_EXTRA");
   const standalone = get("ZOO_STANDALONE_ENABLED");
-  const isAlone = servers.length === 0 && get("ROOKERY_SERVERS") === undefined;
+  const members = membersOf(container.variables);
+  const isAlone = servers.length === 0 && members === undefined;
   // Up to 3.4, the port for clients was not in the servers' lines.
-  const hasPort =
-    `${servers} ${get("ROOKERY_SERVERS")}`.includes(";") || (!isAlone && /secureClientPort/.test(`${extra}`));
+  const hasPort = `${servers} ${members}`.includes(";") || (!isAlone && /secureClientPort/.test(`${extra}`));
   const lines: Line[] = [
     ["dataDir", get("ZOO_DATA_DIR") ?? "/data"],
     ["dataLogDir", get("ZOO_DATA_LOG_DIR") ?? ifKept(container, "/datalog")],

@@ -14,7 +14,12 @@ export function addShell(program: Command): void {
     .addArgument(
       new Argument("[command...]", "one command; without, they come from the terminal or a pipe").choices(names),
     )
-    .addOption(new Option("--server <host:port/chroot>", "servers to connect to, several separated by commas"))
+    .addOption(
+      new Option(
+        "--server <host:port/chroot>",
+        "connect string, with commas between the servers (default: $ROOKERY_CONNECT_STRING, or localhost:2181)",
+      ),
+    )
     .addOption(new Option("--timeout <ms>", "timeout of the session").default("30000"))
     .addOption(new Option("--client-configuration <file>", "properties as Java's client reads them: TLS, SASL"))
     .addOption(
