@@ -41,6 +41,23 @@ const OPERATIONS_PER_LOOK = 64;
 /** A long entry counts as one more operation for each 4 KiB. */
 const BYTES_PER_OPERATION_BITS = 12;
 
+export interface ApplyingParts {
+  readonly base: Base;
+  readonly role: Role;
+  readonly replication: Replication;
+  readonly membership: Membership;
+  readonly formats: Formats;
+  readonly connections: Connections;
+  readonly syncs: Syncs;
+  readonly sessions: Sessions;
+  readonly handshakes: Handshakes;
+  readonly replies: Replies;
+  readonly inFlight: Fifo<Proposal>;
+  readonly commits: StateCommits;
+  readonly throttle: RequestThrottle | undefined;
+  readonly audit: Audit | undefined;
+}
+
 export class Applying implements StateMachine {
   /** When the leader decided the transaction that was applied last, by the leader's wall clock. */
   private decidedMs = 0;
@@ -54,60 +71,48 @@ export class Applying implements StateMachine {
   /** The next entry waits for reads of its client, or for a long read that holds the tree. The next run looks again. */
   private waitsForRead = false;
 
-  constructor(
-    private readonly base: Base,
-    private readonly role: Role,
-    private readonly replication: Replication,
-    private readonly membership: Membership,
-    private readonly formats: Formats,
-    private readonly connections: Connections,
-    private readonly syncs: Syncs,
-    private readonly sessions: Sessions,
-    private readonly handshakes: Handshakes,
-    private readonly replies: Replies,
-    private readonly inFlight: Fifo<Proposal>,
-    private readonly commits: StateCommits,
-    private readonly throttle: RequestThrottle | undefined,
-    private readonly audit: Audit | undefined,
-  ) {}
+  constructor(private readonly parts: ApplyingParts) {}
 
   // ── Runs ───────────────────────────────────────────────────────────────────────────────────────────────────
 
   beginRun(): void {
-    this.base.turn.begin();
+    this.parts.base.turn.begin();
     this.appliedInRun = 0;
     this.operationsInRun = 0;
     this.operationsAllowed = OPERATIONS_PER_LOOK;
-    this.runBegunMs = this.base.turn.nowMs;
+    this.runBegunMs = this.parts.base.turn.nowMs;
   }
 
   endRun(): void {
-    if (this.base.failure !== undefined) return;
+    if (this.parts.base.failure !== undefined) return;
     if (this.appliedInRun > 0) {
-      if (this.role.leading === undefined) this.base.stats.metrics.learner_commit_received_count += this.appliedInRun;
-      else this.base.stats.metrics.commit_count += this.appliedInRun;
-      this.base.stats.metrics.sync_processor_batch_size.add(this.appliedInRun);
+      if (this.parts.role.leading === undefined)
+        this.parts.base.stats.metrics.learner_commit_received_count += this.appliedInRun;
+      else this.parts.base.stats.metrics.commit_count += this.appliedInRun;
+      this.parts.base.stats.metrics.sync_processor_batch_size.add(this.appliedInRun);
       // Entries that are applied again after a start do not count.
-      if (this.decidedMs > 0 && this.role.serving)
-        this.base.stats.metrics.propagation_latency.add(Math.max(0, this.base.runtime.wallMs() - this.decidedMs));
+      if (this.decidedMs > 0 && this.parts.role.serving)
+        this.parts.base.stats.metrics.propagation_latency.add(
+          Math.max(0, this.parts.base.runtime.wallMs() - this.decidedMs),
+        );
       this.decidedMs = 0;
-      this.syncs.wake();
+      this.parts.syncs.wake();
       // mutation: resume-after-apply
-      this.role.leading?.resume();
+      this.parts.role.leading?.resume();
     }
-    this.throttle?.release();
-    this.connections.unstall();
-    this.base.turn.end();
-    this.commits.commitWhenDue();
+    this.parts.throttle?.release();
+    this.parts.connections.unstall();
+    this.parts.base.turn.end();
+    this.parts.commits.commitWhenDue();
   }
 
   mayApply(): boolean {
-    if (this.base.tree.busy || this.base.isOverfull || this.base.failure !== undefined) return false;
+    if (this.parts.base.tree.busy || this.parts.base.isOverfull || this.parts.base.failure !== undefined) return false;
     // mutation: writes-wait-for-read
-    if (this.base.tree.isHeld) this.waitForRead();
+    if (this.parts.base.tree.isHeld) this.waitForRead();
     if (this.waitsForRead) return false;
     if (this.operationsInRun < this.operationsAllowed) return true;
-    if (this.operationsAllowed < OPERATIONS_PER_RUN && !this.base.turn.isSpent(BUDGET.backlog, this.runBegunMs)) {
+    if (this.operationsAllowed < OPERATIONS_PER_RUN && !this.parts.base.turn.isSpent(BUDGET.backlog, this.runBegunMs)) {
       this.operationsAllowed += OPERATIONS_PER_LOOK;
       return true;
     }
@@ -117,9 +122,9 @@ export class Applying implements StateMachine {
 
   /** Answers what the entry's client has asked before it. False if that takes more turns. */
   makeWayFor({ index }: Entry): boolean {
-    const first = this.inFlight.peek();
+    const first = this.parts.inFlight.peek();
     if (first?.index !== index || first.client === undefined || first.client.state === "closed") return true;
-    if (this.replies.answerAhead(first.client, first)) return true;
+    if (this.parts.replies.answerAhead(first.client, first)) return true;
     this.waitForRead();
     return false;
   }
@@ -130,18 +135,18 @@ export class Applying implements StateMachine {
   }
 
   digestOf(index: number): number | undefined {
-    return this.base.tree.digestOf(index);
+    return this.parts.base.tree.digestOf(index);
   }
 
   private scheduleRun(): void {
-    if (!this.isRunDue) this.base.runtime.defer(this.nextRun);
+    if (!this.isRunDue) this.parts.base.runtime.defer(this.nextRun);
     this.isRunDue = true;
   }
 
   private readonly nextRun = () => {
     this.isRunDue = false;
     this.waitsForRead = false;
-    this.replication.resume();
+    this.parts.replication.resume();
   };
 
   // ── Entries ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -151,12 +156,12 @@ export class Applying implements StateMachine {
     this.appliedInRun++;
     this.operationsInRun += 1 + (entry.payload.length >>> BYTES_PER_OPERATION_BITS);
     if (entry.kind === ENTRY.epochStart) {
-      this.base.tree.advance(entry);
-      this.base.tree.setConsensus(writeEpochs(this.epochsUpTo(entry)));
-      this.formats.founded(entry);
-      if (entry.payload.length > 1) this.base.tree.setEpochMembers(writeEpochMembers(entry));
+      this.parts.base.tree.advance(entry);
+      this.parts.base.tree.setConsensus(writeEpochs(this.epochsUpTo(entry)));
+      this.parts.formats.founded(entry);
+      if (entry.payload.length > 1) this.parts.base.tree.setEpochMembers(writeEpochMembers(entry));
       // An epoch can be opened while the ensemble changes. The entry that ends the change then comes behind the epoch's.
-      const changing = this.inFlight.peek();
+      const changing = this.parts.inFlight.peek();
       if (changing?.index === entry.index) changing.index++;
       return;
     }
@@ -166,36 +171,38 @@ export class Applying implements StateMachine {
     }
     if (entry.kind !== ENTRY.transaction)
       throw new Error(`log entry ${entry.index} is of kind ${entry.kind}, which this version does not know`);
-    const first = this.inFlight.peek();
+    const first = this.parts.inFlight.peek();
     if (first === undefined || first.index > entry.index) {
       this.applyOther(entry, decodeTransaction(entry.payload));
       return;
     }
     if (first.index !== entry.index) throw new Error(`proposal ${first.index} was passed over by ${entry.index}`);
-    this.inFlight.shift();
+    this.parts.inFlight.shift();
     this.applyOwn(entry, first, first.transaction ?? decodeTransaction(entry.payload));
   }
 
   private applyMembers(entry: Entry): void {
-    const { inFlight, membership } = this;
-    const telling = membership.apply(entry, (transaction) => applyTransaction(this.base.tree, entry, transaction));
-    this.sessionsAfter(telling, undefined);
+    const { inFlight, membership } = this.parts;
+    const configWrite = membership.apply(entry, (transaction) =>
+      applyTransaction(this.parts.base.tree, entry, transaction),
+    );
+    this.sessionsAfter(configWrite, undefined);
     const first = inFlight.peek();
     if (first?.index !== entry.index) return;
     inFlight.shift();
-    this.appliedOwn(entry, first, telling, undefined);
+    this.appliedOwn(entry, first, configWrite, undefined);
   }
 
   private epochsUpTo({ index }: Entry): readonly EpochRow[] {
-    return this.replication.core.epochs.filter(({ startIndex }) => startIndex <= index);
+    return this.parts.replication.core.epochs.filter(({ startIndex }) => startIndex <= index);
   }
 
   private applyOwn(entry: Entry, proposal: Proposal, transaction: Transaction): void {
     const { client } = proposal;
-    if (this.audit !== undefined) this.auditEnd(this.audit, transaction);
+    if (this.parts.audit !== undefined) this.auditEnd(this.parts.audit, transaction);
     const isMulti = transaction.change.type === "multi";
     const results: OperationResult[] | undefined = isMulti && client !== undefined ? [] : undefined;
-    const rest = applyInTurns(this.base.tree, entry, transaction, results);
+    const rest = applyInTurns(this.parts.base.tree, entry, transaction, results);
     if (rest === undefined) this.appliedOwn(entry, proposal, transaction, results);
     else this.applyRest(rest, entry, proposal, transaction, results);
   }
@@ -209,47 +216,47 @@ export class Applying implements StateMachine {
   ): void {
     const { client, session, opcode } = proposal;
     const { change } = transaction;
-    if (opcode === OpCode.createTTL && change.type === "create") this.base.stats.metrics.ttl_node_created_count++;
+    if (opcode === OpCode.createTTL && change.type === "create") this.parts.base.stats.metrics.ttl_node_created_count++;
     if (session !== undefined && session.inFlight > 0) session.inFlight--;
-    this.throttle?.ended(proposal);
-    this.audit?.done(proposal, transaction);
-    const latencyMs = this.base.turn.nowMs - proposal.receivedMs;
-    if (this.role.leading !== undefined) this.base.stats.metrics.proposal_latency.add(latencyMs);
+    this.parts.throttle?.ended(proposal);
+    this.parts.audit?.done(proposal, transaction);
+    const latencyMs = this.parts.base.turn.nowMs - proposal.receivedMs;
+    if (this.parts.role.leading !== undefined) this.parts.base.stats.metrics.proposal_latency.add(latencyMs);
     this.sessionsAfter(transaction, client);
     // The member that forwarded the request counts it.
     if (client === undefined) return;
-    this.base.stats.latency.add(latencyMs);
-    this.base.stats.metrics.updatelatency.add(latencyMs);
-    if (latencyMs >= this.base.insight.slowMs) this.tellSlow(client, opcode, latencyMs, transaction);
+    this.parts.base.stats.latency.add(latencyMs);
+    this.parts.base.stats.metrics.updatelatency.add(latencyMs);
+    if (latencyMs >= this.parts.base.insight.slowMs) this.recordSlow(client, opcode, latencyMs, transaction);
     if (client.state === "closed") return;
     if (client.waiting.shift() !== proposal)
       throw new Error(`proposal ${entry.index} is not what its client waits for`);
     if (opcode === OpCode.createSession) {
-      this.handshakes.admit(client, session as ServerSession, (session as ServerSession).timeoutMs);
-      this.base.stats.sessionsOpened++;
-      client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.base.turn.nowMs, latencyMs);
+      this.parts.handshakes.admit(client, session as ServerSession, (session as ServerSession).timeoutMs);
+      this.parts.base.stats.sessionsOpened++;
+      client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.parts.base.turn.nowMs, latencyMs);
       client.transport.resume();
       return;
     }
-    this.replies.reply(client, entry, proposal, transaction, results);
-    client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.base.turn.nowMs, latencyMs);
+    this.parts.replies.reply(client, entry, proposal, transaction, results);
+    client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.parts.base.turn.nowMs, latencyMs);
     if (opcode === OpCode.closeSession) {
-      this.base.stats.sessionsClosed++;
-      this.connections.finish(client);
+      this.parts.base.stats.sessionsClosed++;
+      this.parts.connections.finish(client);
       return;
     }
-    this.replies.answerWaiting(client);
+    this.parts.replies.answerWaiting(client);
   }
 
   /** Applies an entry that no client of this member waits for. */
   private applyOther(entry: Entry, transaction: Transaction): void {
-    if (this.audit !== undefined) this.auditEnd(this.audit, transaction);
-    const rest = applyInTurns(this.base.tree, entry, transaction, undefined);
+    if (this.parts.audit !== undefined) this.auditEnd(this.parts.audit, transaction);
+    const rest = applyInTurns(this.parts.base.tree, entry, transaction, undefined);
     if (rest === undefined) this.sessionsAfter(transaction, undefined);
     else this.applyRest(rest, entry, undefined, transaction, undefined);
   }
 
-  /** Applies the rest of a long transaction. Nothing else is applied, decided or read until the transaction is whole. */
+  /** Applies the rest of a long transaction. Nothing else is applied, decided or read until the transaction is complete. */
   private applyRest(
     rest: Iterator<undefined, void>,
     entry: Entry,
@@ -257,18 +264,18 @@ export class Applying implements StateMachine {
     transaction: Transaction,
     results: OperationResult[] | undefined,
   ): void {
-    this.base.longWork.start("apply", rest, () => {
+    this.parts.base.longWork.start("apply", rest, () => {
       if (proposal === undefined) this.sessionsAfter(transaction, undefined);
       else this.appliedOwn(entry, proposal, transaction, results);
-      this.syncs.wake();
-      this.replies.resume();
-      if (this.role.leading !== undefined) {
-        this.role.leading.resume();
-        this.role.leading.tellConfiguration();
+      this.parts.syncs.wake();
+      this.parts.replies.resume();
+      if (this.parts.role.leading !== undefined) {
+        this.parts.role.leading.resume();
+        this.parts.role.leading.announcements.announceConfiguration();
       }
-      this.connections.unstall();
-      this.replication.resume();
-      this.commits.commitWhenDue();
+      this.parts.connections.unstall();
+      this.parts.replication.resume();
+      this.parts.commits.commitWhenDue();
     });
   }
 
@@ -276,12 +283,12 @@ export class Applying implements StateMachine {
   private sessionsAfter(transaction: Transaction, client: Client | undefined): void {
     const { change } = transaction;
     this.decidedMs = transaction.timeMs;
-    if (this.base.insight.looks) this.base.insight.wrote(transaction);
+    if (this.parts.base.insight.looks) this.parts.base.insight.wrote(transaction);
     if (change.type === "multi") this.operationsInRun += change.operations.length;
     else if (change.type === "closeSession") this.operationsInRun += change.paths.length;
-    if (change.type === "createSession") this.sessions.created(sessionIdOf(transaction), change.timeoutMs);
-    else if (change.type === "closeSession") this.sessions.closed(sessionIdOf(transaction), client);
-    else if (change.type === "format") this.formats.changed(change);
+    if (change.type === "createSession") this.parts.sessions.created(sessionIdOf(transaction), change.timeoutMs);
+    else if (change.type === "closeSession") this.parts.sessions.closed(sessionIdOf(transaction), client);
+    else if (change.type === "format") this.parts.formats.changed(change);
   }
 
   /**
@@ -290,19 +297,26 @@ export class Applying implements StateMachine {
    */
   private auditEnd(audit: Audit, transaction: Transaction): void {
     const { change } = transaction;
-    if (change.type !== "closeSession" || !this.role.serving) return;
+    if (change.type !== "closeSession" || !this.parts.role.serving) return;
     const id = sessionIdOf(transaction);
-    const { ephemerals = [] } = this.base.tree.sessions.get(id) ?? {};
+    const { ephemerals = [] } = this.parts.base.tree.sessions.get(id) ?? {};
     audit.sessionEnds(id, change.paths.length > 0 ? change.paths : ephemerals);
   }
 
-  private tellSlow(
+  private recordSlow(
     { sessionHigh, sessionLow }: Client,
     opcode: number,
     latencyMs: number,
     { change }: Transaction,
   ): void {
     const path = "path" in change ? change.path : undefined;
-    this.base.insight.slow({ atMs: this.base.turn.nowMs, latencyMs, opcode, path, sessionHigh, sessionLow });
+    this.parts.base.insight.slow({
+      atMs: this.parts.base.turn.nowMs,
+      latencyMs,
+      opcode,
+      path,
+      sessionHigh,
+      sessionLow,
+    });
   }
 }

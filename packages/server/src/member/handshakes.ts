@@ -13,7 +13,7 @@ import type { Base } from "./base/base.ts";
 import { type Client, type ClientState, proposalOf, ServerSession } from "./clients/client.ts";
 import { ConnectionThrottle } from "./clients/connection-throttle.ts";
 import type { Connections } from "./clients/connections.ts";
-import { tellRefused } from "./clients/refusing.ts";
+import { reportRefusal } from "./clients/refusing.ts";
 import type { Forwarding } from "./roles/forwarding.ts";
 import type { Leading } from "./roles/leading.ts";
 import type { Role } from "./roles/role.ts";
@@ -73,7 +73,7 @@ export class Handshakes {
     }
     if (!this.isAdmitted(asked.id)) {
       this.base.stats.metrics.connection_rejected++;
-      tellRefused(this.base, client, "connection_throttle_tokens");
+      reportRefusal(this.base, client, "connection_throttle_tokens");
       this.connections.drop(client, "too many sessions are opened at once (connection_throttle_tokens)");
       return false;
     }
@@ -130,12 +130,12 @@ export class Handshakes {
       this.base.stats.sessionsOpened++;
       return;
     }
-    // Only the leader checks its own disk. From other members, the request goes to the ensemble, which may have room though this disk has
+    // Only the leader checks its own disk. From other members, the request goes to the ensemble, which may have space though this disk has
     // none.
     if (this.role.isReadOnly || (this.role.leading !== undefined && this.base.engine.space === "none")) {
       this.connections.drop(
         client,
-        this.role.isReadOnly ? "there is no quorum for a session" : "no room on the disk for a session",
+        this.role.isReadOnly ? "there is no quorum for a session" : "no disk space for a session",
       );
       return;
     }
@@ -212,7 +212,7 @@ export class Handshakes {
   /**
    * Only the current leader may declare a session gone. A leader that was paused may have been replaced without noticing, and its successor
    * may have given the session to another server. So a quorum is asked first. Then everything that the log held at that time is applied,
-   * because it may create the session or end it. An end that was proposed may also come to nothing. `then` gets false if nobody can say.
+   * because it may create the session or end it. An end that was proposed may also come to nothing. `then` gets false if there is no answer.
    */
   private whenDecided(leading: Leading, id: bigint, then: (decided: boolean) => void): void {
     this.replication.readIndex((index) => {
@@ -238,7 +238,7 @@ export class Handshakes {
     });
   }
 
-  /** Ends the wait for whether the session lives. `valid` is undefined if nobody could say. */
+  /** Ends the wait for whether the session lives. `valid` is undefined if there was no answer. */
   private reopen(
     client: Client,
     valid: boolean | undefined,
@@ -248,7 +248,7 @@ export class Handshakes {
   ): void {
     if (client.state === "closed") return;
     if (valid === undefined) {
-      this.connections.drop(client, "nobody says whether the session is gone");
+      this.connections.drop(client, "no leader confirmed whether the session has expired");
       return;
     }
     if (!valid || session === undefined) {

@@ -44,7 +44,7 @@ import { withVotingFound } from "./state/voting.ts";
 import { StateCommits } from "./state-commits.ts";
 import { Writes } from "./writes.ts";
 
-/** The pause before a write that found no room is tried again, in milliseconds. */
+/** The pause before a write that found the disk full is tried again, in milliseconds. */
 const RETRY_MS = 1000;
 /**
  * How many log entries are kept although the durable state contains them. A member that missed fewer entries is sent these instead of the
@@ -119,7 +119,7 @@ export class Member {
     return member;
   }
 
-  /** The parts are made from the bottom up. What a part must tell one that is made later, it tells through a function. */
+  /** The parts are made from the bottom up. A part reaches one that is made later through a callback. */
   private constructor(
     readonly base: Base,
     boot: BootState,
@@ -163,9 +163,16 @@ export class Member {
     const { writes, handshakes, commits } = this;
     this.requests = new Requests(base, role, connections, replies, syncs, writes, handshakes, throttle);
     this.liveLimits = new LiveLimits(base, this.requests.limits);
-    const both = [base, role, replication, membership, formats, connections, syncs, sessions, handshakes] as const;
-    this.applying = new Applying(...both, replies, inFlight.proposed, commits, throttle, audit);
-    this.roleChanges = new RoleChanges(...both, snapshots, inFlight, writes, autoJoin, this.leaderless);
+    const parts = { base, role, replication, membership, formats, connections, syncs, sessions, handshakes };
+    this.applying = new Applying({ ...parts, replies, inFlight: inFlight.proposed, commits, throttle, audit });
+    this.roleChanges = new RoleChanges({
+      ...parts,
+      snapshots,
+      inFlight,
+      writes,
+      autoJoin,
+      leaderless: this.leaderless,
+    });
     turn.hasOverslept = (nowMs) => role.leading !== undefined && replication.isOverdue(nowMs);
     turn.onEnd = () => {
       role.forwarding?.flush();
@@ -199,7 +206,7 @@ export class Member {
     const begunMs = runtime.monotonicMs();
     await replication.start(this.applying, this.events());
     if (options.ensemble !== undefined) return;
-    // A server that stands alone needs no other server. It takes clients when everything in its log is applied.
+    // A standalone server needs no other server. It takes clients when everything in its log is applied.
     await new Promise<void>((resolve) => {
       this.onFailed = () => resolve();
       if (base.failure === undefined) void this.roleChanges.firstServing.then(resolve);
@@ -214,7 +221,7 @@ export class Member {
       );
   }
 
-  /** Which part hears of what from the driver of the consensus. */
+  /** Routes the events of the consensus driver. */
   private events(): ReplicationEvents {
     const { base, roleChanges, snapshots, commits } = this;
     const { turn, stats } = base;

@@ -83,7 +83,7 @@ export class Requests {
         else if (kind === "sync") this.syncs.take(client, xid, opcode, buffer, start, end);
         else if (!this.limits.isOn || this.limits.admitsEphemerals(client, buffer, start, end))
           this.writes.take(client, session, xid, opcode, buffer, start, end);
-        return this.connections.hasRoom(client);
+        return this.connections.hasCapacity(client);
       case "close":
         if (!this.authentication.maySpeak(client, xid)) return false;
         return this.writes.close(client, session, xid, opcode, buffer, start, end);

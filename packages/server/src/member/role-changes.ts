@@ -24,6 +24,23 @@ import type { Replication } from "./state/replication.ts";
 import type { Snapshots } from "./state/snapshots.ts";
 import type { Writes } from "./writes.ts";
 
+export interface RoleChangeParts {
+  readonly base: Base;
+  readonly role: Role;
+  readonly replication: Replication;
+  readonly membership: Membership;
+  readonly formats: Formats;
+  readonly connections: Connections;
+  readonly syncs: Syncs;
+  readonly sessions: Sessions;
+  readonly handshakes: Handshakes;
+  readonly snapshots: Snapshots;
+  readonly inFlight: InFlight;
+  readonly writes: Writes;
+  readonly autoJoin: AutoJoin;
+  readonly leaderless: Leaderless;
+}
+
 export class RoleChanges {
   readonly handOver: HandOver;
   /** Resolves when clients are served for the first time. Stays pending if that never happens. */
@@ -32,22 +49,8 @@ export class RoleChanges {
   private readonly early: EarlyMessages;
   private numbers: Numbers = { request: 1, question: 0 };
 
-  constructor(
-    private readonly base: Base,
-    private readonly role: Role,
-    private readonly replication: Replication,
-    private readonly membership: Membership,
-    private readonly formats: Formats,
-    private readonly connections: Connections,
-    private readonly syncs: Syncs,
-    private readonly sessions: Sessions,
-    private readonly handshakes: Handshakes,
-    private readonly snapshots: Snapshots,
-    private readonly inFlight: InFlight,
-    private readonly writes: Writes,
-    private readonly autoJoin: AutoJoin,
-    private readonly leaderless: Leaderless,
-  ) {
+  constructor(private readonly parts: RoleChangeParts) {
+    const { base, replication } = parts;
     this.handOver = new HandOver(base.runtime, replication);
     this.early = new EarlyMessages(base, replication);
     this.firstServing = new Promise((resolve) => {
@@ -56,7 +59,7 @@ export class RoleChanges {
   }
 
   onRole(state: RoleState): void {
-    const { base, role } = this;
+    const { base, role } = this.parts;
     base.turn.begin();
     const leads = state.canServe && state.role === "leading";
     const follows = state.canServe && state.role !== "leading";
@@ -71,16 +74,16 @@ export class RoleChanges {
       else if (follows) this.follow(leader);
       // mutation: name-leader
       base.peers?.follow?.(follows ? leader : 0);
-      if (leads || follows) this.sessions.allKnown();
+      if (leads || follows) this.parts.sessions.allKnown();
       if (follows) this.handOver.end();
       if (leads) for (const { from, message } of early) this.onPeerMessage(from, message);
     }
-    this.leaderless.onRole(state);
+    this.parts.leaderless.onRole(state);
     if (state.canPropose && role.leading !== undefined) {
-      role.leading.tellConfiguration();
+      role.leading.announcements.announceConfiguration();
       role.leading.resume();
     }
-    this.snapshots.onRole(state, changed && state.canServe);
+    this.parts.snapshots.onRole(state, changed && state.canServe);
     base.turn.end();
     if (!role.hasLeader) return;
     role.servesFromMs = Math.min(role.servesFromMs, base.turn.nowMs);
@@ -88,32 +91,28 @@ export class RoleChanges {
   }
 
   private lead(): void {
-    const { base, role, replication, membership, formats, connections, sessions } = this;
-    const { inFlight, writes } = this;
-    role.leading = new Leading(
-      base,
-      replication,
-      membership,
-      formats,
-      connections,
-      inFlight,
-      sessions.all,
-      role,
-      writes,
-    );
+    const { base, role, sessions } = this.parts;
+    role.leading = new Leading({ ...this.parts, sessions: sessions.all });
     role.sinceMs = base.runtime.wallMs();
   }
 
   private follow(leader: number): void {
-    const { base, role } = this;
-    role.forwarding = new Forwarding(base, this.replication, this.connections, this.inFlight, leader, this.numbers);
+    const { base, role } = this.parts;
+    role.forwarding = new Forwarding(
+      base,
+      this.parts.replication,
+      this.parts.connections,
+      this.parts.inFlight,
+      leader,
+      this.numbers,
+    );
     role.sinceMs = base.runtime.wallMs();
   }
 
-  /** This member will never know the outcome of the requests in flight. It closes its clients' connections, which tells the clients so. */
+  /** This member will never know the outcome of the requests in flight. It closes its clients' connections, so that they know. */
   leave(): void {
-    const { role } = this;
-    if (role.hasLeader || role.isReadOnly) role.leaderlessSinceMs = this.base.turn.nowMs;
+    const { role } = this.parts;
+    if (role.hasLeader || role.isReadOnly) role.leaderlessSinceMs = this.parts.base.turn.nowMs;
     role.leading?.stop();
     this.numbers = role.forwarding?.stop() ?? this.numbers;
     role.leading = undefined;
@@ -121,19 +120,19 @@ export class RoleChanges {
     role.isReadOnly = false;
     role.sinceMs = 0;
     this.early.forget();
-    this.inFlight.forget();
-    this.writes.forget();
-    this.syncs.forget();
-    this.connections.dropAll("this server's part in the ensemble changed");
-    this.sessions.forgetUncreated();
+    this.parts.inFlight.forget();
+    this.parts.writes.forget();
+    this.parts.syncs.forget();
+    this.parts.connections.dropAll("this server's part in the ensemble changed");
+    this.parts.sessions.forgetUncreated();
   }
 
   onPeerMessage(from: number, message: PeerMessage): void {
-    const { leading, forwarding } = this.role;
-    this.base.turn.begin();
+    const { leading, forwarding } = this.parts.role;
+    this.parts.base.turn.begin();
     switch (message.type) {
       case "forward":
-        if (this.base.isStopping) break;
+        if (this.parts.base.isStopping) break;
         if (leading !== undefined) leading.forwarded(from, message);
         else this.early.hold(from, message);
         break;
@@ -145,29 +144,29 @@ export class RoleChanges {
         this.follow(from);
         break;
       case "revalidate":
-        if (leading !== undefined) this.handshakes.revalidate(leading, from, message);
+        if (leading !== undefined) this.parts.handshakes.revalidate(leading, from, message);
         else this.early.hold(from, message);
         break;
       case "revalidateReply":
         if (forwarding?.leader === from) forwarding.revalidated(message.id, message.valid, message.index ?? 0);
         break;
       case "touch":
-        leading?.touched(from, message.sessions);
+        leading?.expiry.touched(from, message.sessions);
         break;
       default:
-        this.snapshots.onMessage(from, message);
+        this.parts.snapshots.onMessage(from, message);
     }
-    this.base.turn.end();
+    this.parts.base.turn.end();
   }
 
   private readonly refused = (proposal: Proposal, code: number): void => {
-    if (proposal.session === undefined) this.autoJoin.answered(code);
-    else this.writes.refused(proposal, code);
+    if (proposal.session === undefined) this.parts.autoJoin.answered(code);
+    else this.parts.writes.refused(proposal, code);
   };
 
   onLinkDown(sid: number): void {
     this.early.forgetFrom(sid);
-    this.role.leading?.linkDown(sid);
-    this.snapshots.cancel(sid);
+    this.parts.role.leading?.linkDown(sid);
+    this.parts.snapshots.cancel(sid);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Tells whether the changes since the last state commit are scattered: later ones meet new znodes as often as the first ones did. Waiting
+ * Detects whether the changes since the last state commit are scattered: later ones meet new znodes as often as the first ones did. Waiting
  * then saves no writes, and makes the commit hold up clients for longer. How often each znode is written in a row does not matter.
  */
 

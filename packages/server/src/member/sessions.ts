@@ -1,4 +1,4 @@
-/** The sessions that this member knows: the global ones, of which the log tells, and those that live on this member alone. */
+/** The sessions that this member knows: the global ones, which the log records, and those that live on this member alone. */
 import { firstSessionId } from "@rookery/protocol/client";
 import type { Base } from "./base/base.ts";
 import { SessionClock } from "./base/session-clock.ts";
@@ -28,7 +28,7 @@ export class Sessions {
 
   /** The clock of the sessions that this member expires. */
   get clock(): SessionClock<ServerSession> {
-    return this.role.leading?.clock ?? this.localClock;
+    return this.role.leading?.expiry.clock ?? this.localClock;
   }
 
   // ── Ids ────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -77,13 +77,13 @@ export class Sessions {
       session.local = false;
       session.upgrading = false;
     }
-    this.role.leading?.retime(session, session.timeoutMs);
+    this.role.leading?.expiry.retime(session, session.timeoutMs);
   }
 
   closed(id: bigint, client: Client | undefined): void {
     const gone = this.all.get(id);
     if (gone === undefined) return;
-    this.role.leading?.clock.remove(gone);
+    this.role.leading?.expiry.clock.remove(gone);
     this.forget(gone);
     // The session has expired. Its connection is closed without a frame, and the client learns of it when it comes back.
     if (gone.client !== undefined && gone.client !== client) this.connections.drop(gone.client, "session expired");

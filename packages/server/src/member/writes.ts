@@ -8,7 +8,7 @@ import type { Base } from "./base/base.ts";
 import { type Client, type Proposal, proposalOf, type ServerSession } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import { createsEphemeral } from "./clients/local-sessions.ts";
-import { tellRefused } from "./clients/refusing.ts";
+import { reportRefusal } from "./clients/refusing.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { RequestThrottle } from "./clients/request-throttle.ts";
 import type { Forwarding } from "./roles/forwarding.ts";
@@ -38,7 +38,7 @@ export class Writes {
     start: number,
     end: number,
   ): void {
-    if (this.lacksRoomFor(opcode, buffer, start, end)) {
+    if (this.lacksSpaceFor(opcode, buffer, start, end)) {
       this.refuse(client, xid, opcode);
       return;
     }
@@ -69,9 +69,9 @@ export class Writes {
       this.closeLocal(session, client, xid);
       return false;
     }
-    if (this.lacksRoomFor(opcode, buffer, start, end)) {
+    if (this.lacksSpaceFor(opcode, buffer, start, end)) {
       this.refuse(client, xid, opcode);
-      return this.connections.hasRoom(client);
+      return this.connections.hasCapacity(client);
     }
     session.closing = true;
     this.command(proposalOf(client, session, xid, OpCode.closeSession, this.base.turn.nowMs), session);
@@ -93,8 +93,8 @@ export class Writes {
 
   // ── Refusals ───────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Only the leader checks its own disk. Other members pass a write on, because the ensemble may have room though one disk has none. */
-  private lacksRoomFor(opcode: number, buffer: Buffer, start: number, end: number): boolean {
+  /** Only the leader checks its own disk. Other members pass a write on, because the ensemble may have space though one disk has none. */
+  private lacksSpaceFor(opcode: number, buffer: Buffer, start: number, end: number): boolean {
     const { space } = this.base.engine;
     // mutation: only-leader-refuses
     if (space === "ok" || this.role.leading === undefined) return false;
@@ -103,10 +103,10 @@ export class Writes {
     return opcode !== OpCode.closeSession && !makesRoom(opcode, this.input);
   }
 
-  /** The disk has no room. The write is answered in its turn, with an error that says that it was not done. */
+  /** The disk is full. The write is answered in its turn, with an error that says that it was not done. */
   private refuse(client: Client, xid: number, opcode: number): void {
     this.base.stats.metrics.throttled_ops++;
-    tellRefused(this.base, client, "diskSpace");
+    reportRefusal(this.base, client, "diskSpace");
     this.replies.answerLater(client, xid, opcode, ErrorCode.SYSTEMERROR, "applied", false);
   }
 

@@ -2,7 +2,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import type { Logger } from "../logger.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
-import { tellRefused } from "../member/clients/refusing.ts";
+import { reportRefusal } from "../member/clients/refusing.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 import type { Refusals } from "../refusals.ts";
@@ -64,7 +64,7 @@ export class Listener {
       for (const { client } of this.connections) {
         if (client.state !== "new" || client.acceptedMs > before) continue;
         member.base.stats.metrics.sessionless_connections_expired++;
-        tellRefused(member.base, client, "nio.sessionlessCnxnTimeout");
+        reportRefusal(member.base, client, "nio.sessionlessCnxnTimeout");
         member.connections.closed(client);
         member.connections.closeSoon(() => client.transport.destroy());
       }

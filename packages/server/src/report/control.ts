@@ -29,7 +29,7 @@ export function finishUpgrade(member: Member): string | undefined {
     return leader === 0 ? "nobody leads now" : `server ${leader} leads: ask that one`;
   }
   const objection = member.formats.ask();
-  if (objection === undefined) leading.tellFormat();
+  if (objection === undefined) leading.announcements.announceFormat();
   return objection;
 }
 

@@ -119,7 +119,7 @@ function gauges(report: Report): Record<string, number> {
     format: member.formats.inUse,
     behind_ms: Math.round(member.role.fitness.behindMs),
     flushing_ms: Math.round(member.role.fitness.flushingMs),
-    max_sequence_counter: member.role.leading?.sequences.highest ?? 0,
+    max_sequence_counter: member.role.leading?.proposer.sequences.highest ?? 0,
     compacting: member.compactions.isRunning ? 1 : 0,
     ...memoryGauges(member),
     ...diskOf(member.base.engine.sizes()),

@@ -280,7 +280,7 @@ export class World implements Host, Hosts {
     formats.founded = () => {};
     if (isOldRelease) formats.due = () => undefined;
     // A real leader looks once a minute, which is longer than the rollback window here.
-    else base.runtime.every(ELECTION_MS, () => role.leading?.tellFormat());
+    else base.runtime.every(ELECTION_MS, () => role.leading?.announcements.announceFormat());
   }
 
   onGone(): void {}

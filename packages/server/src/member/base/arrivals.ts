@@ -1,5 +1,5 @@
 /**
- * Knows since when requests wait. Several sockets may have data at the same moment, and they are read one after the other. So a client's
+ * Knows since when requests wait. Several sockets may have data at the same time, and they are read one after the other. So a client's
  * request has waited since the first of these sockets was read, not since its own socket's turn. **Invariant**: this costs one look at the
  * clock per socket's turn, at its end.
  */

@@ -20,7 +20,7 @@ export interface BasePorts {
   readonly engine: StorageEngine;
   readonly runtime: Runtime;
   readonly logger: Logger;
-  /** Undefined for a member that stands alone. */
+  /** Undefined for a standalone server. */
   readonly peers?: PeerNetwork;
   /** Bounds of the member itself that differ from a server's usual ones. */
   readonly bounds?: Partial<Bounds>;
@@ -99,7 +99,7 @@ export class Base {
   get isOverfull(): boolean {
     const { tree, bounds } = this;
     if (tree.dirtyCount <= this.dirtyMax && tree.dirtyBytes <= bounds.dirtyBytesMax) return false;
-    // Only the end of a commit makes room. When there is nothing to commit, nothing is held back, because nothing would let it go on.
+    // Only the end of a commit frees memory. When there is nothing to commit, nothing is held back, because nothing would let it go on.
     return tree.applied.index !== this.engine.state.applied.index;
   }
 

@@ -13,7 +13,7 @@ export interface Bounds {
    * half of it, clients with requests on their way are not read, so that the others' requests still get through.
    */
   readonly forwardedBytesMax: number;
-  /** How many messages of followers wait for a leader that is not ready. Above that, the followers begin anew. */
+  /** How many messages of followers wait for a leader that is not ready. Above that, the followers resynchronise. */
   readonly earlyMax: number;
   /** How many proposed bytes may be uncommitted. Above that, the leader's own clients with requests on their way are not read. */
   readonly uncommittedBytesMax: number;

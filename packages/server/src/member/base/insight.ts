@@ -39,7 +39,7 @@ export class Insight {
   /** By the first name in the path: the bytes of paths, data and Stats, as ZooKeeper counts them. */
   readonly reads = new Map<string, Summary>();
   readonly writes = new Map<string, Summary>();
-  /** A request that took at least this many milliseconds must be told to {@link slow}. */
+  /** A request that took at least this many milliseconds must be passed to {@link slow}. */
   slowMs = SLOW_MIN_MS;
   /** How many requests the one that is looked at now stands for. */
   private weight = 1;

@@ -1,6 +1,6 @@
 /**
  * Counts latencies in steps, {@link PER_DOUBLING} between each value and its double. The counts only go up. Their difference between two
- * moments gives the percentiles of the time between. A histogram of everything since the start cannot give those.
+ * times gives the percentiles of the time between. A histogram of everything since the start cannot give those.
  *
  * Each request is counted here, so this is no native histogram: a call of one costs 0.1 µs.
  */

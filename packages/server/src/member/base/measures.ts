@@ -17,7 +17,7 @@ export const MEASURES = {
     restore_error_count: "Restores over the admin port that failed.",
     restore_rate_limited_count: "Restores over the admin port that came too soon after another.",
     commit_count: "Transactions that this server committed as the leader.",
-    learner_commit_received_count: "Transactions that this server was told of as committed.",
+    learner_commit_received_count: "Transactions that the leader reported to this server as committed.",
     learner_proposal_received_count: "Entries that came from a leader.",
     proposal_count: "Transactions that this server proposed as the leader.",
     looking_count: "Elections that this server took part in.",
@@ -82,7 +82,7 @@ export const MEASURES = {
     commit_propagation_latency:
       "On a follower, from receiving an entry to learning of its commit, in milliseconds. A sample of the entries.",
     sync_processor_queue_flush_time_ms: "Like fsynctime, with percentiles.",
-    jvm_pause_time_ms: "Times in which the process stood still, in milliseconds.",
+    jvm_pause_time_ms: "Times in which the process was paused, in milliseconds.",
     request_throttle_queue_time_ms: "How long requests waited in the request throttle, in milliseconds.",
   },
 } as const;

@@ -19,7 +19,7 @@ export class Pauses {
   private readonly stats: Stats;
   private readonly timer: Timer | undefined;
   private dueMs: number;
-  private toldMs = Number.NEGATIVE_INFINITY;
+  private warnedMs = Number.NEGATIVE_INFINITY;
   private unsaid = 0;
 
   constructor(limits: Limits, runtime: Runtime, logger: Logger, stats: Stats) {
@@ -55,12 +55,12 @@ export class Pauses {
     this.stats.metrics.slow_flush_count++;
     if (!isAsked) return;
     const nowMs = this.runtime.monotonicMs();
-    if (nowMs - this.toldMs < REPEAT_MS) {
+    if (nowMs - this.warnedMs < REPEAT_MS) {
       this.unsaid++;
       return;
     }
     const more = this.unsaid === 0 ? {} : { moreSinceLastWarning: this.unsaid };
-    this.toldMs = nowMs;
+    this.warnedMs = nowMs;
     this.unsaid = 0;
     this.logger.warn(
       { code: "SLOW_FSYNC", flushMs: Math.round(ms), limit: this.limits.slowFlushMs, ...more },

@@ -45,7 +45,7 @@ export class SessionClock<T extends Timed> {
   }
 
   /**
-   * Tells the clock that time has gone on. Must be called whenever {@link expire} is due, also while nobody can be told that a session has
+   * Advances the clock. Must be called whenever {@link expire} is due, also while nobody can be notified that a session has
    * ended.
    *
    * The call itself may be late by more than a quarter of the shortest timeout, which is two ticks. Then every session gets as much more

@@ -190,5 +190,5 @@ function resetTo<T extends object>(figures: T, first: T): void {
   }
 }
 
-/** A reset keeps the failed authentications, and the numbers that are moments. */
+/** A reset keeps the failed authentications, and the timestamps. */
 const KEPT: ReadonlySet<string> = new Set(["auth_failed_count", "committedMs", "proposedMs", "passedMs"]);

@@ -41,18 +41,18 @@ const passes = new WeakMap<Runtime, Pass>();
 export class Turn {
   /** When the turn began, by the monotonic clock. */
   nowMs: number;
-  /** What the monotonic clock said at the last {@link look}. */
+  /** The monotonic time at the last {@link look}. */
   clockMs: number;
   /**
    * This leader was paused, and does not know yet whether it leads on. Another leader may have ended its clients' sessions, so it answers
    * nobody until it knows (I14).
    */
   overslept = false;
-  /** Says {@link overslept} at the beginning of each turn. */
+  /** Computes {@link overslept} at the beginning of each turn. */
   hasOverslept: (nowMs: number) => boolean = () => false;
   /** Sends what the turn has written. */
   onEnd: () => void = () => {};
-  /** What the wall clock has said since the last {@link look}; −1 if it was not asked. */
+  /** The wall time, cached since the last {@link look}; −1 if it was not asked. */
   private askedWallMs = -1;
   private readonly arrivals = new Arrivals();
   private readonly pass: Pass;

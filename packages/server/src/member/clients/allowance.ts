@@ -57,7 +57,7 @@ export class Allowance<Member extends Holder> {
     this.bytes -= bytes;
   }
 
-  hasRoom(what: Holding, more: number): boolean {
+  hasCapacity(what: Holding, more: number): boolean {
     const limit = this.limits[what];
     if (limit === undefined || this.atMost[what] + more <= limit) return true;
     this.atMost[what] = 0;

@@ -12,7 +12,7 @@ import { isShortEnough } from "../base/identities.ts";
 import type { Timer } from "../base/ports.ts";
 import type { Client } from "./client.ts";
 import type { Connections } from "./connections.ts";
-import { tellRefused } from "./refusing.ts";
+import { reportRefusal } from "./refusing.ts";
 import type { Replies } from "./replies.ts";
 
 /** How many characters of a name that a client made up are logged. */
@@ -26,7 +26,7 @@ const PROVIDER_SHARE_OF_TIMEOUT = 0.5;
 export class Authentication {
   private readonly input = new JuteReader();
   private readonly login: SaslLogin | undefined;
-  private readonly logins = new WeakMap<Client, SaslExchange>();
+  private readonly exchanges = new WeakMap<Client, SaslExchange>();
   private readonly providers: ReadonlyMap<string, AuthenticationProvider>;
 
   /** Throws `SaslSetupError` when the options ask for something that this server cannot offer. */
@@ -40,7 +40,7 @@ export class Authentication {
     this.providers = new Map(authenticationProviders.map((provider) => [provider.scheme, provider]));
   }
 
-  /** Whether the connection has authenticated as the operator demands. If not, the client is told so, and the connection is closed. */
+  /** Whether the connection has authenticated as the operator demands. If not, the client gets an error, and the connection is closed. */
   maySpeak(client: Client, xid: number): boolean {
     const schemes = this.base.options.enforceAuthSchemes;
     if (schemes === undefined || client.identities.some(({ scheme }) => schemes.includes(scheme))) return true;
@@ -98,7 +98,7 @@ export class Authentication {
     return this.answer(client, xid, []);
   }
 
-  /** @param added - Undefined if the client has proved nothing. The client is then told so, and the connection is closed. */
+  /** @param added - Undefined if the client has proved nothing. The client then gets an error, and the connection is closed. */
   private answer(client: Client, xid: number, added: readonly Identity[] | undefined): boolean {
     if (added === undefined || !this.add(client, added)) {
       this.base.stats.metrics.auth_failed_count++;
@@ -106,13 +106,13 @@ export class Authentication {
       return false;
     }
     this.replies.answerLater(client, xid, OpCode.auth, ErrorCode.OK, "zero", false);
-    return this.connections.hasRoom(client);
+    return this.connections.hasCapacity(client);
   }
 
   private add(client: Client, added: readonly Identity[]): boolean {
     const fits = added.every(({ scheme, id }) => isShortEnough(scheme) && isShortEnough(id));
     if (!fits || client.identities.length >= IDENTITIES_MAX) {
-      tellRefused(this.base, client, "identities");
+      reportRefusal(this.base, client, "identities");
       return false;
     }
     client.identities = addIdentities(client.identities, added);
@@ -125,26 +125,26 @@ export class Authentication {
     // The frame's memory may be used again while the provider thinks, so the credentials are copied.
     const credentials = Buffer.from(bytes);
     const { scheme } = provider;
-    let said: ReturnType<AuthenticationProvider["identify"]>;
+    let identified: ReturnType<AuthenticationProvider["identify"]>;
     try {
-      said = provider.identify(credentials, { address: client.transport.address });
+      identified = provider.identify(credentials, { address: client.transport.address });
     } catch (error) {
       this.providerFailed(client, scheme, error, credentials);
-      said = undefined;
+      identified = undefined;
     }
-    if (said instanceof Promise) {
-      this.awaitProvider(client, xid, scheme, said, credentials);
+    if (identified instanceof Promise) {
+      this.awaitProvider(client, xid, scheme, identified, credentials);
       return false;
     }
-    return this.answer(client, xid, identityOf(scheme, said));
+    return this.answer(client, xid, identityOf(scheme, identified));
   }
 
-  /** Nothing more is read from the client until the provider has said who it is, or has taken too long. */
+  /** Nothing more is read from the client until the provider has identified it, or has taken too long. */
   private awaitProvider(
     client: Client,
     xid: number,
     scheme: string,
-    said: Promise<string | undefined>,
+    identified: Promise<string | undefined>,
     credentials: Buffer,
   ): void {
     const patienceMs = Math.min(PROVIDER_MS_MAX, (client.session?.timeoutMs ?? 0) * PROVIDER_SHARE_OF_TIMEOUT);
@@ -166,7 +166,7 @@ export class Authentication {
       this.providerFailed(client, scheme, new Error(`no answer within ${patienceMs} ms`), credentials);
       settle(undefined);
     });
-    said.then(settle, (error: unknown) => {
+    identified.then(settle, (error: unknown) => {
       if (timer !== undefined) this.providerFailed(client, scheme, error, credentials);
       settle(undefined);
     });
@@ -183,7 +183,7 @@ export class Authentication {
   // ── SASL ───────────────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Takes one step of a login. The answer goes out at once, because Java's client takes whatever comes next for the answer. If there is no
+   * Takes one step of SASL authentication. The answer goes out at once, because Java's client takes whatever comes next for the answer. If there is no
    * mechanism, a null token says so, and the connection goes on (specification §11.2).
    */
   sasl(client: Client, xid: number, buffer: Buffer, start: number, end: number): boolean {
@@ -212,7 +212,7 @@ export class Authentication {
     out.buffer(answer);
     out.endFrame(frame);
     client.wrote();
-    if (code === ErrorCode.OK) return this.connections.hasRoom(client);
+    if (code === ErrorCode.OK) return this.connections.hasCapacity(client);
     this.connections.finish(client);
     return false;
   }
@@ -220,21 +220,21 @@ export class Authentication {
   private step(client: Client, token: Buffer): Buffer | null {
     const { login } = this;
     if (login?.begin === undefined) return null;
-    let exchange = this.logins.get(client);
+    let exchange = this.exchanges.get(client);
     if (exchange === undefined) {
       exchange = login.begin();
-      this.logins.set(client, exchange);
+      this.exchanges.set(client, exchange);
     }
     const { token: answer, user } = exchange.step(token);
     if (user === undefined) return answer;
     const identities = login.identitiesOf(user);
     if (!this.add(client, identities)) throw new SaslError("too many identities, or too long ones");
     const [{ id } = { id: user }] = identities;
-    this.base.logger.debug({ address: client.transport.address, user: id }, "logged in by SASL");
+    this.base.logger.debug({ address: client.transport.address, user: id }, "authenticated by SASL");
     return answer;
   }
 
-  /** Returns the error code for the client, or OK if the client may go on without having logged in. */
+  /** Returns the error code for the client, or OK if the client may go on unauthenticated. */
   private refused(client: Client, reason: string): number {
     const { options, stats, logger } = this.base;
     const { address } = client.transport;

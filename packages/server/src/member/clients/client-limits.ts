@@ -16,7 +16,7 @@ import type { Client, Metered } from "./client.ts";
 import type { Connections } from "./connections.ts";
 import { chrootsAfter, firstPathOf, Groups } from "./groups.ts";
 import { ephemeralsIn } from "./local-sessions.ts";
-import { tellRefused } from "./refusing.ts";
+import { reportRefusal } from "./refusing.ts";
 import type { Replies } from "./replies.ts";
 
 /** How often waiting requests are looked at, in milliseconds. */
@@ -83,14 +83,14 @@ class Share implements Metered {
   }
 
   take(what: Holding, count: number, isForced = false): boolean {
-    const full = isForced ? undefined : this.allowances.find((allowance) => !allowance.hasRoom(what, count));
-    if (full !== undefined) this.tell(full, what);
+    const full = isForced ? undefined : this.allowances.find((allowance) => !allowance.hasCapacity(what, count));
+    if (full !== undefined) this.report(full, what);
     else for (const allowance of this.allowances) allowance.note(what, count);
     return full === undefined;
   }
 
-  tell({ target, limits }: Allowance<Share>, name: keyof typeof limits): void {
-    tellRefused(this.base, this.client, name, { target, limit: limits[name] });
+  report({ target, limits }: Allowance<Share>, name: keyof typeof limits): void {
+    reportRefusal(this.base, this.client, name, { target, limit: limits[name] });
   }
 }
 
@@ -155,7 +155,7 @@ export class ClientLimits {
     // Clients keep no zxid of a ping's answer. A leader that may have been replaced answers nobody.
     if (opcodeOf(frame) === OpCode.ping && !turn.overslept && !client.stalled) {
       client.replyHeader(Xid.ping, tree.applied.epoch, tree.applied.counter, ErrorCode.OK);
-      return this.connections.hasRoom(client);
+      return this.connections.hasCapacity(client);
     }
     share.waiting.push({ frame, sinceMs: turn.nowMs });
     this.weigh(share, WAITING_COST + frame.length);
@@ -210,7 +210,7 @@ export class ClientLimits {
       const most = share.isEarlier ? undefined : limits.connections;
       if (most !== undefined && members.size >= most && ![...members].some((one) => one.client.session?.id === id)) {
         this.base.stats.metrics.connection_rejected++;
-        share.tell(allowance, "connections");
+        share.report(allowance, "connections");
         this.connections.drop(client, `${allowance.target} has too many connections`);
         return false;
       }
@@ -232,7 +232,7 @@ export class ClientLimits {
     for (const allowance of share.allowances) {
       const rate = allowance.exhausted(this.base.turn.nowMs);
       if (rate === undefined && (isInLine || !allowance.isAwaited)) continue;
-      if (rate !== undefined && !isInLine) share.tell(allowance, rate);
+      if (rate !== undefined && !isInLine) share.report(allowance, rate);
       allowance.isAwaited = true;
       this.awaited.add(allowance);
       return false;
@@ -305,7 +305,7 @@ export class ClientLimits {
       if (client.state === "closed" || client.session === undefined) continue;
       // mutation: backlog-closes
       if (nowMs - (share.waiting.peek()?.sinceMs ?? nowMs) > client.session.timeoutMs) {
-        tellRefused(this.base, client, "backlog", { requests: share.waiting.length });
+        reportRefusal(this.base, client, "backlog", { requests: share.waiting.length });
         this.connections.drop(client, "its requests wait for its rate limit longer than its session's timeout");
       } else if (share.isPaused && !share.isEnding) {
         client.session.heardMs = nowMs;

@@ -109,7 +109,7 @@ const FOR_CLICKHOUSE: ReadonlyMap<number, number> = new Map([
 
 /** What the limits per client need to know of a connection. */
 export interface Metered {
-  /** No frames may come, whatever else has room. */
+  /** No frames may come, whatever other capacity there is. */
   readonly isPaused: boolean;
   sent(bytes: number): void;
   mayWatch(count: number, isRestored: boolean): boolean;
@@ -130,7 +130,7 @@ export class Client implements KeeperReader {
   speaksReadOnly = false;
   /** The client accepts a server without a quorum. */
   acceptsReadOnly = false;
-  /** Whose protocol the client speaks. The first request tells (`keeper.ts`). */
+  /** Whose protocol the client speaks. The first request shows it (`keeper.ts`). */
   dialect: "unknown" | "zookeeper" | "keeper" = "unknown";
   /** The client began as ClickHouse does, whether or not it was offered Keeper's protocol. */
   isClickHouse = false;
@@ -151,7 +151,7 @@ export class Client implements KeeperReader {
   pieceBytesAllowed = 0;
   /** How many bytes the client had not read when that was last noted. Long replies do not count. */
   unreadBytes = 0;
-  /** A frame of the client was refused, and the client waits for room. */
+  /** A frame of the client was refused, and the client waits for capacity. */
   stalled = false;
   /** An authentication provider has yet to answer. No request of the client may be handled meanwhile. */
   isAuthenticating = false;

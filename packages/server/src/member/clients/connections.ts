@@ -11,7 +11,7 @@ import { BUDGET } from "../base/turn.ts";
 import type { Replication } from "../state/replication.ts";
 import { Client, type ServerSession } from "./client.ts";
 import type { InFlight } from "./in-flight.ts";
-import { tellRefused } from "./refusing.ts";
+import { reportRefusal } from "./refusing.ts";
 import { Unread, unreadOf } from "./unread.ts";
 
 /** How many bytes of a reply in pieces a transport is given in one turn, however much it takes. */
@@ -32,7 +32,7 @@ const LIGHT_BYTES = 4096;
 
 export class Connections {
   readonly clients = new Set<Client>();
-  /** Sessions whose connection has ended. A follower sets this list, and empties it when it tells its leader whom it has heard. */
+  /** Sessions whose connection has ended. A follower sets this list, and empties it when it reports to its leader whom it has heard. */
   left: ServerSession[] | undefined = undefined;
   private readonly unflushed: Client[] = [];
   /** What the next passes do: calls that close a connection, and clients whose replies an earlier turn had no time to send. */
@@ -167,7 +167,7 @@ export class Connections {
     this.turnSpent = false;
     this.budget = BUDGET.socket;
     this.forgotten = 0;
-    // A flush that the kernel takes whole makes room for stalled clients, and so does the end of a long turn. No event tells of either, so
+    // A flush that the kernel takes completely frees capacity for stalled clients, and so does the end of a long turn. No event signals either, so
     // both are noticed here.
     if (!this.unstallDeferred && this.stalled.some((client) => client.state === "closed" || this.canTake(client))) {
       this.unstallDeferred = true;
@@ -230,7 +230,7 @@ export class Connections {
       this.sending.delete(client);
       return;
     }
-    // When the kernel has taken everything at once, no event says so. The rest goes on in a later turn.
+    // When the kernel has taken everything at once, no event signals that. The rest goes on in a later turn.
     if (transport.pendingBytes() <= outputBytesPause) this.base.runtime.defer(() => this.drained(client));
   }
 
@@ -239,7 +239,7 @@ export class Connections {
     else this.unflushed.push(client);
   };
 
-  private readonly onRefused = (client: Client, bound: string) => tellRefused(this.base, client, bound);
+  private readonly onRefused = (client: Client, bound: string) => reportRefusal(this.base, client, bound);
 
   /** Notes that the waiting frames of a client have so many more bytes. */
   held(client: Client, bytes: number): void {
@@ -249,13 +249,13 @@ export class Connections {
 
   // ── Back-pressure ──────────────────────────────────────────────────────────────────────────────────────────
 
-  /** The last request may have taken long. The next {@link hasRoom} reads the clock. */
+  /** The last request may have taken long. The next {@link hasCapacity} reads the clock. */
   mayBeLate(): void {
     this.turnRequests |= 3;
   }
 
-  /** Whether more frames of this client may come. If not, the client is resumed when there is room. */
-  hasRoom(client: Client): boolean {
+  /** Whether more frames of this client may come. If not, the client is resumed when there is capacity. */
+  hasCapacity(client: Client): boolean {
     if (client.state === "closed") return false;
     // The clock is read only every few requests. Some requests cost milliseconds, but most cost less than reading the clock.
     if ((++this.turnRequests & 3) === 0) this.turnSpent = this.base.turn.isSpent(this.budget);
@@ -348,7 +348,7 @@ export class Connections {
       const client = stalled[at] as Client;
       client.stalled = false;
       // mutation: resume-reading
-      if (client.state !== "closed" && this.hasRoom(client)) client.transport.resume();
+      if (client.state !== "closed" && this.hasCapacity(client)) client.transport.resume();
     }
     // Clients that had no time in this turn go before those that had some.
     if (at < stalled.length) this.stalled = [...stalled.slice(at), ...this.stalled];

@@ -44,7 +44,7 @@ export class Groups<Member extends Holder> {
 
 /**
  * A chroot exists only in the client, so the server infers it: a connection is in a chroot while all its requests are.
- * @param known - The chroots that hold all earlier requests. Undefined before the first request that tells.
+ * @param known - The chroots that hold all earlier requests. Undefined before the first request that shows one.
  * @returns `known` itself if nothing has changed.
  */
 export function chrootsAfter(

@@ -1,5 +1,5 @@
 /**
- * Tells ClickHouse from other clients. ClickHouse begins each connection by reading what its Keeper offers, and gets an offer where
+ * Distinguishes ClickHouse from other clients. ClickHouse begins each connection by reading what its Keeper offers, and gets an offer where
  * `clickhouseExtensions` is set. A connection that begins in any other way speaks ZooKeeper's protocol to its end: the two differ in the
  * answer to a multiRead.
  *
@@ -69,7 +69,7 @@ export class Keeper {
   }
 }
 
-/** What ClickHouse means by a request. What ZooKeeper can say, too, goes ZooKeeper's way. */
+/** What ClickHouse means by a request. What ZooKeeper can express, too, takes ZooKeeper's path. */
 function meantBy(sent: number, input: JuteReader): number {
   try {
     switch (sent) {

@@ -1,5 +1,5 @@
 /**
- * Tells a client that a limit was reached, in a way that it notices and survives. limits.md lists what each client library does.
+ * Notifies a client that a limit was reached, in a way that it notices and survives. limits.md lists what each client library does.
  *
  * - THROTTLEDOP came with ZooKeeper 3.7. ClickHouse crashes on it, and earlier Java and kazoo releases throw in their own threads. Every
  *   client knows OPERATIONTIMEOUT as a reason to try again.
@@ -64,12 +64,12 @@ export function isSetWatches(opcode: number): boolean {
 }
 
 /** Counts and logs that a client has reached a limit. @param setting - One of a fixed number of names. */
-export function tellRefused(base: Base, client: Client, setting: string, fields: object = {}): void {
+export function reportRefusal(base: Base, client: Client, setting: string, fields: object = {}): void {
   reportLimit(base, setting, { ...whoIs(client), ...fields });
 }
 
 /** The leader decides this limit, and knows the client only by its identities. */
-export function tellAclTooLarge(base: Base, identities: readonly Identity[]): void {
+export function reportAclTooLarge(base: Base, identities: readonly Identity[]): void {
   reportLimit(base, "aclBytes", usersOf(identities));
 }
 

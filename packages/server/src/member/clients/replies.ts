@@ -36,7 +36,7 @@ import { stepsOfRead } from "../base/read-cost.ts";
 import { BUDGET } from "../base/turn.ts";
 import type { Client, Held, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
-import { isSetWatches, Refusing, tellRefused } from "./refusing.ts";
+import { isSetWatches, Refusing, reportRefusal } from "./refusing.ts";
 
 export class Replies {
   readonly refusing: Refusing;
@@ -81,7 +81,7 @@ export class Replies {
     }
   }
 
-  /** Called after each held request that was answered. Says whether the others must wait for the next pass. */
+  /** Called after each held request that was answered. Returns whether the others must wait for the next pass. */
   private isTurnSpent(): boolean {
     if (--this.untilLook > 0) return false;
     this.untilLook = HELD_PER_LOOK;
@@ -240,7 +240,7 @@ export class Replies {
     let bytes = HEADER_BYTES;
     for (const { length } of pieces) bytes += length;
     if (bytes > FRAME_BYTES_MAX || bytes > this.connections.pieceBytesLeft) {
-      tellRefused(this.base, client, "longReplyBytesMax", { bytes });
+      reportRefusal(this.base, client, "longReplyBytesMax", { bytes });
       this.refusing.read(client, xid, opcode);
       return;
     }
@@ -405,9 +405,9 @@ export class Replies {
 
   /** The leader decides these limits, but only this member knows the client. */
   private noteFailure(client: Client, opcode: number, code: number): void {
-    if (code === ErrorCode.QUOTAEXCEEDED) tellRefused(this.base, client, "quota");
+    if (code === ErrorCode.QUOTAEXCEEDED) reportRefusal(this.base, client, "quota");
     else if (code === ErrorCode.NOTEMPTY && opcode === KeeperOpCode.removeRecursive)
-      tellRefused(this.base, client, "removeRecursive");
+      reportRefusal(this.base, client, "removeRecursive");
   }
 
   private existing(path: string) {

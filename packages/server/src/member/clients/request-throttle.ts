@@ -12,7 +12,7 @@ import type { Base } from "../base/base.ts";
 import type { Client, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
 import type { InFlight } from "./in-flight.ts";
-import { isSetWatches, tellRefused } from "./refusing.ts";
+import { isSetWatches, reportRefusal } from "./refusing.ts";
 import type { Replies } from "./replies.ts";
 
 /** Handles a request that the throttle has let pass. */
@@ -54,7 +54,7 @@ export class RequestThrottle {
     const { largeRequestBytes, largeRequestBytesMax } = this.options;
     if (largeRequestBytes > 0 && bytes > largeRequestBytes && this.largeBytes + bytes > largeRequestBytesMax) {
       stats.metrics.large_requests_rejected++;
-      tellRefused(this.base, client, "largeRequestMaxBytes", { bytes });
+      reportRefusal(this.base, client, "largeRequestMaxBytes", { bytes });
       this.connections.drop(client, "large requests hold more than largeRequestMaxBytes");
       return false;
     }
@@ -64,7 +64,7 @@ export class RequestThrottle {
     this.held.set(client, (this.held.get(client) ?? 0) + 1);
     this.waiting.push({ client, frame: buffer.subarray(start, end), sinceMs: turn.nowMs });
     this.connections.held(client, bytes);
-    return this.connections.hasRoom(client);
+    return this.connections.hasCapacity(client);
   }
 
   private get isFull(): boolean {
@@ -90,7 +90,7 @@ export class RequestThrottle {
       this.base.stats.metrics.request_throttle_queue_time_ms.add(this.base.turn.nowMs - sinceMs);
       if (isStale && this.options.dropStaleRequests) {
         this.base.stats.metrics.stale_requests_dropped++;
-        tellRefused(this.base, client, "request_throttle_drop_stale");
+        reportRefusal(this.base, client, "request_throttle_drop_stale");
         this.connections.drop(client, "its request has waited longer than its session lives");
         continue;
       }
@@ -121,9 +121,9 @@ export class RequestThrottle {
       ) {
         if (client.session !== undefined) client.session.heardMs = turn.nowMs;
         stats.metrics.throttled_ops++;
-        tellRefused(this.base, client, "throttled_op_wait_time");
+        reportRefusal(this.base, client, "throttled_op_wait_time");
         this.replies.answerLater(client, frame.readInt32BE(start), opcode, ErrorCode.THROTTLEDOP, "applied", false);
-        return this.connections.hasRoom(client);
+        return this.connections.hasCapacity(client);
       }
     }
     return this.handle(client, frame, start, end);

@@ -29,7 +29,7 @@ export class Unread {
   culprit(client: Client, clients: Iterable<Client>): Client | undefined {
     const { outputBytesMax } = this.base.options;
     if (client.unreadBytes > outputBytesMax) {
-      this.tell("outputBytesMax", client, outputBytesMax, "it does not read its replies");
+      this.report("outputBytesMax", client, outputBytesMax, "it does not read its replies");
       return client;
     }
     let most = client;
@@ -40,11 +40,11 @@ export class Unread {
     }
     if (this.total <= this.bytesMax) return undefined;
     const what = "clients do not read their replies, and this one has the largest backlog";
-    this.tell("unreadBytesMax", most, this.bytesMax, what);
+    this.report("unreadBytesMax", most, this.bytesMax, what);
     return most;
   }
 
-  private tell(setting: string, client: Client, limit: number, what: string): void {
+  private report(setting: string, client: Client, limit: number, what: string): void {
     const fields = { ...whoIs(client), unreadBytes: client.unreadBytes, limit };
     this.base.refusals.tell(
       setting,

@@ -97,7 +97,10 @@ export class AutoJoin {
       const sinceMs = this.awaySince.get(sid) ?? nowMs;
       this.awaySince.set(sid, sinceMs);
       // mutation: leave-late
-      if (nowMs - sinceMs < this.leaveMs || leading.changeMembers({ leavingServers: `${sid}` }) !== ErrorCode.OK)
+      if (
+        nowMs - sinceMs < this.leaveMs ||
+        leading.proposer.changeMembers({ leavingServers: `${sid}` }) !== ErrorCode.OK
+      )
         continue;
       logger.info(
         { code: "SERVER_AUTO_REMOVED", server: sid, awayMs: nowMs - sinceMs },

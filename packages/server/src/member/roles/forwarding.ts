@@ -1,6 +1,6 @@
 /**
  * The work of every member but the leader with requests that only the leader can decide. The member forwards these requests in batches,
- * asks the leader about sessions that come back, and tells it which sessions it has heard.
+ * asks the leader about sessions that come back, and reports which sessions it has heard.
  */
 
 import { Fifo } from "@rookery/protocol/internal";
@@ -17,10 +17,10 @@ import type { Replication } from "../state/replication.ts";
 const BATCH_MAX = 1024;
 const BATCH_BYTES_MAX = 1 << 20;
 
-/** How long an answer to a question is awaited, in milliseconds. After that, the client will ask anew. */
+/** How long an answer to a question is awaited, in milliseconds. After that, the client will ask again. */
 const ANSWER_MS = 2000;
 
-/** Gets whether a session lives, or undefined if the leader does not say, and an index after which the session has no log entry. */
+/** Gets whether a session lives, or undefined if the leader does not answer, and an index after which the session has no log entry. */
 type Answer = (valid: boolean | undefined, index: number) => void;
 
 type ForwardReply = Extract<PeerMessage, { type: "forwardReply" }>;
@@ -99,14 +99,14 @@ export class Forwarding {
     this.requests = [];
     this.identities = [];
     this.bytes = 0;
-    this.say({ type: "forward", first, requests, identities, acceptsAnyOrder: true }, bytes);
+    this.send({ type: "forward", first, requests, identities, acceptsAnyOrder: true }, bytes);
   }
 
   /**
    * Sends a message behind all earlier ones, or holds it. The connection to the leader may be slower than the clients' connections are. If
    * too much waited in it, it would be given up.
    */
-  private say(message: PeerMessage, bytes: number): void {
+  private send(message: PeerMessage, bytes: number): void {
     if (this.held.length > 0 || this.isFull) {
       this.held.push({ message, bytes });
       return;
@@ -119,7 +119,7 @@ export class Forwarding {
     return this.sentBytes > this.base.bounds.forwardedBytesMax;
   }
 
-  private sayHeld(): void {
+  private sendHeld(): void {
     while (!this.isFull) {
       const next = this.held.shift();
       if (next === undefined) return;
@@ -163,7 +163,7 @@ export class Forwarding {
       waitingSizes.shift();
     }
     // mutation: send-held-writes
-    this.sayHeld();
+    this.sendHeld();
     return true;
   }
 
@@ -187,7 +187,7 @@ export class Forwarding {
     this.questions.set(id, { done, askedMs: this.base.turn.nowMs });
     // The question must come behind the session's own earlier requests, if it had any here.
     this.flush();
-    this.say({ type: "revalidate", id, sessionHigh: session.high, sessionLow: session.low, timeoutMs }, 0);
+    this.send({ type: "revalidate", id, sessionHigh: session.high, sessionLow: session.low, timeoutMs }, 0);
   }
 
   revalidated(id: number, valid: boolean, index: number): void {
@@ -205,7 +205,7 @@ export class Forwarding {
     }
   }
 
-  /** Tells the leader which sessions this member has heard since the last time. */
+  /** Reports to the leader which sessions this member has heard since the last time. */
   touch(): void {
     const since = this.touchedMs;
     this.touchedMs = this.base.turn.nowMs;

@@ -1,5 +1,5 @@
 /**
- * What a member does while it has no leader: it counts the search, says why no client is served, and serves reads to clients that accept
+ * What a member does while it has no leader: it counts the search, logs why no client is served, and serves reads to clients that accept
  * that, if a setting asks for it.
  */
 import type { RoleState } from "@rookery/consensus";
@@ -9,12 +9,12 @@ import type { ClusterIdentity } from "../state/cluster-identity.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Role } from "./role.ts";
 
-/** How long there is no leader before a warning says why, and how long until the next warning, in milliseconds. */
+/** How long there is no leader before a warning is logged, and how long until the next warning, in milliseconds. */
 const EXPLAIN_AFTER_MS = 5000;
 const EXPLAIN_EVERY_MS = 30_000;
 
 export class Leaderless {
-  /** When a warning last said why no client is served. */
+  /** When a warning last explained why no client is served. */
   private explainedMs = Number.NEGATIVE_INFINITY;
   /** When the member began to look for a leader; 0 while it has one. */
   private searchingSinceMs = 0;
@@ -71,7 +71,7 @@ export class Leaderless {
     logger.warn({ code: "READ_ONLY_MODE" }, "no quorum: serving reads only, to clients that allow read-only mode");
   }
 
-  /** Warns now and then, and says why no client is served. */
+  /** Warns now and then, and logs why no client is served. */
   private explainWhenDue(): void {
     const { nowMs } = this.base.turn;
     if (nowMs < Math.max(this.role.leaderlessSinceMs + EXPLAIN_AFTER_MS, this.explainedMs + EXPLAIN_EVERY_MS)) return;

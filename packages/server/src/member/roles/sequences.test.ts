@@ -13,7 +13,7 @@ async function start(counter: number) {
   for (const sid of cluster.sids)
     (cluster.member(sid).base.tree.find("/lock") ?? expect.fail()).storedCversion = counter;
   warnings.length = 0;
-  const highest = () => cluster.member(cluster.leader).role.leading?.sequences.highest;
+  const highest = () => cluster.member(cluster.leader).role.leading?.proposer.sequences.highest;
   const next = async () => (await cluster.ask(client, requests.create(1, "/lock/n", "", SEQUENTIAL)))[0];
   return { cluster, client, warnings, highest, next };
 }

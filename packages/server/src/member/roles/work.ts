@@ -31,6 +31,15 @@ export interface Chore {
   readonly run: () => void;
 }
 
+/** How the leader's own jobs get their reserved share of the scheduler. */
+export interface Chores {
+  /** Queues a chore. It runs after the next {@link resume}, as soon as an entry can be proposed. */
+  push(run: () => void): void;
+  resume(): void;
+  /** Queues a chore unless one of that name waits, and resumes. */
+  reserve(name: string, run: () => void): void;
+}
+
 export type Work = OwnWork | ForwardedWork | Chore;
 
 export function sessionOfWork(work: Work): ServerSession | undefined {
@@ -38,7 +47,7 @@ export function sessionOfWork(work: Work): ServerSession | undefined {
   return work.kind === "own" ? work.proposal.session : work.session;
 }
 
-/** How many bytes the log must have room for. */
+/** How many bytes the log must have capacity for. */
 export function bytesOfWork(work: Work): number {
   if (work.kind === "chore") return 1;
   return work.kind === "own" ? work.frame.length : work.request.body.length;

@@ -1,0 +1,76 @@
+/** Deletes empty containers and expired TTL znodes. Only the leader does that. */
+import { OpCode } from "@rookery/protocol/client";
+import { KIND } from "@rookery/tree";
+import type { Base } from "../base/base.ts";
+import type { Timer } from "../base/ports.ts";
+import type { Replication } from "../state/replication.ts";
+import type { Proposer } from "./proposer.ts";
+import type { Chores } from "./work.ts";
+
+/** How many znodes are proposed for deletion at a time, and the pause between, in milliseconds. The pauses let clients' writes go first. */
+const COLLECT_AT_ONCE = 100;
+const COLLECT_PAUSE_MS = 100;
+
+export class ContainerCleanup {
+  private timers: Timer[];
+  private collecting: string[] = [];
+  /** How many deletions wait in the scheduler. */
+  private collectsQueued = 0;
+
+  constructor(
+    private readonly base: Base,
+    private readonly replication: Replication,
+    private readonly proposer: Proposer,
+    private readonly chores: Chores,
+  ) {
+    this.timers = [
+      base.runtime.every(base.options.containerCheckIntervalMs, () => this.collect()),
+      base.runtime.every(COLLECT_PAUSE_MS, () => this.collectSome()),
+    ];
+  }
+
+  stop(): void {
+    for (const timer of this.timers) timer.stop();
+    this.timers = [];
+  }
+
+  /** Finds containers and TTL nodes that may be deleted. {@link collectSome} deletes them, a few at a time. */
+  private collect(): void {
+    const { options, tree, runtime, longWork } = this.base;
+    if (this.collecting.length > 0 || this.base.engine.space === "none") return;
+    const { containersPerMinuteMax, containerCheckIntervalMs, containerNeverUsedMs } = options;
+    const limit = Math.max(1, Math.floor((containersPerMinuteMax * containerCheckIntervalMs) / 60_000));
+    const steps = tree.collecting(runtime.wallMs(), containerNeverUsedMs, limit);
+    const found = (paths: string[]) => {
+      this.collecting = paths.reverse();
+      this.collectSome();
+    };
+    const first = steps.next();
+    if (first.done === true) found(first.value);
+    else longWork.start("keep", steps, found, () => this.timers.length > 0);
+  }
+
+  private collectSome(): void {
+    if (this.collecting.length === 0 || this.base.engine.space === "none") return;
+    this.base.turn.begin();
+    for (; this.collectsQueued < COLLECT_AT_ONCE; this.collectsQueued++) {
+      const path = this.collecting.pop();
+      if (path === undefined) break;
+      this.chores.push(() => this.collectOne(path));
+    }
+    this.chores.resume();
+    this.base.turn.end();
+  }
+
+  private collectOne(path: string): void {
+    this.collectsQueued--;
+    const transaction = this.proposer.preparer.prepareCollect(
+      path,
+      this.replication.nextIndex,
+      this.base.runtime.wallMs(),
+    );
+    if (transaction === undefined) return;
+    if (this.base.tree.find(path)?.kind === KIND.ttl) this.base.stats.metrics.ttl_node_deleted_count++;
+    this.proposer.proposeUnasked(transaction, OpCode.deleteContainer);
+  }
+}

@@ -1,0 +1,304 @@
+/** Decides one request at the leader, and proposes the resulting transaction. `leading.ts` chooses which request is next. */
+import { ErrorCode, isKeeperWrite, JuteReader, OpCode, type ReconfigRequest } from "@rookery/protocol/client";
+import type { ForwardedRequest } from "@rookery/protocol/peer";
+import { encodeTransaction, type Identity, Preparer, type Requester, type Transaction } from "@rookery/tree";
+import type { Base } from "../base/base.ts";
+import { type Client, type Proposal, proposalOf, ServerSession } from "../clients/client.ts";
+import type { InFlight } from "../clients/in-flight.ts";
+import { reportAclTooLarge } from "../clients/refusing.ts";
+import type { Membership } from "../state/membership.ts";
+import type { Replication } from "../state/replication.ts";
+import { Reconfiguring, requestIn } from "./reconfiguring.ts";
+import { makesRoom } from "./room-making.ts";
+import { Sequences } from "./sequences.ts";
+import { costOf } from "./work.ts";
+
+/** A request with more bytes may take long to decide. */
+const LONG_BYTES = 16 << 10;
+const NOBODY: readonly Identity[] = [];
+
+export interface ProposerParts {
+  readonly base: Base;
+  readonly replication: Replication;
+  readonly membership: Membership;
+  readonly inFlight: InFlight;
+  readonly sessions: Map<bigint, ServerSession>;
+}
+
+export class Proposer {
+  readonly sequences: Sequences;
+  readonly preparer: Preparer;
+  private readonly base: Base;
+  private readonly replication: Replication;
+  private readonly membership: Membership;
+  private readonly inFlight: InFlight;
+  private readonly sessions: Map<bigint, ServerSession>;
+  private readonly reconfiguring: Reconfiguring;
+  /** Nothing is decided before the log is applied up to this index: the preparer has not seen what earlier leaders proposed. */
+  private readonly appliedMin: number;
+  private readonly input = new JuteReader();
+  /** The cost of the last proposal. */
+  private cost = 1;
+  /** The session of the last request from each server. Pipelined requests of a session come in a row, so this saves most look-ups. */
+  private readonly lastOf = new Map<number, ServerSession>();
+
+  /** @param mayBeLate - Called after a request that may have taken long to decide. */
+  constructor(
+    { base, replication, membership, inFlight, sessions }: ProposerParts,
+    private readonly mayBeLate: () => void,
+  ) {
+    this.base = base;
+    this.replication = replication;
+    this.membership = membership;
+    this.inFlight = inFlight;
+    this.sessions = sessions;
+    const { tree, options, stats } = base;
+    this.sequences = new Sequences(base);
+    const onSequence = this.sequences.note;
+    const onAclTooLarge = (identities: readonly Identity[]) => reportAclTooLarge(base, identities);
+    const inFlightNow = () => this.transactionsInFlight();
+    const config = { ...options, closesInBulk: true, onSequence, onAclTooLarge, inFlight: inFlightNow };
+    this.preparer = new Preparer(tree, config, (path, what, limit, hard) => {
+      if (hard) stats.quotaRefused(path);
+      base.refusals.warn(
+        hard ? "hard quota" : "soft quota",
+        { code: hard ? "QUOTA_EXCEEDED" : "SOFT_QUOTA_EXCEEDED", path, what, limit, hard },
+        hard ? "a write was refused by a quota" : "a soft quota is exceeded",
+      );
+    });
+    this.reconfiguring = new Reconfiguring(base, replication, membership);
+    this.appliedMin = replication.core.last.index;
+  }
+
+  /** The connection to that server is gone. */
+  forget(sid: number): void {
+    this.lastOf.delete(sid);
+  }
+
+  /** Whether the log can take a request of so many bytes now. If not, `Leading.resume` is called when it may. */
+  hasCapacity(bytes: number): boolean {
+    const { tree, options, bounds } = this.base;
+    const { replication, inFlight } = this;
+    if (!this.preparer.ready || tree.applied.index < this.appliedMin || this.reconfiguring.isUnderWay) return false;
+    // `globalOutstandingLimit` is for this member's own clients. Requests that other members forward come on top; those members bound them.
+    if (replication.uncommittedBytes > bounds.undecidedBytesMax) return false;
+    if (inFlight.proposed.length >= bounds.undecidedMax + options.globalOutstandingLimit) return false;
+    // A request without a body becomes an entry too, which is proposed as one of at least a byte.
+    // mutation: empty-request-bytes
+    const asked = Math.max(1, bytes);
+    // mutation: proposal-bytes
+    const answer = replication.mayPropose(asked);
+    // A request that is too long for the log is refused, and the log needs capacity for the refusal.
+    return answer === "yes" || (answer === "never" && replication.canPropose);
+  }
+
+  /** The cost of the work that has just been done. Work that has proposed nothing costs one unit. */
+  takeCost(): number {
+    const { cost } = this;
+    this.cost = 1;
+    return cost;
+  }
+
+  decide(proposal: Proposal, client: Client, buffer: Buffer, start: number, end: number): boolean {
+    this.input.reset(buffer, start + 8, end);
+    return this.decideRequest(proposal, proposal, client, end - start);
+  }
+
+  /** Returns the index of the request's entry, a negative error code if the request is refused, or undefined if it takes more steps. */
+  decideForwarded(from: number, request: ForwardedRequest, identities: readonly Identity[]): number | undefined {
+    const { input } = this;
+    const { sessionHigh, sessionLow, opcode, xid, body } = request;
+    if (opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0) return this.joins(from, body);
+    let session = this.sessionOf(from, sessionHigh, sessionLow);
+    if (opcode === OpCode.createSession) {
+      if (body.length !== 4) return ErrorCode.MARSHALLINGERROR;
+      // A server that was restarted may not have heard yet of the last session that it asked for, and gives the same id again. The client
+      // is let go, and comes back for another one.
+      if (session !== undefined) return ErrorCode.SESSIONEXPIRED;
+      const timeoutMs = Buffer.from(body.buffer, body.byteOffset, 4).readInt32BE(0);
+      session = this.remember(idOf(sessionHigh, sessionLow), timeoutMs);
+      session.owner = from;
+      session.generation++;
+      const creation = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
+      this.decideCommand(creation, timeoutMs);
+      return creation.index;
+    }
+    if (session === undefined) {
+      // The session may be local to the other server. An ephemeral is refused to such a session when the request is prepared.
+      if (this.base.options.ensemble?.localSessions !== true || opcode === OpCode.closeSession)
+        return ErrorCode.SESSIONEXPIRED;
+    } else {
+      if (session.closing) return ErrorCode.SESSIONEXPIRED;
+      // In generation 0, the request is from a connection that is older than this leader. Later requests may have been answered elsewhere.
+      if (session.generation === 0 || session.owner !== from) return ErrorCode.SESSIONMOVED;
+    }
+    const proposal = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
+    if (opcode === OpCode.closeSession) {
+      this.decideCommand(proposal, 0);
+    } else {
+      const frame = Buffer.from(body.buffer, body.byteOffset, body.length);
+      input.reset(frame, 0, frame.length);
+      if (!this.decideRequest(request, proposal, { sessionHigh, sessionLow, identities }, frame.length))
+        return undefined;
+    }
+    return proposal.index;
+  }
+
+  /**
+   * Returns false if the request takes more steps. It must stay the first of all requests then, and comes here again with the same `key`.
+   * @param bytes - The length of the request in `input`.
+   */
+  private decideRequest(key: object, proposal: Proposal, who: Requester, bytes: number): boolean {
+    const { replication, input } = this;
+    const timeMs = this.base.turn.wallMs;
+    const { opcode, xid } = proposal;
+    let code = this.refusalOf(proposal, bytes);
+    if (code === ErrorCode.OK && opcode === OpCode.reconfig) {
+      code = this.reconfiguring.begin(proposal, input, who, this.preparer, timeMs);
+      if (code === ErrorCode.OK) {
+        this.begun(proposal);
+        return true;
+      }
+    } else if (code === ErrorCode.OK) {
+      const transaction = this.preparer.prepareStep(key, opcode, input, who, xid, replication.nextIndex, timeMs);
+      if (transaction !== undefined) this.propose(transaction, proposal, bytes);
+      if (transaction === undefined || bytes > LONG_BYTES || isKeeperWrite(opcode)) this.mayBeLate();
+      return transaction !== undefined;
+    }
+    const { sessionHigh, sessionLow } = who;
+    this.propose({ sessionHigh, sessionLow, xid, timeMs, change: { type: "failure", code } }, proposal, 1);
+    return true;
+  }
+
+  /** Returns why the log cannot take the request in `input`. Returns OK if it can. */
+  private refusalOf({ opcode, session }: Proposal, bytes: number): number {
+    const { replication } = this;
+    const { engine, logger } = this.base;
+    if (replication.mayPropose(bytes) === "never") {
+      logger.warn(
+        { code: "LOG_ENTRY_TOO_LARGE", session: session?.id.toString(16), bytes },
+        "request rejected: too large for a log entry",
+      );
+      return ErrorCode.BADARGUMENTS;
+    }
+    if (engine.space !== "low" && !replication.core.lacksRoom) return ErrorCode.OK;
+    const { input } = this;
+    const { position } = input;
+    const freesSpace = makesRoom(opcode, input);
+    input.position = position;
+    return freesSpace ? ErrorCode.OK : ErrorCode.SYSTEMERROR;
+  }
+
+  /** Changes who belongs without a client. Returns the code of an error if that cannot be now. Call it from `Leading.reserve`. */
+  changeMembers(change: Partial<Pick<ReconfigRequest, "joiningServers" | "leavingServers">>): number {
+    const { turn, runtime } = this.base;
+    if (!this.hasCapacity(1)) return ErrorCode.RECONFIGINPROGRESS;
+    const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, turn.nowMs);
+    const request = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n, ...change };
+    const nobody = { sessionHigh: 0, sessionLow: 0 };
+    const code = this.reconfiguring.change(proposal, request, nobody, () => true, runtime.wallMs());
+    if (code === ErrorCode.OK) this.begun(proposal);
+    return code;
+  }
+
+  /** Server `from` asks to be added (`auto-join.ts`). It can add nobody but itself. Returns the code of its answer. */
+  private joins(from: number, body: Uint8Array): number {
+    const { options, logger } = this.base;
+    if (options.autoJoin !== true) return ErrorCode.RECONFIGDISABLED;
+    if (this.membership.ensemble?.members.some(({ sid }) => sid === from)) return ErrorCode.NODEEXISTS;
+    const request = requestIn(new JuteReader(Buffer.from(body.buffer, body.byteOffset, body.length)));
+    const line = request?.joiningServers ?? "";
+    if (!line.startsWith(`server.${from}=`) || line.includes(",")) return ErrorCode.BADARGUMENTS;
+    const code = this.changeMembers({ joiningServers: line });
+    if (code === ErrorCode.OK)
+      logger.info({ code: "SERVER_AUTO_JOINED", server: from, line }, "adding a server to the ensemble (autoJoin)");
+    return code === ErrorCode.OK ? ErrorCode.RECONFIGINPROGRESS : code;
+  }
+
+  decideCommand(proposal: Proposal, timeoutMs: number): void {
+    const session = proposal.session as ServerSession;
+    const transaction =
+      proposal.opcode === OpCode.createSession
+        ? this.creation(session, timeoutMs === 0 ? session.timeoutMs : timeoutMs, proposal.xid)
+        : this.close(session, proposal.xid);
+    this.propose(transaction, proposal, 1);
+    if (transaction.change.type === "closeSession" && transaction.change.paths.length > 0) this.mayBeLate();
+  }
+
+  private creation(session: ServerSession, timeoutMs: number, xid: number): Transaction {
+    const who = { sessionHigh: session.high, sessionLow: session.low, identities: NOBODY };
+    const { nextIndex } = this.replication;
+    if (session.owner === 0) session.owner = this.base.sid;
+    return this.preparer.prepareSession(session.id, who, timeoutMs, xid, nextIndex, this.base.runtime.wallMs());
+  }
+
+  private close(session: ServerSession, xid: number): Transaction {
+    session.closing = true;
+    return this.preparer.prepareClose(
+      session.id,
+      { sessionHigh: session.high, sessionLow: session.low, identities: NOBODY },
+      // Most sessions end with nothing in flight, and then no look at the others is needed. Otherwise each of a thousand sessions that end
+      // at once would look through all the other closes.
+      session.inFlight === 0 ? [] : this.transactionsInFlight(),
+      xid,
+      this.replication.nextIndex,
+      this.base.runtime.wallMs(),
+    );
+  }
+
+  private remember(id: bigint, timeoutMs: number): ServerSession {
+    const session = new ServerSession(id, timeoutMs, this.base.turn.nowMs);
+    this.sessions.set(id, session);
+    return session;
+  }
+
+  /** Finds the session of a forwarded request. */
+  sessionOf(from: number, high: number, low: number): ServerSession | undefined {
+    const last = this.lastOf.get(from);
+    if (last !== undefined && !last.gone && last.low === low && last.high === high) return last;
+    const session = this.sessions.get(idOf(high, low));
+    if (session !== undefined) this.lastOf.set(from, session);
+    return session;
+  }
+
+  private *transactionsInFlight(): IterableIterator<Transaction> {
+    for (const { transaction } of this.inFlight.proposed) if (transaction !== undefined) yield transaction;
+  }
+
+  /** Proposes a change that no session has asked for. */
+  proposeOwn(change: Transaction["change"], timeMs: number): void {
+    this.proposeUnasked({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change }, OpCode.setData);
+  }
+
+  proposeUnasked(transaction: Transaction, opcode: number): void {
+    this.propose(transaction, proposalOf(undefined, undefined, 0, opcode, this.base.turn.nowMs), 1);
+  }
+
+  /** @param asked - The number of bytes that {@link hasCapacity} was asked for. The transaction may be longer than its request. */
+  private propose(transaction: Transaction, proposal: Proposal, asked: number): void {
+    const payload = encodeTransaction(transaction);
+    const proposed = this.replication.propose(payload, asked, this.base.turn.clockMs);
+    // {@link hasCapacity} has said yes. The preparer has speculated on the index of this transaction, so it cannot be put off now.
+    if (proposed === undefined) throw new Error("the log refused a proposal that it had capacity for");
+    proposal.index = proposed.index;
+    proposal.transaction = transaction;
+    this.cost = costOf(transaction, payload.length);
+    this.base.stats.proposed(payload.length, this.base.turn.nowMs);
+    this.begun(proposal);
+  }
+
+  /** The proposal is on its way, and has its index. */
+  private begun(proposal: Proposal): void {
+    const { session } = proposal;
+    if (session !== undefined) {
+      session.inFlight++;
+      session.lastIndex = proposal.index;
+    }
+    this.inFlight.proposed.push(proposal);
+    if (proposal.client === undefined) this.inFlight.foreign.push(proposal.index);
+  }
+}
+
+function idOf(high: number, low: number): bigint {
+  return (BigInt(high | 0) << 32n) | BigInt(low >>> 0);
+}

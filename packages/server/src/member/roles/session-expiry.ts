@@ -1,0 +1,142 @@
+/** Ends the sessions that no server has heard for their timeout. Only the leader does that. */
+import { OpCode } from "@rookery/protocol/client";
+import type { Base } from "../base/base.ts";
+import type { Timer } from "../base/ports.ts";
+import { SessionClock } from "../base/session-clock.ts";
+import { proposalOf, type ServerSession } from "../clients/client.ts";
+import type { Connections } from "../clients/connections.ts";
+import type { Replication } from "../state/replication.ts";
+import type { Proposer } from "./proposer.ts";
+import type { Chores } from "./work.ts";
+
+/** How many sessions may end in one event-loop iteration. */
+const EXPIRED_AT_ONCE = 256;
+
+export interface ExpiryParts {
+  readonly base: Base;
+  readonly replication: Replication;
+  readonly connections: Connections;
+  readonly sessions: Map<bigint, ServerSession>;
+  readonly role: { readonly isBehind: boolean };
+}
+
+export class SessionExpiry {
+  readonly clock: SessionClock<ServerSession>;
+  private readonly base: Base;
+  private readonly replication: Replication;
+  private readonly connections: Connections;
+  private readonly sessions: Map<bigint, ServerSession>;
+  private readonly role: ExpiryParts["role"];
+  private timer: Timer | undefined;
+
+  /** @param voidRequests - Refuses the queued requests of a session that expires. */
+  constructor(
+    { base, replication, connections, sessions, role }: ExpiryParts,
+    private readonly proposer: Proposer,
+    private readonly chores: Chores,
+    private readonly voidRequests: (session: ServerSession) => void,
+  ) {
+    this.base = base;
+    this.replication = replication;
+    this.connections = connections;
+    this.sessions = sessions;
+    this.role = role;
+    const { options, runtime, turn, checkMs } = base;
+    this.clock = new SessionClock(options.tickTimeMs, checkMs, turn.nowMs);
+    // Every session gets its full timeout from now. While there was no leader, nobody could hear the clients.
+    for (const session of sessions.values()) {
+      session.heardMs = turn.nowMs;
+      if (session.tree !== undefined) this.clock.add(session);
+    }
+    this.timer = runtime.every(checkMs, () => turn.run(() => this.expire()));
+  }
+
+  stop(): void {
+    this.timer?.stop();
+    this.timer = undefined;
+  }
+
+  /**
+   * The connection to a member is gone, and with it that member's last reports of the clients it heard. It may have answered those clients
+   * until now, so their sessions count as heard now (I14).
+   */
+  linkDown(sid: number): void {
+    const nowMs = this.base.runtime.monotonicMs();
+    for (const session of this.sessions.values())
+      if (session.owner === sid) session.heardMs = Math.max(session.heardMs, nowMs);
+  }
+
+  /** Sets the session's timeout from now on. */
+  retime(session: ServerSession, timeoutMs: number): void {
+    this.clock.remove(session);
+    session.timeoutMs = timeoutMs;
+    if (session.tree !== undefined) this.clock.add(session);
+  }
+
+  /** Another member reports which of its clients it has heard. `ids` has eight bytes per session. */
+  touched(from: number, ids: Uint8Array): void {
+    const view = Buffer.from(ids.buffer, ids.byteOffset, ids.length);
+    for (let at = 0; at + 8 <= view.length; at += 8) {
+      const session = this.sessions.get(view.readBigInt64BE(at));
+      if (session === undefined) continue;
+      session.heardMs = this.base.turn.nowMs;
+      if (session.owner === 0) session.owner = from;
+    }
+  }
+
+  private expire(): void {
+    // A leader that is behind refuses clients, and may be their only server. The session clock treats that time as a pause.
+    // mutation: pause-expiry
+    if (this.role.isBehind) return;
+    this.connections.hearStalled();
+    // A session stays while the disk has no space for its close. The next check looks at it again.
+    if (this.base.engine.space === "none") {
+      this.clock.pass(this.base.turn.nowMs);
+      return;
+    }
+    const due = this.clock.expire(this.base.turn.nowMs, EXPIRED_AT_ONCE);
+    if (due.length === EXPIRED_AT_ONCE) this.base.turn.runNext(this.expireMore);
+    for (const session of due) this.chores.push(() => this.expireIfSilent(session));
+    if (due.length > 0) this.chores.resume();
+  }
+
+  /** The session may have been heard while this waited for its turn. */
+  private expireIfSilent(session: ServerSession): void {
+    const { turn, stats, logger, engine } = this.base;
+    if (session.closing || session.gone) return;
+    // mutation: expiry-waits-for-follower
+    const isHeard = this.mayBeHeard(session) || this.clock.dueOf(session) > turn.nowMs;
+    if (isHeard || this.role.isBehind || engine.space === "none") {
+      this.retime(session, session.timeoutMs);
+      return;
+    }
+    stats.metrics.stale_sessions_expired++;
+    logger.info(
+      { code: "SESSION_EXPIRED", session: session.id.toString(16), timeoutMs: session.timeoutMs },
+      "session expired",
+    );
+    this.voidRequests(session);
+    this.proposer.decideCommand(proposalOf(undefined, session, 0, OpCode.closeSession, turn.nowMs), 0);
+  }
+
+  private readonly expireMore = () => {
+    if (this.timer !== undefined) this.expire();
+  };
+
+  /**
+   * True while the follower that holds this session may still be answering its client, though the leader hears nothing from that follower
+   * over a connection that is up. The leader stops speaking to such a follower (§6.1 of the consensus design). The follower stops answering
+   * only after it has missed the leader for an election timeout. Until then the session counts as heard.
+   */
+  private mayBeHeard(session: ServerSession): boolean {
+    const { replication } = this;
+    const { nowMs } = this.base.turn;
+    if (session.owner === 0 || session.owner === this.base.sid) return false;
+    const { electionMs, heartbeatMs } = replication.timeouts;
+    const server = replication.core.learners.get(session.owner);
+    if (server === undefined || !(server.active || server.silent) || nowMs - server.ackAt < 2 * heartbeatMs)
+      return false;
+    session.heardMs = Math.max(session.heardMs, Math.min(nowMs, server.ackAt + 2 * electionMs + heartbeatMs));
+    return this.clock.dueOf(session) > nowMs;
+  }
+}
