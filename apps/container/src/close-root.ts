@@ -15,7 +15,10 @@ for (let attempt = 1; ; attempt++) {
     rmSync(reminder);
     break;
   } catch (error) {
-    if (attempt % 100 === 0) console.error(`rookery: the root is still open to all: ${(error as Error).message}`);
+    if (attempt % 100 === 0)
+      console.error(
+        `rookery: cannot restrict the ACL of the root znode, which is still open to everyone: ${(error as Error).message}`,
+      );
     await pause(100);
   }
 }

@@ -72,14 +72,14 @@ export function split(text: string | undefined, between: RegExp): readonly strin
 export function linesOf(name: string, entries: readonly string[]): readonly Line[] {
   return entries.map((entry, index) => {
     const at = entry.indexOf("=");
-    if (at < 1) throw new Refusal(`entry ${index + 1} of ${name} must be KEY=VALUE, without blanks`);
+    if (at < 1) throw new Refusal(`entry ${index + 1} of ${name} must be KEY=VALUE, without spaces`);
     return [entry.slice(0, at).trim(), entry.slice(at + 1).trim()];
   });
 }
 
 export function idOf(name: string, text: string | undefined): string | undefined {
   if (text === undefined || /^\s*\d{1,10}\s*$/.test(text)) return text && `${Number(text)}`;
-  throw new Refusal(`${name} must be the number of a server, and is ${JSON.stringify(text)}`);
+  throw new Refusal(`${name} must be a server id, but is ${JSON.stringify(text)}`);
 }
 
 /** The folder, if it is on a volume. A state is of no use without its log, so the log never goes to a folder that ends with the container. */

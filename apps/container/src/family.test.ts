@@ -40,18 +40,18 @@ describe("variables", () => {
   });
 
   it.each([
-    [{ ZOO_MY_ID: "zk-1" }, 'ZOO_MY_ID must be the number of a server, and is "zk-1"'],
+    [{ ZOO_MY_ID: "zk-1" }, 'ZOO_MY_ID must be a server id, but is "zk-1"'],
     [
       { ZOO_CFG_EXTRA: "ssl.keyStore.password=top secret" },
-      /^entry 2 of ZOO_CFG_EXTRA must be KEY=VALUE, without blanks$/,
+      /^entry 2 of ZOO_CFG_EXTRA must be KEY=VALUE, without spaces$/,
     ],
     [{ ZOO_IMAGE: "constructor" }, "ZOO_IMAGE must be one of"],
     [{ ZOO_ENABLE_AUTH: "on" }, "ZOO_ENABLE_AUTH must be yes or no"],
-    [{ ALLOW_ANONYMOUS_LOGIN: "no" }, "nobody can log in"],
+    [{ ALLOW_ANONYMOUS_LOGIN: "no" }, "no client can authenticate"],
     [{ ZOO_ENABLE_AUTH: "yes", ZOO_SERVER_USERS: "a,b", ZOO_SERVER_PASSWORDS: "x" }, "Each user needs a password"],
     [{ ...BITNAMI, ZOO_SERVERS: "a:1:2::1,b:1:2::1" }, "the same id"],
     [{ ...BITNAMI, ZOO_SERVERS: "a,b" }, "write HOST:2888:3888"],
-    [{ ZOOKEEPER_SERVERS: "a:1:2;b:1:2" }, "needs ZOOKEEPER_SERVER_ID"],
+    [{ ZOOKEEPER_SERVERS: "a:1:2;b:1:2" }, "requires ZOOKEEPER_SERVER_ID"],
   ])("such as %j are refused", (values, why) => {
     expect(() => planned(values)).toThrow(why);
   });

@@ -28,7 +28,7 @@ export function familyOf(called: string, { variables, volumes }: Container): Fam
   const said = variables.get("ZOO_IMAGE") ?? called;
   if (Object.hasOwn(FAMILIES, said)) return said as Family;
   if (said !== "any")
-    throw new Refusal(`ZOO_IMAGE must be one of ${Object.keys(FAMILIES).join(", ")}, and is ${JSON.stringify(said)}`);
+    throw new Refusal(`ZOO_IMAGE must be one of ${Object.keys(FAMILIES).join(", ")}, but is ${JSON.stringify(said)}`);
   const counts = SIGNS.map(([family, names, folders]) => {
     return { family, count: variables.names(names).length + (volumes.some((each) => folders.test(each)) ? 2 : 0) };
   });

@@ -42,17 +42,17 @@ function prepare(container: Container): void {
 
   const text = configure(plan);
   const dataDir = variables.get("ROOKERY_DATA_DIR") ?? valueIn(text, "dataDir");
-  if (dataDir === undefined) throw new Refusal(`${join(conf, "zoo.cfg")} names no dataDir`);
+  if (dataDir === undefined) throw new Refusal(`${join(conf, "zoo.cfg")} does not set dataDir`);
   mkdirSync(dataDir, { recursive: true });
   const myid = identify(dataDir, idOf("ROOKERY_MYID", variables.get("ROOKERY_MYID")) ?? plan.myid);
   const isNew = !["version-2", "meta"].some((name) => existsSync(join(dataDir, name)));
 
   const ids = serverIds(text);
   if (named !== undefined && ids.length > 1 && !ids.includes(named))
-    throw new Refusal(`ZOO_IMPORT_FROM must be one of the servers ${ids.join(", ")}, and is ${named}`);
+    throw new Refusal(`ZOO_IMPORT_FROM must be one of the servers ${ids.join(", ")}, but is ${named}`);
   if (isNew && named === myid) {
     throw new Refusal(
-      `ZOO_IMPORT_FROM names this server, and ${dataDir} has no data of ZooKeeper's. Mount its volume there. If the move is over, remove the variable`,
+      `ZOO_IMPORT_FROM names this server, but ${dataDir} contains no ZooKeeper data. Mount its volume there. If the migration is complete, unset the variable`,
     );
   }
   if (existsSync(join(dataDir, "version-2"))) lockUntilExit(join(dataDir, "take-over.lock"));
@@ -79,7 +79,7 @@ function prepare(container: Container): void {
 function lockUntilExit(path: string): void {
   const stdio = ["ignore", "ignore", "inherit", openSync(path, "a")] satisfies StdioOptions;
   if (spawnSync("flock", ["--nonblock", "3"], { stdio }).status === 0) return;
-  say(`another container holds ${path}, so this one waits`);
+  say(`another container has locked ${path}; waiting`);
   execFileSync("flock", ["3"], { stdio });
 }
 
@@ -90,7 +90,8 @@ function configure({ lines, keepsFile, files = {}, flags = "" }: Plan): string {
   const path = join(conf, "zoo.cfg");
   const wanted = HEADING + textOf(lines);
   const found = existsSync(path) ? read(path) : undefined;
-  if (found !== undefined && !found.startsWith(wanted)) say(`${path} is there, so no variable is written into it`);
+  if (found !== undefined && !found.startsWith(wanted))
+    say(`${path} exists, so environment variables are not written to it`);
   if (found !== undefined && !found.startsWith(HEADING)) return found;
   for (const [name, text] of Object.entries(files)) writeFileSync(join(memory, name), text, { mode: 0o600 });
   if (flags !== "")
@@ -114,7 +115,8 @@ function identify(dataDir: string, wanted: string): string {
   const path = join(dataDir, "myid");
   if (!existsSync(path) || read(path) === "") writeFileSync(path, `${wanted}\n`, { flush: true });
   const myid = `${Number.parseInt(read(path).trim(), 10)}`;
-  if (myid !== wanted && wanted !== "1") say(`${path} says ${myid}, which wins over the ${wanted} of the variables`);
+  if (myid !== wanted && wanted !== "1")
+    say(`${path} contains ${myid}, which overrides ${wanted} from the environment`);
   return myid;
 }
 

@@ -36,8 +36,8 @@ it("a trust store gets each certificate once, and no key replaces them", async (
 });
 
 it.each([
-  [["-genkeypair"], "the command is not known"],
-  [["-import", "-storepass", "two", "words"], "word 3 after the command is not known"],
+  [["-genkeypair"], "unknown command"],
+  [["-import", "-storepass", "two", "words"], "argument 3 after the command"],
   [["-import", "-file"], "-file is missing"],
 ])("%j is refused", async (words, reason) => {
   await expect(importIntoStore(words)).rejects.toThrow(reason);

@@ -7,7 +7,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { type KeyStore, keyPkcs12, readKeyStore, trustPkcs12 } from "@rookery/credentials";
 import { Refusal } from "./container.ts";
 
-const USAGE = `This image has no Java, and knows only these two forms:
+const USAGE = `This image has no Java, and supports only these two forms:
   keytool -importkeystore -srckeystore FILE [-srcstoretype TYPE] -srcstorepass PASSWORD -destkeystore FILE -deststorepass PASSWORD
   keytool -importcert -noprompt -file FILE -keystore FILE -storepass PASSWORD`;
 const EMPTY: KeyStore = { entries: [], trusted: [] };
@@ -22,7 +22,7 @@ export async function importIntoStore([command, ...words]: readonly string[]): P
     );
   else if (command === "-import" || command === "-importcert")
     await importCertificate(optionsOf(words, ["-file", "-keystore", "-storepass"]));
-  else throw new Refusal(`the command is not known. ${USAGE}`);
+  else throw new Refusal(`unknown command. ${USAGE}`);
 }
 
 async function importKey(option: Option): Promise<void> {
@@ -54,7 +54,7 @@ function optionsOf(words: readonly string[], known: readonly string[]): Option {
   for (let at = 0; at < words.length; at++) {
     const word = words[at] ?? "";
     if (known.includes(word)) values.set(word, words[++at]);
-    else if (word !== "-noprompt") throw new Refusal(`word ${at + 1} after the command is not known. ${USAGE}`);
+    else if (word !== "-noprompt") throw new Refusal(`unknown argument ${at + 1} after the command. ${USAGE}`);
   }
   return (name) => {
     const value = values.get(name);

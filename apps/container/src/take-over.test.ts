@@ -128,5 +128,5 @@ it("a volume is watched again after Rookery's tree was chosen", () => {
 
 it.each(["log/version-2/log.1", "log/zookeeper.out"])("ZooKeeper's %s is not taken for Rookery's log", (path) => {
   write(path);
-  expect(start).toThrow("Rookery needs that name");
+  expect(start).toThrow("which needs that name");
 });

@@ -53,7 +53,7 @@ export function takeOver(volume: Volume, rookery: (words: readonly string[]) => 
   const names = readdirSync(dataDir);
   if (names.includes("log") && !["meta", "state", TAKEN].some((name) => names.includes(name))) {
     throw new Refusal(
-      `${at("log")} is from ZooKeeper's time, and Rookery needs that name. Rename the folder. If it is the dataLogDir, change that setting, too`,
+      `${at("log")} predates Rookery, which needs that name. Rename the directory. If it is the dataLogDir, also change that setting`,
     );
   }
   // While a server moves its log to another disk, the log has another name for a moment.
@@ -80,7 +80,7 @@ export function takeOver(volume: Volume, rookery: (words: readonly string[]) => 
     // Snapshots alone would give an old tree, and nobody would be told.
     if (logDir === undefined) {
       throw new Refusal(
-        `${dataDir} holds ZooKeeper's snapshots, and its log is in none of ${[...logDirs, dataDir].join(", ")}. Mount the volume with the log. To begin with an empty tree, remove ${at("version-2")}`,
+        `${dataDir} holds ZooKeeper's snapshots, and its log is in none of ${[...logDirs, dataDir].join(", ")}. Mount the volume with the log. To start with an empty tree, remove ${at("version-2")}`,
       );
     }
     rookery(["import", dataDir, "--log-dir", logDir, "--data-dir", at(DRAFT), "--myid", myid]);

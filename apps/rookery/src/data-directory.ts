@@ -30,14 +30,11 @@ export async function prepareFolder(
   try {
     if (make) await makeDirectory(folder);
     if (!(await stat(folder)).isDirectory())
-      return `The data folder ${folder} is not a folder. Choose another with --data-dir.`;
+      return `The data directory ${folder} is not a directory. Choose another with --data-dir.`;
     await access(folder, constants.R_OK | constants.W_OK | constants.X_OK);
     const names = await readdir(folder);
     if (names.includes(DRAFT)) {
-      return (
-        `The data folder ${folder} holds a restore or an import that was not finished (${DRAFT}).\n` +
-        "Run that command again: it begins anew. Or empty the folder, but for myid."
-      );
+      return `The data directory ${folder} contains an unfinished restore or import (${DRAFT}).\nRun that command again to start over, or remove everything except myid.`;
     }
     if (existsSync(join(folder, TAKEOVER_FOLDER, "stage.json"))) return TAKEOVER;
     // ZooKeeper may have a folder called log there, too. The image writes taken-over, also for a server that begins empty.
@@ -46,17 +43,13 @@ export async function prepareFolder(
       ["meta", "state", "taken-over"].some((name) => names.includes(name));
     if (names.includes("version-2") && !isOurs) {
       if (hasFile && (await readdir(join(folder, "version-2"))).length > 0) return TAKEOVER;
-      return (
-        `The data folder ${folder} holds ZooKeeper's data (version-2), which this server does not serve as it is.\n` +
-        "To take that server over, start with its zoo.cfg: rookery serve --config zoo.cfg.\n" +
-        `Or copy it into a new folder: rookery import ${folder} --data-dir NEW, with --log-dir if it has a dataLogDir. Then start with --data-dir NEW.`
-      );
+      return `The data directory ${folder} contains ZooKeeper's data (version-2), which this server cannot serve directly.\nTo take that server over, start with its zoo.cfg: rookery serve --config zoo.cfg.\nOr import it into a new directory: rookery import ${folder} --data-dir NEW, with --log-dir if it has a dataLogDir. Then start with --data-dir NEW.`;
     }
     return undefined;
   } catch (error) {
     const reason = REASONS[codeOf(error)] ?? (error as Error).message;
     const hint =
-      codeOf(error) === "ENOENT" ? "Make it, or let datadir.autocreate be true." : "Choose another with --data-dir.";
-    return `The data folder ${folder} cannot be used: ${reason}.\n${hint}`;
+      codeOf(error) === "ENOENT" ? "Create it, or set datadir.autocreate=true." : "Choose another with --data-dir.";
+    return `The data directory ${folder} cannot be used: ${reason}.\n${hint}`;
   }
 }

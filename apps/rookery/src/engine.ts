@@ -29,7 +29,7 @@ export async function openEngine(
     throw new StorageError(
       "UNUSABLE",
       `${folder} was written by the storage engine ${owner}, and storageEngine is ${wanted}. Nothing was changed. ` +
-        `Set storageEngine=${owner}, or choose an empty folder and move the data with rookery backup and restore.`,
+        `Set storageEngine=${owner}, or choose an empty directory and move the data with rookery backup and restore.`,
     );
   }
   const module = await load(name);

@@ -4,10 +4,10 @@ import picocolors from "picocolors";
 /** Why the system refuses a path, by the code of its error. */
 export const REASONS: Readonly<Record<string, string>> = {
   ENOENT: "it does not exist",
-  EACCES: "this user may not",
-  EPERM: "this user may not",
-  EISDIR: "it is a folder",
-  EEXIST: "a file of that name is in the way",
+  EACCES: "permission denied",
+  EPERM: "permission denied",
+  EISDIR: "it is a directory",
+  EEXIST: "a file with that name exists",
   ENOTDIR: "a part of its path is a file",
   EROFS: "the file system is read-only",
   ENOSPC: "the disk is full",

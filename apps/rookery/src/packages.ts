@@ -19,7 +19,7 @@ export async function loadPackage(what: string, name: string): Promise<Readonly<
   } catch (error) {
     if (isMissing(error, name)) {
       const remedy = isPath ? "there is no such file" : `install it beside rookery: npm install ${name}`;
-      throw new Error(`the ${what} ${name} is not there: ${remedy}`);
+      throw new Error(`the ${what} ${name} was not found: ${remedy}`);
     }
     throw new Error(`the ${what} ${name} cannot be loaded: ${(error as Error).message}`);
   }

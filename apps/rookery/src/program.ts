@@ -38,8 +38,8 @@ function makeProgram(done: (code: number) => void): Command {
   const program = new Command("rookery")
     .description("A coordination service that ZooKeeper's clients use unchanged.")
     .version(manifest.version, "-V, --version", "print the version")
-    .helpOption("-h, --help", "explain a command")
-    .helpCommand("help [command]", "explain a command")
+    .helpOption("-h, --help", "show help for a command")
+    .helpCommand("help [command]", "show help for a command")
     .showSuggestionAfterError()
     .exitOverride()
     .addHelpText("after", PROGRAM_EXAMPLES);
@@ -55,13 +55,13 @@ function makeProgram(done: (code: number) => void): Command {
   addCerts(program, done);
   program
     .command("settings")
-    .description("print what every setting means, as Markdown")
+    .description("print the settings reference as Markdown")
     .action(() => {
       process.stdout.write(reference());
     });
   program
     .command("completion")
-    .description("print a script that teaches a shell to complete rookery's commands and flags")
+    .description("print a shell completion script")
     .argument("<shell>", SHELLS.join(", "))
     .addHelpText("after", COMPLETION_EXAMPLES)
     .action((shell: string, _options: unknown, command: Command) => {
@@ -75,12 +75,14 @@ function makeProgram(done: (code: number) => void): Command {
 function addServe(program: Command, done: (code: number) => void): void {
   const command = program
     .command("serve")
-    .description("run a server, alone or in an ensemble; without flags alone on 127.0.0.1:2181, data in ./rookery-data")
+    .description(
+      "run a standalone server or an ensemble member (default: standalone on 127.0.0.1:2181, data in ./rookery-data)",
+    )
     .addOption(
       new Option("-c, --config <file>", "read settings from a file in the format of zoo.cfg").helpGroup("General:"),
     )
     .addOption(
-      new Option("--show-config", "print the settings and where each comes from, and exit").helpGroup("General:"),
+      new Option("--show-config", "print the effective settings with their sources, and exit").helpGroup("General:"),
     )
     .addHelpText("after", SERVE_NOTES)
     .configureHelp({ helpWidth: 100, formatItem: stacked })
@@ -110,18 +112,22 @@ function addDev(program: Command, done: (code: number) => void): void {
   const serve = "flags of rookery serve, after --, for every server";
   program
     .command("dev")
-    .description("run a whole ensemble on this machine, to try it")
+    .description("run a local ensemble for development")
     .argument("[settings...]", serve)
     .addOption(
-      new Option("-n, --servers <number>", "how many servers").default(3).argParser(numberBetween(1, SERVERS_MAX)),
+      new Option("-n, --servers <number>", "number of servers").default(3).argParser(numberBetween(1, SERVERS_MAX)),
     )
     .addOption(
-      new Option("-p, --client-port <port>", "port for clients of the first server; the others take the next ones")
+      new Option("-p, --client-port <port>", "client port of the first server; the others use the following ports")
         .default(2181)
         .argParser(numberBetween(1, CLIENT_PORT_MAX)),
     )
-    .addOption(new Option("-d, --data-dir <folder>", "where the servers keep their data").default("./rookery-dev"))
-    .addOption(new Option("--fresh", "begin with empty servers instead of what is in the folder"))
+    .addOption(
+      new Option("-d, --data-dir <folder>", "parent directory of the servers' data directories").default(
+        "./rookery-dev",
+      ),
+    )
+    .addOption(new Option("--fresh", "discard the existing data and start with empty servers"))
     .addHelpText("after", DEV_NOTES)
     .action(async (settings: readonly string[], options: DevOptions) => {
       done(await dev({ ...options, fresh: options.fresh === true, settings }));
@@ -132,22 +138,23 @@ function addCerts(program: Command, done: (code: number) => void): void {
   const each = (value: string, before: readonly string[] = []) => [...before, value];
   program
     .command("certs")
-    .description("make an authority and certificates, to try TLS with")
-    .addOption(new Option("-d, --dir <folder>", "where they are written").default("./rookery-certs"))
+    .description("generate a test CA and certificates")
+    .addOption(new Option("-d, --dir <folder>", "output directory").default("./rookery-certs"))
     .addOption(
-      new Option("--host <name>", "another name or address of the server, beside localhost; can be repeated").argParser(
-        each,
-      ),
+      new Option(
+        "--host <name>",
+        "additional host name or IP address of the server, besides localhost; can be repeated",
+      ).argParser(each),
     )
     .addOption(
       new Option(
         "--server <N=host>",
-        "a server of an ensemble, as its server.N line names it; can be repeated",
+        "an ensemble member, with the host of its server.N line; can be repeated",
       ).argParser(each),
     )
     .addOption(new Option("--client <name>", "a client; can be repeated (default: client)").argParser(each))
     .addOption(
-      new Option("--days <number>", "how long certificates are good")
+      new Option("--days <number>", "validity period of the certificates, in days")
         .default(365)
         .argParser(numberBetween(1, CERTS_DAYS_MAX)),
     )
@@ -176,7 +183,7 @@ function numberBetween(min: number, max: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
     if (/^\d+$/.test(text) && value >= min && value <= max) return value;
-    throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
+    throw new InvalidArgumentError(`It must be an integer from ${min} to ${max}.`);
   };
 }
 
@@ -215,35 +222,35 @@ Examples:
   rookery serve --data-dir /var/lib/rookery --client-port-address 0.0.0.0
   rookery serve --config zoo.cfg                 with an existing ZooKeeper configuration
   rookery takeover check --config zoo.cfg        whether a running ZooKeeper can be taken over
-  rookery certs                                  certificates, to try TLS with
-  rookery backup /backups/                       of a server that runs; rookery restore goes back
+  rookery certs                                  generate test certificates
+  rookery backup /backups/                       back up a running server; see also rookery restore
   rookery dev                                    three servers on this machine, to try an ensemble
-  rookery shell ls /                             look at znodes, change them; without a command, a prompt
+  rookery shell ls /                             read and change znodes; without a command, a prompt
   rookery help serve                             every setting with its default
 `;
 
 const SERVE_NOTES = `
 Where settings come from:
-  Each setting is a line in the configuration file, a variable or a flag: tickTime=2000,
-  ROOKERY_TICK_TIME=2000, --tick-time 2000. A flag wins over a variable, a variable over the file,
-  the file over the default (in brackets above, after the name in the file). ROOKERY_CONFIG names
-  the file as --config does. Wrong settings are all reported at once, with their places.
+  Each setting is a line in the configuration file, an environment variable or a flag: tickTime=2000,
+  ROOKERY_TICK_TIME=2000, --tick-time 2000. Precedence is flag, environment variable, file,
+  default (in brackets above, after the key in the file). ROOKERY_CONFIG names
+  the file as --config does. All invalid settings are reported at once, with their sources.
 
 Examples:
   rookery serve --client-port 0 --log-level info
   ROOKERY_DATA_DIR=/data rookery serve
   rookery serve --config zoo.cfg --show-config
   rookery serve --myid 1 --server '1=10.0.0.1:2888:3888;2181' --server '2=10.0.0.2:2888:3888;2181' \\
-    --server '3=10.0.0.3:2888:3888;2181'       one of three; quotes, because shells know the semicolon
+    --server '3=10.0.0.3:2888:3888;2181'       one of three; quote the semicolon
 
 Exit codes:
-  0 stopped when asked    1 failed    2 wrong flags or settings    3 the data folder cannot be used
+  0 stopped on request    1 failed    2 invalid flags or settings    3 the data directory cannot be used
 `;
 
 const DEV_NOTES = `
-Servers listen on 127.0.0.1: for clients on the client port and those after it, for each other 707
-further on, at 2888 and after it by default, and for operators 5899 further on, at 8080 and after it. Each is a process of its own, with its log lines shown
-behind its number. Their data stays where it is, and the next start goes on with it.
+Servers listen on 127.0.0.1: client ports start at --client-port, peer ports 707 higher (2888 by default),
+and admin ports 5899 higher (8080). Each server is a separate process, and its log lines are prefixed
+with its id. The data is kept for the next start.
 
 While it runs, type and press Enter:
   k 2     kill server 2 (kill -9): if it led, the others elect a leader
@@ -259,7 +266,7 @@ Examples:
 `;
 
 const CERTS_NOTES = `
-Run again, it renews the certificates and keeps the authority: a server with client.certReload=true takes them into use by itself.
+A second run renews the certificates and keeps the CA. A server with client.certReload=true reloads them.
 An ACL names a client as x509:CN=client:cdrwa.
 
 Examples:

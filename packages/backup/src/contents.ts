@@ -9,7 +9,10 @@ export async function contentsOfBackup({ name, open }: Part): Promise<Contents> 
   const state = new StoredState();
   for await (const block of readBlocks(open(), name)) {
     if (block.type === "head" && block.head.kind !== "full") {
-      throw new BackupError("GAP", `${name} is an increment, which holds changes and no state. Print it as a log.`);
+      throw new BackupError(
+        "GAP",
+        `${name} is an incremental backup, which contains changes and no state. Print it as a log.`,
+      );
     }
     if (block.type !== "rows") continue;
     for (const { table, key, value } of block.rows) state.learn(table, key, value as Uint8Array);

@@ -94,7 +94,7 @@ export async function* readBlocks(bytes: AsyncIterable<Uint8Array>, name: string
   try {
     const magic = await source.take(MAGIC.length);
     if (!magic.equals(MAGIC)) {
-      throw new BackupError("UNKNOWN_FORMAT", `${name} is no backup: it does not begin with ${MAGIC.toString()}.`);
+      throw new BackupError("UNKNOWN_FORMAT", `${name} is not a backup: it does not begin with ${MAGIC.toString()}.`);
     }
     let checksum = crc32(MAGIC);
     for (let previous: Block | undefined; previous?.type !== "end"; ) {
@@ -108,21 +108,18 @@ export async function* readBlocks(bytes: AsyncIterable<Uint8Array>, name: string
       if (checksum !== header.readUInt32LE(8)) {
         throw new BackupError(
           "DAMAGED",
-          `${name} is damaged in the block at byte ${at}: its checksum is wrong. Use another backup.`,
+          `${name} is corrupt in the block at byte ${at}: its checksum is wrong. Use another backup.`,
         );
       }
       const block = decode(header.readUInt8(0), content, name);
       if ((previous === undefined) !== (block.type === "head")) {
-        throw new BackupError("DAMAGED", `${name} is damaged: the block at byte ${at} does not belong there.`);
+        throw new BackupError("DAMAGED", `${name} is corrupt: the block at byte ${at} does not belong there.`);
       }
       yield block;
       previous = block;
     }
     if ((await source.peek(1)).length > 0) {
-      throw new BackupError(
-        "DAMAGED",
-        `${name} goes on behind its end, at byte ${source.position}. Use another backup.`,
-      );
+      throw new BackupError("DAMAGED", `${name} has trailing data at byte ${source.position}. Use another backup.`);
     }
   } finally {
     await source.close();
@@ -150,7 +147,7 @@ function checksumOf(header: Buffer, content: Uint8Array, previous: number): numb
 }
 
 function cut(name: string, at: number): BackupError {
-  return new BackupError("DAMAGED", `${name} is cut off in the block at byte ${at}. Use another backup.`);
+  return new BackupError("DAMAGED", `${name} is truncated in the block at byte ${at}. Use another backup.`);
 }
 
 function decode(type: number, content: Buffer, name: string): Block {
@@ -174,7 +171,7 @@ function decode(type: number, content: Buffer, name: string): Block {
 function newer(name: string, what: string): BackupError {
   return new BackupError(
     "UNKNOWN_FORMAT",
-    `${name} ${what}, and this program knows format ${FORMAT}. Use a newer one.`,
+    `${name} ${what}, and this release supports format ${FORMAT}. Use a newer release.`,
   );
 }
 

@@ -64,10 +64,12 @@ describe("a backup", { timeout: 120_000 }, () => {
     expect(await at({ zxid: stats[6]?.mzxid as bigint })).toEqual({ a: "7", b: undefined });
     expect(await at({ timeMs: Number(stats[19]?.mtimeMs) + 60_000 })).toMatchObject({ a: "20", b: {} });
 
-    await expect(restore(openEngine(), [full, two])).rejects.toThrow(/two begins behind .*Give every increment/);
+    await expect(restore(openEngine(), [full, two])).rejects.toThrow(
+      /two begins after .*Specify every incremental backup/,
+    );
     await expect(restore(openEngine(), [one])).rejects.toThrow(/one is an increment/);
     await expect(restore(openEngine(), [full], { zxid: 1n })).rejects.toThrow(
-      `full holds the state at ${zxidText(first)}, which is after the zxid asked for`,
+      `full holds the state at ${zxidText(first)}, which is after the requested zxid`,
     );
   });
 

@@ -125,7 +125,10 @@ class Tail {
   /** Begins an increment. It may begin before the end of what is there: then both hold the same entries. */
   async begin({ kind, position, takenMs, untilMs = takenMs }: Head, name: string): Promise<void> {
     if (kind === "full") {
-      throw new BackupError("GAP", `${name} is a full backup: give one, and then the increments that follow it.`);
+      throw new BackupError(
+        "GAP",
+        `${name} is a full backup: specify one full backup, followed by its incremental backups.`,
+      );
     }
     this.#untilMs = Math.max(this.#untilMs, untilMs);
     const { last } = this.#engine.log;
@@ -136,8 +139,8 @@ class Tail {
     const before = isAfter(end, last) ? end : last;
     throw new BackupError(
       "GAP",
-      `${name} begins behind ${zxidText(position)} (entry ${position.index}), and what is before it ends at ${zxidText(before)} ` +
-        `(entry ${before.index}). Give every increment since the full backup, in order.`,
+      `${name} begins after ${zxidText(position)} (entry ${position.index}), but the preceding backup ends at ${zxidText(before)} ` +
+        `(entry ${before.index}). Specify every incremental backup since the full backup, in order.`,
     );
   }
 
@@ -158,7 +161,7 @@ class Tail {
     let last: LogPosition = log.last;
     for (const entry of entries) {
       if (entry.index <= last.index) continue;
-      if (!follows(last, entry)) throw new BackupError("GAP", `${name} does not continue what is before it.`);
+      if (!follows(last, entry)) throw new BackupError("GAP", `${name} does not continue the preceding backup.`);
       this.isReached ||= this.#isBehind(entry);
       if (this.isReached) break;
       last = entry;
@@ -223,18 +226,18 @@ function checkBegins(
   name: string,
 ): void {
   if (kind !== "full") {
-    throw new BackupError("GAP", `${name} is an increment: give the full backup that it follows before it.`);
+    throw new BackupError("GAP", `${name} is an incremental backup: specify its full backup before it.`);
   }
   if (zxid !== undefined && zxidOf(position) > zxid) {
     throw new BackupError(
       "OUT_OF_RANGE",
-      `${name} holds the state at ${zxidText(position)}, which is after the zxid asked for: begin with an earlier backup.`,
+      `${name} holds the state at ${zxidText(position)}, which is after the requested zxid: use an earlier backup.`,
     );
   }
   if (timeMs !== undefined && sinceMs > timeMs) {
     throw new BackupError(
       "OUT_OF_RANGE",
-      `${name} holds the state of ${new Date(sinceMs).toISOString()}, which is after the time asked for: begin with an earlier backup.`,
+      `${name} holds the state of ${new Date(sinceMs).toISOString()}, which is after the requested time: use an earlier backup.`,
     );
   }
 }
@@ -341,7 +344,7 @@ export class Check {
   finish(): Verified {
     const end = this.#end;
     if (end?.rows !== this.#rows || end.entries !== this.#entries || end.position.index !== this.#last?.index) {
-      throw new BackupError("DAMAGED", `${this.name} does not hold what its end says. Use another backup.`);
+      throw new BackupError("DAMAGED", `${this.name} does not match its end block. Use another backup.`);
     }
     return { ...(this.#head as Head), rows: this.#rows, entries: this.#entries, end: end.position };
   }

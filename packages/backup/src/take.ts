@@ -43,7 +43,7 @@ export async function* takeFull(
     if (position.index === 0) {
       throw new BackupError(
         "OUT_OF_RANGE",
-        "This server holds nothing yet: it is new, or waits for the data of another one. Take the backup from a server that serves.",
+        "This server has no data yet: it is new, or is waiting for a snapshot. Back up a server that is serving clients.",
       );
     }
     const writer = new BlockWriter();
@@ -102,7 +102,7 @@ export async function* takeIncrement(
     throw new BackupError(
       "TRIMMED",
       `The log begins with entry ${log.firstIndex}, and the earlier backup ends with ${after.index}: take a full backup. ` +
-        "With a larger logBytesMax, or more frequent increments, the log reaches back far enough.",
+        "With a larger logBytesMax, or more frequent incremental backups, the log reaches back far enough.",
     );
   }
   const pin = log.pin(after.index, MAY_EXPIRE);

@@ -146,7 +146,7 @@ export class Calls {
       return;
     }
     if (this.waitingCount >= this.options.waitingMax) {
-      const text = `is one more than the ${this.options.waitingMax} that may wait: await calls before you make more`;
+      const text = `exceeds the limit of ${this.options.waitingMax} queued calls: await calls before you make more`;
       this.settle(call, callError(call, "OVERLOADED", text, "not-applied"));
       return;
     }

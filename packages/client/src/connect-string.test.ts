@@ -50,12 +50,12 @@ describe("parseConnectString", () => {
     ["zk1//app", "chroot"],
     [",", "is not a server"],
     ["zk://zk1:2181", "zk://"],
-    ["dns-srv://zk.example.org:2181", "leave it out"],
+    ["dns-srv://zk.example.org:2181", "remove it"],
     ["dns-srv://", "give servers"],
-    ["zk1/app,zk2/app", "The path comes once"],
-    ["zk1:2181/app,zk2:2181", "The path comes once"],
-    ["zk1/app, zk2.example.org", "The path comes once"],
-    ["zk1/app,[::1]", "The path comes once"],
+    ["zk1/app,zk2/app", "The chroot goes after"],
+    ["zk1:2181/app,zk2:2181", "The chroot goes after"],
+    ["zk1/app, zk2.example.org", "The chroot goes after"],
+    ["zk1/app,[::1]", "The chroot goes after"],
   ])("refuses %j and says what is allowed", (text, says) => {
     expect(() => parseConnectString(text)).toThrow(
       expect.objectContaining({ code: "BAD_ARGUMENTS", message: expect.stringContaining(says) }),

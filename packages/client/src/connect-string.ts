@@ -42,7 +42,7 @@ export function parseConnectString(text: string): ConnectTarget {
     const names = text.replace(SERVICES, "");
     if (/^[^/]*:/.test(names))
       throw badArgument(
-        `The connect string ${JSON.stringify(text)} has a port, which the DNS tells of a service: leave it out.`,
+        `The connect string ${JSON.stringify(text)} has a port, but SRV records provide the port: remove it.`,
       );
     const { hosts, chroot } = parseConnectString(names);
     return { hosts: hosts.map(({ host }) => ({ host, port: 0 })), chroot };
@@ -58,7 +58,7 @@ export function parseConnectString(text: string): ConnectTarget {
   const path = slash < 0 ? "" : whole.slice(slash);
   if (SERVER_IN_PATH.test(path))
     throw badArgument(
-      `The connect string ${JSON.stringify(text)} has a server behind a path. The path comes once, behind the last server: write ${HELP}.`,
+      `The connect string ${JSON.stringify(text)} has a server after a path. The chroot goes after the last server: write ${HELP}.`,
     );
   const problem = path === "" || path === "/" ? undefined : pathProblem(path);
   if (problem !== undefined) throw badArgument(`The chroot of the connect string ${JSON.stringify(text)}: ${problem}`);

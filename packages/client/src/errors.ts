@@ -177,15 +177,15 @@ const TEXTS: Partial<Record<CoordinationErrorCode, string>> = {
   SESSION_EXPIRED: "the session is over",
   INVALID_ACL: "the ACL is not valid",
   AUTH_FAILED: "the server does not accept the credentials",
-  NOT_READ_ONLY: "the server is read-only at the moment",
+  NOT_READ_ONLY: "the server is in read-only mode",
   EPHEMERAL_ON_LOCAL_SESSION: "the session is local to one server and cannot have ephemeral znodes",
   NO_WATCHER: "there is no such watch",
-  RECONFIG_DISABLED: "reconfiguration is switched off on the server",
-  RECONFIG_IN_PROGRESS: "another reconfiguration is under way",
-  NEW_CONFIG_NO_QUORUM: "too few servers of the new configuration are level with the leader",
-  AUTH_REQUIRED: "the server demands authentication before anything else",
+  RECONFIG_DISABLED: "reconfiguration is disabled on the server",
+  RECONFIG_IN_PROGRESS: "another reconfiguration is in progress",
+  NEW_CONFIG_NO_QUORUM: "too few servers of the new configuration are in sync with the leader",
+  AUTH_REQUIRED: "the server requires authentication first",
   QUOTA_EXCEEDED: "a quota would be exceeded",
-  THROTTLED: "the server has too much to do, and has not done it",
+  THROTTLED: "the server is overloaded, and did not execute the request",
 };
 
 /**

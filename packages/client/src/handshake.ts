@@ -50,7 +50,7 @@ export class Handshake {
   private onConnect(input: JuteReader): void {
     const { host, connection } = this;
     if (isReadOnlyRefusal(input)) {
-      connection.end(new Error(`${connection.name} is read-only and has no sessions to give`));
+      connection.end(new Error(`${connection.name} is read-only and cannot create sessions`));
       return;
     }
     const accepted = host.accepted(connection, input);
@@ -102,7 +102,7 @@ export class Handshake {
       }
       this.finish();
     } else if (token === null) {
-      this.refuse("the server does not speak SASL", ErrorCode.AUTHFAILED);
+      this.refuse("the server does not support SASL", ErrorCode.AUTHFAILED);
     } else {
       this.answer(login, token);
     }

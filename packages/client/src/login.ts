@@ -53,7 +53,7 @@ class DigestLogin implements Login {
   }
 
   verify(token: Uint8Array | null): void {
-    if (token === null) throw new Error("the server does not speak SASL");
+    if (token === null) throw new Error("the server does not support SASL");
     if (Buffer.from(token ?? []).toString() !== this.expected)
       throw new Error("the server does not prove that it knows the password");
   }
@@ -82,7 +82,7 @@ class KerberosLogin implements Login {
       this.client ??= await GssapiClient.begin(await loadKerberos(), service, principal);
       return await this.client.answer(token);
     } catch (error) {
-      throw new Error(`no login at ${service.replace("@", "/")}: ${(error as Error).message}`);
+      throw new Error(`cannot authenticate to ${service.replace("@", "/")}: ${(error as Error).message}`);
     }
   }
 
@@ -104,7 +104,7 @@ async function loadKerberos(): Promise<KerberosPackage> {
   } catch (error) {
     const reason = (error as Error).message.split("\n")[0];
     throw new Error(
-      `it needs the npm package kerberos, and that the library libkrb5: apt-get install libkrb5-dev, then npm install kerberos (${reason})`,
+      `it needs the npm package kerberos, which needs libkrb5: apt-get install libkrb5-dev, then npm install kerberos (${reason})`,
     );
   }
 }

@@ -50,6 +50,6 @@ it("hashes text outside ISO 8859-1 as UTF-8, and other text as ISO 8859-1", () =
 
 it("refuses a challenge of another mechanism", () => {
   expect(() => answerChallenge(Buffer.from("realm=x"), { user: "u", password: "p" })).toThrow(
-    "does not speak DIGEST-MD5",
+    "does not support DIGEST-MD5",
   );
 });

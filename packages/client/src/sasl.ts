@@ -26,7 +26,7 @@ export function answerChallenge(
 ): DigestMd5Answer {
   const given = directives(Buffer.from(challenge).toString());
   const nonce = given.get("nonce");
-  if (nonce === undefined) throw new Error("the server's SASL challenge has no nonce: it does not speak DIGEST-MD5");
+  if (nonce === undefined) throw new Error("the server's SASL challenge has no nonce: it does not support DIGEST-MD5");
   const realm = given.get("realm") ?? "zk-sasl-md5";
   const { response, expected } = digestProofs({ user, realm, password, nonce, cnonce, uri: URI });
   const text = [

@@ -535,7 +535,7 @@ export class Session implements SearchHost {
     const move = moveOf(names(before), names(after), own, () => this.environment.random());
     if (move === undefined) return;
     search.prefer(`${move.to} `);
-    this.leave(connection, new Error(`${connection.name} is left for ${move.to}, since the servers have changed`));
+    this.leave(connection, new Error(`leaving ${connection.name} for ${move.to}, because the server list has changed`));
   }
 
   isWithOneOf(hosts: readonly Host[]): boolean {

@@ -54,7 +54,7 @@ export function deleteGuaranteed(
     const giveUp = (code: "ABORTED" | "TIMEOUT", text: string, cause?: unknown) => {
       stopWaiting();
       const about = { operation: "delete", path, outcome: "unknown", cause } as const;
-      reject(new CoordinationError(code, `delete ${path} ${text}, and goes on in the background`, about));
+      reject(new CoordinationError(code, `delete ${path} ${text}, and continues in the background`, about));
     };
     const abort = () => giveUp("ABORTED", "was aborted", signal?.reason);
     const timer =

@@ -21,7 +21,7 @@ describe("a login by SASL", () => {
     await expect(wrong).rejects.toMatchObject({ code: "AUTH_FAILED", message: expect.stringContaining('user "bob"') });
     await expect(wrong).rejects.not.toMatchObject({ message: expect.stringContaining("hunter2") });
     const unknown = connect(plain.connectString, { sasl: { user: "bob", password: "bobsecret" } });
-    await expect(unknown).rejects.toMatchObject({ message: expect.stringContaining("does not speak SASL") });
+    await expect(unknown).rejects.toMatchObject({ message: expect.stringContaining("does not support SASL") });
   });
 
   it("by Kerberos names what is missing, where it is", async () => {

@@ -446,7 +446,7 @@ describe("SASL", () => {
   it.each<[string, { err: number; token: string | null }, string]>([
     ["the server cannot prove it", { err: 0, token: "rspauth=00000000000000000000000000000000" }, "does not prove"],
     ["the server refuses", { err: -115, token: null }, 'refuses user "ann"'],
-    ["the server gives up without an error", { err: 0, token: null }, "does not speak SASL"],
+    ["the server gives up without an error", { err: 0, token: null }, "does not support SASL"],
   ])("ends in AUTH_FAILED if %s", async (_, answer, text) => {
     await using server = await saslServer(() => answer);
     const error = await errorOf(connect(server.connectString, { sasl: { user: "ann", password: "p" } }));

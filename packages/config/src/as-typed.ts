@@ -20,11 +20,11 @@ export function unquoted(text: string): string {
 /** What is probably wrong with a value. The result completes a sentence that begins with the value. Undefined if nothing is odd. */
 export function slipIn(value: string): string | undefined {
   if (isCommented(value))
-    return "a # behind a value is no comment but a part of it: give the comment a line of its own";
-  if (/["“”„]|^['‘’]|['‘’]$/.test(value)) return "quotes are a part of the value here: leave them out";
-  if (/\$[\w{(]|%\w+%|`/.test(value)) return "variables are not filled in here";
-  if (/^~/.test(value)) return "only shells know what ~ is";
-  if (/[;,]$/.test(value)) return `nothing ends a value here but the end of its line: leave out the ${value.slice(-1)}`;
+    return "a # after a value is part of the value, not a comment: move the comment to its own line";
+  if (/["“”„]|^['‘’]|['‘’]$/.test(value)) return "quotes are part of the value here: remove them";
+  if (/\$[\w{(]|%\w+%|`/.test(value)) return "environment variables are not expanded here";
+  if (/^~/.test(value)) return "~ is not expanded here";
+  if (/[;,]$/.test(value)) return `a value ends at the end of its line: remove the ${value.slice(-1)}`;
   return undefined;
 }
 

@@ -217,13 +217,13 @@ describe("refusals", () => {
   it("name what was typed for somebody else to understand", () => {
     expect(refused("tickTime=2000 # two seconds\nmaxClientCnxns=7;\nclientPort=$PORT")).toEqual([
       expect.stringContaining(
-        "; a # behind a value is no comment but a part of it: give the comment a line of its own",
+        "; a # after a value is part of the value, not a comment: move the comment to its own line",
       ),
-      expect.stringContaining("; nothing ends a value here but the end of its line: leave out the ;"),
-      expect.stringContaining("; variables are not filled in here"),
+      expect.stringContaining("; a value ends at the end of its line: remove the ;"),
+      expect.stringContaining("; environment variables are not expanded here"),
     ]);
     expect(refused({ variables: { ROOKERY_MYID: "1", ROOKERY_SERVERS: "1=a:1:2;5;2=b:1:2;5" } })).toEqual([
-      "variable ROOKERY_SERVERS | server.1 = a:1:2;5;2=b:1:2;5 | names several servers: blanks or commas belong between them",
+      "variable ROOKERY_SERVERS | server.1 = a:1:2;5;2=b:1:2;5 | names several servers: separate them with spaces or commas",
     ]);
   });
 
@@ -260,7 +260,7 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
   it("of TLS that Node cannot do are refused with what to do instead", () => {
     expect(refused("ssl.context.supplier.class=a.B\nssl.quorum.allowReverseDnsLookup=true")).toEqual([
       expect.stringContaining("name a key store and a trust store"),
-      expect.stringContaining("put the address into the certificate"),
+      expect.stringContaining("to the certificate"),
     ]);
     expect(refused("ssl.enabledProtocols=SSLv3")).toHaveLength(1);
   });
@@ -270,7 +270,7 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
       "zoo.cfg:2 | maxSessionTimeout = 1500 | leaves no session timeout: the shortest would be 2000 ms and the longest 1500 ms",
     ]);
     expect(refused("enforce.auth.enabled=true")).toEqual([
-      "zoo.cfg:1 | enforce.auth.enabled = true | needs enforce.auth.schemes, which says how clients must authenticate",
+      "zoo.cfg:1 | enforce.auth.enabled = true | requires enforce.auth.schemes, the schemes with which clients must authenticate",
     ]);
     expect(refused("outputBytesPause=2m\noutputBytesMax=1m")).toEqual([
       "zoo.cfg:1 | outputBytesPause = 2m | must not exceed outputBytesMax (1048576)",
@@ -328,7 +328,7 @@ describe("ZooKeeper's other keys", () => {
 
   it("warn when the operator should know", () => {
     expect(accepted({ file: "dataDir=/data\ndataLogDir=~/log" }).warnings).toEqual([
-      'dataLogDir = "~/log" has no effect: only shells know what ~ is. The log stays where it is (zoo.cfg:2)',
+      'dataLogDir = "~/log" has no effect: ~ is not expanded here. The log stays where it is (zoo.cfg:2)',
     ]);
   });
 
@@ -343,10 +343,10 @@ describe("ZooKeeper's other keys", () => {
       clientPortAddress: "::1",
     });
     expect(refused("clientPort=2181\nserver.1=localhost:2888:3888;2183")).toEqual([
-      "zoo.cfg:1 | clientPort = 2181 | contradicts server.1 = localhost:2888:3888;2183 (zoo.cfg:2): leave one of them",
+      "zoo.cfg:1 | clientPort = 2181 | contradicts server.1 = localhost:2888:3888;2183 (zoo.cfg:2): remove one of them",
     ]);
     expect(refused("server.1=a:1:2:observer")).toEqual([
-      "zoo.cfg:1 | server.1 = a:1:2:observer | this server runs alone and cannot observe another",
+      "zoo.cfg:1 | server.1 = a:1:2:observer | a standalone server cannot be an observer",
     ]);
     expect(refused("peerType=observer")).toHaveLength(1);
     expect(accepted({ file: "server.1=a:1:2;2183", flags: { clientPort: "7" } }).values).toEqual({ clientPort: 7 });
@@ -454,8 +454,8 @@ describe("an ensemble", () => {
   it("in a dynamic file is refused when that is not one, or not all", () => {
     const files = { "/dyn": `${lines}tickTime=1\nversion=x`, "/empty": "version=1", ...myid("1") };
     expect(refused({ file: "dynamicConfigFile=/dyn\nserver.4=d:1:2\ndataDir=/data", files })).toEqual([
-      "zoo.cfg:2 | server.4 = d:1:2 | belongs into dynamicConfigFile = /dyn (zoo.cfg:1)",
-      "/dyn:4 | tickTime = 1 | does not belong into the file that dynamicConfigFile names",
+      "zoo.cfg:2 | server.4 = d:1:2 | belongs in dynamicConfigFile = /dyn (zoo.cfg:1)",
+      "/dyn:4 | tickTime = 1 | does not belong in the file that dynamicConfigFile names",
       "/dyn:5 | version = x | must be a hexadecimal number, as ZooKeeper writes it",
     ]);
     expect(refused({ file: "dynamicConfigFile=/empty", files })).toEqual([
@@ -465,7 +465,7 @@ describe("an ensemble", () => {
       "zoo.cfg:1 | dynamicConfigFile = /gone | cannot be read: it does not exist",
     ]);
     expect(refused("version=1")).toEqual([
-      "zoo.cfg:1 | version = 1 | belongs into the file that dynamicConfigFile names",
+      "zoo.cfg:1 | version = 1 | belongs in the file that dynamicConfigFile names",
     ]);
   });
 
@@ -490,7 +490,7 @@ describe("an ensemble", () => {
   it("needs a myid, and says how to make it", () => {
     const file = `${lines}dataDir=/my data`;
     expect(refused({ file })).toEqual([
-      "/my data/myid |  =  | is missing: it holds this server's id. Make it, here for server 1 of 1, 2, 3: " +
+      "/my data/myid |  =  | is missing: it holds this server's id. Create it, here for server 1 of 1, 2, 3: " +
         "mkdir -p '/my data' && echo 1 > '/my data/myid'",
     ]);
     expect(accepted({ file, flags: { myid: "2" } }).ensemble?.sid).toBe(2);
@@ -508,7 +508,7 @@ describe("an ensemble", () => {
       "/data/myid | myid = 7 | is not the id of any of the servers: there are 1, 2, 3",
     ]);
     expect(refused({ file, files: myid("1"), flags: { myid: "2" } })).toEqual([
-      'flag --myid | myid = 2 | contradicts "1" in /data/myid: leave one of them',
+      'flag --myid | myid = 2 | contradicts "1" in /data/myid: remove one of them',
     ]);
     expect(accepted({ file, files: myid("2"), flags: { myid: "2" } }).ensemble?.sid).toBe(2);
     const read: ConfigurationInput["read"] = () => ({ text: undefined, missing: false, reason: "this user may not" });
@@ -518,7 +518,7 @@ describe("an ensemble", () => {
   });
 
   it("refuses a client port other than the own line's, wherever it is said", () => {
-    const contradicts = "contradicts server.1 = a:2888:3888;2181 (zoo.cfg:1): leave one of them";
+    const contradicts = "contradicts server.1 = a:2888:3888;2181 (zoo.cfg:1): remove one of them";
     const saying = { file: `${lines}dataDir=/data`, files: myid("1") };
     expect(refused({ ...saying, file: `${saying.file}\nclientPort=2000` })).toEqual([
       `zoo.cfg:5 | clientPort = 2000 | ${contradicts}`,
@@ -534,7 +534,7 @@ describe("an ensemble", () => {
   });
 
   it("refuses the first port of its own line as its client port, and says what to do", () => {
-    const both = "clients and the other servers each need a port of their own: choose another for one of them";
+    const both = "the client port and the peer port must differ: change one of them";
     const servers = (own: string) => `dataDir=/data\nserver.1=${own}\nserver.2=b:2888:3888`;
     const problems = (own: string, saying: Partial<Saying> = {}) =>
       refused({ files: myid("1"), ...saying, file: `${servers(own)}\n${saying.file ?? ""}` });
@@ -717,5 +717,14 @@ describe("a name that ZooKeeper overlooks", () => {
         expect.stringContaining("has no effect"),
       ],
     });
+  });
+});
+
+describe("the rollback window", () => {
+  it("is set by its name or by the deprecated one, and the new name has precedence", () => {
+    const windowOf = (variables: Record<string, string>) => toOptions(accepted({ variables }).values).server.wayBackMs;
+    expect(windowOf({ ROOKERY_ROLLBACK_WINDOW_HOURS: "2" })).toBe(7_200_000);
+    expect(windowOf({ ROOKERY_WAY_BACK_HOURS: "1" })).toBe(3_600_000);
+    expect(windowOf({ ROOKERY_WAY_BACK_HOURS: "1", ROOKERY_ROLLBACK_WINDOW_HOURS: "0" })).toBe(0);
   });
 });

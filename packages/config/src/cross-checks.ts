@@ -29,7 +29,10 @@ export function* checkTogether(chosen: Selection, ensemble: boolean): Generator<
     );
   }
   if (values["enforce.auth.enabled"] === true && values["enforce.auth.schemes"] === undefined) {
-    yield* chosen.blame("enforce.auth.enabled", "needs enforce.auth.schemes, which says how clients must authenticate");
+    yield* chosen.blame(
+      "enforce.auth.enabled",
+      "requires enforce.auth.schemes, the schemes with which clients must authenticate",
+    );
   }
   const words = chosen.origins.get("4lw.commands.whitelist");
   for (const word of words === undefined ? [] : unknownWords(values["4lw.commands.whitelist"] ?? [])) {

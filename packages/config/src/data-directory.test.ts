@@ -46,7 +46,7 @@ describe("dataDir", () => {
         expect(judge(said)).toMatch(new RegExp(`^refused: is the directory .*\\. Write ${meant}$`));
       }
     }
-    expect(judge({ variable: "$(pwd)/zk" })).toMatch(/variables are not filled in here$/);
+    expect(judge({ variable: "$(pwd)/zk" })).toMatch(/environment variables are not expanded here$/);
   });
 
   it("is refused when the file takes backslashes from it, or the next line in", () => {
@@ -57,12 +57,12 @@ describe("dataDir", () => {
   });
 
   it("is warned of with a comment behind it", () => {
-    expect(judge({ file: "dataDir=/data # the fast disk" })).toMatch(/^warning: .* a # behind a value is no comment/);
+    expect(judge({ file: "dataDir=/data # the fast disk" })).toMatch(/^warning: .* a # after a value is/);
   });
 
   it("goes on to be the folder that holds data already, with a warning", () => {
-    expect(judge({ file: "dataDir=~/zk" }, "~/zk")).toMatch(/^warning: .* only shells know what ~ is/);
-    expect(judge({ file: "dataDir=C:\\zk" }, "C:zk")).toMatch(/^warning: .* a backslash vanishes/);
+    expect(judge({ file: "dataDir=~/zk" }, "~/zk")).toMatch(/^warning: .* ~ is not expanded here/);
+    expect(judge({ file: "dataDir=C:\\zk" }, "C:zk")).toMatch(/^warning: .* a backslash is dropped/);
     expect(judge({ variable: '"/data"' }, '"/data"')).toMatch(/^warning: .* with the quotes: it is used/);
   });
 });

@@ -61,5 +61,5 @@ function lostBackslash({ entry }: Assignment): string | undefined {
   const own = joined.some((line) => /^[\w.]+\s*[=:]/.test(line)) ? `${raw.slice(0, -joined.join("").length)}\\` : raw;
   if (own === raw && !/\\(?![\\ :=#!u])/.test(raw.replace(/\\\\/g, ""))) return undefined;
   const meant = own.replace(/\\\\?/g, "/");
-  return `a backslash vanishes, begins an escape or joins the next line. Write ${meant}`;
+  return `a backslash is dropped, starts an escape or joins the next line. Write ${meant}`;
 }

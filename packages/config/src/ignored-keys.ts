@@ -3,7 +3,7 @@
  * its place. A key that ends in a dot stands for all keys that begin with it.
  */
 
-export const OF_CLIENTS = "it is a setting of clients, not of servers";
+export const OF_CLIENTS = "it is a client setting";
 
 /** Each entry has keys with blanks between them, and the text that a line about one of them has behind "has no effect:". */
 export const WITHOUT_EFFECT: readonly (readonly [keys: string, why: string])[] = [
@@ -18,25 +18,25 @@ export const WITHOUT_EFFECT: readonly (readonly [keys: string, why: string])[] =
   ],
   [
     "maxResponseCacheSize maxGetChildrenResponseCacheSize",
-    "replies are made anew each time; cacheBytesMax bounds the memory for znodes",
+    "responses are not cached; cacheBytesMax bounds the memory for znodes",
   ],
   ["serverCnxnFactory clientCnxnSocket", "there is one network layer, for plain connections and for TLS"],
   [
     "nio.shutdownTimeout request_throttler.shutdownTimeout",
-    "a server that stops finishes what it has begun, within two ticks",
+    "a stopping server completes the requests in flight within two ticks",
   ],
-  ["request_throttle_stall_time", "a request that waits goes on as soon as there is room"],
+  ["request_throttle_stall_time", "a throttled request resumes as soon as there is capacity"],
   ["jmx.", "there is no JMX: ask the admin port, or /metrics"],
-  ["messageTracker.", "there is no tracker of messages: logLevel=debug tells why connections end"],
+  ["messageTracker.", "there is no message tracker: logLevel=debug logs why connections close"],
   // ── Disk ──
   [
     "snapCount snapSizeLimitInKb txnLogSizeLimitInKb commitLogCount snapshotSizeFactor",
-    "the state is saved every few seconds; logBytesMax says how much log is kept for servers that were away",
+    "the state is saved every few seconds; logBytesMax sets how much log is retained for lagging servers",
   ],
-  ["autopurge.", "what is not needed any more is removed at once; backups are made with rookery backup"],
+  ["autopurge.", "obsolete files are removed immediately; take backups with rookery backup"],
   [
     "flushDelay maxWriteQueuePollTime maxBatchSize",
-    "writes that come during a flush share the next one, without a delay",
+    "writes that arrive during a flush share the next one, without a delay",
   ],
   [
     "snapshot. forceSnapshotSync syncEnabled observer.syncEnabled",
@@ -46,19 +46,22 @@ export const WITHOUT_EFFECT: readonly (readonly [keys: string, why: string])[] =
   // ── Watches and requests ──
   [
     "watchManagerName watcherCleanThreshold watcherCleanIntervalInSeconds maxInProcessingDeadWatchers",
-    "the watches of a client that is gone are removed at once; watchBytesMax bounds the memory for all",
+    "the watches of a disconnected client are removed immediately; watchBytesMax bounds their total memory",
   ],
   ["pathStats.", "the busiest paths are always known: ask the admin port for hot_paths"],
   ["enableEagerACLCheck forward_learner_requests_to_commit_processor_disabled", "ACLs are checked once, by the leader"],
-  ["jute.maxbuffer.extrasize", "jute.maxbuffer bounds what clients send, and what servers add has room beside it"],
+  [
+    "jute.maxbuffer.extrasize",
+    "jute.maxbuffer bounds client requests, and the servers' own overhead is allowed in addition",
+  ],
   // ── Between servers ──
   [
     "cnxTimeout connectToLearnerMasterLimit quorumCnxnTimeoutMs fastleader. leader. learner. follower. observer. observerMaster.",
-    "electionTimeout says after which silence another leader is sought, and the rest follows from it",
+    "electionTimeout sets when an election starts, and the other timeouts are derived from it",
   ],
-  ["leaderConnectDelayDuringRetryMs", "servers that are lost are tried again after a moment"],
+  ["leaderConnectDelayDuringRetryMs", "unreachable servers are retried automatically"],
   ["tcpKeepAlive clientTcpKeepAlive", "heartbeats notice connections that are dead"],
-  ["multiAddress.", "the addresses of a server are called in turn, without a ping before"],
+  ["multiAddress.", "a server's addresses are tried in order, without a reachability check"],
   [
     "netty.advancedFlowControl.enabled",
     "a client that does not read its replies is not read either (outputBytesPause)",
@@ -76,10 +79,10 @@ export const WITHOUT_EFFECT: readonly (readonly [keys: string, why: string])[] =
   [
     "ssl.keyStore.type ssl.trustStore.type ssl.quorum.keyStore.type ssl.quorum.trustStore.type " +
       "metricsProvider.ssl.keyStore.type metricsProvider.ssl.trustStore.type",
-    "the type of a key store is seen from its content",
+    "the type of a key store is detected from its content",
   ],
   // ── Ports for operators ──
-  ["admin.httpVersion httpVersion metricsProvider.httpVersion", "HTTP/1.1 is spoken"],
+  ["admin.httpVersion httpVersion metricsProvider.httpVersion", "only HTTP/1.1 is supported"],
   [
     "metricsProvider.numWorkerThreads metricsProvider.maxQueueSize metricsProvider.workerShutdownTimeoutMs",
     "metrics are counted where they happen, without a queue",

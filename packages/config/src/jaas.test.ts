@@ -147,18 +147,18 @@ server.3=zk3:2888:3888;2181`;
     const server = (module: string) => ({ "/jaas": `Server { ${module}; };` });
     expect(refused(said)).toEqual([`${place} cannot be read: it does not exist`]);
     expect(refused(said, { "/jaas": 'Server { x required user_a="hunter2" }' })).toEqual([
-      `${place} is no login file: line 1: expected ; behind the last option of a login module, found }`,
+      `${place} is not a valid JAAS file: line 1: expected ; behind the last option of a login module, found }`,
     ]);
     expect(refused(said, server(`${KERBEROS} required principal="zookeeper/h@R"`))).toEqual([
-      `${place} Server: a server reads tickets with a keytab: say useKeyTab=true and keyTab="FILE"`,
+      `${place} Server: a server needs a keytab to accept tickets: set useKeyTab=true and keyTab="FILE"`,
     ]);
     expect(refused(said, server(`${KERBEROS} required useKeyTab=true keyTab="/k"`))[0]).toContain("has no principal=");
     expect(refused(said, server("com.example.Ldap required"))[0]).toContain("cannot be loaded");
     expect(refused(`${said}\nsasl.serverconfig=Other`, { "/jaas": USERS })).toEqual([
-      "zoo.cfg:2 | sasl.serverconfig | is not in the login file /jaas, which has Server",
+      "zoo.cfg:2 | sasl.serverconfig | is not in the JAAS file /jaas, which has Server",
     ]);
     expect(refused("sessionRequireClientSASLAuth=true")).toEqual([
-      "zoo.cfg:1 | sessionRequireClientSASLAuth | needs java.security.auth.login.config, which says who can log in",
+      "zoo.cfg:1 | sessionRequireClientSASLAuth | needs java.security.auth.login.config, which defines the credentials",
     ]);
   });
 });

@@ -53,7 +53,7 @@ function loginsOf({ read, variables }: ConfigurationInput, values: Values, blame
   if (sections !== undefined && modules === undefined && values["sasl.serverconfig"] !== undefined)
     blame(
       "sasl.serverconfig",
-      `is not in the login file ${values[LOGIN_FILE]}, which has ${[...sections.keys()].join(", ")}`,
+      `is not in the JAAS file ${values[LOGIN_FILE]}, which has ${[...sections.keys()].join(", ")}`,
     );
   const secrets =
     modules === undefined ? {} : secretsOf(modules, realm, (message) => blame(LOGIN_FILE, `${name}: ${message}`));
@@ -61,7 +61,7 @@ function loginsOf({ read, variables }: ConfigurationInput, values: Values, blame
   const password = values["SASLAuthenticationProvider.superPassword"];
   if (modules === undefined && !authProvider.includes(SASL_CLASS)) {
     if (values.sessionRequireClientSASLAuth === true)
-      blame("sessionRequireClientSASLAuth", `needs ${LOGIN_FILE}, which says who can log in`);
+      blame("sessionRequireClientSASLAuth", `needs ${LOGIN_FILE}, which defines the credentials`);
     return { sasl: undefined, peers, providers };
   }
   return {
@@ -101,13 +101,13 @@ function settlePeers(
   if (demanded && !logsIn)
     return blame(
       "quorum.auth.serverRequireSasl",
-      "needs quorum.auth.learnerRequireSasl=true, or no server would let another in",
+      "needs quorum.auth.learnerRequireSasl=true, or the servers would reject each other",
     );
   if (sections === undefined) {
     return values[LOGIN_FILE] === undefined
       ? blame(
           "quorum.auth.enableSasl",
-          `needs ${LOGIN_FILE}, a login file with the sections QuorumServer and QuorumLearner`,
+          `needs ${LOGIN_FILE}, a JAAS file with the sections QuorumServer and QuorumLearner`,
         )
       : undefined;
   }
@@ -162,7 +162,7 @@ function sectionsOf(values: Values, read: ConfigurationInput["read"], blame: Bla
   try {
     return readJaas(file.text, (name) => (name === "user.home" ? homedir() : undefined));
   } catch (error) {
-    return blame(LOGIN_FILE, `is no login file: ${(error as Error).message}`);
+    return blame(LOGIN_FILE, `is not a valid JAAS file: ${(error as Error).message}`);
   }
 }
 
@@ -194,7 +194,7 @@ function keysOf(
   // IBM's module names the file in another option, as a URL.
   const keytab = options.get("keyTab") ?? options.get("useKeytab")?.replace(/^file:(\/\/)?/, "");
   if (options.get("useKeyTab") !== "true" && keytab === undefined) {
-    blame('a server reads tickets with a keytab: say useKeyTab=true and keyTab="FILE"');
+    blame('a server needs a keytab to accept tickets: set useKeyTab=true and keyTab="FILE"');
   } else if (principal === undefined) {
     blame('has no principal="zookeeper/HOST@REALM", the name that clients ask the KDC for');
   } else if (!principal.includes("@") && realm === undefined) {

@@ -17,7 +17,7 @@ describe("what a wrong setting is answered with", () => {
       file: { path: "zoo.cfg", text: 'tikTime=2000\nDigestAuthenticationProvider.superDigest=hunter2\na="\\u00zz' },
     });
     expect(outcome.ok ? "" : plain(formatProblems(outcome.problems))).toBe(
-      `4 settings are wrong, and the server does not start:
+      `4 settings are invalid, so the server cannot start:
 
   (zoo.cfg:3)
     \\u must be followed by four hexadecimal digits (a plain backslash is \\\\)
@@ -28,7 +28,7 @@ describe("what a wrong setting is answered with", () => {
   tikTime = "2000"  (zoo.cfg:1)
     is not a setting: did you mean tickTime?
 
-\`rookery settings\` explains every setting.`,
+\`rookery settings\` describes every setting.`,
     );
   });
 });
@@ -50,7 +50,7 @@ describe("what counts, shown", () => {
     expect(text).toContain("# variable ROOKERY_TICK_TIME\ntickTime=2000\n");
     expect(text).toContain("# clientPort: 2181 (default)\n");
     expect(text).toContain("# DigestAuthenticationProvider.superDigest: hidden (zoo.cfg:2)\n");
-    expect(text).toContain("# initLimit=5 (zoo.cfg:1) has no effect: this server runs alone\n");
+    expect(text).toContain("# initLimit=5 (zoo.cfg:1) has no effect: this server is standalone\n");
     expect(text).not.toContain("c2VjcmV0");
     expect(configure({ read, flags: {}, variables: {}, file: { path: "again", text } })).toMatchObject({
       ok: true,
@@ -113,10 +113,10 @@ describe("what a start warns of", () => {
     if (!outcome.ok) throw new Error("refused");
     expect(formatConfiguration(outcome.configuration).split("\n").slice(0, 2)).toEqual([
       "# Warning: tickTime is set twice: zoo.cfg:2 overrides zoo.cfg:1",
-      '# Warning: dataLogDir = "$FAST" has no effect: variables are not filled in here. The log stays where it is (zoo.cfg:3)',
+      '# Warning: dataLogDir = "$FAST" has no effect: environment variables are not expanded here. The log stays where it is (zoo.cfg:3)',
     ]);
     expect(formatConfiguration(outcome.configuration)).toContain(
-      "# flushDelay=5 (zoo.cfg:4) has no effect: writes that come during a flush share the next one, without a delay\n",
+      "# flushDelay=5 (zoo.cfg:4) has no effect: writes that arrive during a flush share the next one, without a delay\n",
     );
   });
 });

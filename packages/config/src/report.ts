@@ -20,7 +20,7 @@ export function formatProblems(problems: readonly Problem[], { bold, dim }: Text
     return `  ${said}${dim(`(${place})`)}\n    ${message}`;
   });
   const count = problems.length === 1 ? "One setting is" : `${problems.length} settings are`;
-  return `${count} wrong, and the server does not start:\n\n${lines.join("\n")}\n\n\`rookery settings\` explains every setting.`;
+  return `${count} invalid, so the server cannot start:\n\n${lines.join("\n")}\n\n\`rookery settings\` describes every setting.`;
 }
 
 /** Escapes control characters. A file that is no text would otherwise send them to the terminal. */

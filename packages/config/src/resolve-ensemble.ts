@@ -66,7 +66,7 @@ function* dynamicLines(
   const path = origin.value;
   for (const line of others) {
     if (line.source !== "file") continue;
-    yield problem(line, `belongs into dynamicConfigFile = ${path} (${origin.place})`);
+    yield problem(line, `belongs in dynamicConfigFile = ${path} (${origin.place})`);
   }
   const file = read(resolve(path));
   if (file.text === undefined) {
@@ -82,7 +82,7 @@ function* dynamicLines(
   for (const entry of entries) {
     if (familyOf(entry.key) !== undefined) continue;
     if (entry.key !== "version") {
-      yield problem(entry, "does not belong into the file that dynamicConfigFile names");
+      yield problem(entry, "does not belong in the file that dynamicConfigFile names");
     } else if (!/^[\da-f]{1,16}$/i.test(entry.value)) {
       yield problem(entry, "must be a hexadecimal number, as ZooKeeper writes it");
     }
@@ -96,7 +96,7 @@ function* dynamicLines(
  */
 function* settleStandalone(only: Placed | undefined, chosen: Selection): Generator<Finding> {
   if (only !== undefined && only.member.role === "observer") {
-    yield problem(only.given, "this server runs alone and cannot observe another");
+    yield problem(only.given, "a standalone server cannot be an observer");
   } else if (only !== undefined) {
     if (only.member.clientPort === undefined && only.member.secureClientPort === undefined) yield idleAlone(only.given);
     else yield* adoptClientAddress(only, "standalone", chosen);
@@ -106,7 +106,7 @@ function* settleStandalone(only: Placed | undefined, chosen: Selection): Generat
     // readonlymode.enabled still opens the word isro.
     if (given === undefined || key === "dynamicConfigFile" || key === "readonlymode.enabled") continue;
     if (key === "peerType" && chosen.values[key] === "observer") {
-      yield problem(given, "this server runs alone and cannot observe another: say the servers");
+      yield problem(given, "a standalone server cannot be an observer: add the server.N lines");
     } else if (key === "standaloneEnabled" && chosen.values[key] === false) {
       yield problem(given, "needs a server.N line that is a participant, for an ensemble of one");
     }
@@ -116,7 +116,7 @@ function* settleStandalone(only: Placed | undefined, chosen: Selection): Generat
 }
 
 function idleAlone(given: Assignment): Finding {
-  return idle({ ...given, harmless: true }, "this server runs alone");
+  return idle({ ...given, harmless: true }, "this server is standalone");
 }
 
 function* settleMember(members: readonly Placed[], chosen: Selection): Generator<Finding, Ensemble> {
@@ -164,12 +164,12 @@ function* settleMyid(
     const given: Assignment = { key: "myid", ...typed(first), place: path, source: "file" };
     if (said === undefined) yield* chosen.offer("myid", given);
     else if (Number(given.value) !== myid) {
-      const message = `contradicts ${JSON.stringify(given.value)} in ${path}: leave one of them`;
+      const message = `contradicts ${JSON.stringify(given.value)} in ${path}: remove one of them`;
       yield problem(said, message);
     }
   } else if (!file.missing || said === undefined) {
     const message = file.missing
-      ? `is missing: it holds this server's id. Make it, here for server ${ids[0] ?? 1} of ${ids.join(", ")}: ` +
+      ? `is missing: it holds this server's id. Create it, here for server ${ids[0] ?? 1} of ${ids.join(", ")}: ` +
         `mkdir -p ${quoted(join(path, ".."))} && echo ${ids[0] ?? 1} > ${quoted(path)}`
       : `cannot be read: ${file.reason}`;
     yield problem({ key: "", value: "", place: path, source: "file" }, message);
@@ -207,7 +207,7 @@ function* adoptClientAddress(
     const differs = own !== undefined && `${chosen.values[key]}` !== value;
     const everyAddress = key.endsWith("Address") && !isOneHost(`${chosen.values[key]}`);
     if (differs && !everyAddress && (as === "member" || own.source === line.source)) {
-      const message = `contradicts ${line.key} = ${line.value} (${line.place}): leave one of them`;
+      const message = `contradicts ${line.key} = ${line.value} (${line.place}): remove one of them`;
       yield problem(own, message);
     } else if (!differs || everyAddress || SOURCES.indexOf(own.source) < SOURCES.indexOf(line.source)) {
       yield* chosen.offer(key, { key, value, place: line.place, source: line.source });
@@ -222,7 +222,7 @@ function* checkOwnPorts({ member, given: line }: Placed, chosen: Selection): Gen
   const apart = isOneAddress(clientPortAddress) && isOneAddress(member.host) && clientPortAddress !== member.host;
   if (apart && quorumListenOnAllIPs !== true) return;
   const said = chosen.origins.get("clientPort");
-  const both = "clients and the other servers each need a port of their own: choose another for one of them";
+  const both = "the client port and the peer port must differ: change one of them";
   yield said === undefined || said.place === line.place
     ? problem(line, `makes ${clientPort} its first port and this server's port for clients; ${both}`)
     : problem(said, `is the first port of ${line.key} = ${line.value} (${line.place}), this server; ${both}`);

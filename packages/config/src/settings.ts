@@ -72,18 +72,16 @@ export const NUMBERED: Readonly<Record<NumberedKey, NumberedSetting>> = {
     example: "1=10.0.0.1:2888:3888;2181",
     allowed: SERVER_LINE,
     fallback: "none: a standalone server",
-    help:
-      "A server of the ensemble, and its id; say all of them, this one included. The first port is for " +
-      "the other servers, the second is only told to clients that ask, and the last is for clients. A | stands between several addresses.",
+    help: "A member of the ensemble, with its id. List all members, including this server. The first port is the peer port, the second is only reported to clients, and the last is the client port. Separate multiple addresses with |.",
   },
   weight: {
     flag: "--weight",
     variable: "ROOKERY_WEIGHTS",
     placeholder: "N=weight",
     example: "1=2",
-    allowed: "a whole number from 0 to 1000000",
+    allowed: "an integer from 0 to 1000000",
     fallback: "1",
-    help: "How much the vote of server N counts.",
+    help: "Weight of server N's vote.",
   },
   group: {
     flag: "--group",

@@ -41,7 +41,7 @@ export function* underOtherName(name: string, given: Assignment): Generator<Find
   if (key === "skipACL" || key === "IPAuthenticationProvider.usexforwardedfor") {
     yield idle(
       { ...given, key: name },
-      `ZooKeeper overlooks this name, too, and ACLs hold. The key in zoo.cfg is ${key}`,
+      `ZooKeeper also ignores this name, so ACLs stay enforced. The key in zoo.cfg is ${key}`,
     );
     return false;
   }

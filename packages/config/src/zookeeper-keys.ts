@@ -14,7 +14,7 @@ export type Verdict =
   | { readonly type: "warn"; readonly warning: Notice }
   | { readonly type: "refuse"; readonly message: string };
 
-const SAME: Verdict = { type: "no-effect", why: "that is how it is here, too", harmless: true };
+const SAME: Verdict = { type: "no-effect", why: "this is already the behaviour", harmless: true };
 
 interface Rule {
   /** A key, or the beginning of several keys. A beginning ends in a dot, or in # for a number. */
@@ -22,12 +22,11 @@ interface Rule {
   readonly judge: (value: string) => Verdict;
 }
 
-const REVERSE =
-  "a name that the name server gives for an address proves nothing here: put the address into the certificate, or leave this key out";
+const REVERSE = "reverse DNS is not trusted: add the IP address to the certificate, or remove this key";
 const JAVA_CLASS = "a Java class cannot be loaded here: name a key store and a trust store";
 
 const SUBJECT =
-  "who a client is says the subject of its certificate, as in ZooKeeper 3.9: name that in ACLs, and leave this key out";
+  "a client's identity is its certificate subject, as in ZooKeeper 3.9: use that in ACLs, and remove this key";
 
 const RULES: readonly Rule[] = [
   ...WITHOUT_EFFECT.flatMap(([keys, why]) =>
@@ -45,7 +44,7 @@ const RULES: readonly Rule[] = [
   },
   // `members.ts` judges server.N, weight.N and group.N, since it sees all of them.
   { key: "electionAlg", judge: unless("3", "must be 3, as in ZooKeeper") },
-  { key: "version", judge: refuse("belongs into the file that dynamicConfigFile names") },
+  { key: "version", judge: refuse("belongs in the file that dynamicConfigFile names") },
   { key: "oraclePath", judge: refuse("an oracle for two servers is not supported: three servers need none") },
   {
     key: "observerMasterPort",
@@ -65,7 +64,7 @@ const RULES: readonly Rule[] = [
     judge: refuse("ACLs of groups are not supported: give the scheme x509, or a provider of your own (authProvider)"),
   },
   // Node's TLS is always that of OpenSSL, whatever the file asks for.
-  { key: "ssl.sslProvider", judge: () => ({ type: "no-effect", why: "TLS is OpenSSL's", harmless: true }) },
+  { key: "ssl.sslProvider", judge: () => ({ type: "no-effect", why: "TLS is provided by OpenSSL", harmless: true }) },
   { key: "ssl.authProvider", judge: unless("x509", "the certificates of clients are read by the scheme x509 only") },
   { key: "client.secure", judge: () => ({ type: "no-effect", why: OF_CLIENTS }) },
   { key: "fips-mode", judge: fipsMode },

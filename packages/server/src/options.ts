@@ -235,7 +235,7 @@ export interface ServerOptions {
   readonly slowFlushMs?: number;
   /**
    * How long an upgraded ensemble stays readable for the release before, in milliseconds, once all its servers are new. 0: not at all.
-   * zoo.cfg: wayBackHours
+   * zoo.cfg: rollbackWindowHours
    */
   readonly wayBackMs?: number;
   /** How fast sessions may be opened: how many tokens the bucket holds (0 means no bound), and how they come back. connection_throttle_* */

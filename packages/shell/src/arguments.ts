@@ -101,7 +101,7 @@ function unrecognized(text: string, specs: OptionSpecs): Failure {
   const hint =
     names.length === 0
       ? "This command has no options."
-      : `Options are ${names.join(", ")}; a word that begins with "-" goes behind "--".`;
+      : `Options are ${names.join(", ")}; put an argument that begins with "-" after "--".`;
   return new Failure(`Unrecognized option: ${text}`, { hint });
 }
 
@@ -109,6 +109,6 @@ function unrecognized(text: string, specs: OptionSpecs): Failure {
 export function intOf(text: string, what: string): number {
   const value = Number(text);
   if (!/^[+-]?\d+$/.test(text) || value < -(2 ** 31) || value >= 2 ** 31)
-    throw new Failure(`${what} must be a whole number, not "${text}"`);
+    throw new Failure(`${what} must be an integer, not "${text}"`);
   return value;
 }

@@ -143,7 +143,7 @@ describe("cp", () => {
 
   it("refuses a copy into itself, and files that were cut off or changed by mistake, with their place", async () => {
     await using heard = openShell(here.connectString);
-    expect(await heard.says("cp /from /from/copy")).toContain("one lies in the other");
+    expect(await heard.says("cp /from /from/copy")).toContain("one contains the other");
     await heard.says(`cp /from ${file}`);
     const text = readFileSync(file, "utf8");
     const refused = async (changed: string) => {
@@ -152,7 +152,7 @@ describe("cp", () => {
       expect(await session.exists("/to")).toBeUndefined();
       return said;
     };
-    expect(await refused(text.split("\n").slice(0, 4).join("\n"))).toContain("it was cut off");
+    expect(await refused(text.split("\n").slice(0, 4).join("\n"))).toContain("is truncated after line");
     expect(await refused(text.replace('"data":""', '"data":5'))).toMatch(/line 3: data must be text/);
     expect(await refused(text.replace('"count":10', '"count":8'))).toContain("it is damaged");
     expect(await refused("[1, 2]")).toContain('no list "znodes"');

@@ -102,23 +102,23 @@ function hintOf({ code, message, operation, outcome }: CoordinationError): strin
     case "NO_NODE":
       return operation === "create" ? "Its parent is missing: create that first." : undefined;
     case "NO_AUTH":
-      return "`getAcl` shows who may do it; `addauth digest user:password` says who you are.";
+      return "`getAcl` shows the permissions; `addauth digest user:password` authenticates.";
     case "BAD_VERSION":
-      return "Somebody changed it in the meantime: look at it again with `get -s`.";
+      return "It was changed concurrently: read it again with `get -s`.";
     case "NOT_EMPTY":
-      return "`deleteall` deletes it with all that is below.";
+      return "`deleteall` deletes it with its descendants.";
     case "INVALID_ACL":
       return "An ACL is `scheme:id:perms`, as in `world:anyone:cdrwa`. The scheme `auth` needs `addauth` first.";
     case "NOT_READ_ONLY":
       return "The server has lost its quorum and only answers reads.";
     case "CONNECTION_LOSS":
       return outcome === "unknown"
-        ? "The connection broke: the change may have been applied. Look before you repeat it."
+        ? "The connection was lost: the change may have been applied. Check before you retry."
         : message;
     case "AUTH_FAILED":
       return message;
     case "RECONFIG_DISABLED":
-      return "The setting `reconfigEnabled=true` of the servers switches it on.";
+      return "Set `reconfigEnabled=true` on the servers to enable it.";
     default:
       return undefined;
   }

@@ -195,7 +195,7 @@ export function notReached(error: unknown, path: string | undefined, hasTls: boo
   // A port for TLS closes a connection that begins without it.
   const isPerhapsTls = !hasTls && error.message.includes("closed the connection");
   const advice = isPerhapsTls
-    ? "A port for TLS does that: -client-configuration names a file that switches TLS on."
+    ? "It may be a TLS port: enable TLS in the file of -client-configuration."
     : "Is the server running, and is -server right?";
   return new Failure(`KeeperErrorCode = ConnectionLoss${path === undefined ? "" : ` for ${path}`}`, {
     code: "CONNECTION_LOSS",

@@ -71,7 +71,7 @@ export async function converse(shell: Shell, output: Output, lend: (suspend: () 
     shell.interrupt();
     wake();
   });
-  output.styled(`${output.colours.bold("rookery shell")}: help lists the commands, Tab completes, Ctrl+D leaves.`);
+  output.styled(`${output.colours.bold("rookery shell")}: help lists the commands, Tab completes, Ctrl+D exits.`);
   while (!isOver && !shell.isOver) {
     showPrompt(false);
     while (lines.length === 0 && !isOver)

@@ -110,7 +110,7 @@ function jsonOf({ path, data, acl, sequence, mode, ttlMs, quota }: Entry): objec
 export async function* entriesOfFile(path: string): Entries {
   if (path !== "-" && !existsSync(path))
     throw new Failure(`There is no file ${path}`, {
-      hint: path.startsWith("/") ? `What ends in .json is a file: write zk:${path} for the znode.` : undefined,
+      hint: path.startsWith("/") ? `A name that ends in .json is a file: write zk:${path} for the znode.` : undefined,
     });
   const input = path === "-" ? process.stdin : createReadStream(path);
   let number = 0;
@@ -133,34 +133,32 @@ export async function* entriesOfFile(path: string): Entries {
       const end = parse(`{"znodes":[${line}`, path, number) as { readonly count?: unknown };
       checkDocument(end, `${path}, line ${number}`);
       if (end.count !== undefined && end.count !== count)
-        throw new Failure(`${path} says that it has ${end.count} znodes, and has ${count}: it is damaged`);
+        throw new Failure(`${path} is corrupt: it declares ${end.count} znodes, but has ${count}`);
       isEnded = true;
     } else if (line !== "") {
       const entry = entryOf(parse(line.replace(/,$/, ""), path, number) as ZnodeJson, `${path}, line ${number}`);
       if (before !== undefined && comparePaths(before, entry.path) >= 0)
-        throw new Failure(`${path}, line ${number}: ${entry.path} must stand before ${before}`, {
-          hint: "Parents come before their children, and siblings in the order of their names. `jq . FILE` makes a file of any order fit.",
+        throw new Failure(`${path}, line ${number}: ${entry.path} must come before ${before}`, {
+          hint: "Parents come before their children, and siblings in the order of their names. `jq . FILE` reformats the file so that any order is accepted.",
         });
       before = entry.path;
       count++;
       yield entry;
     }
   }
-  if (!isEnded) throw new Failure(`${path} ends after line ${number}, before its end: it was cut off`);
+  if (!isEnded) throw new Failure(`${path} is truncated after line ${number}`);
 }
 
 /** Reads znodes in any order and any format. */
 async function* entriesOfWhole(path: string): Entries {
-  if (path === "-") throw new Failure("What comes by standard input must be as `cp` writes it, one znode a line");
+  if (path === "-") throw new Failure("Standard input must have one znode per line, as `cp` writes it");
   const { size } = await stat(path);
   if (size > WHOLE_BYTES_MAX)
-    throw new Failure(
-      `${path} has ${size} bytes and is not one znode a line, as \`cp\` writes it: it is too large for that`,
-    );
+    throw new Failure(`${path} is too large (${size} bytes) unless it has one znode per line, as \`cp\` writes it`);
   const { text, latin1Lines = [] } = decodeText(await readFile(path));
   if (latin1Lines[0] !== undefined) throw notUtf8(path, latin1Lines[0]);
   const document = parse(text, path, undefined) as { readonly znodes?: unknown; readonly version?: unknown };
-  if (!Array.isArray(document.znodes)) throw new Failure(`${path} has no list "znodes": it is no file of \`cp\``);
+  if (!Array.isArray(document.znodes)) throw new Failure(`${path} has no list "znodes": it was not written by \`cp\``);
   checkDocument(document, path);
   const entries = document.znodes.map((each: ZnodeJson, at) => entryOf(each, `${path}, znode ${at + 1}`));
   entries.sort((a, b) => comparePaths(a.path, b.path));
@@ -213,7 +211,7 @@ function entryOf(znode: ZnodeJson, where: string): Entry {
   if (acl !== undefined && (!Array.isArray(acl) || acl.some((each) => typeof each !== "string")))
     throw refuse('acl must be a list such as ["world:anyone:cdrwa"]');
   if (sequence !== undefined && !(Number.isInteger(sequence) && (sequence as number) >= 0))
-    throw refuse("sequence must be a whole number");
+    throw refuse("sequence must be an integer");
   if (mode !== undefined && mode !== "container" && mode !== "ttl") throw refuse('mode must be "container" or "ttl"');
   if (
     (mode === "ttl") !== (ttlMs !== undefined) ||
@@ -221,7 +219,7 @@ function entryOf(znode: ZnodeJson, where: string): Entry {
   )
     throw refuse('ttlMs, above 0, belongs to mode "ttl"');
   if (quota !== undefined && !isQuota(quota))
-    throw refuse(`quota must have whole numbers for one or more of ${QUOTA_FIELDS.join(", ")}`);
+    throw refuse(`quota must have integers for one or more of ${QUOTA_FIELDS.join(", ")}`);
   return {
     path,
     data: bytes,

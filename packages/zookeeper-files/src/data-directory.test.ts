@@ -64,7 +64,7 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
       expect(await pathsIn(folder)).toEqual(ALL);
     }
     await writeFile(join(folder, "snapshot.0"), "damaged");
-    await expect(readZooKeeper({ dataDir: folder })).rejects.toThrow("use the folder of another server");
+    await expect(readZooKeeper({ dataDir: folder })).rejects.toThrow("use the directory of another server");
   });
 
   it("may be a single snapshot, whatever its name", async () => {

@@ -40,7 +40,10 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
   const { dataDir, until } = range;
   if ((await stat(dataDir)).isFile()) {
     if (until === undefined) return oneSnapshot(dataDir, onProgress);
-    throw new BackupError("OUT_OF_RANGE", `${dataDir} is one snapshot. A zxid can be chosen only from a data folder.`);
+    throw new BackupError(
+      "OUT_OF_RANGE",
+      `${dataDir} is a single snapshot. Selecting a zxid requires a data directory.`,
+    );
   }
   const files = await zooKeeperFiles(range);
   const { folder, logFolder, logs } = files;
@@ -48,14 +51,14 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
   const { tree, transactions } = await readNewest(files, until, warnings, onProgress);
   if (logs.length === 0) {
     warnings.push(
-      `There is no log in ${logFolder}, so any writes after the snapshot are missing. Is there a dataLogDir? Say it with --log-dir.`,
+      `There is no log in ${logFolder}, so any writes after the snapshot are missing. If the server has a dataLogDir, specify it with --log-dir.`,
     );
   }
   const isDigestRight =
     tree.written?.zxid === tree.zxid ? digestOfZooKeeper(tree).matches(tree.written.digest) : undefined;
   if (isDigestRight === false) {
     warnings.push(
-      `The tree at ${hex(tree.zxid)} has another digest than ZooKeeper has written for it. Compare it with the data of another server.`,
+      `The tree at ${hex(tree.zxid)} does not match the digest that ZooKeeper recorded. Compare it with the data of another server.`,
     );
   }
   tree.settle();
@@ -83,7 +86,7 @@ async function readNewest(
     const { path, zxid } = snapshot;
     const tree = await readSnapshot(createReadStream(path), path, onProgress).catch((error) => {
       if (!(error instanceof BackupError)) throw error;
-      warnings.push(`${error.message} The one before it is used, with more of the log.`);
+      warnings.push(`${error.message} Using the previous snapshot and more of the log.`);
     });
     if (tree === undefined || (until !== undefined && tree.snapshotReach > until)) continue;
     // A server writes one snapshot at a time. So an older one was whole when the next one began.
@@ -97,11 +100,11 @@ async function readNewest(
   const isWhole = logs[0] !== undefined && logs[0].zxid <= 1n;
   if (isWhole && snapshots.length === 0) return replayLogs(new ZkTree(), files, until, onProgress);
   if (until !== undefined && warnings.length === 0)
-    throw new BackupError("OUT_OF_RANGE", `${folder} has no snapshot that was whole before ${hex(until)}.`);
+    throw new BackupError("OUT_OF_RANGE", `${folder} has no snapshot that was complete before ${hex(until)}.`);
   const why = warnings[0] ?? `There is no snapshot in ${folder}.`;
   throw new BackupError(
     "DAMAGED",
-    `${why} So the data cannot be read: use the folder of another server of the ensemble.`,
+    `${why} The data cannot be read: use the directory of another server of the ensemble.`,
   );
 }
 
@@ -126,7 +129,7 @@ async function replayLogs(
     if (transactions === 0 && begins > from + 1n && isGap(from, begins)) {
       throw new BackupError(
         "DAMAGED",
-        `The log between the snapshot at ${hex(from)} and ${path} is missing. Is there a dataLogDir? Say it with --log-dir.`,
+        `The log between the snapshot at ${hex(from)} and ${path} is missing. If the server has a dataLogDir, specify it with --log-dir.`,
       );
     }
     for await (const transaction of readLog(createReadStream(path, { highWaterMark: 256 * 1024 }), path)) {
@@ -138,7 +141,7 @@ async function replayLogs(
       if (isGap(tree.zxid, zxid) || (until !== undefined && isBridged)) {
         throw new BackupError(
           "DAMAGED",
-          `${path} goes on at ${hex(zxid)}, and what is before it ends at ${hex(tree.zxid)}: a part of the log is missing.`,
+          `${path} continues at ${hex(zxid)}, but the preceding data ends at ${hex(tree.zxid)}: a part of the log is missing.`,
         );
       }
       tree.apply(transaction);

@@ -59,7 +59,7 @@ export class LogTail {
         if (until !== undefined && zxid > until) return;
         if (zxid !== this.last + 1n) this.#checkLeap(zxid, snapshots);
         // A server that runs alone lets its counter run over into the epoch.
-        else if ((zxid & 0xffff_ffffn) === 0n) throw this.#gap("the counter of zxids has run over");
+        else if ((zxid & 0xffff_ffffn) === 0n) throw this.#gap("the zxid counter has overflowed");
         [this.last, this.#lastMs, this.#place] = [zxid, timeMs, { path, offset: begins }];
         yield transaction;
         if (zxid === until) return;
@@ -71,7 +71,7 @@ export class LogTail {
   }
 
   #checkLeap(next: bigint, snapshots: readonly NumberedFile[]): void {
-    if (isGap(this.last, next)) throw this.#gap(`the log goes on at 0x${next.toString(16)}`);
+    if (isGap(this.last, next)) throw this.#gap(`the log continues at 0x${next.toString(16)}`);
     this.#checkSnapshots(next, snapshots);
   }
 
@@ -82,6 +82,6 @@ export class LogTail {
   }
 
   #gap(why: string): BackupError {
-    return new BackupError("GAP", `ZooKeeper's log lacks what came behind 0x${this.last.toString(16)}: ${why}.`);
+    return new BackupError("GAP", `ZooKeeper's log lacks the transactions after 0x${this.last.toString(16)}: ${why}.`);
   }
 }

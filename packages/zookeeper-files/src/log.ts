@@ -37,10 +37,7 @@ export async function* readRecords(
       // The file was created, and nothing was written to it.
       if (header.length < LOG_HEADER_BYTES || header.every((byte) => byte === 0)) return;
       if (header.readUInt32BE(0) !== MAGIC || header.readUInt32BE(4) !== VERSION)
-        throw new BackupError(
-          "UNKNOWN_FORMAT",
-          `${name} is no transaction log of ZooKeeper's (of version ${VERSION}).`,
-        );
+        throw new BackupError("UNKNOWN_FORMAT", `${name} is not a ZooKeeper transaction log (version ${VERSION}).`);
     }
     for (;;) {
       const at = offset + source.position;
@@ -52,7 +49,7 @@ export async function* readRecords(
       if (length < 0 || record.length <= length || record[length] !== END_OF_RECORD) {
         // The server was writing this transaction when it died, unless a whole transaction follows.
         const rest = Buffer.concat([record, ...(await writtenRest(source))]);
-        if (holdsTransaction(rest)) throw damaged(name, at, "a transaction is not whole, and others follow it");
+        if (holdsTransaction(rest)) throw damaged(name, at, "a transaction is incomplete, and others follow it");
         return;
       }
       const transaction = record.subarray(0, length);
@@ -131,7 +128,7 @@ const REST_BYTES_MAX = 256 << 20;
 function damaged(name: string, at: number, what: string): BackupError {
   return new BackupError(
     "DAMAGED",
-    `${name} is damaged at byte ${at}: ${what}. Use the data of another server of the ensemble.`,
+    `${name} is corrupt at byte ${at}: ${what}. Use the data of another server of the ensemble.`,
   );
 }
 

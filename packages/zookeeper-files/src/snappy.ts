@@ -27,7 +27,7 @@ export async function* unsnappy(bytes: AsyncIterable<Uint8Array>, name: string):
 }
 
 function damaged(name: string, at: number): BackupError {
-  return new BackupError("DAMAGED", `${name} is damaged at byte ${at}: that is no block of snappy's.`);
+  return new BackupError("DAMAGED", `${name} is corrupt at byte ${at}: invalid Snappy block.`);
 }
 
 /** Returns undefined when the bytes are not what a compressor makes. */

@@ -29,7 +29,7 @@ export async function readSnapshot(
   try {
     const magic = await input.take((r) => ({ magic: r.int(), version: r.int(), database: r.long() }));
     if (magic?.magic !== MAGIC || magic.version !== VERSION) {
-      throw new BackupError("UNKNOWN_FORMAT", `${name} is no snapshot of ZooKeeper's (of version ${VERSION}).`);
+      throw new BackupError("UNKNOWN_FORMAT", `${name} is not a ZooKeeper snapshot (version ${VERSION}).`);
     }
     const tree = await readState(input);
     await input.seal();
@@ -53,7 +53,7 @@ export async function readSnapshot(
 export function readSentState(source: ByteSource): Promise<ZkTree> {
   return readState({
     need: (read) => source.record(read, RECORD_BYTES_MAX),
-    damaged: (what) => new BackupError("DAMAGED", `The leader's state is damaged: ${what}.`),
+    damaged: (what) => new BackupError("DAMAGED", `The leader's state is corrupt: ${what}.`),
   });
 }
 
@@ -122,7 +122,7 @@ async function* gunzipped(bytes: AsyncIterable<Uint8Array>, name: string): Async
   try {
     yield* input.pipe(gunzip);
   } catch (cause) {
-    throw new BackupError("DAMAGED", `${name} is damaged: ${(cause as Error).message}.`, { cause });
+    throw new BackupError("DAMAGED", `${name} is corrupt: ${(cause as Error).message}.`, { cause });
   } finally {
     input.destroy();
   }
@@ -179,7 +179,7 @@ class Records {
 
   damaged(what: string): BackupError {
     const at = this.#source.position - this.#buffer.length + this.#at;
-    return new BackupError("DAMAGED", `${this.#name} is damaged before byte ${at}: ${what}.`);
+    return new BackupError("DAMAGED", `${this.#name} is corrupt before byte ${at}: ${what}.`);
   }
 
   /** Reads more of the file. Resolves to false when there is no more. */

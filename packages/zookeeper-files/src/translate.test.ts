@@ -127,7 +127,7 @@ describe("ZooKeeper's data up to a zxid", () => {
     const path = join(dataDir, "snapshot.2");
     await writeFile(path, await bytesOf(writeTree(new ZkTree(), { digest: false })));
     await log(1n, 2n, 3n, 4n);
-    await expect(readZooKeeper({ dataDir, until: 3n })).rejects.toThrow("no snapshot that was whole before 0x3");
+    await expect(readZooKeeper({ dataDir, until: 3n })).rejects.toThrow("no snapshot that was complete before 0x3");
     await utimes(path, 1_600_000_000, 1_600_000_000);
     expect((await readZooKeeper({ dataDir, until: 3n })).tree.zxid).toBe(3n);
   });
@@ -142,7 +142,7 @@ describe("ZooKeeper's data up to a zxid", () => {
     bytes.writeBigInt64BE(BigInt(adler32(record)), second);
     await writeFile(path, bytes);
     const { isDigestRight, warnings } = await readZooKeeper({ dataDir });
-    expect([isDigestRight, warnings]).toEqual([false, [expect.stringContaining("another digest")]]);
+    expect([isDigestRight, warnings]).toEqual([false, [expect.stringContaining("does not match the digest")]]);
   });
 });
 

@@ -71,7 +71,7 @@ alone() {
 
 official() {
   install -d -o 1000 "$WORK"/{1,2,3}/{data,log}
-  FROM=1 refusal zoo1 | has "has no data of ZooKeeper's"
+  FROM=1 refusal zoo1 | has "contains no ZooKeeper data"
   right "a server that should bring the data is refused without them"
   quietly compose up --detach
   zk zoo1 'create /a one' | has Created

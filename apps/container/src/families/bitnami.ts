@@ -15,7 +15,9 @@ export function bitnami({ variables, read, memory }: Container): Plan {
   const hasLogins = isOn(get, "ZOO_ENABLE_AUTH");
   const hasQuorumLogins = isOn(get, "ZOO_ENABLE_QUORUM_AUTH");
   if (!hasLogins && isOn(get, "ALLOW_ANONYMOUS_LOGIN") === false)
-    throw new Refusal("ALLOW_ANONYMOUS_LOGIN is no, and nobody can log in. Set it to yes, or set ZOO_ENABLE_AUTH=yes");
+    throw new Refusal(
+      "ALLOW_ANONYMOUS_LOGIN is no, and no client can authenticate. Set it to yes, or set ZOO_ENABLE_AUTH=yes",
+    );
   const port = get("ZOO_PORT_NUMBER") ?? "2181";
   const level = get("ZOO_LOG_LEVEL")?.toLowerCase();
   const lines: Line[] = [
@@ -116,7 +118,7 @@ function users(get: Get, name: string, variable: string): string {
   const passwords = split(get(`${variable}_PASSWORDS`), BETWEEN);
   if (names.length !== passwords.length) {
     throw new Refusal(
-      `${variable}_USERS has ${names.length} entries, and ${variable}_PASSWORDS has ${passwords.length}. Each user needs a password without commas, semicolons and blanks`,
+      `${variable}_USERS has ${names.length} entries, and ${variable}_PASSWORDS has ${passwords.length}. Each user needs a password without commas, semicolons or spaces`,
     );
   }
   const options = names.map((user, index) => `user_${user}=${JSON.stringify(passwords[index])}`);

@@ -20,7 +20,7 @@ export function confluent(container: Container): Plan {
   const servers = numbered("server");
   const myid = idOf("ZOOKEEPER_SERVER_ID", variables.get("ZOOKEEPER_SERVER_ID"));
   if (servers.length > 0 && myid === undefined)
-    throw new Refusal("ZOOKEEPER_SERVERS needs ZOOKEEPER_SERVER_ID, which says which of them this one is");
+    throw new Refusal("ZOOKEEPER_SERVERS requires ZOOKEEPER_SERVER_ID, the id of this server");
   const settings = variables.names(/^ZOOKEEPER_/).flatMap((name): Line[] => {
     // That image spells OCSP so.
     const key = BY_LETTERS.get(name.replace(/^ZOOKEEPER|_/g, "").replace(/OCPS$/, "OCSP"));

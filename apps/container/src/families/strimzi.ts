@@ -7,7 +7,7 @@ const COUNT_FILE = "/opt/kafka/custom-config/zookeeper.node-count";
 export function strimzi({ variables, fullHostname, read, list, memory }: Container): Plan {
   const host = fullHostname();
   const [, set, ordinal, domain] = /^([^.]+)-(\d+)\.([^.]+\.[^.]+\.svc)(?:\.|$)/.exec(host) ?? [];
-  if (set === undefined) throw new Refusal(`the host's name must be NAME-N.SERVICE.NAMESPACE.svc, and is ${host}`);
+  if (set === undefined) throw new Refusal(`the host name must be NAME-N.SERVICE.NAMESPACE.svc, but is ${host}`);
   const count = (variables.get("ZOOKEEPER_NODE_COUNT") ?? read(COUNT_FILE)).trim();
   if (!/^[1-9]\d{0,2}$/.test(count))
     throw new Refusal(`ZOOKEEPER_NODE_COUNT or ${COUNT_FILE} must have the number of servers, from 1 to 999`);

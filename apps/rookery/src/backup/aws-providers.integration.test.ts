@@ -107,7 +107,7 @@ describe("a bucket is accessed with the credentials", { timeout: 120_000 }, () =
   it.each(Object.entries(sources))("of %s, and nothing else is printed", async (key, variables) => {
     const { signers, problem } = await verify(variables);
     expect(signers).toEqual([`${key} session`]);
-    expect(problem.trim()).toMatch(/^[^\n]*holds neither backups nor the data of a server\.$/);
+    expect(problem.trim()).toMatch(/^[^\n]*contains neither backups nor a server's data\.$/);
   });
 
   it("or not at all, and the message has STS's reason", async () => {

@@ -64,7 +64,7 @@ describe("the place of a bucket", () => {
   });
 
   it("is refused with what is missing or wrong", async () => {
-    await expect(bucketAt("s3://", sources({}))).rejects.toThrow("write s3://BUCKET or s3://BUCKET/PREFIX");
+    await expect(bucketAt("s3://", sources({}))).rejects.toThrow("use s3://BUCKET or s3://BUCKET/PREFIX");
     await expect(bucketAt("s3://b12", sources({ AWS_PROFILE: "none" }))).rejects.toThrow("neither");
     for (const endpoint of ["minio:9000", "https://ann:hidden@minio"]) {
       const error = await bucketAt("s3://b12", sources({ AWS_ENDPOINT_URL: endpoint })).catch(

@@ -43,7 +43,9 @@ export async function bucketAt(
   const [, bucket, key = ""] = /^s3:\/\/([a-z0-9][a-z0-9._-]{1,62})(?:\/(.*))?$/i.exec(target) ?? [];
   // Other programs take a login there. It must not be repeated.
   if (bucket === undefined)
-    throw new Refusal(`${target.replace(/\/\/.*@/, "//…@")} is no bucket: write s3://BUCKET or s3://BUCKET/PREFIX.`);
+    throw new Refusal(
+      `${target.replace(/\/\/.*@/, "//…@")} is not a valid bucket URL: use s3://BUCKET or s3://BUCKET/PREFIX.`,
+    );
   const prefix = key === "" || key.endsWith("/") ? key : `${key}/`;
   const { env } = sources;
   const settings = await profileIn(sources);
@@ -65,7 +67,9 @@ function checkEndpoint(endpoint: string): void {
   if (url === undefined || !["http:", "https:"].includes(url.protocol))
     throw new Refusal("AWS_ENDPOINT_URL must be an address such as https://minio.example.com:9000.");
   if (url.username !== "" || url.password !== "")
-    throw new Refusal("AWS_ENDPOINT_URL has a login: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.");
+    throw new Refusal(
+      "AWS_ENDPOINT_URL contains credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.",
+    );
 }
 
 async function credentialsFrom(
@@ -162,7 +166,7 @@ function run(command: string): Promise<string> {
     child.on("error", reject);
     child.on("close", (code) => {
       if (code === 0) resolve(text);
-      else reject(new Refusal(`The credential_process in ~/.aws/config ended with ${code}.`));
+      else reject(new Refusal(`The credential_process in ~/.aws/config exited with ${code}.`));
     });
   });
 }

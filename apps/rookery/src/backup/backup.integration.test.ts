@@ -79,7 +79,7 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
     for (const to of [target, join(work, "one.backup")]) {
       const { line, problem } = await run({ target: to });
       expect(line).toMatch(/^Backed up/);
-      expect(problem).toMatch(/^No leader confirmed this backup.* last change is of 20/);
+      expect(problem).toMatch(/^No leader confirmed this backup.* last changed at 20/);
     }
     expect(await readdir(target)).toHaveLength(2);
   });
@@ -102,7 +102,7 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
 
   it.skipIf(process.platform === "win32")("replaces nothing but a file", async () => {
     const socket = join(folder, "control");
-    await expect(run({ target: socket })).rejects.toThrow("is no ordinary file");
+    await expect(run({ target: socket })).rejects.toThrow("is not a regular file");
     expect((await stat(socket)).isSocket()).toBe(true);
   });
 

@@ -45,14 +45,14 @@ async function write(request: BackupRequest): Promise<Outcome> {
   const { folder, target, incremental, fullEveryMs, compress, keep, encryptTo = [], signal } = request;
   checkTarget(target);
   if (fullEveryMs !== undefined && !incremental)
-    throw new Refusal("--full-every needs --incremental: without it, every backup is a full one.");
+    throw new Refusal("--full-every requires --incremental: without it, every backup is a full backup.");
   const toFolder = isFolderName(target);
   if (!toFolder && (incremental || keep !== undefined)) {
-    throw new Refusal("--incremental and --keep need a folder of backups as the target: they look at what is there.");
+    throw new Refusal("--incremental and --keep require a backup directory as the target.");
   }
   if (!toFolder && encryptTo.length > 0) {
     throw new Refusal(
-      "--encrypt-to needs a folder of backups or a bucket. For one file: rookery backup - | age -r KEY > FILE",
+      "--encrypt-to requires a backup directory or a bucket. For a single file: rookery backup - | age -r KEY > FILE",
     );
   }
   if (target === "-") return toStandardOutput(folder, compress, signal);
@@ -80,7 +80,7 @@ async function write(request: BackupRequest): Promise<Outcome> {
 function outcomeOf(run: Run, target: string, progress: Progress, online: boolean): Outcome {
   const { backup, verified, whyFull, removed, isCurrent, isLonger } = run;
   const path = `${target.replace(/[/\\]+$/, "")}/${backup.name}`;
-  const why = whyFull === undefined ? "" : ` It is a full one: ${whyFull}`;
+  const why = whyFull === undefined ? "" : ` Took a full backup: ${whyFull}`;
   const gone =
     removed.length === 0 ? "" : ` Removed ${removed.length} older ${removed.length === 1 ? "file" : "files"}.`;
   const line = `${said(verified, path, backup.bytes, progress)}${why}${gone}`;
@@ -92,9 +92,7 @@ function outcomeOf(run: Run, target: string, progress: Progress, online: boolean
   if (isLonger) return { line, problem: undefined };
   return {
     line,
-    problem:
-      `${target} does not lead to newer data than before: by their times, other backups there are newer than this one. ` +
-      "Look at the clocks of the servers, and at rookery verify.",
+    problem: `A restore from ${target} will not use this backup: other backups there have later timestamps. Check the servers' clocks, and run rookery verify.`,
   };
 }
 
@@ -150,14 +148,11 @@ function isComplete({ takenMs, untilMs = takenMs }: Verified): boolean {
 
 /** A stopped server of an ensemble gives what it has. Whoever asks for that knows it is stopped. */
 function stoppedNote(verified: Verified, online: boolean): string {
-  return online || isComplete(verified) ? "" : ` Its last change is of ${timeText(verified)}.`;
+  return online || isComplete(verified) ? "" : ` Its last change was at ${timeText(verified)}.`;
 }
 
 function lostTouch(verified: Verified): string {
-  return (
-    `No leader confirmed this backup. It has what this server has, whose last change is of ${timeText(verified)}. ` +
-    "Other servers may have acknowledged more: back up one of them, if they are not lost."
-  );
+  return `No leader confirmed this backup. It contains this server's data, last changed at ${timeText(verified)}. Other servers may have acknowledged later writes: back up one of them if it is available.`;
 }
 
 function timeText({ takenMs, untilMs = takenMs }: Verified): string {

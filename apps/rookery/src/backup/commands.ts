@@ -19,24 +19,26 @@ export function addBackupCommands(program: Command, done: (code: number) => void
 
 function addCopying(program: Command, done: (code: number) => void): void {
   placed(program.command("backup"))
-    .description("write a backup of a server, which may be running, to a file, a folder of backups or a bucket")
-    .argument("<target>", "a file, a folder, s3://BUCKET/PREFIX, or - for standard output")
-    .addOption(new Option("-i, --incremental", "only what came since the newest backup in the folder"))
+    .description("back up a running or stopped server to a file, a backup directory or a bucket")
+    .argument("<target>", "a file, a directory, s3://BUCKET/PREFIX, or - for standard output")
+    .addOption(new Option("-i, --incremental", "back up only the changes since the newest backup in the directory"))
     .addOption(
       new Option(
         "--full-every <duration>",
-        "with --incremental: a full backup if the newest is this old, as 24h",
+        "with --incremental: take a full backup if the newest is this old, such as 24h",
       ).argParser(duration),
     )
-    .addOption(new Option("-z, --compress", "compress it with gzip; so does a file name that ends in .gz"))
+    .addOption(new Option("-z, --compress", "compress with gzip; implied by a file name that ends in .gz"))
     .addOption(
-      new Option(
-        "--encrypt-to <key>",
-        "encrypt it with a public key of age (age1…); several, for several people",
-      ).argParser((key: string, others: string[] = []) => [...others, key]),
+      new Option("--encrypt-to <key>", "encrypt to an age public key (age1…); can be repeated").argParser(
+        (key: string, others: string[] = []) => [...others, key],
+      ),
     )
     .addOption(
-      new Option("-k, --keep <number>", "remove all but so many full backups, and their increments").argParser(count),
+      new Option(
+        "-k, --keep <number>",
+        "retain this many full backups with their incremental backups, and delete the rest",
+      ).argParser(count),
     )
     .addHelpText("after", BACKUP_NOTES)
     .action(async (target: string, options: BackupOptions) => {
@@ -52,18 +54,15 @@ function addCopying(program: Command, done: (code: number) => void): void {
       });
     });
   placed(program.command("restore"))
-    .description("make a data folder from backups")
-    .argument("<backup...>", "a folder of backups; or a full backup and, in order, the increments that follow it")
-    .addOption(new Option("--to-zxid <zxid>", "leave out what came after this zxid, as 0x100000abc").argParser(zxid))
+    .description("restore backups into a new data directory")
+    .argument("<backup...>", "a backup directory, or a full backup followed by its incremental backups in order")
+    .addOption(new Option("--to-zxid <zxid>", "restore up to this zxid, such as 0x100000abc").argParser(zxid))
     .addOption(
-      new Option("--to-time <time>", "leave out what came after this time, as 2026-01-31T12:00:00Z").argParser(time),
+      new Option("--to-time <time>", "restore up to this point in time, such as 2026-01-31T12:00:00Z").argParser(time),
     )
-    .addOption(new Option("--ensemble <id>", "whose data is meant, if several ensembles fill the folder of backups"))
+    .addOption(new Option("--ensemble <id>", "the ensemble to restore, if the backup directory has backups of several"))
     .addOption(
-      new Option(
-        "--myid <id>",
-        "the server of an ensemble that the folder is for, written into its myid; else as its myid says",
-      ).argParser(count),
+      new Option("--myid <id>", "the server id to write to myid (default: the existing myid)").argParser(count),
     )
     .addOption(identityOption())
     .addOption(engineOption())
@@ -90,16 +89,13 @@ function addCopying(program: Command, done: (code: number) => void): void {
       },
     );
   placed(program.command("import"))
-    .description("make a data folder from the data of a stopped ZooKeeper server")
-    .argument("<dataDir>", "ZooKeeper's data folder, which holds version-2, or one snapshot of it")
+    .description("convert the data of a stopped ZooKeeper server into a new data directory")
+    .argument("<dataDir>", "ZooKeeper's data directory, which contains version-2, or a single snapshot")
     .addOption(new Option("--log-dir <folder>", "its dataLogDir, if it has one"))
     .addOption(
-      new Option(
-        "--myid <id>",
-        "the server that the new folder is for, written into its myid; else as its myid says",
-      ).argParser(count),
+      new Option("--myid <id>", "the server id to write to myid (default: the existing myid)").argParser(count),
     )
-    .addOption(new Option("--until <zxid>", "the last transaction to take, such as 0x100000abc").argParser(zxid))
+    .addOption(new Option("--until <zxid>", "the last transaction to import, such as 0x100000abc").argParser(zxid))
     .addOption(engineOption())
     .addHelpText("after", IMPORT_NOTES)
     .action(async (dataDir: string, options: ServerFlags & { logDir?: string; until?: bigint }) => {
@@ -113,9 +109,9 @@ function addCopying(program: Command, done: (code: number) => void): void {
       });
     });
   placed(program.command("export"))
-    .description("make a data folder for ZooKeeper's servers from a server, which may be running")
-    .argument("<target>", "a new folder, which becomes ZooKeeper's dataDir")
-    .addOption(new Option("--log-dir <folder>", "if the data folder is ZooKeeper's own: its dataLogDir"))
+    .description("convert the data of a running or stopped server into a ZooKeeper data directory")
+    .argument("<target>", "a new directory, which becomes ZooKeeper's dataDir")
+    .addOption(new Option("--log-dir <folder>", "ZooKeeper's dataLogDir, if the source is a ZooKeeper data directory"))
     .addHelpText("after", EXPORT_NOTES)
     .action(async (target: string, options: ServerFlags & { logDir?: string }) => {
       const { exportData } = await import("./export.ts");
@@ -128,10 +124,10 @@ function addCopying(program: Command, done: (code: number) => void): void {
     });
   program
     .command("verify")
-    .description("read every checksum of a backup, a folder of backups, or the data folder of a stopped server")
-    .argument("<path...>", "what to read")
+    .description("verify the checksums of a backup, a backup directory, or a stopped server's data directory")
+    .argument("<path...>", "the file or directory to verify")
     .addOption(identityOption())
-    .addOption(new Option("--log-dir <folder>", "for a data folder of ZooKeeper's: its dataLogDir"))
+    .addOption(new Option("--log-dir <folder>", "the dataLogDir of a ZooKeeper data directory"))
     .addHelpText("after", VERIFY_NOTES)
     .action(async (paths: string[], { logDir, ...keys }: { identity?: string; logDir?: string }) => {
       const { verify } = await import("./restore.ts");
@@ -148,12 +144,14 @@ function addCopying(program: Command, done: (code: number) => void): void {
 function addPrinting(program: Command, done: (code: number) => void): void {
   program
     .command("state")
-    .description("print the znodes in a data folder, a backup, or a snapshot or folder of ZooKeeper's")
-    .argument("<source>", "where they are; a server must be stopped")
-    .addOption(new Option("-p, --path <path>", "only this znode and all below it").default("/"))
-    .addOption(new Option("--json", "a line of JSON for each, with data, ACL and Stat"))
+    .description("print the znodes in a data directory, a backup, or a ZooKeeper snapshot or data directory")
+    .argument("<source>", "the file or directory to read; its server must be stopped")
+    .addOption(new Option("-p, --path <path>", "only this znode and its descendants").default("/"))
+    .addOption(new Option("--json", "print one JSON line per znode, with data, ACL and Stat"))
     .addOption(new Option("-l, --largest [number]", "only the subtrees with the most data").preset(20).argParser(count))
-    .addOption(new Option("--depth <levels>", "levels that --largest tells apart").default(3).argParser(count))
+    .addOption(
+      new Option("--depth <levels>", "the depth to which --largest breaks subtrees down").default(3).argParser(count),
+    )
     .addOption(identityOption())
     .addHelpText("after", STATE_NOTES)
     .action(async (source: string, options: StateOptions) => {
@@ -164,19 +162,22 @@ function addPrinting(program: Command, done: (code: number) => void): void {
     });
   program
     .command("log")
-    .description("print the transactions in a data folder, an increment, or a log of ZooKeeper's; or cut a log")
-    .argument("<source>", "where they are; a server must be stopped")
-    .addOption(new Option("-p, --path <path>", "only what changed this znode or one below it"))
-    .addOption(new Option("-s, --session <id>", "only what this session did").argParser(zxid))
-    .addOption(new Option("--from-zxid <zxid>", "from this one on").argParser(zxid))
-    .addOption(new Option("--to-zxid <zxid>", "up to this one").argParser(zxid))
-    .addOption(new Option("--from <time>", "from this time on").argParser(time))
-    .addOption(new Option("--to <time>", "up to this time").argParser(time))
-    .addOption(new Option("--json", "a line of JSON for each"))
+    .description(
+      "print the transactions in a data directory, an incremental backup or a ZooKeeper log, or truncate a log",
+    )
+    .argument("<source>", "the file or directory to read; its server must be stopped")
+    .addOption(new Option("-p, --path <path>", "only transactions that changed this znode or its descendants"))
+    .addOption(new Option("-s, --session <id>", "only transactions of this session").argParser(zxid))
+    .addOption(new Option("--from-zxid <zxid>", "start at this zxid").argParser(zxid))
+    .addOption(new Option("--to-zxid <zxid>", "end at this zxid").argParser(zxid))
+    .addOption(new Option("--from <time>", "start at this time").argParser(time))
+    .addOption(new Option("--to <time>", "end at this time").argParser(time))
+    .addOption(new Option("--json", "print one JSON line per transaction"))
     .addOption(
-      new Option("--cut-after <zxid>", "take away all after this one, also what is damaged; a copy is kept").argParser(
-        zxid,
-      ),
+      new Option(
+        "--cut-after <zxid>",
+        "truncate the log after this zxid, including corrupt entries; a copy is kept",
+      ).argParser(zxid),
     )
     .addOption(identityOption())
     .addHelpText("after", LOG_NOTES)
@@ -230,7 +231,7 @@ function engineOption(): Option {
 /** Adds the flags that say where a server's data is. */
 function placed(command: Command): Command {
   return command
-    .addOption(new Option("-d, --data-dir <folder>", `the server's data folder [dataDir: ./${DEFAULT_DATA_DIR}]`))
+    .addOption(new Option("-d, --data-dir <folder>", `the server's data directory [dataDir: ./${DEFAULT_DATA_DIR}]`))
     .addOption(new Option("-c, --config <file>", "the server's settings, in the format of zoo.cfg"));
 }
 
@@ -262,7 +263,7 @@ async function run(
 function explained(error: unknown): number {
   const { name, message, code, path } = error as NodeJS.ErrnoException;
   if (code === "ENOSPC" || code === "EDQUOT" || code === "FULL") {
-    complain(`The disk is full, and nothing was left behind. Make room and try again. (${message})`);
+    complain(`The disk is full. No partial files were left. Free disk space and try again. (${message})`);
     return FAILED;
   }
   if (["Refusal", "BackupError", "StorageError"].includes(name) || code !== undefined) {
@@ -279,48 +280,48 @@ function say(line: string): void {
 
 function count(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError("It must be a whole number from 1.");
+  throw new InvalidArgumentError("It must be a positive integer.");
 }
 
 function duration(text: string): number {
   const [, amount, unit = ""] = /^([1-9]\d{0,8})([smhd])$/.exec(text) ?? [];
   const unitMs = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }[unit];
   if (unitMs !== undefined) return Number(amount) * unitMs;
-  throw new InvalidArgumentError("It must be a whole number with s, m, h or d, as 24h.");
+  throw new InvalidArgumentError("It must be an integer followed by s, m, h or d, such as 24h.");
 }
 
 function zxid(text: string): bigint {
   if (/^0x[0-9a-f]{1,16}$/i.test(text)) return BigInt(text);
-  throw new InvalidArgumentError("It must be hexadecimal after 0x, as servers print it.");
+  throw new InvalidArgumentError("It must be a hexadecimal number that starts with 0x.");
 }
 
 function time(text: string): number {
   const ms = Date.parse(text);
   if (!Number.isNaN(ms)) return ms;
-  throw new InvalidArgumentError("It must be a time, as 2026-01-31T12:00:00Z.");
+  throw new InvalidArgumentError("It must be a timestamp, such as 2026-01-31T12:00:00Z.");
 }
 
 const BACKUP_NOTES = `
-A server goes on while it is backed up. The backup is the state at one moment, and holds all that was
-acknowledged before. Every checksum is read back before the file gets its name.
+The server keeps serving during the backup. The backup is the state at one point in time, with every write
+acknowledged before. The file is verified before it gets its final name.
 
 Examples:
-  rookery backup /backups/                       a full one, named after its time
-  rookery backup /backups/ --incremental         what came since the newest one there
+  rookery backup /backups/                       a full backup, named by its time
+  rookery backup /backups/ --incremental         changes since the newest backup
   rookery backup /backups/ --keep 7 --compress
-  rookery backup /backups/ -i --full-every 24h --keep 14     all in one line, for a timer
+  rookery backup /backups/ -i --full-every 24h --keep 14     suitable for a timer
   rookery backup - | ssh elsewhere 'cat > rookery.backup'
   rookery backup s3://my-backups/rookery/ --encrypt-to age1…
 
-A bucket's region, address and credentials are where Amazon's tools have them: in AWS_REGION,
-AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, in ~/.aws/, or in the IAM role of the
+A bucket's region, address and credentials are read as by the AWS CLI: from AWS_REGION,
+AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, ~/.aws/, or the IAM role of the
 pod, container or instance.
 `;
 
 const RESTORE_NOTES = `
-The data folder must be new or empty, but for myid. Until it is whole, no server starts from it.
-In an ensemble restore one server, and start the others with an empty folder that holds an empty file
-named initialize: they take their data from the first.
+The data directory must be new or empty, except for myid. No server starts from it until the restore is complete.
+In an ensemble, restore one server, and start the others with an empty directory that holds an empty file
+named initialize: they replicate the data from the first.
 
 Examples:
   rookery restore /backups/ --data-dir /var/lib/rookery
@@ -329,19 +330,19 @@ Examples:
 `;
 
 const IMPORT_NOTES = `
-Znodes with every field of their Stat, ACLs, quotas and sessions come along, and zxids go on. Of an
-ensemble, take the folder of the server with the highest currentEpoch and then the highest zxid, after
+Znodes with every Stat field, ACLs, quotas and sessions are imported, and zxids continue. For an
+ensemble, use the directory of the server with the highest currentEpoch and then the highest zxid, after
 all of them were stopped. ZooKeeper's files are only read.
 
 Example:
   rookery import /var/lib/zookeeper --data-dir /var/lib/rookery
-  rookery import /var/lib/zookeeper --data-dir then --until 0x100000abc     as it was; ZooKeeper may run
-  rookery import snapshot.100000abc --data-dir /var/lib/rookery     what the admin command snapshot gives
+  rookery import /var/lib/zookeeper --data-dir then --until 0x100000abc     up to a zxid; ZooKeeper may be running
+  rookery import snapshot.100000abc --data-dir /var/lib/rookery     from the admin command snapshot
 `;
 
 const EXPORT_NOTES = `
-Clients go on with their sessions. To go back to the data that ZooKeeper had before you moved, export its old
-folder: ZooKeeper turns away clients that have been at Rookery if it starts from that folder itself.
+Clients keep their sessions. To roll back to ZooKeeper's data from before the migration, export its old
+directory: ZooKeeper rejects clients that have used Rookery if it starts directly from that directory.
 
 Examples:
   rookery export /var/lib/zookeeper-new --data-dir /var/lib/rookery
@@ -356,7 +357,7 @@ Examples:
 `;
 
 const LOG_NOTES = `
-Every checksum is checked. Where the log is damaged, the command prints all before that, says where, and ends
+Every checksum is verified. If the log is corrupt, the command prints the preceding entries and the position, and exits
 with 1.
 
 Examples:
@@ -369,5 +370,5 @@ const VERIFY_NOTES = `
 Examples:
   rookery verify /backups/
   rookery verify /var/lib/rookery                while the server is stopped
-  rookery verify /var/lib/zookeeper              ZooKeeper's own, and whether the tree has the digest that it wrote
+  rookery verify /var/lib/zookeeper              ZooKeeper's data, including its digest
 `;

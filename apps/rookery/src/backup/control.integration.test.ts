@@ -72,7 +72,7 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
       (async () => {
         while ((await pieces.next()).done !== true);
       })(),
-    ).rejects.toThrow("The server ended before it had given everything");
+    ).rejects.toThrow("The server closed the connection before the transfer was complete");
   });
 
   it("says what is wrong with the server's data", async () => {
@@ -80,12 +80,12 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
     const { read } = engine.log;
     let reads = 0;
     engine.log.read = (...how) =>
-      ++reads > 2 ? Promise.reject(new StorageError("CORRUPT", "the log is damaged")) : read.apply(engine.log, how);
+      ++reads > 2 ? Promise.reject(new StorageError("CORRUPT", "the log is corrupt")) : read.apply(engine.log, how);
     await expect(
       (async () => {
         for await (const _ of (await askForBackup(folder, end)) as Readable);
       })(),
-    ).rejects.toThrow("The server could not give everything: the log is damaged");
+    ).rejects.toThrow("The server could not complete the transfer: the log is corrupt");
   });
 
   it("ends when it is told to, also while it waits for the server", { timeout: 15_000 }, async () => {
@@ -102,12 +102,12 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
     let reads = 0;
     engine.log.read = (...how) => (++reads > 2 ? hung.then(() => read(...how)) : read(...how));
     const bytes = (await askForBackup(folder, end, 1500)) as Readable;
-    await expect(bytes.toArray()).rejects.toThrow("does not answer: it hangs");
+    await expect(bytes.toArray()).rejects.toThrow("does not respond");
   });
 
   it("is given up when the server hangs", async () => {
     await serving(() => new Promise(() => {}));
-    await expect(askForBackup(folder, undefined, 100)).rejects.toThrow("does not answer: it hangs");
+    await expect(askForBackup(folder, undefined, 100)).rejects.toThrow("does not respond");
   });
 });
 

@@ -86,7 +86,9 @@ class Line {
 
   async enter<T>(act: () => Promise<T>): Promise<T> {
     if (this.#waiting > WAITING_MAX)
-      throw new Refusal(`${this.#waiting} backups of this server are waiting already. Try again when they are done.`);
+      throw new Refusal(
+        `${this.#waiting} backups of this server are already queued. Try again when they have finished.`,
+      );
     this.#waiting++;
     const turn = this.#last.then(act);
     this.#last = turn.catch(() => {});
@@ -225,11 +227,11 @@ function wholeOf(answer: IncomingMessage): Readable {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ECONNRESET") throw error;
       throw new Refusal(
-        "The server ended before it had given everything: it was stopped, or nothing was taken from it for ten minutes. Try again.",
+        "The server closed the connection before the transfer was complete: it was stopped, or the transfer stalled for ten minutes. Try again.",
       );
     }
     const { [FAILURE]: why } = answer.trailers;
-    if (why !== undefined) throw new Refusal(`The server could not give everything: ${decodeURIComponent(why)}`);
+    if (why !== undefined) throw new Refusal(`The server could not complete the transfer: ${decodeURIComponent(why)}`);
   };
   return Readable.from(bytes(), { objectMode: false }).once("close", () => answer.destroy());
 }
@@ -272,9 +274,7 @@ async function ask(
           });
           asked.on("error", reject).end();
           asked.setTimeout(patienceMs, () =>
-            (begun ?? asked).destroy(
-              new Refusal(`The server of ${folder} has the folder open, and does not answer: it hangs.`),
-            ),
+            (begun ?? asked).destroy(new Refusal(`The server that has ${folder} open does not respond.`)),
           );
         }),
     );

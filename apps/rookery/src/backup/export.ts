@@ -27,7 +27,7 @@ export interface ExportRequest {
 export async function exportData({ folder, logFolder, target, signal }: ExportRequest): Promise<string> {
   const version = join(target, "version-2");
   await makeDirectory(version, 0o750);
-  if ((await readdir(version)).length > 0) throw new Refusal(`${version} is not empty: choose another folder.`);
+  if ((await readdir(version)).length > 0) throw new Refusal(`${version} is not empty: choose another directory.`);
   const progress = new Progress("exporting");
   const isZooKeepers = ownerOf(folder) === undefined && existsSync(join(folder, "version-2"));
   const { bytes, zxid, epoch, warnings, close }: Exported = isZooKeepers
@@ -51,7 +51,7 @@ export async function exportData({ folder, logFolder, target, signal }: ExportRe
   await syncFolder(version);
   const said =
     `Exported everything up to zxid 0x${zxid.toString(16)} to ${target} (${progress.end()}). ` +
-    "Give every server of a ZooKeeper ensemble a copy of it, and its own myid.";
+    "Copy it to every server of the ZooKeeper ensemble, each with its own myid.";
   return [...(warnings ?? []), said].join("\n");
 }
 

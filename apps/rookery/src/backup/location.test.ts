@@ -11,7 +11,7 @@ it("a secret in the wrong place is refused, and never repeated", async () => {
     ].map((opened) => opened.then(String, (error: Error) => error.message)),
   );
   expect(refusals).toEqual([
-    expect.stringContaining("--identity wants the name of the file"),
-    ...Array(2).fill("s3://…@bucket/prefix/ is no bucket: write s3://BUCKET or s3://BUCKET/PREFIX."),
+    expect.stringContaining("--identity takes the path of the key file"),
+    ...Array(2).fill("s3://…@bucket/prefix/ is not a valid bucket URL: use s3://BUCKET or s3://BUCKET/PREFIX."),
   ]);
 });

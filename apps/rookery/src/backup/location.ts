@@ -37,7 +37,7 @@ export function checkTarget(target: string): void {
   if (!/^[a-z][a-z0-9+.-]+:\/\//i.test(target) || (isBucket(target) && isFolderName(target))) return;
   // The address may have a login, so it is not repeated.
   throw new Refusal(
-    "A backup cannot go to this address. Name a file, a folder, s3://BUCKET/PREFIX/, or - for standard output.",
+    "Unsupported backup target. Specify a file, a directory, s3://BUCKET/PREFIX/, or - for standard output.",
   );
 }
 
@@ -62,10 +62,10 @@ function keysIn(path: string): string[] {
   // An error about this "file" would show the key.
   if (/AGE-SECRET-KEY-/i.test(path))
     throw new Refusal(
-      "--identity wants the name of the file that has the secret key, and not the key itself, which others could see in the list of processes.",
+      "--identity takes the path of the key file, not the secret key itself, which other users could see in the process list.",
     );
   const lines = readFileSync(path, "utf8").split(/\r?\n/);
   const keys = lines.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("#"));
-  if (keys.length === 0) throw new Refusal(`${path} has no secret key. age-keygen writes such files.`);
+  if (keys.length === 0) throw new Refusal(`${path} contains no secret key. Generate one with age-keygen.`);
   return keys;
 }

@@ -78,7 +78,9 @@ export async function cut(folder: string, zxid: bigint): Promise<string> {
     if (last < zxid || index === undefined) throw error;
   }
   if (index === undefined)
-    throw new Refusal(`The log in ${folder} begins with ${first ?? "nothing"}: nothing can be cut behind that zxid.`);
+    throw new Refusal(
+      `The log in ${folder} begins with ${first ?? "nothing"}: it cannot be truncated at an earlier zxid.`,
+    );
   const kept = join(folder, `before-cut-${new Date().toISOString().replace(/[:.]/g, "-")}`);
   const lock = await lockFolder(folder);
   try {
@@ -95,11 +97,10 @@ export async function cut(folder: string, zxid: bigint): Promise<string> {
   } catch (error) {
     await putBack(folder, kept);
     throw new Refusal(
-      `Nothing was cut: a server could not start from the rest (${(error as Error).message}) ` +
-        "To go back further than the state, restore a backup with --to-zxid.",
+      `The log was not truncated: a server could not start from the remainder (${(error as Error).message}) To recover to a point before the stored state, restore a backup with --to-zxid.`,
     );
   }
-  return `Cut everything after ${`0x${zxid.toString(16)}`}. What was there is kept in ${kept}; remove it when you are sure.`;
+  return `Cut everything after ${`0x${zxid.toString(16)}`}. The original log is saved in ${kept}; remove it once you have verified the data.`;
 }
 
 /** Replaces the files of the log and not its folder, since the log may be on a disk of its own. */

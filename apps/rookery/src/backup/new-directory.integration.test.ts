@@ -99,7 +99,7 @@ describe("a restore", () => {
     await fill(2);
     expect(await readFile(join(folder, "myid"), "utf8")).toBe("2\n");
     for (const name of ["log", "meta", "state.1"]) await rm(join(folder, name), { recursive: true });
-    await expect(fill(3)).rejects.toThrow(/myid says 2, and --myid says 3/);
+    await expect(fill(3)).rejects.toThrow(/myid contains 2, but --myid is 3/);
     await fill(undefined);
     const engine = await openLmdbEngine({ folder, tables: STATE_TABLES, segmentBytes, sid: 2 });
     expect(engine.meta.sid).toBe(2);
@@ -108,7 +108,7 @@ describe("a restore", () => {
 
   it("never touches data that is there", async () => {
     await restoreHere();
-    await expect(restoreHere()).rejects.toThrow("is not empty: it holds log, meta, state.1");
+    await expect(restoreHere()).rejects.toThrow("is not empty: it contains log, meta, state.1");
     const engine = await openLmdbEngine({ folder, tables: STATE_TABLES, segmentBytes });
     await expect(restoreHere()).rejects.toMatchObject({ code: "LOCKED" });
     await engine.close();
@@ -156,7 +156,7 @@ it("of two who write one file at the same time each writes a whole one", async (
 describe("a cut of the log", () => {
   it("that goes back behind the state changes nothing", async () => {
     await restoreHere();
-    await expect(cut(folder, 1n)).rejects.toThrow("nothing can be cut");
+    await expect(cut(folder, 1n)).rejects.toThrow("it cannot be truncated");
     await writeFile(join(folder, "kept"), "");
     expect(await appliedIn(folder)).toBe(7);
     await (await readStopped(folder)).close();

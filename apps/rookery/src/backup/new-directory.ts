@@ -43,9 +43,7 @@ export async function fillFolder<T>(
   try {
     const written = await idIn(folder);
     if (said !== undefined && written !== undefined && said !== written)
-      throw new Refusal(
-        `${join(folder, "myid")} says ${written}, and --myid says ${said}. Correct the one that is wrong.`,
-      );
+      throw new Refusal(`${join(folder, "myid")} contains ${written}, but --myid is ${said}. Correct the wrong one.`);
     const made = await fill(folder, sidOf(said ?? written ?? 1), make, storageEngine);
     if (said !== undefined && written === undefined) await replaceFile(join(folder, "myid"), `${said}\n`);
     return made;
@@ -69,7 +67,7 @@ async function fill<T>(
   const others = (await readdir(folder)).filter((name) => !HARMLESS.includes(name));
   if (others.length > 0) {
     throw new Refusal(
-      `${folder} is not empty: it holds ${others.slice(0, 5).join(", ")}. Choose a new folder with --data-dir, or move the old data away.`,
+      `${folder} is not empty: it contains ${others.slice(0, 5).join(", ")}. Choose a new directory with --data-dir, or move the old data away.`,
     );
   }
   await rm(draft, { recursive: true, force: true });

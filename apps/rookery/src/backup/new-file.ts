@@ -21,7 +21,7 @@ export async function writeNewFile(
 ): Promise<void> {
   if (await isSpecial(path))
     throw new Refusal(
-      `${path} is no ordinary file, and would be replaced by one. For a pipe or a device: rookery backup - > ${path}`,
+      `${path} is not a regular file, and would be replaced by one. For a pipe or a device: rookery backup - > ${path}`,
     );
   // Others may write a file of this name at the same time, also on another machine. The last one that is whole stays.
   const draft = `${path}.${randomBytes(8).toString("hex")}.part`;

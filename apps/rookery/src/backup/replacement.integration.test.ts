@@ -24,7 +24,7 @@ describe("the admin command restore", { timeout: 60_000 }, () => {
     const last = await zk.create("/later");
 
     const refused = await ask("restore", snapshot.subarray(0, -20));
-    expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining("the snapshot is damaged")]);
+    expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining("the snapshot is corrupt")]);
     expect((await zk.get("/kept")).stat.version).toBe(1);
 
     const answer = await ask("restore", snapshot);

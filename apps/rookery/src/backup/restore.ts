@@ -54,7 +54,7 @@ export async function restore(request: RestoreRequest): Promise<string> {
     );
   const [first = ""] = from;
   const isOneFolder = from.length === 1 && isFolderName(first);
-  if (!isOneFolder && clusterId !== undefined) throw new Refusal("--ensemble chooses from a folder of backups.");
+  if (!isOneFolder && clusterId !== undefined) throw new Refusal("--ensemble requires a backup directory.");
   const { position, rows, entries } = isOneFolder
     ? await restoreFolder(new BackupFolder(await storeAt(first, keys, signal)), fill, until, clusterId)
     : await fill(from.map((path) => partAt(path, keys, signal)));
@@ -63,10 +63,7 @@ export async function restore(request: RestoreRequest): Promise<string> {
 }
 
 function notReached(parts: readonly Part[]): string {
-  return (
-    `${parts.at(-1)?.name} ends before the moment that you ask for. Give the increments behind it, too, or their folder. ` +
-    "Without --to-time and --to-zxid you get what there is."
-  );
+  return `${parts.at(-1)?.name} ends before the requested point in time. Also specify the later incremental backups, or their directory. To restore all available data, omit --to-time and --to-zxid.`;
 }
 
 /** Checks every checksum at `path`: of a backup, of a folder of backups, or of the data folder of a stopped server. */
@@ -89,8 +86,8 @@ async function verifyZooKeeper(dataDir: string, dataLogDir: string | undefined):
   const { tree, transactions, warnings, isDigestRight } = await readZooKeeper({ dataDir, dataLogDir }, progress.add);
   progress.end();
   if (warnings.length > 0) throw new Refusal(warnings.join("\n"));
-  const digest = isDigestRight ? "the tree has ZooKeeper's digest" : "ZooKeeper has written no digest to compare";
-  return `${dataDir}: whole; a snapshot and ${transactions} transactions, up to zxid 0x${tree.zxid.toString(16)}; ${digest}`;
+  const digest = isDigestRight ? "the tree matches ZooKeeper's digest" : "ZooKeeper has written no digest to compare";
+  return `${dataDir}: intact; a snapshot and ${transactions} transactions, up to zxid 0x${tree.zxid.toString(16)}; ${digest}`;
 }
 
 /** Says to which moments a folder of backups leads, and where there are gaps. */
@@ -101,7 +98,7 @@ async function verifyBackups(path: string, say: (line: string) => void, keys: Ke
     progress.add,
   );
   progress.end();
-  if (files === 0) throw new Refusal(`${path} holds neither backups nor the data of a server.`);
+  if (files === 0) throw new Refusal(`${path} contains neither backups nor a server's data.`);
   const { histories } = catalog;
   for (const history of histories) {
     if (histories.length > 1) say(`Ensemble ${history.clusterId}:`);
@@ -124,10 +121,11 @@ async function verifyBackups(path: string, say: (line: string) => void, keys: Ke
 async function verifyFile(path: string, keys: Keys): Promise<string> {
   const progress = new Progress("reading");
   const { kind, position, end, rows, entries, takenMs } = await verifyPart(partAt(path, keys), progress.add);
-  const what = kind === "full" ? `full, ${rows} records` : `increment behind ${zxidText(position)}, ${entries} changes`;
+  const what =
+    kind === "full" ? `full, ${rows} records` : `incremental backup after ${zxidText(position)}, ${entries} changes`;
   const size = isBucket(path) ? "" : `, ${sizeText(statSync(path).size)}`;
   progress.end();
-  return `${path}: whole; ${what}, up to zxid ${zxidText(end)}, taken ${new Date(takenMs).toISOString()}${size}`;
+  return `${path}: intact; ${what}, up to zxid ${zxidText(end)}, taken ${new Date(takenMs).toISOString()}${size}`;
 }
 
 /** Reads every record of the state and every entry of the log. */
@@ -150,7 +148,7 @@ async function verifyData(folder: string): Promise<string> {
       for (const { payload } of read) progress.add(payload.length);
     }
     progress.end();
-    return `${folder}: whole; ${rows} records and ${entries} log entries, up to zxid ${zxidText(log.last)}`;
+    return `${folder}: intact; ${rows} records and ${entries} log entries, up to zxid ${zxidText(log.last)}`;
   } finally {
     await engine.close();
   }

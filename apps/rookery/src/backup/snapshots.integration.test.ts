@@ -38,7 +38,7 @@ describe("the server's own snapshots", { timeout: 60_000 }, () => {
   it("make room for the next one, which is refused when there is none", async () => {
     const engine = await withData();
     await copy("snapshot.1", HUGE);
-    await expect(writeState(folder, engine)).rejects.toThrow("There is no room for a snapshot");
+    await expect(writeState(folder, engine)).rejects.toThrow("Not enough disk space");
     expect(await readdir(join(folder, "snapshots"))).toEqual(["snapshot.1"]);
     await copy("snapshot.2", 10);
     await writeState(folder, engine);

@@ -164,7 +164,6 @@ async function freeIn(folder: string): Promise<number> {
 
 function noRoom(folder: string, bytes: number): Refusal {
   return new Refusal(
-    `There is no room for a snapshot of more than ${sizeText(bytes)} in ${folder}: the server's own copies leave at least half of the free ` +
-      "room to the data. Back up to another disk with rookery backup.",
+    `Not enough disk space in ${folder} for a snapshot of more than ${sizeText(bytes)}: snapshots may use at most half of the free space. Back up to another disk with rookery backup.`,
   );
 }

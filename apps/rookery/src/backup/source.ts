@@ -38,12 +38,10 @@ export async function openSource(
 export async function readStopped(folder: string): Promise<StorageEngine> {
   const owner = ownerOf(folder);
   if (owner === undefined) {
-    throw new Refusal(`${folder} is not the data folder of a server. Say which is with --data-dir or --config.`);
+    throw new Refusal(`${folder} is not a server's data directory. Specify one with --data-dir or --config.`);
   }
   const inUse = (why = "") =>
-    new Refusal(
-      `${folder} is in use, and the server does not answer yet, or is asked for something that only a stopped one gives.${why}`,
-    );
+    new Refusal(`${folder} is in use: the server is still starting, or this command requires a stopped server.${why}`);
   // Not every engine that reads a folder can tell.
   if (await isServed(folder)) throw inUse();
   const engine = await readEngine(owner, { folder, tables: STATE_TABLES }).catch((error) => {

@@ -36,7 +36,7 @@ function kindOf(path: string): Kind {
   }
   if (ownerOf(path) !== undefined) return "data";
   if (existsSync(join(path, "version-2")) || basename(path) === "version-2") return "zookeeper";
-  throw new Refusal(`${path} is neither the data folder of a server, nor one of ZooKeeper's.`);
+  throw new Refusal(`${path} is neither a Rookery nor a ZooKeeper data directory.`);
 }
 
 /** The first four bytes, by which ZooKeeper's files are known. */

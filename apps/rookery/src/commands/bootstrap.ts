@@ -15,7 +15,7 @@ export function addBootstrap(program: Command, done: (code: number) => void): vo
     .command("bootstrap")
     .description("bootstrap a new ensemble whose servers have db.autocreate=false")
     .argument("<server...>", `the admin address of each server: host, host:port (default ${ADMIN_PORT}) or URL`, addUrl)
-    .option("--timeout <seconds>", "how long to wait for the servers; 0: without end", secondsOf, 60)
+    .option("--timeout <seconds>", "how long to wait for the servers; 0: no limit", secondsOf, 60)
     .addHelpText("after", NOTES)
     .action(async (servers: readonly URL[], { timeout }: { readonly timeout: number }) => {
       done(await bootstrap(servers, timeout === 0 ? Number.POSITIVE_INFINITY : timeout * 1000));
@@ -83,5 +83,5 @@ Example:
 
 Exit codes:
   0 an ensemble exists, new or old
-  1 the time is up
+  1 timed out
 `;

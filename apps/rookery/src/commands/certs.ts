@@ -42,7 +42,7 @@ export async function certs(request: CertsRequest): Promise<number> {
     request.servers.find((_, at) => servers[at] === null) ?? request.clients.find((name) => !isFileName(name));
   if (wrong !== undefined) {
     process.stderr.write(
-      `rookery: ${wrong} is neither N=HOST, for a server, nor a client's name of letters, digits, - and _\n`,
+      `rookery: ${wrong} is neither N=HOST, for a server, nor a client name of letters, digits, - and _\n`,
     );
     return INVALID_INVOCATION;
   }
@@ -54,7 +54,7 @@ export async function certs(request: CertsRequest): Promise<number> {
     tell(folder, await make(folder, request, members));
     return 0;
   } catch (error) {
-    process.stderr.write(`rookery: no certificates were made in ${folder}: ${(error as Error).message}\n`);
+    process.stderr.write(`rookery: cannot create certificates in ${folder}: ${(error as Error).message}\n`);
     return 1;
   }
 }
@@ -73,7 +73,7 @@ async function make(
   await makeDirectory(folder, 0o700);
   const authority = await authorityIn(folder, maker);
   const password = await passwordIn(folder);
-  const made: Made[] = [{ what: "Authority, for whoever checks a certificate", files: ["ca.pem", "truststore.p12"] }];
+  const made: Made[] = [{ what: "CA certificate, for trust stores", files: ["ca.pem", "truststore.p12"] }];
   await put(folder, "truststore.p12", await maker.trustPkcs12([authority.certificate], password));
   const validity = { from: new Date(Date.now() - DAY_MS), to: new Date(Date.now() + days * DAY_MS) };
   const issue = async (name: string, wanted: Pick<Wanted, "commonName" | "hosts">) => {
@@ -108,7 +108,7 @@ async function authorityIn(folder: string, maker: Maker): Promise<Credential> {
   if (certificate !== undefined && key !== undefined) {
     return { certificate: Buffer.from(new X509Certificate(certificate).raw), key: createPrivateKey(key) };
   }
-  if (certificate !== undefined) throw new Error("ca.pem is there and ca.key is not: choose another folder with --dir");
+  if (certificate !== undefined) throw new Error("ca.pem exists without ca.key: choose another directory with --dir");
   const validity = { from: new Date(Date.now() - DAY_MS), to: new Date(Date.now() + CERTS_DAYS_MAX * DAY_MS) };
   const made = maker.createAuthority({
     commonName: `${ORGANIZATION} authority`,
@@ -189,7 +189,7 @@ function tell(folder: string, made: readonly Made[]): void {
   process.stdout.write(`${lines.join("\n")}
 
 ${dim("The .cfg files are lines for zoo.cfg; a .properties file is for zkCli.sh -client-configuration.")}
-${dim(`Keep ${join(shown, "ca.key")} to yourself: who has it can be any client.`)}
+${dim(`Keep ${join(shown, "ca.key")} secret: it can issue a certificate for any client.`)}
 
 Try it:  rookery serve --config ${config}
 `);

@@ -18,7 +18,7 @@ interface Answer {
 export function addCompact(program: Command, done: (code: number) => void): void {
   program
     .command("compact")
-    .description("give the free space in the state files of running servers back to the file system")
+    .description("return the free space in the state files of running servers to the file system")
     .argument("[server...]", `admin addresses: host, host:port or URL (default: 127.0.0.1:${ADMIN_PORT})`, addUrl)
     .option("--auth-file <file>", "a file with user:password, if / has an ACL", digestHeaderOf)
     .addHelpText("after", NOTES)
@@ -77,7 +77,7 @@ function digestHeaderOf(file: string): string {
     throw new InvalidArgumentError(`It cannot be read (${(error as NodeJS.ErrnoException).code}).`);
   }
   if (/^[!-9;-~]+:[!-~]+$/.test(credentials)) return `digest ${credentials}`;
-  throw new InvalidArgumentError("It must hold user:password, in ASCII and without spaces.");
+  throw new InvalidArgumentError("It must contain user:password, in ASCII and without spaces.");
 }
 
 function megabytes(bytes: number): string {

@@ -7,8 +7,8 @@ import type { Command } from "commander";
 export function addDigest(program: Command, done: (code: number) => void): void {
   program
     .command("digest")
-    .description("turn user:password into what ACLs and superDigest have in its place")
-    .argument("[credentials]", "user:password; better left out, and typed or piped: other users can see command lines")
+    .description("hash user:password for digest ACLs and superDigest")
+    .argument("[credentials]", "user:password; prefer the prompt or a pipe, since other users can see command lines")
     .addHelpText("after", NOTES)
     .action(async (given: string | undefined) => {
       done(await digest(given ?? (await readLine())));
@@ -42,7 +42,7 @@ async function readLine(): Promise<string> {
 
 const NOTES = `
 Examples:
-  rookery digest                                          asks for it
+  rookery digest                                          prompts for it
   echo ann:secret | rookery digest                        ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=
-  setAcl /app digest:ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=:cdrwa     in the shell: for whoever says \`addauth digest ann:secret\`
+  setAcl /app digest:ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=:cdrwa     in the shell: grants access after \`addauth digest ann:secret\`
 `;

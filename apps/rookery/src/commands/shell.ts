@@ -10,9 +10,11 @@ export function addShell(program: Command): void {
   const names = COMMANDS.map(({ name }) => name);
   program
     .command("shell")
-    .description("look at znodes and change them, also ZooKeeper's: zkCli's commands, and more")
+    .description("read and change znodes on Rookery or ZooKeeper, with zkCli's commands and more")
     .addArgument(
-      new Argument("[command...]", "one command; without, they come from the terminal or a pipe").choices(names),
+      new Argument("[command...]", "one command to run (default: read commands from the terminal or a pipe)").choices(
+        names,
+      ),
     )
     .addOption(
       new Option(
@@ -20,19 +22,19 @@ export function addShell(program: Command): void {
         "connect string, with commas between the servers (default: $ROOKERY_CONNECT_STRING, or localhost:2181)",
       ),
     )
-    .addOption(new Option("--timeout <ms>", "timeout of the session").default("30000"))
-    .addOption(new Option("--client-configuration <file>", "properties as Java's client reads them: TLS, SASL"))
+    .addOption(new Option("--timeout <ms>", "session timeout").default("30000"))
+    .addOption(new Option("--client-configuration <file>", "Java client properties file, for TLS and SASL"))
     .addOption(
-      new Option("--waitforconnection", "look for servers until one answers, instead of giving up when all refuse"),
+      new Option("--waitforconnection", "keep retrying until a server responds, instead of failing when all refuse"),
     )
-    .addOption(new Option("-r, --readonly", "a server that has lost its quorum will do, for reading"))
-    .addOption(new Option("-q, --quiet", "print answers only, without what zkCli prints before them"))
-    .addOption(new Option("--json", "answer with a line of JSON for each command"))
+    .addOption(new Option("-r, --readonly", "allow a read-only connection to a server without a quorum"))
+    .addOption(new Option("-q, --quiet", "print only results, without zkCli's banner"))
+    .addOption(new Option("--json", "print one JSON line per command"))
     .addHelpText("after", NOTES);
 }
 
 const NOTES = `
-Options stand before the command, with one hyphen (as in zkCli) or two.
+Options precede the command, with one hyphen (as in zkCli) or two.
 
 Examples:
   rookery shell                                          a prompt; \`help\` lists the commands
@@ -42,5 +44,5 @@ Examples:
   printf 'create /a\\nset /a 1\\n' | rookery shell         commands from a pipe
 
 Exit codes:
-  that of the last command: 0 done, 1 failed, 127 no such command; 2 wrong options, 130 stopped
+  that of the last command: 0 done, 1 failed, 127 no such command; 2 wrong options, 130 interrupted
 `;

@@ -13,9 +13,9 @@ const ANSWER_MS = 5000;
 export function addStatus(program: Command, done: (code: number) => void): void {
   program
     .command("status")
-    .description("say whether a server runs, and whether it leads; as zkServer.sh status")
-    .argument("[server]", "host:port; default: that of the configuration, or localhost:2181")
-    .addOption(new Option("-c, --config <file>", "the server's configuration, which says where it listens"))
+    .description("report whether a server is running, and its role, as zkServer.sh status does")
+    .argument("[server]", "host:port (default: from the configuration, or localhost:2181)")
+    .addOption(new Option("-c, --config <file>", "read the server's address from this configuration file"))
     .addHelpText("after", NOTES)
     .action(async (server: string | undefined, { config }: { readonly config?: string }) => {
       done(await status(server, config));
@@ -60,7 +60,8 @@ export async function status(server: string | undefined, config: string | undefi
   } catch (error) {
     process.stdout.write("Error contacting service. It is probably not running.\n");
     process.stderr.write(`${addressText(address)}: ${(error as Error).message}\n`);
-    if (isSecure) process.stderr.write("CLIENT_JVMFLAGS says whom to trust with TLS, as for zkServer.sh status.\n");
+    if (isSecure)
+      process.stderr.write("Configure the TLS trust store in CLIENT_JVMFLAGS, as for zkServer.sh status.\n");
     return 1;
   }
 }
@@ -91,7 +92,7 @@ function placeOf(sources: ConfigurationInput): Place {
   if (own !== undefined) return { address: /^\d+$/.test(own) ? `localhost:${own}` : own, isSecure: false };
   const secure = settings.get("secureClientPort");
   if (secure === undefined && path === undefined) return { address: `${bracketed(host)}:2181`, isSecure: false };
-  if (secure === undefined) throw new Error(`${path} says nowhere where clients connect: it has no clientPort`);
+  if (secure === undefined) throw new Error(`${path} has no client address: clientPort is not set`);
   return { address: `${bracketed(settings.get("secureClientPortAddress") ?? host)}:${secure}`, isSecure: true };
 }
 

@@ -51,14 +51,14 @@ describe("rookery dev", { timeout: 120_000 }, () => {
     await closed;
   });
 
-  it("touches nothing when a port is taken, and names one that is free", async () => {
+  it("touches nothing when a port is in use, and names one that is free", async () => {
     const other = createServer().listen(await freePorts(), "127.0.0.1");
     await once(other, "listening");
     const { port } = other.address() as { port: number };
     const { code, problem } = run("dev", `--client-port=${port - 1}`);
     other.close();
     expect(code).toBe(1);
-    expect(problem).toMatch(new RegExp(`Port ${port} on 127\\.0\\.0\\.1 is taken, .* rookery dev --client-port \\d+`));
+    expect(problem).toMatch(new RegExp(`Port ${port} on 127\\.0\\.0\\.1 is in use, .* rookery dev --client-port \\d+`));
     expect(readdirSync(at.folder)).toEqual([]);
   });
 
@@ -66,7 +66,7 @@ describe("rookery dev", { timeout: 120_000 }, () => {
     mkdirSync(join(at.folder, "rookery-dev", "server-1"), { recursive: true });
     expect(run("dev", `--client-port=${await freePorts()}`)).toMatchObject({
       code: 2,
-      problem: expect.stringContaining("Say --servers 1, or --fresh to begin anew"),
+      problem: expect.stringContaining("Use --servers 1, --fresh to start over"),
     });
     expect(run("dev", "--servers=10")).toMatchObject({ code: 2, problem: expect.stringContaining("from 1 to 9") });
   });

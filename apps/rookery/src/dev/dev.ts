@@ -47,7 +47,7 @@ export async function dev(request: DevRequest): Promise<number> {
   if (taken.length > 0) {
     const other = await freeClientPort(request);
     const hint = other === undefined ? "" : ` Other ports: rookery dev --client-port ${other}`;
-    complain(`Port ${taken.join(", ")} on 127.0.0.1 is taken, perhaps by another ensemble.${hint}`);
+    complain(`Port ${taken.join(", ")} on 127.0.0.1 is in use, perhaps by another ensemble.${hint}`);
     return FAILED;
   }
   const obstacle = await prepareFolders(request);
@@ -137,10 +137,7 @@ async function prepareFolders(request: DevRequest): Promise<string | undefined> 
     if (fresh) {
       for (const name of there) await rm(join(dataDir, name), { recursive: true });
     } else if (there.length > 0 && there.length !== servers) {
-      return (
-        `${dataDir} holds an ensemble of ${there.length}: who belongs to one is settled when it begins.\n` +
-        `Say --servers ${there.length}, or --fresh to begin anew, or another --data-dir.`
-      );
+      return `${dataDir} holds an ensemble of ${there.length}, and its size cannot be changed.\nUse --servers ${there.length}, --fresh to start over, or another --data-dir.`;
     }
     return undefined;
   } catch (error) {

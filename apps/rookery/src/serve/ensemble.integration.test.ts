@@ -104,7 +104,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     const { code, problem } = run("serve", ...(flags[0] ?? []));
     other.close();
     expect(code).toBe(1);
-    expect(problem).toContain(`Port ${peerPort} on 127.0.0.1, for the other servers, is taken by another program.`);
+    expect(problem).toContain(`Peer port ${peerPort} on 127.0.0.1 is already in use.`);
   });
 
   it("lets no other member, and no standalone server, use a member's folder", async () => {
@@ -117,11 +117,11 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     const foreign = second.map((flag) => (flag.startsWith("--data-dir") ? "--data-dir=1" : flag));
     expect(run("serve", ...foreign)).toMatchObject({
       code: 3,
-      problem: expect.stringContaining("This server is member 2 of its ensemble, as its myid says."),
+      problem: expect.stringContaining("This server is member 2 of its ensemble, according to its myid."),
     });
     expect(run("serve", "--client-port=0", "--data-dir=2")).toMatchObject({
       code: 3,
-      problem: expect.stringContaining("This server has no server.N lines, so it runs alone"),
+      problem: expect.stringContaining("This server has no server.N lines, so it is standalone"),
     });
   });
 });

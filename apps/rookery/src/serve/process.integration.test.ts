@@ -59,7 +59,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
       .map((line) => JSON.parse(line));
     expect(lines[0]).toMatchObject({
       level: "info",
-      msg: "initLimit=5 (zoo.cfg:4) has no effect: this server runs alone",
+      msg: "initLimit=5 (zoo.cfg:4) has no effect: this server is standalone",
     });
     expect(lines.map(({ msg }) => msg)).toEqual(expect.arrayContaining(["serving", "stopping", "stopped"]));
   });
@@ -134,9 +134,9 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(run("serve", ...servers, "--myid=2", "--client-port=0", "--data-dir=data")).toMatchObject({
       code: 3,
       problem: expect.stringContaining(
-        "This server is member 2 of its ensemble, as its myid says.\n" +
-          "If this folder is the right one, correct myid; if not, choose this server's own with --data-dir.\n" +
-          "The data of a server that ran alone counts as member 1's: in an ensemble only server.1 can go on with it.",
+        "This server is member 2 of its ensemble, according to its myid.\n" +
+          "If this directory is the right one, correct myid. Otherwise choose this server's own with --data-dir.\n" +
+          "A standalone server's data belongs to member 1: in an ensemble, only server.1 can use it.",
       ),
     });
   });
@@ -151,12 +151,12 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     mkdirSync(join(at.folder, "zookeeper", "version-2"), { recursive: true });
     expect(run("serve", "--client-port=0", "--data-dir=zookeeper")).toMatchObject({
       code: 3,
-      problem: expect.stringContaining("holds ZooKeeper's data"),
+      problem: expect.stringContaining("contains ZooKeeper's data"),
     });
     mkdirSync(join(at.folder, "zookeeper", "log", "version-2"), { recursive: true });
     expect(run("serve", "--client-port=0", "--data-dir=zookeeper", "--data-log-dir=zookeeper/log")).toMatchObject({
       code: 3,
-      problem: expect.stringContaining("holds ZooKeeper's data"),
+      problem: expect.stringContaining("contains ZooKeeper's data"),
     });
     const server = await start("--client-port=0", "--data-dir=data");
     expect(run("serve", "--client-port=0", "--data-dir=data")).toMatchObject({
@@ -172,7 +172,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     const { code, problem } = run("serve", `--client-port=${port}`);
     other.close();
     expect(code).toBe(1);
-    expect(problem).toContain(`Port ${port} on 127.0.0.1 is taken`);
+    expect(problem).toContain(`Port ${port} on 127.0.0.1 is already in use`);
     expect(problem).toContain("--client-port");
   });
 

@@ -18,7 +18,9 @@ export async function loadProviders(names: readonly string[]): Promise<readonly 
     if (objection !== undefined) throw new Error(`the authentication provider ${name} ${objection}`);
     const { scheme } = provider as AuthenticationProvider;
     if (providers.some((other) => other.scheme === scheme))
-      throw new Error(`the authentication provider ${name} has the scheme ${scheme}, which another one has`);
+      throw new Error(
+        `the authentication provider ${name} uses the scheme ${scheme}, which another provider already uses`,
+      );
     providers.push(provider as AuthenticationProvider);
   }
   return providers;

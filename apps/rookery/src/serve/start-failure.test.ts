@@ -13,8 +13,8 @@ describe("why a server did not start", () => {
     expect(why(error("EADDRINUSE"))).toEqual({
       code: 1,
       message:
-        "Port 2181 on 127.0.0.1 is taken by another program, perhaps another server.\n" +
-        "Stop that one, or choose another port: rookery serve --client-port 2182",
+        "Port 2181 on 127.0.0.1 is already in use, perhaps by another server.\n" +
+        "Stop that process, or choose another port: rookery serve --client-port 2182",
     });
   });
 
@@ -26,7 +26,7 @@ describe("why a server did not start", () => {
   it("says of a data folder that cannot be used what storage says, with ZooKeeper's exit code", () => {
     expect(why(error("LOCKED", "another process holds it"))).toEqual({
       code: 3,
-      message: "The data folder /data cannot be used.\nAnother process holds it.",
+      message: "The data directory /data cannot be used.\nAnother process holds it.",
     });
   });
 
@@ -39,16 +39,18 @@ describe("why a server did not start", () => {
       whyNotStarted(port === undefined ? thrown : Object.assign(thrown, { port }), { ...attempt, own });
 
     it("tells the port for the other servers from that for clients", () => {
-      expect(whyOf(error("EADDRINUSE"), 2181).message).toContain("Port 2181 on 127.0.0.1 is taken");
+      expect(whyOf(error("EADDRINUSE"), 2181).message).toContain("Port 2181 on 127.0.0.1 is already in use");
       expect(whyOf(error("EADDRINUSE"), 2888)).toEqual({
         code: 1,
         message:
-          "Port 2888 on 10.0.0.2, for the other servers, is taken by another program.\n" +
-          "Stop that one, or choose another first port in server.2, on every server of the ensemble.",
+          "Port 2888 on 10.0.0.2, is already in use.\n" +
+          "Stop that process, or change the first port in server.2, on every server of the ensemble.",
       });
-      expect(whyOf(error("EADDRNOTAVAIL"), 2888).message).toContain("so server.2 cannot listen on it for the others");
+      expect(whyOf(error("EADDRNOTAVAIL"), 2888).message).toContain(
+        "so server.2 cannot bind its peer port.\nCheck myid. To wait for a",
+      );
       expect(whyOf(error("ENOTFOUND"), 2888).message).toContain(
-        "A name that is published later is waited for with --election-port-bind-retry=0",
+        "a name that DNS publishes later, use --election-port-bind-retry=0",
       );
       expect(
         whyNotStarted(error("ENOTFOUND"), { ...attempt, host: "a", own: { ...own, clientHost: "a" } }).message,
@@ -58,12 +60,12 @@ describe("why a server did not start", () => {
 
     it("says whose the folder is", () => {
       const thrown = error("UNUSABLE", "/data belongs to member 1 of ensemble 0, and this is member 2 of 0.");
-      expect(whyOf(thrown).message).toContain("This server is member 2 of its ensemble, as its myid says.");
-      expect(whyOf(thrown).message).toContain("The data of a server that ran alone counts as member 1's");
+      expect(whyOf(thrown).message).toContain("This server is member 2 of its ensemble, according to its myid.");
+      expect(whyOf(thrown).message).toContain("A standalone server's data belongs to member 1");
       const third = error("UNUSABLE", "/data belongs to member 3 of ensemble 0, and this is member 2 of 0.");
       expect(whyOf(third).message).toMatch(/choose this server's own with --data-dir\.$/);
       expect(why(thrown).message).toContain(
-        "This server has no server.N lines, so it runs alone and counts as member 1.",
+        "This server has no server.N lines, so it is standalone and counts as member 1.",
       );
     });
 
@@ -72,7 +74,7 @@ describe("why a server did not start", () => {
         expect(whyOf(error(code, "the log ends too early. Empty the folder"))).toEqual({
           code: 1,
           message:
-            "The server cannot take part in its ensemble with its data in /data.\n" +
+            "The server cannot join its ensemble with the data in /data.\n" +
             "The log ends too early. Empty the folder.",
         });
       }

@@ -25,10 +25,8 @@ export function whyNotStarted(
     case "EADDRINUSE":
       return failed(
         peer === undefined
-          ? `Port ${tried} on ${host} is taken by another program, perhaps another server.\n` +
-              `Stop that one, or choose another port: rookery serve ${flag} ${tried < 65_535 ? tried + 1 : tried - 1}`
-          : `Port ${peer.peerPort} on ${peer.host}, for the other servers, is taken by another program.\n` +
-              `Stop that one, or choose another first port in server.${idOf(peer)}, on every server of the ensemble.`,
+          ? `Port ${tried} on ${host} is already in use, perhaps by another server.\nStop that process, or choose another port: rookery serve ${flag} ${tried < 65_535 ? tried + 1 : tried - 1}`
+          : `Peer port ${peer.peerPort} on ${peer.host} is already in use.\nStop that process, or change the first port in server.${idOf(peer)} on every server of the ensemble.`,
       );
     case "EACCES":
       if ((error as NodeJS.ErrnoException).syscall !== "listen") break;
@@ -45,12 +43,10 @@ export function whyNotStarted(
         peer === undefined
           ? `${host} is not an address of this machine, so the server cannot listen on it.\n${
               own?.clientHost === host
-                ? `Choose another behind the semicolon of server.${idOf(own)}, on every server; 0.0.0.0 is all of them.`
-                : "Choose another with --client-port-address; 0.0.0.0 is all of them."
+                ? `Change the address after the semicolon of server.${idOf(own)}, on every server; 0.0.0.0 binds all interfaces.`
+                : "Choose another with --client-port-address; 0.0.0.0 binds all interfaces."
             }`
-          : `${peer.host} is not an address of this machine, so server.${idOf(peer)} cannot listen on it for the others.\n` +
-              "Is this the right myid? A name that is published later is waited for with --election-port-bind-retry=0;\n" +
-              "behind a translated address, --quorum-listen-on-all-ips listens on all there are.",
+          : `${peer.host} is not an address of this machine, so server.${idOf(peer)} cannot bind its peer port.\nCheck myid. To wait for a name that DNS publishes later, use --election-port-bind-retry=0.\nBehind NAT, use --quorum-listen-on-all-ips.`,
       );
     case "EMFILE":
       return failed(
@@ -61,10 +57,10 @@ export function whyNotStarted(
     case "NEWER_FORMAT":
       return {
         code: UNABLE_TO_ACCESS_DATADIR,
-        message: `The data folder ${folder} cannot be used.\n${sentence(error)}${whose()}`,
+        message: `The data directory ${folder} cannot be used.\n${sentence(error)}${whose()}`,
       };
     case "TLS":
-      return failed(`The server cannot speak TLS with its settings.\n${sentence(error)}`);
+      return failed(`The server's TLS settings are invalid.\n${sentence(error)}`);
     case "SASL_SETUP":
       return { code: INVALID_INVOCATION, message: sentence(error) };
     case "CORRUPT":
@@ -86,16 +82,11 @@ export function whyNotStarted(
     const owner = /belongs to member (\d+)/.exec((error as Error).message)?.[1];
     if (owner === undefined) return "";
     if (own === undefined) {
-      return (
-        "\nThis server has no server.N lines, so it runs alone and counts as member 1.\n" +
-        "If it is one of an ensemble, give it the server.N lines of that; if not, choose its own folder with --data-dir."
-      );
+      return "\nThis server has no server.N lines, so it is standalone and counts as member 1.\nIf it belongs to an ensemble, add the server.N lines. Otherwise choose its own directory with --data-dir.";
     }
-    const wrong =
-      `\nThis server is member ${own.sid} of its ensemble, as its myid says.\n` +
-      "If this folder is the right one, correct myid; if not, choose this server's own with --data-dir.";
+    const wrong = `\nThis server is member ${own.sid} of its ensemble, according to its myid.\nIf this directory is the right one, correct myid. Otherwise choose this server's own with --data-dir.`;
     return owner === "1"
-      ? `${wrong}\nThe data of a server that ran alone counts as member 1's: in an ensemble only server.1 can go on with it.`
+      ? `${wrong}\nA standalone server's data belongs to member 1: in an ensemble, only server.1 can use it.`
       : wrong;
   }
 }
@@ -103,7 +94,7 @@ export function whyNotStarted(
 /** Why consensus does not let this server take part with its disk, for the operator. Undefined for any other failure. */
 export function whyRefused(error: unknown, folder: string): string | undefined {
   return ["emptied", "rolledBack", "diverged", "superseded", "UNUSABLE"].includes(codeOf(error))
-    ? `The server cannot take part in its ensemble with its data in ${folder}.\n${sentence(error)}`
+    ? `The server cannot join its ensemble with the data in ${folder}.\n${sentence(error)}`
     : undefined;
 }
 

@@ -51,7 +51,7 @@ export async function backUp(folder: BackupFolder, source: Source, options: RunO
   let { catalog, backup } = await folder.catalogWith(added.backup);
   const { clusterId } = backup;
   if (backup.kind === "increment" && catalog.history(clusterId)?.reaches(backup.to) !== true) {
-    whyFull = "What the newest increments follow was removed meanwhile.";
+    whyFull = "The base of the newest incremental backups was removed concurrently.";
     added = await folder.add(await source(undefined), how);
     ({ catalog, backup } = await folder.catalogWith(added.backup));
   }
@@ -91,8 +91,7 @@ function mustAdd({ clusterId, end, takenMs, untilMs = takenMs }: Head, before: C
   if (untilMs >= takenMs || end === undefined || newest === undefined || !isAfter(newest.to, end)) return;
   throw new BackupError(
     "OUT_OF_RANGE",
-    `No leader confirms what this server has, whose last change is of ${timeText(untilMs)}. ${folder.store.name} has newer data already, so ` +
-      "nothing was written. For a backup all the same, leave out --incremental.",
+    `No leader confirms this server's data, last changed at ${timeText(untilMs)}. ${folder.store.name} already has newer data, so nothing was written. To back up anyway, omit --incremental.`,
   );
 }
 

@@ -110,7 +110,7 @@ describe("a run into a folder", () => {
     await run(6 * night + 1, { keep: 4 });
     const before = objects.size;
     await expect(run(6 * night + 10, { incremental: true }, 1)).rejects.toThrow(
-      /^No leader confirms .* memory has newer data already, so nothing was written/,
+      /^No leader confirms .* memory has newer data, so nothing was written/,
     );
     expect(objects.size).toBe(before);
     for (const minute of [10, 20, 30, 40]) await run(6 * night + minute, {}, 1);
@@ -260,7 +260,7 @@ describe("a restore from a folder", () => {
     await run(20, { incremental: true });
     const error = await restored().catch((error: unknown) => error);
     expect(error).toBeInstanceOf(BackupError);
-    expect((error as BackupError).message).toMatch(/is cut off in the block .* has newer entries/);
+    expect((error as BackupError).message).toMatch(/is truncated in the block .* has newer entries/);
     expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
   });
 
@@ -273,7 +273,7 @@ describe("a restore from a folder", () => {
     const bytes = objects.get(backup.name) as Buffer;
     objects.set(backup.name, bytes.subarray(0, bytes.length - 5));
     await expect(restored()).rejects.toThrow(
-      /is cut off in the block .* newest state that can be restored is that of 2027-01-31T00:01:00.000Z/,
+      /is truncated in the block .* newest state that can be restored is that of 2027-01-31T00:01:00.000Z/,
     );
     expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
   });

@@ -137,7 +137,10 @@ export class BackupFolder {
       const first = await pieces.next();
       const head = check.head as Head;
       if (clusterId !== undefined && head.clusterId !== clusterId)
-        throw new BackupError("GAP", `The earlier backup is of another ensemble (${clusterId}): take a full backup.`);
+        throw new BackupError(
+          "GAP",
+          `The earlier backup belongs to another ensemble (${clusterId}): take a full backup.`,
+        );
       onHead?.(head);
       const facts = factsOf(head);
       const name = `${facts === undefined ? plainName(head) : nameOf(facts)}${compress ? ".gz" : ""}`;

@@ -45,9 +45,7 @@ describe("a folder of backups", () => {
   it("names what is missing, and gives no older data in its place", () => {
     const catalog = new Catalog([full(10, 0), increment(10, 20, 10), increment(25, 30, 30)]);
     expect(minutesOf(catalog)).toEqual([[0, 10]]);
-    expect(() => catalog.plan()).toThrow(
-      /25-30 has newer entries.*2026-01-31T00:10:00.000Z: ask for it with --to-time/,
-    );
+    expect(() => catalog.plan()).toThrow(/25-30 has newer entries.*2026-01-31T00:10:00.000Z: select it with --to-time/);
     expect(() => catalog.plan(minute(20))).toThrow(
       /No backup has the state of 2026-01-31T00:20:00.000Z. What can be restored: 2026-01-31T00:00:00.000Z to 2026-01-31T00:10:00.000Z/,
     );
@@ -89,7 +87,7 @@ describe("a folder of backups", () => {
   it("asks which ensemble is meant when two of them fill it at the same time", () => {
     const other = { clusterId: "b".repeat(16) };
     const catalog = new Catalog([full(10, 0), full(3, 1, other), increment(3, 5, 11, other), increment(10, 20, 10)]);
-    expect(() => catalog.plan()).toThrow(/Several ensembles .* --ensemble .* aaaaaaaaaaaaaaaa .*, bbbbbbbbbbbbbbbb /);
+    expect(() => catalog.plan()).toThrow(/Several ensembles .* --ensemble: aaaaaaaaaaaaaaaa .*, bbbbbbbbbbbbbbbb /);
     expect(() => catalog.plan(minute(5))).toThrow("Several ensembles");
     expect(namesOf(catalog.plan({}, "a".repeat(16)))).toEqual(["full 10", "10-20"]);
   });
@@ -110,8 +108,8 @@ describe("a folder of backups", () => {
     expect(namesOf(catalog.plan(minute(55)))).toEqual(["full 20"]);
     expect(() => catalog.plan(minute(30))).toThrow("No backup has the state of 2026-01-31T00:30:00.000Z");
     expect(() => catalog.plan()).toThrow(
-      "full 20 has newer entries, and the time of full 10 is later: a clock was wrong, or a disk was put back. " +
-        "Say with --to-time which you mean: 2026-01-31T01:00:00.000Z, or 2026-01-31T00:00:00.000Z.",
+      "full 20 has newer entries, and the time of full 10 is later: a clock was wrong, or a disk was rolled back. " +
+        "Choose one with --to-time: 2026-01-31T01:00:00.000Z, or 2026-01-31T00:00:00.000Z.",
     );
   });
 

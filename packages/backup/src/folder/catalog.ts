@@ -106,16 +106,16 @@ export class Catalog {
     if (reach !== undefined && lost?.kind === "full")
       throw new BackupError(
         "GAP",
-        `${lost.name} has newer entries, and the time of ${reach.path[0]?.name} is later: a clock was wrong, or a disk was put back. Say with ` +
+        `${lost.name} has newer entries, and the time of ${reach.path[0]?.name} is later: a clock was wrong, or a disk was rolled back. Say with ` +
           `--to-time which you mean: ${timeText(lost.untilMs)}, or ${timeText(reach.certainMs)}.`,
       );
     const last =
       reach === undefined
         ? ""
-        : ` The newest state that can be restored is that of ${timeText(reach.untilMs)}: ask for it with --to-time.`;
+        : ` The newest state that can be restored is that of ${timeText(reach.untilMs)}: select it with --to-time.`;
     throw new BackupError(
       "GAP",
-      `${lost?.name} has newer entries, and nothing here leads up to them: what it follows is missing, or is of another history.${last}`,
+      `${lost?.name} has newer entries, but they cannot be restored: the preceding backup is missing or belongs to another history.${last}`,
     );
   }
 
@@ -389,7 +389,7 @@ function ambiguous(histories: readonly History[]): BackupError {
   const said = histories.map(({ clusterId, untilMs }) => `${clusterId} (up to ${timeText(untilMs)})`).join(", ");
   return new BackupError(
     "OUT_OF_RANGE",
-    `Several ensembles have backups of that moment here. Say with --ensemble which one you mean: ${said}.`,
+    `Several ensembles have backups of that point in time. Choose one with --ensemble: ${said}.`,
   );
 }
 

@@ -40,7 +40,7 @@ export async function* decompressed(bytes: AsyncIterable<Uint8Array>, name: stri
     yield* plain;
   } catch (error) {
     if (!/^Z_/.test((error as NodeJS.ErrnoException).code ?? "")) throw error;
-    throw new BackupError("DAMAGED", `${name} is damaged: ${(error as Error).message}. Use another backup.`, {
+    throw new BackupError("DAMAGED", `${name} is corrupt: ${(error as Error).message}. Use another backup.`, {
       cause: error,
     });
   }

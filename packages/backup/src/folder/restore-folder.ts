@@ -71,6 +71,6 @@ function onlyOlder({ clusterId, untilMs }: End): BackupError {
   return new BackupError(
     "GAP",
     `Nothing else here has its data. The newest state that can be restored is that of ${timeText(untilMs)}, of ensemble ${clusterId}: ` +
-      "ask for it with --to-time.",
+      "select it with --to-time.",
   );
 }

@@ -105,7 +105,7 @@ describe("the backup of a deposed leader", () => {
     const { ensemble, ofDeposed, ofLeader, objects } = await crashed(30);
     await ensemble.elect(2);
     await ofLeader(21);
-    await expect(ofDeposed({ incremental: true })).rejects.toThrow("has newer data already");
+    await expect(ofDeposed({ incremental: true })).rejects.toThrow("has newer data");
     expect(objects.size).toBe(1);
   });
 });

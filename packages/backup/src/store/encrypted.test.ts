@@ -40,7 +40,7 @@ describe("an encrypted place for backups", { timeout: 60_000 }, () => {
     const [own, other] = [await newKey(), await newKey()];
     await encryptedStore(localFolder(folder), { recipients: [own.recipient] }).write("a", pieces(TEXT));
     const read = (identities: string[]) => bytesOf(encryptedStore(localFolder(folder), { identities }).read("a.age"));
-    await expect(read([])).rejects.toThrow("a.age is encrypted: say with --identity");
+    await expect(read([])).rejects.toThrow("a.age is encrypted: specify the file with its secret key with --identity");
     await expect(read([other.identity])).rejects.toMatchObject({ code: "NO_KEY" });
     await expect(read(["AGE-SECRET-KEY-1"])).rejects.toMatchObject({ code: "BAD_KEY" });
     const swapped = encryptedStore(localFolder(folder), { recipients: [own.identity] }).write("b", pieces(TEXT));

@@ -67,7 +67,7 @@ async function* decrypted(
 ): AsyncGenerator<Uint8Array, void> {
   const whole = `${store.name.replace(/\/$/, "")}/${name}`;
   if (identities.length === 0)
-    throw new BackupError("NO_KEY", `${whole} is encrypted: say with --identity which file has its secret key.`);
+    throw new BackupError("NO_KEY", `${whole} is encrypted: specify the file with its secret key with --identity.`);
   const decrypter = await decrypterFor(identities);
   let skip = from;
   let source: Error | undefined;
@@ -90,10 +90,10 @@ async function* decrypted(
     if (/no identity matched/.test(message))
       throw new BackupError(
         "NO_KEY",
-        `${whole} is encrypted for another key than those that were given. Without its own key nobody can read it.`,
+        `${whole} is encrypted for another key than those given, and cannot be read without that key.`,
         { cause },
       );
-    throw new BackupError("DAMAGED", `${whole} is damaged: ${message}.`, { cause });
+    throw new BackupError("DAMAGED", `${whole} is corrupt: ${message}.`, { cause });
   }
 }
 
@@ -104,7 +104,7 @@ async function decrypterFor(identities: readonly string[]): Promise<Decrypter> {
     try {
       decrypter.addIdentity(identity);
     } catch {
-      throw new BackupError("BAD_KEY", "One of the secret keys is none. A key of age begins with AGE-SECRET-KEY-1.");
+      throw new BackupError("BAD_KEY", "A secret key is malformed. An age secret key begins with AGE-SECRET-KEY-1.");
     }
   }
   return decrypter;

@@ -145,7 +145,7 @@ async function publish(draft: string, path: string): Promise<void> {
     if (code === "EEXIST" && (await isSameFile(draft, path))) return;
     if (code !== "EEXIST" && !NO_LINKS.includes(code)) throw error;
     if (code === "EEXIST" || (await stat(path).catch(orIfMissing(undefined))) !== undefined)
-      throw new BackupError("EXISTS", `${path} exists already, and stays as it is.`, { cause: error });
+      throw new BackupError("EXISTS", `${path} exists already, and was not overwritten.`, { cause: error });
     await rename(draft, path);
   }
 }

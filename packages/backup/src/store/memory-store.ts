@@ -15,7 +15,8 @@ export function memoryStore(objects: Map<string, Buffer> = new Map(), name = "me
     async write(object, bytes, signal) {
       const pieces: Uint8Array[] = [];
       for await (const piece of signal === undefined ? bytes : untilAborted(bytes, signal)) pieces.push(piece);
-      if (objects.has(object)) throw new BackupError("EXISTS", `${name}/${object} exists already, and stays as it is.`);
+      if (objects.has(object))
+        throw new BackupError("EXISTS", `${name}/${object} exists already, and was not overwritten.`);
       objects.set(object, Buffer.concat(pieces));
     },
     async remove(object) {

@@ -22,7 +22,7 @@ const TRANSIENT: ReadonlySet<string> = new Set([
 const EXPIRED: ReadonlySet<string> = new Set(["ExpiredToken", "TokenRefreshRequired", "InvalidToken"]);
 
 const ADVICE: Readonly<Record<string, string>> = {
-  AccessDenied: "The credentials need the rights to list the bucket, and to read, write and delete its objects.",
+  AccessDenied: "The credentials need permission to list the bucket, and to read, write and delete its objects.",
   ExpiredToken: "The session token has expired.",
   InvalidAccessKeyId: "The access key id is unknown there.",
   InvalidObjectState: "The object is archived: restore it in the bucket first.",

@@ -148,7 +148,7 @@ describe("a bucket of S3", { timeout: 30_000 }, () => {
     "<ListBucketResult><IsTruncated>true</IsTruncated><NextMarker>a</NextMarker></ListBucketResult>",
   ])("takes this for no listing of all that is there: %s", async (text) => {
     const { store } = await bucket((_asked, answer) => answer.end(text));
-    await expect(store.list()).rejects.toThrow("gives no whole listing");
+    await expect(store.list()).rejects.toThrow("returned an incomplete listing");
   });
 
   it("stops waiting for a silent server when it is told to", { timeout: 5000 }, async () => {

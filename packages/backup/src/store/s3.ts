@@ -111,7 +111,7 @@ class S3Bucket implements ObjectStore {
       return /<\/ListBucket\w*>/.test(text) && (token === undefined || (token !== "" && !tokens.has(token)));
     };
     const incomplete = (server: string) =>
-      `${server} gives no whole listing. It must be a server of S3 that knows ListObjectsV2.`;
+      `${server} returned an incomplete listing. It must be an S3 server that supports ListObjectsV2.`;
     let next: string | undefined;
     do {
       const query: Record<string, string> = { "list-type": "2", prefix, delimiter: "/" };
@@ -175,7 +175,10 @@ class S3Bucket implements ObjectStore {
       const tags: string[] = [];
       const send = async (body: Uint8Array) => {
         if (tags.length === PARTS_MAX)
-          throw new BackupError("TOO_LARGE", `${name} is larger than ${this.name} takes: back up to a folder.`);
+          throw new BackupError(
+            "TOO_LARGE",
+            `${name} exceeds the object size limit of ${this.name}: back up to a directory.`,
+          );
         const query = { partNumber: `${tags.length + 1}`, uploadId };
         const isComplete = (_: string, headers: Headers) => headers.has("etag");
         const { headers } = await this.#client.send({ method: "PUT", key, query, body, isComplete, signal });
@@ -281,7 +284,7 @@ class S3Bucket implements ObjectStore {
   }
 
   #exists(name: string): BackupError {
-    return new BackupError("EXISTS", `${this.name}/${name} exists already, and stays as it is.`);
+    return new BackupError("EXISTS", `${this.name}/${name} exists already, and was not overwritten.`);
   }
 }
 

@@ -21,13 +21,13 @@ export const ACCESS = {
     to: "skipAcl",
     as: isYes,
     fallback: DEFAULT_OPTIONS.skipAcl ? "yes" : "no",
-    help: "Let everyone do everything, whatever the ACLs say.",
+    help: "Skip all ACL checks.",
   }),
   "DigestAuthenticationProvider.enabled": setting(trueOrFalse(), {
     group: "Access",
     to: "digestEnabled",
     fallback: `${DEFAULT_OPTIONS.digestEnabled}`,
-    help: "Whether clients can prove who they are with a name and a password (scheme digest).",
+    help: "Whether clients can authenticate with a user name and password (scheme digest).",
   }),
   "DigestAuthenticationProvider.superDigest": setting(
     kind(
@@ -39,7 +39,7 @@ export const ACCESS = {
       group: "Access",
       to: "superDigest",
       fallback: "none",
-      help: "The user who may do everything: super:DIGEST, DIGEST = base64 of digestAlg over super:PASSWORD.",
+      help: "Credentials of the superuser, who bypasses ACLs: super:DIGEST, where DIGEST is the base64 digestAlg hash of super:PASSWORD.",
       secret: true,
     },
   ),
@@ -47,39 +47,37 @@ export const ACCESS = {
     group: "Access",
     to: "digestAlgorithm",
     fallback: DEFAULT_OPTIONS.digestAlgorithm.toUpperCase(),
-    help: "Hash of the digest scheme. Changing it makes the digests in existing ACLs useless.",
+    help: "Hash algorithm of the digest scheme. Changing it invalidates the digests in existing ACLs.",
   }),
   "enforce.auth.enabled": setting(trueOrFalse(), {
     group: "Access",
     to: "program",
     fallback: "false",
-    help: "Clients must authenticate, with a scheme of enforce.auth.schemes, before anything else.",
+    help: "Require clients to authenticate with a scheme of enforce.auth.schemes before any other request.",
   }),
   "enforce.auth.schemes": setting(schemes(), {
     group: "Access",
     to: "enforceAuthSchemes",
     fallback: "none",
-    help: "Any one of these is enough.",
+    help: "The accepted authentication schemes. Any one of them is sufficient.",
   }),
   ensembleAuthName: setting(names(), {
     group: "Access",
     to: "ensembleNames",
     fallback: "none",
-    help: "Names of this ensemble. A client that names another in the scheme ensemble is closed.",
+    help: "Names of this ensemble. A client that authenticates with another name in the scheme ensemble is disconnected.",
   }),
   "4lw.commands.whitelist": setting(fourLetterWords(), {
     group: "Access",
     to: "fourLetterWords",
     as: knownWords,
     fallback: shownWords(DEFAULT_OPTIONS.fourLetterWords),
-    help: "Four-letter words answered on the client port; srvr always is.",
+    help: "Four-letter words that are allowed on the client port. srvr is always allowed.",
   }),
   reconfigEnabled: setting(trueOrFalse(), {
     group: "Access",
     to: "reconfigEnabled",
     fallback: `${DEFAULT_OPTIONS.reconfigEnabled}`,
-    help:
-      "Whether clients with the right to write /zookeeper/config may change the ensemble while it runs, and whether servers that it " +
-      "does not name yet may follow it. Set it alike on all servers.",
+    help: "Enable dynamic reconfiguration by clients with write permission on /zookeeper/config, and let servers that are not members yet follow the leader. Use the same value on all servers.",
   }),
 };

@@ -61,15 +61,13 @@ export const ENSEMBLE = {
     group: "Ensemble",
     to: "ensemble.listenAttempts",
     fallback: `${ENSEMBLE_DEFAULTS.listenAttempts}`,
-    help:
-      "How often to try, a second apart, to listen on a port that is taken or on an own name that is not known yet. " +
-      "0: without end, for containers whose name is published after their start.",
+    help: "Attempts, one second apart, to bind a peer port that is in use or whose host name does not resolve yet. 0: unlimited, for containers whose name is published after they start.",
   }),
   myid: setting(wholeNumber("number", 0), {
     group: "Ensemble",
     to: "program",
-    fallback: "what the file myid in dataDir says, as with ZooKeeper",
-    help: "Which of the server.N lines is this server.",
+    fallback: "the file myid in dataDir, as in ZooKeeper",
+    help: "This server's id: the N of its server.N line.",
     ours: true,
   }),
   dynamicConfigFile: setting(kind(z.string().min(1), "the path of a file", "file"), {
@@ -78,13 +76,13 @@ export const ENSEMBLE = {
     fallback: "none",
     help:
       "File with the server.N, weight.N and group.N lines. After a reconfig the server writes a new one, zoo.cfg.dynamic.VERSION, and " +
-      "names it here. What a reconfig has changed is kept with the data, too, and that counts.",
+      "names it here. The membership is also stored with the data, which takes precedence.",
   }),
   peerType: setting(anyCase(oneOf(["participant", "observer"])), {
     group: "Ensemble",
     to: "program",
-    fallback: "what the server.N line says",
-    help: "Whether this server votes. The server.N line counts; a different value here causes a warning.",
+    fallback: "from the server.N line",
+    help: "Whether this server votes. The server.N line takes precedence; a different value here causes a warning.",
   }),
   standaloneEnabled: setting(trueOrFalse(), {
     group: "Ensemble",
@@ -98,83 +96,77 @@ export const ENSEMBLE = {
     group: "Ensemble",
     to: "replaceDisks",
     fallback: `${DEFAULT_OPTIONS.replaceDisks}`,
-    help:
-      "Whether a server with an empty disk comes back by itself, when a majority of the others has its data. Otherwise it needs the file " +
-      "initialize. Set it alike on all servers.",
+    help: "Whether a server with an empty disk rejoins automatically when a majority of the others has the data. Otherwise it needs the file initialize. Use the same value on all servers.",
     ours: true,
   }),
   autoJoin: setting(trueOrFalse(), {
     group: "Ensemble",
     to: "autoJoin",
     fallback: "false",
-    help:
-      "Whether a server joins by itself if the others' server.N lines do not name it, like a new pod of a StatefulSet. Say the same on " +
-      "all servers.",
+    help: "Whether a server that the others' server.N lines do not list joins automatically, such as a new pod of a StatefulSet. Use the same value on all servers.",
     ours: true,
   }),
   autoLeave: setting(wholeNumber("ms", 1000), {
     group: "Ensemble",
     to: "autoLeaveMs",
     fallback: `${DEFAULT_OPTIONS.autoLeaveMs}`,
-    help: "How long such a server may be away before it is removed. It comes back by itself. Servers that the lines name stay.",
+    help: "How long an automatically joined server may be unreachable before it is removed. It rejoins when it returns. Servers in the server.N lines are never removed.",
     ours: true,
   }),
   initLimit: setting(wholeNumber("ticks", 1), {
     group: "Ensemble",
     to: "ensemble.initLimit",
     fallback: `${ENSEMBLE_DEFAULTS.initLimit}`,
-    help: "How long a server may take to catch up with the leader without getting any further, in ticks.",
+    help: "Ticks for which a server may make no progress while it synchronises with the leader.",
   }),
   syncLimit: setting(wholeNumber("ticks", 1), {
     group: "Ensemble",
     to: "ensemble.syncLimit",
     fallback: `${ENSEMBLE_DEFAULTS.syncLimit}`,
-    help: "How long a server may be silent before it is given up, in ticks. electionTimeout is shorter.",
+    help: "Ticks for which a server may be unresponsive before it is disconnected. electionTimeout is shorter.",
   }),
   electionTimeout: setting(wholeNumber("ms", ELECTION_TIMEOUT_MIN_MS), {
     group: "Ensemble",
     to: "ensemble.electionTimeoutMs",
     fallback: "2000, or less when syncLimit ticks are short",
-    help: "How long the leader may be silent before another is elected. Less than syncLimit ticks.",
+    help: "Time without contact with the leader after which an election starts. It must be less than syncLimit ticks.",
     ours: true,
   }),
   quorumListenOnAllIPs: setting(trueOrFalse(), {
     group: "Ensemble",
     to: "ensemble.listenOnAllIps",
     fallback: "false",
-    help: "Listen for the other servers on every address and not only on that of the own server.N line.",
+    help: "Bind the peer port on all interfaces, not only on the address of this server's server.N line.",
   }),
   "multiAddress.enabled": setting(trueOrFalse(), {
     group: "Ensemble",
     to: "ensemble.multiAddress",
     fallback: "false",
-    help: "Whether a reconfig may bring the first server with several addresses. Lines in the settings may always have them.",
+    help: "Whether a reconfig may introduce servers with multiple addresses. server.N lines in the settings may always have them.",
   }),
   leaderServes: setting(oneOf(["yes", "no"], "yes"), {
     group: "Ensemble",
     to: "ensemble.leaderServes",
     as: isYes,
     fallback: "yes",
-    help: "Whether the leader takes clients.",
+    help: "Whether the leader accepts client connections.",
   }),
   "readonlymode.enabled": setting(trueOrFalse(), {
     group: "Ensemble",
     to: "ensemble.readOnly",
     fallback: "false",
-    help:
-      "Serve reads, to clients that ask for it, while there is no quorum. New clients are only taken with " +
-      "localSessionsEnabled, as in ZooKeeper.",
+    help: "Serve reads to read-only clients while there is no quorum. New sessions also need localSessionsEnabled, as in ZooKeeper.",
   }),
   localSessionsEnabled: setting(trueOrFalse(), {
     group: "Ensemble",
     to: "ensemble.localSessions",
     fallback: "false",
-    help: "Sessions that only their server knows and that cannot have ephemeral znodes: cheaper to open.",
+    help: "Enable local sessions, which exist on one server only. They are cheaper to open, and cannot own ephemeral znodes.",
   }),
   localSessionsUpgradingEnabled: setting(trueOrFalse(), {
     group: "Ensemble",
     to: "ensemble.localSessionsUpgrading",
     fallback: "false",
-    help: "Make a local session global when it creates an ephemeral znode, instead of refusing that.",
+    help: "Upgrade a local session to a global one when it creates an ephemeral znode, instead of rejecting the request.",
   }),
 };

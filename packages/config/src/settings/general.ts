@@ -10,50 +10,48 @@ export const DEFAULT_ENGINE = "@rookery/storage-lmdb";
 
 export const WHERE = {
   clientPort: setting(wholeNumber("port", 0, 65_535), {
-    group: "Where",
+    group: "Addresses and directories",
     to: "clientPort",
     fallback: `${DEFAULT_OPTIONS.clientPort}`,
-    help: "Port for clients. 0 takes any free one and says which.",
+    help: "Client port. 0 picks a free port and prints it.",
   }),
   clientPortAddress: setting(hostName(), {
-    group: "Where",
+    group: "Addresses and directories",
     to: "clientPortAddress",
     fallback: `${DEFAULT_OPTIONS.clientPortAddress}; with a configuration file, and in an ensemble, every address, as ZooKeeper`,
-    help: "Address to listen on. 0.0.0.0, :: and * are all, of IPv4 and of IPv6.",
+    help: "Bind address of the client port. 0.0.0.0, :: and * bind all IPv4 and IPv6 interfaces.",
   }),
-  clientPortListenBacklog: setting(orMinusOne(wholeNumber("connections", 1), "the system's choice"), {
-    group: "Where",
+  clientPortListenBacklog: setting(orMinusOne(wholeNumber("connections", 1), "the system default"), {
+    group: "Addresses and directories",
     to: "clientPortListenBacklog",
     as: fromMinusOne,
     fallback: "-1",
-    help: "Connections the system keeps waiting to be accepted.",
+    help: "Listen backlog of the client port.",
   }),
-  dataDir: setting(kind(z.string().min(1), "the path of a folder", "folder"), {
-    group: "Where",
+  dataDir: setting(kind(z.string().min(1), "the path of a directory", "folder"), {
+    group: "Addresses and directories",
     to: "program",
     fallback: "./rookery-data",
-    help: "Folder that holds everything the server must remember: state, log (but see dataLogDir) and identity. Made if missing.",
+    help: "The data directory: state, transaction log (unless dataLogDir is set) and identity. It is created if missing.",
   }),
-  dataLogDir: setting(kind(z.string().min(1), "the path of a folder", "folder"), {
-    group: "Where",
+  dataLogDir: setting(kind(z.string().min(1), "the path of a directory", "folder"), {
+    group: "Addresses and directories",
     to: "engine.logFolder",
     as: (path: string) => resolve(path),
     fallback: "dataDir",
-    help:
-      "Folder for the log, on a disk of its own. A log that is elsewhere is moved there at the start, also back to dataDir; " +
-      "one that cannot be moved stays where it is, with a warning.",
+    help: "Directory for the transaction log, ideally on a dedicated disk. At startup an existing log is moved there, or back to dataDir. A log that cannot be moved stays where it is, with a warning.",
   }),
   storageEngine: setting(kind(z.string().regex(/^\S+$/), "the name of a package, or the path of a file", "package"), {
-    group: "Where",
+    group: "Addresses and directories",
     to: "program",
     fallback: DEFAULT_ENGINE,
-    help: "Package that keeps the data. A data folder is opened by the engine that made it, and by no other.",
+    help: "Package of the storage engine. Only the engine that created a data directory can open it.",
     ours: true,
   }),
   "datadir.autocreate": setting(trueOrFalse(), {
-    group: "Where",
+    group: "Addresses and directories",
     to: "program",
     fallback: "true",
-    help: "Whether a missing dataDir is made. Without it, an unmounted disk stops the start instead of hiding the data.",
+    help: "Create dataDir if it is missing. If false, an unmounted disk fails the start instead of producing an empty server.",
   }),
 };

@@ -131,7 +131,7 @@ export function byteCount(min = 1): Kind<number> {
     .transform((text) => Number.parseInt(text, 10) * 1024 ** ("kmg".indexOf(text.slice(-1).toLowerCase()) + 1))
     .pipe(z.number().min(min).max(Number.MAX_SAFE_INTEGER));
   const least = min === 1 ? "1" : inBytes(min);
-  return kind(schema, `a number of bytes, at least ${least}, that may end in k, m or g (1024 each time)`, "bytes");
+  return kind(schema, `a number of bytes, at least ${least}, that may end in k, m or g (powers of 1024)`, "bytes");
 }
 
 export function inBytes(bytes: number): string {

@@ -11,37 +11,35 @@ export const OPERATION = {
     group: "Operation",
     to: "cacheBytesMax",
     fallback: `${inBytes(DEFAULT_OPTIONS.cacheBytesMax)} (less if memory is small)`,
-    help: "Memory for znodes that are in use, about. The rest stays on disk.",
+    help: "Approximate memory for the znode cache. Other znodes stay on disk.",
     ours: true,
   }),
   watchBytesMax: setting(byteCount(), {
     group: "Operation",
     to: "watchBytesMax",
     fallback: `${inBytes(DEFAULT_OPTIONS.watchBytesMax)} (less if memory is small)`,
-    help: "Memory for the watches of all clients, about. A request that would set one beyond it fails with OPERATIONTIMEOUT, and a connection that restores watches is closed.",
+    help: "Approximate memory for the watches of all clients. A request that would exceed it fails with OPERATIONTIMEOUT, and a connection that restores watches is closed.",
     ours: true,
   }),
   longReplyBytesMax: setting(byteCount(), {
     group: "Operation",
     to: "longReplyBytesMax",
     fallback: `${inBytes(DEFAULT_OPTIONS.longReplyBytesMax)} (less if memory is small)`,
-    help: "Long replies, such as lists of children, on their way to all clients together. A read beyond it fails with OPERATIONTIMEOUT.",
+    help: "Memory for large replies in flight to all clients, such as lists of children. A read that would exceed it fails with OPERATIONTIMEOUT.",
     ours: true,
   }),
   logBytesMax: setting(byteCount(128 << 20), {
     group: "Operation",
     to: "engine.logBytesMax",
     fallback: "512m",
-    help:
-      "Bytes of log kept on the disk, for servers that were away. Entries beyond it go once they are in the state. More " +
-      "lets a server that was away for longer catch up without a copy of everything.",
+    help: "Bytes of log retained for lagging servers. Older entries are removed once they are in the state. With a larger value, a server can be down for longer and still catch up without a snapshot.",
     ours: true,
   }),
   diskReserveBytes: setting(byteCount(8 << 20), {
     group: "Operation",
     to: "engine.lowBytes",
     fallback: "64m",
-    help: "Disk space that is kept for deletes. With less free space, new data is refused.",
+    help: "Disk space reserved for deletes. With less free space, writes of new data are rejected.",
     ours: true,
   }),
   preAllocSize: setting(wholeNumber("KiB", 0), {
@@ -60,21 +58,28 @@ export const OPERATION = {
       "Whether the log is flushed before a write is acknowledged. no is for test clusters: a crash of the machine can then lose acknowledged " +
       "writes and corrupt the log. Only the default storage engine obeys it.",
   }),
+  // Of two settings with one destination, the later wins.
   wayBackHours: setting(wholeNumber("h", 0, 8760), {
     group: "Operation",
     to: "wayBackMs",
     as: (hours: number) => hours * 3_600_000,
     fallback: "168",
-    help:
-      "Hours for which an upgraded ensemble stays readable for the release before, once all its servers are new. 0 if you will not go back: " +
-      "what needs the new format is used at once.",
+    help: "Deprecated name of rollbackWindowHours, which has precedence.",
+    ours: true,
+  }),
+  rollbackWindowHours: setting(wholeNumber("h", 0, 8760), {
+    group: "Operation",
+    to: "wayBackMs",
+    as: (hours: number) => hours * 3_600_000,
+    fallback: "168",
+    help: "The rollback window: hours for which the previous release can still read the data once all servers are upgraded. 0 enables the new data format immediately, and rules out a rollback.",
     ours: true,
   }),
   strictConfig: setting(trueOrFalse(), {
     group: "Operation",
     to: "program",
     fallback: "false",
-    help: "Refuse unknown keys, variables and four-letter words, instead of warning of them.",
+    help: "Reject unknown keys, environment variables and four-letter words, instead of logging a warning.",
     ours: true,
   }),
   rotatedLogFile: setting(kind(z.string().min(1), "the path of a file", "file"), {
@@ -88,7 +93,7 @@ export const OPERATION = {
     group: "Operation",
     to: "program",
     fallback: "warn",
-    help: "The least important log lines that are written (JSON, on standard error).",
+    help: "Minimum log level. Logs are JSON on standard error.",
     ours: true,
   }),
 };

@@ -37,8 +37,8 @@ export const SASL = {
   "java.security.auth.login.config": setting(file(), {
     group: "SASL",
     to: "program",
-    fallback: "none; ZooKeeper's way works, too: JVMFLAGS=-Djava.security.auth.login.config=FILE",
-    help: "Login file of Java (JAAS): its section Server names the users and passwords, or the keytab, that clients log in with.",
+    fallback: "none; JVMFLAGS=-Djava.security.auth.login.config=FILE also works",
+    help: "The JAAS file. Its section Server has the users and passwords, or the keytab, for client authentication.",
   }),
   authProvider: setting(
     several(
@@ -49,58 +49,58 @@ export const SASL = {
     {
       group: "SASL",
       to: "program",
-      fallback: "what is built in",
-      help: "Authentication providers, one in each authProvider.N or all here with commas between. Every server needs the same.",
+      fallback: "the built-in providers",
+      help: "Authentication providers: one per authProvider.N, or a comma-separated list. All servers need the same providers.",
     },
   ),
-  superUser: setting(several("names, with commas between", "user", /^[^,\s][^,]*$/), {
+  superUser: setting(several("a comma-separated list of names", "user", /^[^,\s][^,]*$/), {
     group: "SASL",
     to: "program",
     fallback: "none",
-    help: "Users that may do everything once they have logged in by SASL; others can follow in superUser.N.",
+    help: "SASL users who bypass ACLs. More can be listed in superUser.N.",
   }),
   "SASLAuthenticationProvider.superPassword": setting(kind(z.string().min(1), "a password", "password"), {
     group: "SASL",
     to: "program",
-    fallback: "what the login file says",
-    help: "Password of the user super, who must be in the login file as user_super.",
+    fallback: "from the JAAS file",
+    help: "Password of the user super, who must be in the JAAS file as user_super.",
     secret: true,
   }),
   letAnySaslUserDoX: setting(kind(z.string().min(1), "an id", "id"), {
     group: "SASL",
     to: "program",
     fallback: "none",
-    help: "Id in ACLs that stands for everybody who has logged in by SASL.",
+    help: "ACL id that matches every SASL-authenticated client.",
   }),
   allowSaslFailedClients: setting(trueOrFalse(), {
     group: "SASL",
     to: "program",
     fallback: "false",
-    help: "Let clients whose login failed go on as if they had not tried.",
+    help: "Let clients whose SASL authentication fails continue unauthenticated.",
   }),
   sessionRequireClientSASLAuth: setting(trueOrFalse(), {
     group: "SASL",
     to: "program",
     fallback: "false",
-    help: "Clients must log in by SASL before anything else. The same as enforce.auth.schemes=sasl.",
+    help: "Require SASL authentication before any other request. Equivalent to enforce.auth.schemes=sasl.",
   }),
   "sasl.serverconfig": setting(section(), {
     group: "SASL",
     to: "program",
     fallback: "Server",
-    help: "Section of the login file for clients of this server.",
+    help: "Section of the JAAS file for clients of this server.",
   }),
   "security.auth_to_local": setting(
     kind(
       z.string().refine((rules) => objectionToRules(rules) === undefined),
-      "rules as DEFAULT or RULE:[1:$1@$0]s/@.*//, with blanks between",
+      "space-separated rules, such as DEFAULT or RULE:[1:$1@$0]s/@.*//",
       "rules",
     ),
     {
       group: "SASL",
       to: "program",
       fallback: "DEFAULT",
-      help: "How Kerberos principals get their short names. A principal that matches no rule cannot log in.",
+      help: "Rules that map Kerberos principals to short names. A principal that matches no rule cannot authenticate.",
     },
   ),
   "kerberos.removeHostFromPrincipal": setting(trueOrFalse(), {
@@ -119,38 +119,38 @@ export const SASL = {
     group: "SASL",
     to: "program",
     fallback: "KRB5_CONFIG, or else /etc/krb5.conf",
-    help: "Kerberos' own configuration. Its default_realm is the one that the rule DEFAULT fits. Its KDCs give the tickets for other servers.",
+    help: "The Kerberos configuration. The rule DEFAULT matches its default_realm, and its KDCs issue the tickets for other servers.",
   }),
 
   "quorum.auth.enableSasl": setting(trueOrFalse(), {
     group: "Ensemble",
     to: "program",
     fallback: "false",
-    help: "Whether the other servers may log in by SASL, as users of the login file. The first step of a switch.",
+    help: "Accept SASL authentication from other servers, with the users of the JAAS file. Step 1 of a rolling change.",
   }),
   "quorum.auth.learnerRequireSasl": setting(trueOrFalse(), {
     group: "Ensemble",
     to: "program",
     fallback: "false",
-    help: "Whether this server logs in where it calls. The second step, when all servers have enableSasl.",
+    help: "Authenticate to other servers with SASL. Step 2, once all servers have enableSasl.",
   }),
   "quorum.auth.serverRequireSasl": setting(trueOrFalse(), {
     group: "Ensemble",
     to: "program",
     fallback: "false",
-    help: "Whether others must log in here. The last step, when all servers have learnerRequireSasl.",
+    help: "Require other servers to authenticate with SASL. Step 3, once all servers have learnerRequireSasl.",
   }),
   "quorum.auth.server.saslLoginContext": setting(section(), {
     group: "Ensemble",
     to: "program",
     fallback: "QuorumServer",
-    help: "Section of the login file for other servers that log in here.",
+    help: "Section of the JAAS file that authenticates other servers.",
   }),
   "quorum.auth.learner.saslLoginContext": setting(section(), {
     group: "Ensemble",
     to: "program",
     fallback: "QuorumLearner",
-    help: "Section of the login file by which this server logs in at others.",
+    help: "Section of the JAAS file with this server's credentials for other servers.",
   }),
   "quorum.auth.kerberos.servicePrincipal": setting(
     kind(z.string().regex(/^[^/@\s]+\/[^/@\s]+(@[^/@\s]+)?$/), "a principal, as zkquorum/_HOST", "principal"),

@@ -23,7 +23,7 @@ export interface Kind<T> {
 }
 
 export type Group =
-  | "Where"
+  | "Addresses and directories"
   | "Ensemble"
   | "Sessions and connections"
   | "Znodes"

@@ -8,19 +8,19 @@ export const ZNODES = {
     group: "Znodes",
     to: "extendedTypes",
     fallback: `${DEFAULT_OPTIONS.extendedTypes} (ZooKeeper: false)`,
-    help: "Znodes with a time to live.",
+    help: "Enable TTL znodes.",
   }),
   "znode.container.checkIntervalMs": setting(wholeNumber("ms", 1), {
     group: "Znodes",
     to: "containerCheckIntervalMs",
     fallback: `${DEFAULT_OPTIONS.containerCheckIntervalMs}`,
-    help: "How often empty containers and znodes that outlived their time are collected.",
+    help: "Interval at which empty containers and expired TTL znodes are deleted.",
   }),
   "znode.container.maxPerMinute": setting(wholeNumber("znodes", 1), {
     group: "Znodes",
     to: "containersPerMinuteMax",
     fallback: `${DEFAULT_OPTIONS.containersPerMinuteMax}`,
-    help: "How many are collected in a minute at most.",
+    help: "Maximum number of such deletions per minute.",
   }),
   "znode.container.maxNeverUsedIntervalMs": setting(wholeNumber("ms", 0), {
     group: "Znodes",
@@ -32,7 +32,7 @@ export const ZNODES = {
     group: "Znodes",
     to: "enforceQuota",
     fallback: `${DEFAULT_OPTIONS.enforceQuota}`,
-    help: "Whether a hard quota refuses writes beyond it. Otherwise it is only logged.",
+    help: "Reject writes that exceed a hard quota. Otherwise they are only logged.",
   }),
   clickhouseExtensions: setting(trueOrFalse(), {
     group: "Znodes",

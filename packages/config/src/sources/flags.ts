@@ -29,6 +29,6 @@ export function numberedLine(
   const key = number.startsWith(`${family}.`) ? number : `${family}.${number}`;
   const given: Assignment = { key, ...typed(whole.slice(at + 1)), place, source };
   if (family === "server" && /;\s*(server\.)?\d+=/.test(given.value))
-    return problem(given, "names several servers: blanks or commas belong between them");
+    return problem(given, "names several servers: separate them with spaces or commas");
   return at >= 0 ? given : problem({ ...given, key: family }, `must be N=…, as ${NUMBERED[family].example}`);
 }

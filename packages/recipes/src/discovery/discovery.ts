@@ -143,7 +143,10 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
     const entry = this.registered.get(this.pathOf(name, id));
     if (entry === undefined) throw new CoordinationError("BAD_ARGUMENTS", `${name} ${id} is not registered here.`);
     if (entry.instance.serviceType !== serviceType)
-      throw new CoordinationError("BAD_ARGUMENTS", `${name} ${id} is ${entry.instance.serviceType}: register it anew.`);
+      throw new CoordinationError(
+        "BAD_ARGUMENTS",
+        `${name} ${id} is ${entry.instance.serviceType}: register it again.`,
+      );
     const data = this.codec.encode(instance);
     entry.instance = instance;
     await entry.node.setData(data, options);

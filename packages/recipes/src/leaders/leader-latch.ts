@@ -126,7 +126,7 @@ export class LeaderLatch implements AsyncDisposable {
         const { lease } = this;
         if (lease !== undefined) return lease;
         if (this.isOver) throw this.failure?.error ?? this.closedError();
-        if (this.started === undefined) throw badArgument(`The latch ${this.path} takes no part yet: start it first.`);
+        if (this.started === undefined) throw badArgument(`The latch ${this.path} is not started: start it first.`);
         await this.nextChange(signal);
       }
     });
@@ -254,7 +254,7 @@ export class LeaderLatch implements AsyncDisposable {
     if (!isFailure) return;
     // The caller of `start` is told in any case.
     if (this.events.listenerCount("failed") === 0 && this.running !== undefined)
-      warn(`the latch ${this.path} takes no part any more`, error);
+      warn(`the latch ${this.path} has left the election`, error);
     this.tell(() => this.events.emit("failed", error));
   }
 

@@ -100,7 +100,8 @@ export class LeaderSelector implements AsyncDisposable {
    *   if the selector or the client is closed before it led; `BAD_ARGUMENTS` if the selector runs already.
    */
   run(options: WaitOptions = {}): Promise<void> {
-    if (this.running !== undefined) return Promise.reject(badArgument(`${this.path}: the selector runs already.`));
+    if (this.running !== undefined)
+      return Promise.reject(badArgument(`${this.path}: the selector is already running.`));
     if (this.closing.signal.aborted) return Promise.reject(this.closedError());
     const running = limit(`running for ${this.path}`, options, (signal) => this.campaign(signal)).finally(() => {
       this.running = undefined;

@@ -57,7 +57,7 @@ export class Appender {
     if (this.queue.length >= this.options.waitingMax)
       throw new CoordinationError(
         "OVERLOADED",
-        `more than ${this.options.waitingMax} appends to ${this.path} wait: await some before you make more`,
+        `more than ${this.options.waitingMax} appends to ${this.path} are queued: await some before you make more`,
       );
     return new Promise((resolve, reject) => {
       const pending: Pending = {

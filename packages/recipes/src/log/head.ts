@@ -114,7 +114,7 @@ export class HeadStore {
   }
 
   deleted(): CoordinationError {
-    const text = `the log ${this.path} was deleted: what is there now, if anything, is another`;
+    const text = `the log ${this.path} was deleted, and may have been created again`;
     return new CoordinationError("NO_NODE", text, { path: this.path });
   }
 

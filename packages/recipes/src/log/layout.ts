@@ -122,5 +122,5 @@ function parse(path: string, data: Buffer): Record<string, unknown> {
 }
 
 function malformed(path: string, cause?: unknown): CoordinationError {
-  return new CoordinationError("DATA_INCONSISTENCY", `${path} does not hold what a log keeps there`, { path, cause });
+  return new CoordinationError("DATA_INCONSISTENCY", `${path} does not contain valid log metadata`, { path, cause });
 }

@@ -361,7 +361,7 @@ export class PersistentNode implements AsyncDisposable {
     if (this.told === czxid) return;
     this.told = czxid;
     const whose = ephemeralOwner === 0n ? "" : ` by session ${formatSessionId(ephemeralOwner)}`;
-    const text = `${at} was replaced${whose}: it is created again when that has gone`;
+    const text = `${at} was replaced${whose}: it is created again once that znode is deleted`;
     this.tellProblem(new CoordinationError("NODE_EXISTS", text, { path: at }));
   }
 

@@ -24,7 +24,7 @@ export function jsonCodec<T>(): Codec<T> {
   return {
     encode(value) {
       const text = JSON.stringify(value);
-      if (text === undefined) throw new CoordinationError("BAD_ARGUMENTS", `JSON has no word for a ${typeof value}.`);
+      if (text === undefined) throw new CoordinationError("BAD_ARGUMENTS", `JSON cannot represent a ${typeof value}.`);
       return text;
     },
     decode(data) {

@@ -212,7 +212,7 @@ export class Place {
     const read = () => this.queue.client.get(path, { watch: this.onEvent, signal });
     const { data } = await persist(signal, read).catch(this.onNoNode);
     if (data.equals(REVOKE_BYTES))
-      this.asked.abort(new CoordinationError("ABORTED", `${path} was asked to let go`, { path }));
+      this.asked.abort(new CoordinationError("ABORTED", `${path} was asked to release its lease`, { path }));
   }
 
   private readonly onEvent = (event: WatchEvent): void => {

@@ -381,7 +381,7 @@ function decodeRecord(id: string, path: string, bytes: Buffer, createdMs: number
 }
 
 function malformed(path: string, cause?: unknown): CoordinationError {
-  return new CoordinationError("DATA_INCONSISTENCY", `${path} does not hold what a transaction keeps there`, {
+  return new CoordinationError("DATA_INCONSISTENCY", `${path} does not contain a valid transaction record`, {
     path,
     cause,
   });

@@ -12,7 +12,7 @@ import { checkPath } from "./paths.ts";
 export const getAcl: Command = {
   name: "getAcl",
   usage: "[-s] path",
-  summary: "show who may do what with a znode",
+  summary: "show a znode's ACL",
   options: { s: { help: "stats" } },
   examples: { "getAcl /app": "" },
   wordsMin: 1,
@@ -27,16 +27,16 @@ export const getAcl: Command = {
 export const setAcl: Command = {
   name: "setAcl",
   usage: "[-s] [-v version] [-R] path acl",
-  summary: "change who may do what with a znode",
+  summary: "set a znode's ACL",
   options: {
     s: { help: "stats" },
     v: { value: "version", help: "only if its ACL has this version" },
     R: { help: "recursive" },
   },
   examples: {
-    "setAcl /app world:anyone:r": "everybody may read; nobody may change it, or this ACL",
-    "setAcl /app auth::cdrwa": "whoever said `addauth` in this session, for everything",
-    "setAcl -R /app digest:ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=:cdrwa,world:anyone:r": "with all below",
+    "setAcl /app world:anyone:r": "everyone may read; no one may change the data or the ACL",
+    "setAcl /app auth::cdrwa": "all permissions for the identities added with `addauth`",
+    "setAcl -R /app digest:ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=:cdrwa,world:anyone:r": "recursively",
   },
   wordsMin: 2,
   async run({ options, words: [path = "", text = ""], zk, line, note, failed, progress, signal }) {
@@ -67,7 +67,7 @@ export const setAcl: Command = {
 export const addauth: Command = {
   name: "addauth",
   usage: "scheme auth",
-  summary: "say who you are, for this session",
+  summary: "add credentials to this session",
   options: {},
   examples: { "addauth digest ann:secret": "kept out of the history file" },
   words: ["digest"],
@@ -82,7 +82,7 @@ export const addauth: Command = {
 export const whoami: Command = {
   name: "whoami",
   usage: "",
-  summary: "show whom the server takes you for",
+  summary: "show the identities of this session",
   options: {},
   examples: { whoami: "" },
   words: "none",

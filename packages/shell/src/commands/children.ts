@@ -12,7 +12,7 @@ export const children: Command = {
   summary: "list the children of a znode one per line, page by page",
   options: {
     after: { value: "name", help: "begin after this name" },
-    limit: { value: "count", help: "print at most so many" },
+    limit: { value: "count", help: "print at most this many" },
   },
   examples: { "children --limit 10 /app": "the first ten by name" },
   wordsMin: 1,

@@ -39,20 +39,20 @@ function entriesAt(place: Place, signal: AbortSignal, mayBeMissing: boolean): En
 export const cp: Command = {
   name: "cp",
   usage: "[--dry-run] [--delete] source target",
-  summary: "make a subtree like another one, also between clusters and files",
+  summary: "copy a subtree, also between clusters and files",
   options: {
-    "dry-run": { help: "only say what would be done" },
+    "dry-run": { help: "only print what would be done" },
     delete: { help: "also delete what only the target has" },
   },
   examples: {
     "cp /app /app-copy": "",
     "cp /app app.json": "into a file, ACLs included",
     "cp app.json zk://10.0.0.1:2181/app": "from a file into another cluster",
-    "cp --delete zk://old:2181/ /": "everything, from another cluster; again and again until clients have moved",
+    "cp --delete zk://old:2181/ /": "everything from another cluster; repeat until the clients have moved",
   },
   notes: [
     "Data, ACLs, quotas and the numbers of sequential znodes are copied. Ephemerals, versions and times are not.",
-    "Servers do not tell which znodes are containers or have a time to live: their copies are persistent.",
+    "Servers do not report which znodes are containers or have a TTL: their copies are persistent.",
   ],
   isLocal: true,
   opensSessions: true,
@@ -77,7 +77,7 @@ export const cp: Command = {
 function refuseNested(from: string, to: string): void {
   const below = (path: string, above: string) => path === above || above === "/" || path.startsWith(`${above}/`);
   if (below(to, from) || below(from, to))
-    throw new Failure(`${from} and ${to} are the same subtree, or one lies in the other`);
+    throw new Failure(`${from} and ${to} are the same subtree, or one contains the other`);
 }
 
 async function intoCluster(run: Run, source: Place, target: Extract<Place, { type: "znode" }>): Promise<object> {
@@ -202,7 +202,7 @@ function tell(
 export const diff: Command = {
   name: "diff",
   usage: "left right",
-  summary: "show what two subtrees do not have in common, also between clusters and files",
+  summary: "compare two subtrees, also between clusters and files",
   options: {},
   examples: {
     "diff /app zk://10.0.0.1:2181/app": "",

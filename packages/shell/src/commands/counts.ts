@@ -7,7 +7,7 @@ export const getEphemerals: Command = {
   usage: "path",
   summary: "list this session's ephemerals",
   options: {},
-  examples: { getEphemerals: "", "getEphemerals /app": "those whose paths begin so" },
+  examples: { getEphemerals: "", "getEphemerals /app": "only those with this path prefix" },
   async run({ words: [path], zk, line, output, signal }) {
     const paths = await zk.getEphemerals(path === undefined ? "/" : checkPath(path), { signal });
     line(`[${paths.map((each) => output.part(each)).join(", ")}]`);
@@ -18,7 +18,7 @@ export const getEphemerals: Command = {
 export const getAllChildrenNumber: Command = {
   name: "getAllChildrenNumber",
   usage: "path",
-  summary: "count the znodes below, at any depth",
+  summary: "count a znode's descendants",
   options: {},
   examples: { "getAllChildrenNumber /app": "" },
   wordsMin: 1,

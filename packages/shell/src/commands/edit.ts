@@ -20,7 +20,7 @@ export const edit: Command = {
     const path = checkPath(text);
     const { data, stat } = await zk.get(path, { signal });
     if (!isText(data))
-      throw new Failure(`The data of ${path} is no text`, {
+      throw new Failure(`The data of ${path} is not text`, {
         path,
         hint: "`get -b` shows it as base64, and `set -b` writes it.",
       });
@@ -33,7 +33,7 @@ export const edit: Command = {
       const editor = process.env.VISUAL || process.env.EDITOR || "vi";
       // A shell runs the editor, since people write `code --wait`.
       const code = await shell.foreground("sh", ["-c", `${editor} "$0"`, file]);
-      if (code !== 0) throw new Failure(`${editor} ended with ${code}: ${path} is as it was`, { path });
+      if (code !== 0) throw new Failure(`${editor} exited with ${code}: ${path} is unchanged`, { path });
       const edited = withoutAddedNewline(data, await readFile(file));
       if (edited.equals(data)) {
         line("Nothing changed.");
@@ -48,7 +48,7 @@ export const edit: Command = {
       const why = isCoordinationError(error, "BAD_VERSION")
         ? "somebody else has changed it meanwhile"
         : (error as Error).message;
-      throw new Failure(`${path} is as it was: ${why}. Your text is in ${file}`, { code: error.code, path });
+      throw new Failure(`${path} is unchanged: ${why}. Your text is in ${file}`, { code: error.code, path });
     } finally {
       if (!isKept) await rm(folder, { recursive: true, force: true });
     }

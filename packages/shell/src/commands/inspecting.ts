@@ -63,14 +63,14 @@ function levelOf(root: string, path: string): number {
 }
 
 function countOf(text: string, option: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new Failure(`${option} must be a whole number, not "${text}"`);
+  if (!/^\d{1,9}$/.test(text)) throw new Failure(`${option} must be an integer, not "${text}"`);
   return Number(text);
 }
 
 export const find: Command = {
   name: "find",
   usage: "[path] [-name pattern] [-size [+|-]bytes] [-older age] [-newer age] [-ephemeral] [-owner session] [-l]",
-  summary: "list the znodes of a subtree that fit",
+  summary: "list the znodes of a subtree that match",
   options: {
     name: { value: "pattern", help: "the name, with * and ?" },
     size: { value: "bytes", help: "length of the data: +10k above, -10k below, 0 for none" },
@@ -82,8 +82,8 @@ export const find: Command = {
   },
   examples: {
     "find /app -name 'lock-*'": "",
-    "find / -size +100k -l": "what is large",
-    "find /app -ephemeral -older 7d": "sessions that have been there for long",
+    "find / -size +100k -l": "find large znodes",
+    "find /app -ephemeral -older 7d": "find old ephemerals",
   },
   async run(run) {
     const {
@@ -158,9 +158,9 @@ export const grep: Command = {
   usage: "[-i] [-v] [-F] [-l] pattern [path]",
   summary: "find lines in the data of a subtree",
   options: {
-    i: { help: "capitals do not count" },
-    v: { help: "lines that do not fit" },
-    F: { help: "the pattern is plain text, no regular expression" },
+    i: { help: "ignore case" },
+    v: { help: "print lines that do not match" },
+    F: { help: "treat the pattern as plain text, not as a regular expression" },
     l: { help: "only the paths" },
   },
   examples: { "grep -i 'jdbc:.*prod' /app": "", "grep -lF 10.0.0.7 /": "who names this address" },
@@ -218,8 +218,8 @@ export const du: Command = {
   usage: "[-n count] [-d depth] [path]",
   summary: "show the largest subtrees",
   options: {
-    n: { value: "count", help: "how many, default 20" },
-    d: { value: "depth", help: "levels below the path that are told apart, default 1" },
+    n: { value: "count", help: "number of subtrees, default 20" },
+    d: { value: "depth", help: "depth at which subtrees are summed, default 1" },
   },
   examples: { "du /": "", "du -d 3 -n 50 /app": "" },
   async run({ options, words: [path = "/"], zk, item, output, progress, failed, signal }) {

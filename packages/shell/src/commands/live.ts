@@ -11,7 +11,7 @@ export const watch: Command = {
   name: "watch",
   usage: "[-r] [-d] [path]",
   summary: "show changes as they happen, until Ctrl+C",
-  options: { r: { help: "of all below as well" }, d: { help: "with the data that a znode has then" } },
+  options: { r: { help: "include descendants" }, d: { help: "also print the znode's data" } },
   examples: { "watch -r /app": "", "watch -rd /app/config": "" },
   async run(run) {
     const {
@@ -71,8 +71,8 @@ export const top: Command = {
   usage: "[-i interval] [-n times]",
   summary: "show what the servers are doing, until Ctrl+C",
   options: {
-    i: { value: "age", help: "between two looks, default 2s" },
-    n: { value: "times", help: "looks; default 1 where no terminal shows them" },
+    i: { value: "age", help: "refresh interval, default 2s" },
+    n: { value: "times", help: "number of refreshes; default 1 if the output is not a terminal" },
   },
   examples: { top: "", "top -i 10s -n 6": "a minute of it" },
   words: "none",
@@ -82,7 +82,7 @@ export const top: Command = {
     const intervalMs = durationMs(options.get("i") ?? "2s", "-i");
     const isLive = output.isTerminal && !isJson;
     const times = Number(options.get("n") ?? (isLive ? Number.POSITIVE_INFINITY : 1));
-    if (!(times >= 1)) throw new Failure("-n must be a whole number above 0");
+    if (!(times >= 1)) throw new Failure("-n must be an integer above 0");
     const addresses = addressesOf(shell.servers);
     let before: readonly Look[] = [];
     for (let time = 0; time < times; time++) {

@@ -19,19 +19,19 @@ const SYNC_MS = 30_000;
 export const create: Command = {
   name: "create",
   usage: "[-s] [-e] [-c] [-t ttl] [-p] path [data] [acl]",
-  summary: "make a znode",
+  summary: "create a znode",
   options: {
-    e: { help: "ephemeral: it goes with the session" },
-    s: { help: "sequential: ten digits are put behind the name" },
-    c: { help: "container: it goes when its last child has gone" },
-    t: { value: "ms", help: "goes when it was neither changed nor had children for so long" },
-    p: { help: "makes the missing znodes above it, too, without data" },
+    e: { help: "ephemeral: deleted when the session ends" },
+    s: { help: "sequential: ten digits are appended to the name" },
+    c: { help: "container: deleted after its last child" },
+    t: { value: "ms", help: "TTL: deleted after this long without changes and children" },
+    p: { help: "also create missing parents, without data" },
   },
   examples: {
     "create /app": "without data",
-    "create -p /app/mail/limit 10": "and what is missing of /app/mail",
+    "create -p /app/mail/limit 10": "also creates /app/mail if it is missing",
     'create /app/config "two words"': "",
-    "create -s -e /app/members/m- 10.0.0.1:80": "gone with this session",
+    "create -s -e /app/members/m- 10.0.0.1:80": "deleted when this session ends",
     "create /app/secret x digest:ann:hash=:cdrwa": "only for ann; `help setAcl` has more",
   },
   wordsMin: 1,
@@ -61,9 +61,7 @@ async function missingAbove(zk: Client, path: string, signal: AbortSignal): Prom
     missing = at;
   }
   const hint =
-    missing === "/"
-      ? "The path behind the servers does not exist yet: `create -p` makes it, too."
-      : "`create -p` makes what is missing above a znode.";
+    missing === "/" ? "The chroot does not exist: `create -p` creates it too." : "`create -p` creates missing parents.";
   return new Failure(`Node does not exist: ${missing}`, { code: "NO_NODE", path: missing, hint });
 }
 
@@ -113,8 +111,8 @@ export const remove: Command = {
 export const deleteall: Command = {
   name: "deleteall",
   usage: "path [-b batch size]",
-  summary: "delete a znode and all that is below",
-  options: { b: { value: "size", help: "znodes a transaction, default 1000; 0 for one after the other" } },
+  summary: "delete a znode and its descendants",
+  options: { b: { value: "size", help: "znodes per transaction, default 1000; 0 deletes them one by one" } },
   examples: { "deleteall /app/old": "" },
   wordsMin: 1,
   async run({ options, words: [path = ""], zk, signal, progress, failed }) {
@@ -135,7 +133,7 @@ async function deleteTree(
   signal: AbortSignal,
   progress: (text: string) => void,
 ): Promise<{ readonly count: number; readonly isComplete: boolean }> {
-  if (root === "/") throw new Failure("The root cannot be deleted: name what is below it", { path: "/" });
+  if (root === "/") throw new Failure("The root cannot be deleted: specify its children", { path: "/" });
   let count = 0;
   /** Znodes on the way down. Each goes into a batch after all znodes below it. */
   const above: string[] = [];
@@ -240,7 +238,7 @@ export const ls: Command = {
     w: { help: "watch" },
     R: { help: "recurse" },
   },
-  examples: { "ls /": "", "ls -s /app": "with the Stat of /app", "ls -R /app": "the paths of all below" },
+  examples: { "ls /": "", "ls -s /app": "with the Stat of /app", "ls -R /app": "all descendants" },
   async run(run) {
     const { options, words, zk, line, signal, output } = run;
     if (options.has("?"))

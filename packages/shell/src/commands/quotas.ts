@@ -40,7 +40,10 @@ export const setquota: Command = {
     N: { ...OPTIONS.N, value: "count" },
     B: { ...OPTIONS.B, value: "bytes" },
   },
-  examples: { "setquota -n 1000 /app": "more is logged by the server", "setquota -N 1000 /app": "more is refused" },
+  examples: {
+    "setquota -n 1000 /app": "soft limit: the server logs a warning",
+    "setquota -N 1000 /app": "hard limit: the server rejects the write",
+  },
   wordsMin: 1,
   async run({ options, words: [path = ""], zk, line, note, signal }) {
     const letter = chosen(options);
@@ -86,7 +89,7 @@ export const setquota: Command = {
 export const listquota: Command = {
   name: "listquota",
   usage: "path",
-  summary: "show the limits of a subtree, and what it has",
+  summary: "show a subtree's quota and usage",
   options: {},
   examples: { "listquota /app": "" },
   wordsMin: 1,
@@ -111,7 +114,7 @@ export const listquota: Command = {
 export const delquota: Command = {
   name: "delquota",
   usage: "[-n|-b|-N|-B] path",
-  summary: "take a limit away, or all of them",
+  summary: "remove one limit of a quota, or all",
   options: OPTIONS,
   examples: { "delquota /app": "", "delquota -N /app": "only this limit" },
   wordsMin: 1,

@@ -105,7 +105,7 @@ export const version: Command = {
 export const help: Command = {
   name: "help",
   usage: "[command]",
-  summary: "explain a command, or list them",
+  summary: "show help for a command, or list the commands",
   options: {},
   examples: { "help find": "" },
   words: "commands",
@@ -120,7 +120,7 @@ function listCommands({ shell: { commands }, line, output, isJson }: Run): objec
   const width = Math.max(...commands.map((command) => command.name.length));
   for (const { name, summary } of commands) line(`  ${name.padEnd(width)}  ${summary}`);
   line("");
-  const more = "has options and examples. Tab completes; --json behind any command answers in JSON.";
+  const more = "has options and examples. Tab completes; --json after any command answers in JSON.";
   if (!isJson) output.styled(`${output.colours.bold("help COMMAND")} ${more}`);
   return { commands: commands.map(({ name, usage, summary }) => ({ name, usage, summary })) };
 }

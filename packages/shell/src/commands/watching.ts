@@ -8,15 +8,15 @@ export const addWatch: Command = {
   name: "addWatch",
   usage:
     "[-m mode] path # optional mode is one of [PERSISTENT, PERSISTENT_RECURSIVE] - default is PERSISTENT_RECURSIVE",
-  summary: "tell every change of a znode from now on",
+  summary: "add a persistent watch on a znode",
   options: {
     m: {
       value: "mode",
-      help: "PERSISTENT for the znode and its children, PERSISTENT_RECURSIVE for all below",
+      help: "PERSISTENT for the znode and its children, PERSISTENT_RECURSIVE for all descendants",
       choices: ["PERSISTENT", "PERSISTENT_RECURSIVE"],
     },
   },
-  examples: { "addWatch /app": "with all below", "addWatch -m PERSISTENT /app": "" },
+  examples: { "addWatch /app": "recursively", "addWatch -m PERSISTENT /app": "" },
   wordsMin: 1,
   wordsMax: 1,
   async run({ options, words: [path = ""], watches, signal }) {
@@ -30,7 +30,7 @@ export const addWatch: Command = {
 export const removewatches: Command = {
   name: "removewatches",
   usage: "path [-c|-d|-a] [-l]",
-  summary: "stop telling changes of a znode",
+  summary: "remove watches from a znode",
   options: {
     c: { help: "child watcher type" },
     d: { help: "data watcher type" },
@@ -59,7 +59,7 @@ const KINDS: readonly (readonly [string, readonly WatchKind[]])[] = [
 export const printwatches: Command = {
   name: "printwatches",
   usage: "on|off",
-  summary: "switch on or off that changes are told, or ask",
+  summary: "turn printing of watch events on or off, or show the setting",
   options: {},
   examples: { "printwatches off": "" },
   words: ["on", "off"],
