@@ -26,8 +26,8 @@ export default defineConfig({
       // Those of age-encryption lie beside it.
       const [own] = ["aws4fetch", "age-encryption"].filter((one) => name === one);
       const main = fileURLToPath(import.meta.resolve(own ?? "age-encryption"));
-      const folder = own === undefined ? join(dirname(main), "../..", name) : join(dirname(main), "..");
-      await copyFile(join(folder, "LICENSE"), `dist/LICENSE-${name.replace("/", "-").replace("@", "")}.txt`);
+      const directory = own === undefined ? join(dirname(main), "../..", name) : join(dirname(main), "..");
+      await copyFile(join(directory, "LICENSE"), `dist/LICENSE-${name.replace("/", "-").replace("@", "")}.txt`);
     }
   },
 });

@@ -5,9 +5,9 @@ export class Refusal extends Error {}
 
 export interface Container {
   readonly variables: Variables;
-  /** The folders that outlive the container. */
+  /** The directories that outlive the container. */
   readonly volumes: readonly string[];
-  /** The folder into which {@link Plan.files} are written. */
+  /** The directory into which {@link Plan.files} are written. */
   readonly memory: string;
   fullHostname(): string;
   read(path: string): string;
@@ -82,7 +82,7 @@ export function idOf(name: string, text: string | undefined): string | undefined
   throw new Refusal(`${name} must be a server id, but is ${JSON.stringify(text)}`);
 }
 
-/** The folder, if it is on a volume. A state is of no use without its log, so the log never goes to a folder that ends with the container. */
+/** The directory, if it is on a volume. A state is of no use without its log, so the log never goes to a directory that ends with the container. */
 export function ifKept({ volumes }: Container, folder: string): string | undefined {
   return volumes.some((volume) => `${folder}/`.startsWith(`${volume}/`)) ? folder : undefined;
 }

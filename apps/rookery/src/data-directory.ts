@@ -8,48 +8,48 @@ import { codeOf, REASONS } from "./errors.ts";
 /** The directory, inside a data directory, in which a restore or an import is staged. No server starts while it exists. */
 export const DRAFT = "unfinished";
 
-/** Whether a folder is the data folder of a server. Such a folder has a log. */
-export function holdsData(folder: string): boolean {
-  return existsSync(join(folder, "log"));
+/** Whether a directory is the data directory of a server. Such a directory has a log. */
+export function holdsData(directory: string): boolean {
+  return existsSync(join(directory, "log"));
 }
 
-/** The folder in which `@rookery/takeover` keeps its stage. */
+/** The directory in which `@rookery/takeover` keeps its stage. */
 export const TAKEOVER_FOLDER = "takeover";
-/** The folder belongs to a ZooKeeper server, or to a takeover of one. */
+/** The directory belongs to a ZooKeeper server, or to a takeover of one. */
 export const TAKEOVER = Symbol("takeover");
 
 /**
- * Why the folder cannot be used, and what to do. Undefined if it can.
- * @param hasFile - Whether a file gives the settings. Without ZooKeeper's own, nobody can tell where its server runs.
+ * Why the directory cannot be used, and what to do. Undefined if it can.
+ * @param hasFile - Whether a file gives the settings. Without ZooKeeper's own, its server's address is unknown.
  */
 export async function prepareFolder(
-  folder: string,
+  directory: string,
   make: boolean,
   hasFile = false,
 ): Promise<string | typeof TAKEOVER | undefined> {
   try {
-    if (make) await makeDirectory(folder);
-    if (!(await stat(folder)).isDirectory())
-      return `The data directory ${folder} is not a directory. Choose another with --data-dir.`;
-    await access(folder, constants.R_OK | constants.W_OK | constants.X_OK);
-    const names = await readdir(folder);
+    if (make) await makeDirectory(directory);
+    if (!(await stat(directory)).isDirectory())
+      return `The data directory ${directory} is not a directory. Choose another with --data-dir.`;
+    await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
+    const names = await readdir(directory);
     if (names.includes(DRAFT)) {
-      return `The data directory ${folder} contains an unfinished restore or import (${DRAFT}).\nRun that command again to start over, or remove everything except myid.`;
+      return `The data directory ${directory} contains an unfinished restore or import (${DRAFT}).\nRun that command again to start over, or remove everything except myid.`;
     }
-    if (existsSync(join(folder, TAKEOVER_FOLDER, "stage.json"))) return TAKEOVER;
-    // ZooKeeper may have a folder called log there, too. The image writes taken-over, also for a server that begins empty.
+    if (existsSync(join(directory, TAKEOVER_FOLDER, "stage.json"))) return TAKEOVER;
+    // ZooKeeper may have a directory called log there, too. The image writes taken-over, also for a server that begins empty.
     const isOurs =
       ["log", "log.moved"].some((name) => names.includes(name)) &&
       ["meta", "state", "taken-over"].some((name) => names.includes(name));
     if (names.includes("version-2") && !isOurs) {
-      if (hasFile && (await readdir(join(folder, "version-2"))).length > 0) return TAKEOVER;
-      return `The data directory ${folder} contains ZooKeeper's data (version-2), which this server cannot serve directly.\nTo take that server over, start with its zoo.cfg: rookery serve --config zoo.cfg.\nOr import it into a new directory: rookery import ${folder} --data-dir NEW, with --log-dir if it has a dataLogDir. Then start with --data-dir NEW.`;
+      if (hasFile && (await readdir(join(directory, "version-2"))).length > 0) return TAKEOVER;
+      return `The data directory ${directory} contains ZooKeeper's data (version-2), which this server cannot serve directly.\nTo take that server over, start with its zoo.cfg: rookery serve --config zoo.cfg.\nOr import it into a new directory: rookery import ${directory} --data-dir NEW, with --log-dir if it has a dataLogDir. Then start with --data-dir NEW.`;
     }
     return undefined;
   } catch (error) {
     const reason = REASONS[codeOf(error)] ?? (error as Error).message;
     const hint =
       codeOf(error) === "ENOENT" ? "Create it, or set datadir.autocreate=true." : "Choose another with --data-dir.";
-    return `The data directory ${folder} cannot be used: ${reason}.\n${hint}`;
+    return `The data directory ${directory} cannot be used: ${reason}.\n${hint}`;
   }
 }

@@ -12,7 +12,7 @@ beforeEach(() => {
 
 const open = (name?: string) => openEngine(name, { folder, tables: ["t"] });
 
-describe("the storage engine of a data folder", () => {
+describe("the storage engine of a data directory", () => {
   it("is the default one unless another is named, and no other opens it later", async () => {
     await (await open()).close();
     await expect(open("@rookery/storage-sqlite")).rejects.toMatchObject({

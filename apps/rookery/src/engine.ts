@@ -1,4 +1,4 @@
-/** Opens a data folder with the storage engine that it belongs to, and with no other. */
+/** Opens a data directory with the storage engine that it belongs to, and with no other. */
 
 import { constants, existsSync, readFileSync } from "node:fs";
 import { cp, mkdtemp, rm, stat } from "node:fs/promises";
@@ -13,7 +13,7 @@ import { isFile, loadPackage } from "./packages.ts";
 const NAME_FILE = "engine";
 
 /**
- * Rejects with a `StorageError`, also if the package is missing or the folder belongs to another engine.
+ * Rejects with a `StorageError`, also if the package is missing or the directory belongs to another engine.
  *
  * @param options - May have options of the default engine, which other engines ignore.
  */
@@ -38,9 +38,9 @@ export async function openEngine(
 }
 
 /**
- * Opens the data of a server that is stopped, and writes nothing to its folder. Rejects with a `StorageError`.
+ * Opens the data of a server that is stopped, and writes nothing to its directory. Rejects with a `StorageError`.
  *
- * @param owner - The engine that the folder belongs to.
+ * @param owner - The engine that the directory belongs to.
  */
 export async function readEngine(owner: string, options: EngineOptions): Promise<StorageEngine> {
   const { folder } = options;
@@ -63,10 +63,10 @@ export async function readEngine(owner: string, options: EngineOptions): Promise
 }
 
 /**
- * The engine that opens a folder; undefined if the setting names another one than the folder's. A file counts by its whole path: a relative
- * path stays the file that it was when the data was made, whatever folder the server is started from.
+ * The engine that opens a directory; undefined if the setting names another one than the directory's. A file counts by its whole path: a relative
+ * path stays the file that it was when the data was made, whatever directory the server is started from.
  *
- * @param owner - What the folder remembers; undefined if the folder is new.
+ * @param owner - What the directory remembers; undefined if the directory is new.
  */
 function engineFor(wanted: string, owner: string | undefined): string | undefined {
   const name = isFile(wanted) ? resolve(wanted) : wanted;
@@ -95,7 +95,7 @@ async function load(name: string): Promise<EnginePackage> {
   return module as unknown as EnginePackage;
 }
 
-/** The engine that a folder belongs to. Undefined if the folder has no data yet. */
+/** The engine that a directory belongs to. Undefined if the directory has no data yet. */
 export function ownerOf(folder: string): string | undefined {
   const file = join(folder, NAME_FILE);
   if (existsSync(file)) return readFileSync(file, "utf8").trim();

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import type { ConfigurationInput, FileRead } from "@rookery/config";
 import { type Configuration, configure, formatProblems } from "@rookery/config";
-import { CONFIG_VARIABLE, slipIn, unquoted } from "@rookery/config/internal";
+import { CONFIG_VARIABLE, likelyMistakeIn, unquoted } from "@rookery/config/internal";
 import { decodeText, type TextFile } from "@rookery/config/text";
 import picocolors from "picocolors";
 import { holdsData } from "./data-directory.ts";
@@ -23,7 +23,7 @@ export type ReadSettings = Configuration & {
   readonly sources?: ConfigurationInput;
 };
 
-/** The settings from flags, variables and a file. Undefined if they cannot be used; the operator has been told why then. */
+/** The settings from flags, variables and a file. Undefined if they cannot be used; the reason has then been printed. */
 export async function configurationOf(request: SettingsRequest): Promise<ReadSettings | undefined> {
   const said = await sourcesOf(request);
   if (said === undefined) return undefined;
@@ -33,7 +33,7 @@ export async function configurationOf(request: SettingsRequest): Promise<ReadSet
   return undefined;
 }
 
-/** All sources of settings, unchecked. Undefined if the file cannot be read; the operator has been told why then. */
+/** All sources of settings, unchecked. Undefined if the file cannot be read; the reason has then been printed. */
 export async function sourcesOf(request: SettingsRequest): Promise<ConfigurationInput | undefined> {
   const { flags, numberedFlags = {}, isOutsider, isMyidOptional } = request;
   const configPath = unquoted(request.configPath ?? process.env[CONFIG_VARIABLE] ?? "") || undefined;
@@ -52,8 +52,8 @@ async function readConfig(path: string): Promise<TextFile | undefined> {
     return decodeText(await readFile(path));
   } catch (error) {
     const reason = REASONS[codeOf(error)] ?? (error as Error).message;
-    const slip = slipIn(path);
-    complain(`The configuration file ${path} cannot be read: ${reason}${slip === undefined ? "" : `; ${slip}`}.`);
+    const mistake = likelyMistakeIn(path);
+    complain(`The configuration file ${path} cannot be read: ${reason}${mistake === undefined ? "" : `; ${mistake}`}.`);
     return undefined;
   }
 }

@@ -2,8 +2,8 @@
  * JSON exactly as ZooKeeper's admin port prints it, blanks included, since scripts look for `"error" : null`. Lists may be generators, so
  * that a long one is written over several turns. 64-bit numbers are written with all digits.
  */
-import type { Told } from "@rookery/server";
-import { told } from "@rookery/server";
+import type { MetricValue } from "@rookery/server";
+import { formatMetricValue } from "@rookery/server";
 
 export type Json = string | number | bigint | boolean | null | Decimal | List | Pairs | readonly Json[] | JsonObject;
 export interface JsonObject {
@@ -41,7 +41,7 @@ export class Pairs {
 export function* writeJson(value: Json, depth = 0): Generator<string> {
   if (typeof value === "string") yield JSON.stringify(value);
   else if (value === null || typeof value !== "object") yield `${value}`;
-  else if (value instanceof Decimal) yield told({ value: value.value, decimal: true });
+  else if (value instanceof Decimal) yield formatMetricValue({ value: value.value, decimal: true });
   else if (value instanceof List) yield* writeList(value.items, depth);
   else if (Array.isArray(value)) yield* writeList(value, depth);
   else if (value instanceof Pairs) yield* writeObject(value.entries, depth);
@@ -70,7 +70,7 @@ function* writeObject(entries: Iterable<readonly [string, Json]>, depth: number)
   yield first ? "{ }" : `\n${"  ".repeat(depth)}}`;
 }
 
-export function jsonOf(value: string | Told): Json {
+export function jsonOf(value: string | MetricValue): Json {
   if (typeof value === "string") return value;
   return value.decimal ? new Decimal(value.value) : value.value;
 }

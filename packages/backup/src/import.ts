@@ -4,7 +4,7 @@ import { writeEpochs } from "@rookery/server/internal";
 import { chainOf, type LogPosition, type StorageEngine } from "@rookery/storage";
 import { rowsOfState } from "@rookery/tree";
 import type { ZkTree } from "@rookery/zookeeper-files";
-import { beginLife, type Clock, firstEpoch, SYSTEM_CLOCK, useNewestFormat } from "./new-life.ts";
+import { beginIncarnation, type Clock, firstEpoch, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
 import { positionOf } from "./positions.ts";
 import { putRows } from "./restore.ts";
 
@@ -21,7 +21,7 @@ export async function importTree(
   clock: Clock = SYSTEM_CLOCK,
 ): Promise<LogPosition> {
   const position = await installTree(engine, tree, onProgress);
-  await beginLife(engine, Math.max(epoch, position.epoch), clock);
+  await beginIncarnation(engine, Math.max(epoch, position.epoch), clock);
   return position;
 }
 

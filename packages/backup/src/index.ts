@@ -30,14 +30,23 @@ export {
   writeTree,
   ZkDigest,
   type ZooKeeperData,
+  type ZooKeeperDirectories,
   type ZooKeeperFiles,
-  type ZooKeeperFolders,
   type ZooKeeperRange,
   zooKeeperFiles,
   zxidOf,
   zxidText,
 } from "@rookery/zookeeper-files";
 export { contentsOfBackup } from "./contents.ts";
+export {
+  BackupFolder,
+  type FolderReport,
+  localFolder,
+  restoreFolder,
+  takeIncrement,
+  verifyFolder,
+  type ZooKeeperFolders,
+} from "./deprecated.ts";
 export {
   type DescribedChange,
   type DescribedTransaction,
@@ -46,21 +55,21 @@ export {
   describeZnode,
   describeZooKeeper,
 } from "./describe.ts";
-export { backUp, type Run, type RunOptions, type Source } from "./folder/back-up.ts";
-export { type Added, type AddOptions, BackupFolder, type Unusable } from "./folder/backup-folder.ts";
-export { Catalog, type History, type Range } from "./folder/catalog.ts";
-export type { Backup } from "./folder/facts.ts";
-export { compressed } from "./folder/packing.ts";
-export { restoreFolder } from "./folder/restore-folder.ts";
-export { type FolderReport, verifyFolder } from "./folder/verify-folder.ts";
+export { backUp, type Run, type RunOptions, type Source } from "./directory/back-up.ts";
+export { type Added, type AddOptions, BackupDirectory, type Unusable } from "./directory/backup-directory.ts";
+export { Catalog, type History, type Range } from "./directory/catalog.ts";
+export type { Backup } from "./directory/facts.ts";
+export { compressed } from "./directory/packing.ts";
+export { restoreFromDirectory } from "./directory/restore-from-directory.ts";
+export { type DirectoryReport, verifyDirectory } from "./directory/verify-directory.ts";
 export { type Block, type End, endIn, type Head, readBlocks } from "./format.ts";
 export { importTree, installTree, replaceTree } from "./import.ts";
-export { type Clock, firstEpoch } from "./new-life.ts";
+export { type Clock, firstEpoch } from "./incarnation.ts";
 export { applyEpochStart, replay } from "./replay.ts";
 export { Check, checked, type Part, type Restored, restore, type Until, type Verified, verify } from "./restore.ts";
 export { ENCRYPTED, type EncryptionKeys, encryptedStore } from "./store/encrypted.ts";
-export { localFolder } from "./store/local-folder.ts";
+export { localDirectory } from "./store/local-directory.ts";
 export type { ObjectStore, StoredObject } from "./store/object-store.ts";
 export { s3Bucket } from "./store/s3.ts";
 export type { S3Credentials, S3Options } from "./store/s3-options.ts";
-export { takeFull, takeIncrement } from "./take.ts";
+export { takeFull, takeIncremental } from "./take.ts";

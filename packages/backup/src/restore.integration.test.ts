@@ -2,7 +2,7 @@ import { BackupError, zxidText } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { bytesOf, everything, openEngine, partOf, startWorld } from "../test/world.ts";
 import { restore, verify } from "./restore.ts";
-import { takeFull, takeIncrement } from "./take.ts";
+import { takeFull, takeIncremental } from "./take.ts";
 
 const TAKEN = 1_700_000_000_000;
 
@@ -38,7 +38,7 @@ describe("a backup", { timeout: 120_000 }, () => {
     expect((await restored.zk.create("/next")).stat?.czxid).toBeGreaterThan(1000n << 32n);
   });
 
-  it("with increments restores to any zxid between them, and to a time", async () => {
+  it("with incremental backups restores to any zxid between them, and to a time", async () => {
     await using world = await startWorld();
     const { zk, server, engine } = world;
     await zk.create("/a", "0");
@@ -48,11 +48,11 @@ describe("a backup", { timeout: 120_000 }, () => {
     const stats = [];
     for (let n = 1; n <= 20; n++) stats.push(await zk.set("/a", `${n}`));
     await server.commit();
-    const one = partOf(await bytesOf(takeIncrement(engine, first, TAKEN)), "one");
+    const one = partOf(await bytesOf(takeIncremental(engine, first, TAKEN)), "one");
     const { end: second } = await verify(one);
     await zk.create("/b", "in the second increment");
     await server.commit();
-    const two = partOf(await bytesOf(takeIncrement(engine, second, TAKEN)), "two");
+    const two = partOf(await bytesOf(takeIncremental(engine, second, TAKEN)), "two");
 
     const at = async (until: { zxid?: bigint; timeMs?: number }) => {
       const other = openEngine();
@@ -98,13 +98,13 @@ describe("a backup", { timeout: 120_000 }, () => {
   it("says that a log which was trimmed cannot be continued", async () => {
     await using world = await startWorld();
     const beyond = { index: 99, epoch: 1, counter: 98, chain: 5 };
-    await expect(bytesOf(takeIncrement(world.engine, beyond, TAKEN))).rejects.toMatchObject({ code: "GAP" });
+    await expect(bytesOf(takeIncremental(world.engine, beyond, TAKEN))).rejects.toMatchObject({ code: "GAP" });
     await world.zk.create("/a");
     await world.server.commit();
     const { applied } = world.engine.state;
     await world.zk.create("/b");
     await world.server.commit();
     const other = { ...applied, chain: applied.chain ^ 1 };
-    await expect(bytesOf(takeIncrement(world.engine, other, TAKEN))).rejects.toThrow("take a full backup");
+    await expect(bytesOf(takeIncremental(world.engine, other, TAKEN))).rejects.toThrow("take a full backup");
   });
 });

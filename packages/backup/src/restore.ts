@@ -11,7 +11,7 @@ import {
 import { decodeTransaction, MEMBERS_KEY, TABLE } from "@rookery/tree";
 import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
 import { BLOCK_BYTES, type Block, type End, type Head, readBlocks } from "./format.ts";
-import { beginLife, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./new-life.ts";
+import { beginIncarnation, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
 import { follows, isAfter, positionOf } from "./positions.ts";
 import { replay } from "./replay.ts";
 
@@ -19,7 +19,7 @@ import { replay } from "./replay.ts";
 export interface Part {
   readonly name: string;
   open(): AsyncIterable<Uint8Array>;
-  /** Set for a full backup whose last entries are known never to have been committed. Only those that an increment follows are restored. */
+  /** Set for a full backup whose last entries are known never to have been committed. Only those that an incremental backup follows are restored. */
   readonly hasDiscardedTail?: boolean;
 }
 
@@ -38,8 +38,8 @@ export interface Restored {
 }
 
 /**
- * Restores a full backup, and then the increments that follow it, in this order. The engine must never have been used before. Its next epoch
- * is above all that clients can have seen, see {@link beginLife}.
+ * Restores a full backup, and then the incremental backups that follow it, in this order. The engine must never have been used before. Its next epoch
+ * is above all that clients can have seen, see {@link beginIncarnation}.
  * @throws {@link BackupError}; the contents of the engine are then of no use.
  */
 export async function restore(
@@ -61,7 +61,7 @@ export async function restore(
   const { last } = engine.log;
   await replay(engine, last.index);
   await useNewestFormat(engine);
-  await beginLife(engine, last.epoch, clock);
+  await beginIncarnation(engine, last.epoch, clock);
   return { position: positionOf(last), rows, entries: tail.count, isReached: tail.hasAll };
 }
 
@@ -122,7 +122,7 @@ class Tail {
     for (const entry of entries) this.#held.push(entry);
   }
 
-  /** Begins an increment. It may begin before the end of what is there: then both hold the same entries. */
+  /** Begins an incremental backup. It may begin before the end of what is there: then both hold the same entries. */
   async begin({ kind, position, takenMs, untilMs = takenMs }: Head, name: string): Promise<void> {
     if (kind === "full") {
       throw new BackupError(
@@ -144,7 +144,7 @@ class Tail {
     );
   }
 
-  /** Appends what the full backup has beyond all increments, unless those went on without it. */
+  /** Appends what the full backup has beyond all incremental backups, unless those went on without it. */
   async finish(name: string): Promise<void> {
     if (this.isReached) return;
     const { last } = this.#engine.log;

@@ -84,7 +84,7 @@ export async function* takeFull(
  * The parameters are those of {@link takeFull}.
  * @throws {@link BackupError} `TRIMMED` when the log does not reach back that far, `GAP` when the log has another history.
  */
-export async function* takeIncrement(
+export async function* takeIncremental(
   engine: StorageEngine,
   after: LogPosition,
   takenMs: number,

@@ -13,10 +13,10 @@ import {
 } from "@rookery/storage";
 import { type Change, encodeTransaction, KIND, STATE_TABLES } from "@rookery/tree";
 import { contentsOfState } from "@rookery/zookeeper-files";
-import type { Source } from "../src/folder/back-up.ts";
-import type { Clock } from "../src/new-life.ts";
+import type { Source } from "../src/directory/back-up.ts";
+import type { Clock } from "../src/incarnation.ts";
 import { replay } from "../src/replay.ts";
-import { takeFull, takeIncrement } from "../src/take.ts";
+import { takeFull, takeIncremental } from "../src/take.ts";
 
 /** The data of each znode by its path. */
 export type Seen = ReadonlyMap<string, string>;
@@ -81,7 +81,7 @@ export class Ensemble {
       await this.#bringUp(server);
       return after === undefined
         ? takeFull(engine, nowMs, false, inTouch)
-        : takeIncrement(engine, after, nowMs, inTouch);
+        : takeIncremental(engine, after, nowMs, inTouch);
     };
   }
 
@@ -114,7 +114,7 @@ export class Ensemble {
       crashed.inTouch = false;
     }
     return (nowMs) => async (after) =>
-      after === undefined ? takeFull(engine, nowMs, true, false) : takeIncrement(engine, after, nowMs, false);
+      after === undefined ? takeFull(engine, nowMs, true, false) : takeIncremental(engine, after, nowMs, false);
   }
 
   async #commit(kind: number, payload: Uint8Array): Promise<void> {

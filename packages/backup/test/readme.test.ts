@@ -22,7 +22,7 @@ it("the README's backup directory can be restored", async () => {
   const body = example
     .replace(/^import (.*) from .*/, "const $1 = backup;")
     .replace('"/backups"', JSON.stringify(directory))
-    .replace("await restoreFolder", "return restoreFolder");
+    .replace("await restoreFromDirectory", "return restoreFromDirectory");
   const scope = { backup, engine, openMemoryEngine, STATE_TABLES };
   const restored = await new Function(...Object.keys(scope), `return (async () => {${body}})()`)(
     ...Object.values(scope),

@@ -1,5 +1,5 @@
 /**
- * The calls of a session. Some wait for a connection or for room. Others were sent and have no answer yet.
+ * The calls of a session. Some wait for a connection or for capacity. Others were sent and have no answer yet.
  *
  * **Invariant**: replies are taken in the order of the requests. A reply that does not belong to the oldest request ends the session.
  * **Invariant**: no request is ever sent a second time by itself.
@@ -166,7 +166,7 @@ export class Calls {
     return this.inFlight.length < this.options.inFlightMax && !connection.congested;
   }
 
-  /** Sends waiting calls while there is room. */
+  /** Sends waiting calls while there is capacity. */
   pump(): void {
     const { connection, waiting } = this;
     if (connection === undefined) return;

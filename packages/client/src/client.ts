@@ -334,8 +334,8 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Replaces the list of servers by other servers of the same ensemble. Clients spread anew over the new list, as ZooKeeper's own do: each decides
-   * by chance whether it moves to another server, so that all servers have the same number of clients, and no more than needed move. A server
+   * Replaces the list of servers by other servers of the same ensemble. Clients rebalance over the new list, as ZooKeeper's own do: each decides
+   * at random whether it moves to another server, so that all servers have the same number of clients, and no more than needed move. A server
    * that is not in the list is left in any case. Calls go on: those that were sent are answered first. A client that moves stays `connected` and
    * keeps its leases, unless it finds no server in time.
    *
@@ -650,7 +650,7 @@ export class Client implements AsyncDisposable {
     ]);
   }
 
-  /** Tells the server to drop its mark for a path. If the server cannot be told, its events find no watcher and are ignored. */
+  /** Asks the server to remove its watch on a path. If the server cannot be reached, its events find no watcher and are ignored. */
   private async forget(absolute: string, type: WatcherType): Promise<void> {
     const { session } = this;
     if (session.state !== "connected" && session.state !== "read-only") return;
@@ -857,7 +857,7 @@ export class Client implements AsyncDisposable {
 
   /**
    * Registers a one-shot watch when its call is answered: as kind `found`, or as kind `missing` if there is no such znode. Without a kind
-   * `missing`, a missing znode gets no watch. If the caller has given up, the server is told to drop its mark, unless another watcher
+   * `missing`, a missing znode gets no watch. If the caller has given up, the server is asked to remove its watch, unless another watcher
    * relies on it. Undefined if the options ask for no watch.
    */
   private hooks(

@@ -5,7 +5,7 @@ import { badArgument } from "./errors.ts";
 export interface Host {
   /** A name or an address; IPv6 without brackets. */
   readonly host: string;
-  /** 0 if the name is that of a service, whose servers and ports the DNS tells (SRV records). */
+  /** 0 if the name is that of a service, whose servers and ports DNS provides (SRV records). */
   readonly port: number;
   /** Servers with a lower number are tried first. Default 0. */
   readonly priority?: number | undefined;

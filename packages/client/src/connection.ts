@@ -17,12 +17,12 @@ export interface ConnectionHandlers {
   onFrame(input: JuteReader): void;
   onLargeFrame(header: JuteReader, bytes: number): void;
   /** The socket takes more data again. */
-  onRoom(): void;
+  onCapacity(): void;
   /** Called once, with the error that ended the connection. `isNonsense` is true if the server's own input caused it. */
   onEnd(error: Error, isNonsense: boolean): void;
 }
 
-const NO_HANDLERS: ConnectionHandlers = { onFrame() {}, onLargeFrame() {}, onRoom() {}, onEnd() {} };
+const NO_HANDLERS: ConnectionHandlers = { onFrame() {}, onLargeFrame() {}, onCapacity() {}, onEnd() {} };
 
 export class Connection {
   readonly out = new JuteWriter(SLAB_BYTES);
@@ -54,7 +54,7 @@ export class Connection {
     });
     socket.once("connect", () => this.contact.open(environment.nowMs()));
     socket.on("data", (chunk: Buffer) => this.onData(chunk));
-    socket.on("drain", () => this.handlers.onRoom());
+    socket.on("drain", () => this.handlers.onCapacity());
     socket.on("error", (error) => this.end(error));
     socket.on("end", () => this.end(new Error(`${name} closed the connection`)));
     socket.on("close", () => this.end(new Error(`the connection to ${name} is closed`)));
@@ -90,7 +90,7 @@ export class Connection {
     this.bytesSent += bytes.length;
     this.contact.send(this.environment.nowMs());
     // If the system took all bytes at once, no "drain" event follows.
-    if (this.socket.write(bytes)) this.handlers.onRoom();
+    if (this.socket.write(bytes)) this.handlers.onCapacity();
   };
 
   /** Sends what is in `out`, then closes the connection. */

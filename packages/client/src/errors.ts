@@ -42,7 +42,7 @@ const SERVER_CODES = {
  * - `TIMEOUT`: the call's `timeoutMs` passed.
  * - `ABORTED`: the call's `signal` was aborted; `cause` is the signal's reason.
  * - `CLOSED`: the client was closed.
- * - `OVERLOADED`: more calls wait for a connection or for room than `waitingMax` allows.
+ * - `OVERLOADED`: more calls wait for a connection or for capacity than `waitingMax` allows.
  * - `REQUEST_TOO_LARGE`, `REPLY_TOO_LARGE`: the frame is above `requestBytesMax` or `replyBytesMax`.
  * - `PROTOCOL_ERROR`: the server broke ZooKeeper's protocol; the session is closed.
  * - `BAD_ARGUMENTS`: a path, an option or a connect string is malformed; nothing was sent. Servers send this code, too.

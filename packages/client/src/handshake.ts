@@ -1,4 +1,4 @@
-/** The handshake on a new connection: ask for the session, then log in by SASL if there are credentials. */
+/** The handshake on a new connection: ask for the session, then authenticate with SASL if there are credentials. */
 import {
   ErrorCode,
   getSASLRequest,
@@ -7,10 +7,10 @@ import {
   ProtocolError,
   setSASLResponse,
 } from "@rookery/protocol/client";
+import type { Authenticator } from "./authenticator.ts";
 import { isBytes } from "./bytes.ts";
 import type { Connection } from "./connection.ts";
 import { CoordinationError, serverError } from "./errors.ts";
-import type { Login } from "./login.ts";
 
 /** The session that the handshake is for. */
 export interface HandshakeHost {
@@ -27,14 +27,14 @@ export interface HandshakeHost {
 export class Handshake {
   private readonly host: HandshakeHost;
   private readonly connection: Connection;
-  private readonly login: Login | undefined;
+  private readonly login: Authenticator | undefined;
   private readonly done: () => void;
   private connected = false;
   /** The xid of the last SASL token that was sent; 0 before the first. */
   private xid = 0;
   private readOnly = false;
 
-  constructor(host: HandshakeHost, connection: Connection, login: Login | undefined, done: () => void) {
+  constructor(host: HandshakeHost, connection: Connection, login: Authenticator | undefined, done: () => void) {
     this.host = host;
     this.connection = connection;
     this.login = login;
@@ -43,7 +43,7 @@ export class Handshake {
 
   onFrame(input: JuteReader): void {
     this.connection.contact.answer(this.connection.inputMs);
-    if (this.connected) this.onSasl(input, this.login as Login);
+    if (this.connected) this.onSasl(input, this.login as Authenticator);
     else this.onConnect(input);
   }
 
@@ -65,8 +65,8 @@ export class Handshake {
     else this.answer(this.login, new Uint8Array());
   }
 
-  /** Sends the login's answer to the server's token. With Kerberos the answer may have to wait for a KDC. */
-  private answer(login: Login, token: Uint8Array): void {
+  /** Sends the client's response to the server's token. With Kerberos the answer may have to wait for a KDC. */
+  private answer(login: Authenticator, token: Uint8Array): void {
     const fail = (error: unknown) => this.refuse((error as Error).message, ErrorCode.AUTHFAILED);
     try {
       const answer = login.answer(token);
@@ -83,7 +83,7 @@ export class Handshake {
     this.connection.request(this.xid, OpCode.sasl, getSASLRequest, { token });
   }
 
-  private onSasl(input: JuteReader, login: Login): void {
+  private onSasl(input: JuteReader, login: Authenticator): void {
     const xid = input.int();
     if (xid !== this.xid) throw new ProtocolError("BAD_TYPE", `request ${xid} was answered in place of SASL`, xid);
     input.skip(8);

@@ -18,6 +18,7 @@ export {
   zxid,
 } from "@rookery/protocol/client";
 export { offAbort, onAbort } from "./aborts.ts";
+export type { KerberosCredentials, SaslCredentials } from "./authenticator.ts";
 export { ownBytes } from "./bytes.ts";
 export type { ListOptions } from "./child-pages.ts";
 export {
@@ -33,7 +34,6 @@ export {
   isCoordinationError,
   type Outcome,
 } from "./errors.ts";
-export type { KerberosCredentials, SaslCredentials } from "./login.ts";
 export type { ConnectOptions, Servers } from "./options.ts";
 export { isTransient, type RetryOptions, retry } from "./retry.ts";
 export type { DigestMd5Credentials } from "./sasl.ts";

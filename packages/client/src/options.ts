@@ -1,10 +1,10 @@
 /** The options of `connect`. They are checked here, so that a mistake fails at once, with an error that says what is allowed. */
 import type { ConnectionOptions } from "node:tls";
 import { type Acl, OPEN_ACL } from "@rookery/protocol/client";
+import type { SaslCredentials } from "./authenticator.ts";
 import { isBytes, ownBytes } from "./bytes.ts";
 import { type ConnectTarget, parseConnectString } from "./connect-string.ts";
 import { badArgument } from "./errors.ts";
-import type { SaslCredentials } from "./login.ts";
 import { POLICY_RULES } from "./retry.ts";
 import type { AuthInfo, SessionOptions } from "./session-options.ts";
 import type { RetryPolicy, SessionCredentials } from "./types.ts";
@@ -31,7 +31,7 @@ export interface ConnectOptions {
   /** The identities of this client. They are sent on every connection, ahead of all calls. `digest` credentials are `user:password`. */
   readonly auth?: readonly { readonly scheme: string; readonly credentials: string | Uint8Array }[] | undefined;
   /**
-   * A login by SASL on every connection: `{ user, password }` for DIGEST-MD5, or `{ mechanism: "GSSAPI" }` for Kerberos. Kerberos needs the
+   * SASL authentication on every connection: `{ user, password }` for DIGEST-MD5, or `{ mechanism: "GSSAPI" }` for Kerberos. Kerberos needs the
    * npm package `kerberos` beside this one.
    */
   readonly sasl?: SaslCredentials | undefined;
@@ -41,7 +41,7 @@ export interface ConnectOptions {
   readonly acl?: readonly Acl[] | undefined;
   /** How many calls may be sent and not answered; further calls wait. Default 1000. */
   readonly inFlightMax?: number | undefined;
-  /** How many calls may wait for room or for a connection; further calls fail with `OVERLOADED`. Default 65_536. */
+  /** How many calls may wait for capacity or for a connection; further calls fail with `OVERLOADED`. Default 65_536. */
   readonly waitingMax?: number | undefined;
   /** The longest request, in bytes, as in the servers' `jute.maxbuffer`. Default 1_048_575. */
   readonly requestBytesMax?: number | undefined;
@@ -150,7 +150,7 @@ export function aclOption(acl: readonly Acl[] | undefined): readonly Acl[] {
   return acl;
 }
 
-/** The hosts and the chroot of the connect strings. For a function, returns one that asks it anew each time. */
+/** The hosts and the chroot of the connect strings. For a function, returns one that calls it again each time. */
 export function serversOption(servers: Servers): ConnectTarget | (() => Promise<ConnectTarget>) {
   if (typeof servers === "function") return async () => parseConnectString(await servers());
   if (typeof servers === "string") return parseConnectString(servers);

@@ -3,12 +3,12 @@
  * and says nothing does not hold up the search: after a while the next address is tried beside it.
  */
 import { ProtocolError } from "@rookery/protocol/client";
+import { authenticatorOf } from "./authenticator.ts";
 import { formatHost, type Host } from "./connect-string.ts";
 import { Connection } from "./connection.ts";
 import { connectionChanged } from "./diagnostics.ts";
 import type { Environment } from "./environment.ts";
 import { Handshake, type HandshakeHost } from "./handshake.ts";
-import { loginOf } from "./login.ts";
 import type { ServerList } from "./server-list.ts";
 import type { SessionOptions } from "./session-options.ts";
 import { byWeight } from "./spread.ts";
@@ -240,7 +240,7 @@ export class Search {
           this.attempts.delete(connection);
         };
         const { sasl } = this.options;
-        const login = sasl === undefined ? undefined : loginOf(sasl, host.host);
+        const login = sasl === undefined ? undefined : authenticatorOf(sasl, host.host);
         const handshake = new Handshake(this.host, connection, login, () => {
           finish();
           resolve();
@@ -250,7 +250,7 @@ export class Search {
           onLargeFrame: (_header, bytes) => {
             throw new ProtocolError("BAD_FRAME_LENGTH", `${name} begins with a frame of ${bytes} bytes`, bytes);
           },
-          onRoom: () => {},
+          onCapacity: () => {},
           onEnd: (error) => {
             finish();
             reject(error);

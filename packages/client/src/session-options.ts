@@ -1,6 +1,6 @@
 /** The options of a session, checked and complete. */
 import type { ConnectionOptions } from "node:tls";
-import type { SaslCredentials } from "./login.ts";
+import type { SaslCredentials } from "./authenticator.ts";
 import type { RetryPolicy, SessionCredentials } from "./types.ts";
 
 export interface AuthInfo {

@@ -83,7 +83,7 @@ type Phase =
 
 export class Session implements SearchHost {
   readonly watches = new Watches();
-  /** Persistent watches. They are told if an error ends the session. */
+  /** Persistent watches. They are notified if an error ends the session. */
   readonly open = new Set<Watch>();
   id = 0n as SessionId;
   password: Uint8Array = NO_PASSWORD;
@@ -338,7 +338,7 @@ export class Session implements SearchHost {
     connection.handlers = {
       onFrame: (input) => this.onFrame(connection, input),
       onLargeFrame: (header, bytes) => this.onLargeFrame(connection, header, bytes),
-      onRoom: () => this.calls.pump(),
+      onCapacity: () => this.calls.pump(),
       onEnd: (error, isNonsense) => this.lost(connection, error, isNonsense),
     };
     if (connectionChanged.hasSubscribers) connectionChanged.publish({ event: "connected", server: connection.name });
@@ -437,7 +437,7 @@ export class Session implements SearchHost {
   }
 
   /**
-   * Gives the session up when no server has answered for four thirds of the timeout. A server may have heard this client meanwhile although
+   * Gives the session up when no server has answered for four thirds of the timeout. A server may have received this client's requests meanwhile although
    * its answers were lost. It keeps the session and its ephemerals for up to one more timeout.
    */
   private awaitExpiry(before: Timer | undefined): void {
@@ -485,7 +485,7 @@ export class Session implements SearchHost {
     for (const lists of parts)
       this.setWatchList(connection, lists, () => {
         if (--left === 0) this.wasExpired = false;
-        this.watches.tellGap(reason, lists);
+        this.watches.notifyGap(reason, lists);
       });
   }
 
@@ -493,7 +493,7 @@ export class Session implements SearchHost {
   renewMarks(path: string, kinds: readonly WatchKind[]): void {
     const lists = this.watches.listsOf(path, kinds);
     if (this.phase.at !== "serving" || lists === undefined) return;
-    this.setWatchList(this.phase.service.connection, lists, () => this.watches.tellGap("reconnected", lists));
+    this.setWatchList(this.phase.service.connection, lists, () => this.watches.notifyGap("reconnected", lists));
   }
 
   private setWatchList(connection: Connection, lists: WatchLists, done: () => void): void {

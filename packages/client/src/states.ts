@@ -12,7 +12,7 @@ export interface SessionEvents {
 export class States {
   readonly events = new EventEmitter<SessionEvents>();
   current: SessionState = "connecting";
-  /** Changes that the listeners have not been told yet. */
+  /** Changes that the listeners have not been notified of yet. */
   private readonly changes: [state: SessionState, previous: SessionState][] = [];
   private isTelling = false;
 
@@ -26,14 +26,14 @@ export class States {
     this.current = state;
     if (stateChanged.hasSubscribers) stateChanged.publish({ sessionId, state, previous });
     this.changes.push([state, previous]);
-    if (!this.isTelling) this.tell();
+    if (!this.isTelling) this.notify();
   }
 
   /**
-   * Tells each listener all changes in their order, including changes that a listener causes. An error in one listener does not stop the
+   * Notifies each listener of all changes in their order, including changes that a listener causes. An error in one listener does not stop the
    * others.
    */
-  private tell(): void {
+  private notify(): void {
     this.isTelling = true;
     for (let change = this.changes.shift(); change !== undefined; change = this.changes.shift())
       for (const listener of this.events.rawListeners("state"))

@@ -122,7 +122,7 @@ export interface GetOptions extends WatchableOptions, GzipOptions {}
 export interface GetResult {
   /** The caller may keep and change this buffer. It is empty if there is no data. */
   readonly data: Buffer;
-  /** True if the data is null. ZooKeeper tells null from empty data. */
+  /** True if the data is null. ZooKeeper distinguishes null from empty data. */
   readonly isNull?: true | undefined;
   readonly stat: Stat;
 }
@@ -247,6 +247,6 @@ export interface ClientStats {
   readonly sessions: number;
   /** Calls that are sent and not answered at this moment. */
   readonly inFlight: number;
-  /** Calls that wait for a connection or for room at this moment. */
+  /** Calls that wait for a connection or for capacity. */
   readonly waiting: number;
 }

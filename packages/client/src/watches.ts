@@ -75,22 +75,26 @@ export class Watches {
     const { data, exist, child } = this.tables;
     switch (type) {
       case EventType.NodeCreated:
-        this.tell("created", path, take(data, path), take(exist, path));
+        this.notify("created", path, take(data, path), take(exist, path));
         return;
       case EventType.NodeDataChanged:
-        this.tell("changed", path, take(data, path), take(exist, path));
+        this.notify("changed", path, take(data, path), take(exist, path));
         return;
       case EventType.NodeDeleted:
-        this.tell("deleted", path, take(data, path), take(exist, path), take(child, path));
+        this.notify("deleted", path, take(data, path), take(exist, path), take(child, path));
         return;
       case EventType.NodeChildrenChanged:
-        this.tell("childrenChanged", path, take(child, path));
+        this.notify("childrenChanged", path, take(child, path));
         return;
     }
   }
 
-  private tell(type: NodeEvent["type"], path: string, ...oneShot: readonly (ReadonlySet<Watcher> | undefined)[]): void {
-    // A watcher that waits for several kinds is told once.
+  private notify(
+    type: NodeEvent["type"],
+    path: string,
+    ...oneShot: readonly (ReadonlySet<Watcher> | undefined)[]
+  ): void {
+    // A watcher that waits for several kinds is notified once.
     const told = new Set<Watcher>();
     for (const watchers of oneShot) if (watchers !== undefined) for (const watcher of watchers) told.add(watcher);
     const { persistent, recursive } = this.tables;
@@ -101,8 +105,8 @@ export class Watches {
     for (const watcher of told) watcher.onEvent(type, path);
   }
 
-  /** Tells the persistent watches on these paths that they may have missed events. */
-  tellGap(reason: GapEvent["reason"], lists: Pick<WatchLists, "persistent" | "recursive">): void {
+  /** Notifies the persistent watches on these paths that they may have missed events. */
+  notifyGap(reason: GapEvent["reason"], lists: Pick<WatchLists, "persistent" | "recursive">): void {
     for (const kind of ["persistent", "recursive"] as const)
       for (const path of lists[kind])
         for (const watcher of [...(this.tables[kind].get(path) ?? [])]) watcher.onGap(path, reason);

@@ -45,7 +45,7 @@ afterAll(async () => {
 
 let folders = 0;
 
-/** A client whose root is a folder of its own. */
+/** A client whose root is a directory of its own. */
 async function open(options?: ConnectOptions): Promise<Client> {
   const path = `${root}/${folders++}`;
   {

@@ -103,7 +103,7 @@ describe("a server that talks nonsense", () => {
     }
   });
 
-  it("never makes the process fail, however its replies are damaged", { timeout: 300_000 }, async () => {
+  it("never makes the process fail, however its replies are corrupt", { timeout: 300_000 }, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.nat(200),

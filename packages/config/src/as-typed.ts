@@ -18,7 +18,7 @@ export function unquoted(text: string): string {
 }
 
 /** What is probably wrong with a value. The result completes a sentence that begins with the value. Undefined if nothing is odd. */
-export function slipIn(value: string): string | undefined {
+export function likelyMistakeIn(value: string): string | undefined {
   if (isCommented(value))
     return "a # after a value is part of the value, not a comment: move the comment to its own line";
   if (/["“”„]|^['‘’]|['‘’]$/.test(value)) return "quotes are part of the value here: remove them";
@@ -44,7 +44,7 @@ export function asShell(value: string, variables: Readonly<Record<string, string
       return found ?? whole;
     })
     .replace(/["“”„‘’]|[;,]$/g, "");
-  return known && slipIn(filled) === undefined ? filled : undefined;
+  return known && likelyMistakeIn(filled) === undefined ? filled : undefined;
 }
 
 /** Whether a path has a drive letter or a backslash, on a system where neither has a meaning in paths. */

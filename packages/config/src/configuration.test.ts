@@ -18,15 +18,15 @@ function say({ file, files = {}, ...rest }: Saying): ConfigurationInput {
   return { flags: {}, variables: {}, read, ...rest, file: zooCfg };
 }
 
-function accepted(said: Saying): Configuration {
-  const outcome = configure(say(said));
+function accepted(input: Saying): Configuration {
+  const outcome = configure(say(input));
   if (!outcome.ok) throw new Error(JSON.stringify(outcome.problems));
   return outcome.configuration;
 }
 
 /** The problems, each as: place | key = value | message. */
-function refused(said: Saying | string): readonly string[] {
-  const outcome = configure(say(typeof said === "string" ? { file: said } : said));
+function refused(input: Saying | string): readonly string[] {
+  const outcome = configure(say(typeof input === "string" ? { file: input } : input));
   return outcome.ok ? [] : outcome.problems.map((it) => `${it.place} | ${it.key} = ${it.value} | ${it.message}`);
 }
 
@@ -172,12 +172,12 @@ describe("what the server is told", () => {
 
 describe("refusals", () => {
   it("name all problems at once, each with its place and what is allowed", () => {
-    const said = {
+    const input = {
       file: "tickTime=soon\nclientPort=65536\nreconfigEnabled=yes",
       variables: { ROOKERY_MAX_CLIENT_CNXNS: "-5" },
       flags: { skipACL: "maybe" },
     };
-    expect(refused(said)).toEqual([
+    expect(refused(input)).toEqual([
       "zoo.cfg:1 | tickTime = soon | must be a whole number of milliseconds from 1 to 2147483647",
       "zoo.cfg:2 | clientPort = 65536 | must be a port number from 0 to 65535",
       "zoo.cfg:3 | reconfigEnabled = yes | must be true or false",
@@ -208,7 +208,7 @@ describe("refusals", () => {
     ]);
   });
 
-  it("of a misspelt dataDir are made always: the data would go to another folder", () => {
+  it("of a misspelt dataDir are made always: the data would go to another directory", () => {
     expect(refused("datadir=/data")).toEqual(["zoo.cfg:1 | datadir = /data | is not a setting: did you mean dataDir?"]);
     expect(refused({ variables: { ROOKERY_DATADIR: "/data" } })).toHaveLength(1);
     expect(accepted({ file: "datadir=/data\ndataDir=/data" }).warnings).toHaveLength(1);
@@ -693,7 +693,7 @@ describe("values that ZooKeeper starts with", () => {
     expect(refused(lines("a"))).toEqual([expect.stringContaining("has the client port of server.1")]);
   });
 
-  it("open isro with readonlymode.enabled, also on a server alone", () => {
+  it("open isro with readonlymode.enabled, also on a standalone server", () => {
     const { values } = accepted({ file: "readonlymode.enabled=true\n4lw.commands.whitelist=ruok" });
     expect(toOptions(values).server.fourLetterWords).toEqual(["ruok", "isro"]);
   });

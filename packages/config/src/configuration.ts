@@ -5,8 +5,8 @@
  */
 
 import { closest } from "@rookery/protocol/internal";
-import { checkTogether } from "./cross-checks.ts";
-import { judgeFolder, judgeLogFolder } from "./data-directory.ts";
+import { crossCheck } from "./cross-checks.ts";
+import { checkDataDirectory, checkLogDirectory } from "./data-directory.ts";
 import {
   type Assignment,
   type ConfigurationInput,
@@ -18,16 +18,16 @@ import {
   problem,
   type SourceItem,
 } from "./input.ts";
-import { type Logins, settleLogins } from "./jaas.ts";
+import { resolveSasl, type SaslConfiguration } from "./jaas.ts";
 import { familyOf, isSetting, unknownKey } from "./keys.ts";
-import { type Ensemble, settleEnsemble } from "./resolve-ensemble.ts";
+import { type Ensemble, resolveEnsemble } from "./resolve-ensemble.ts";
 import { Selection } from "./selection.ts";
 import { NUMBERED_KEYS, SETTING_KEYS, type SettingKey, type Values, variableOf } from "./settings.ts";
 import { fromVariables, refuseAddressList } from "./sources/environment.ts";
 import { fromFile } from "./sources/file.ts";
 import { fromFlags } from "./sources/flags.ts";
 import { fromJvm } from "./sources/jvm.ts";
-import { judgeZookeeperKey, ZOOKEEPER_KEYS } from "./zookeeper-keys.ts";
+import { classifyZookeeperKey, ZOOKEEPER_KEYS } from "./zookeeper-keys.ts";
 
 export interface Configuration {
   readonly values: Values;
@@ -44,21 +44,21 @@ export interface Configuration {
   readonly notes: readonly string[];
   /** The warnings and notes with their log codes. */
   readonly notices: readonly Notice[];
-  readonly logins: Logins;
+  readonly logins: SaslConfiguration;
 }
 
 export type Outcome =
   | { readonly ok: true; readonly configuration: Configuration }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
-export function configure(said: ConfigurationInput): Outcome {
+export function configure(input: ConfigurationInput): Outcome {
   // From the weakest source to the strongest, so that the last value counts.
-  return outcomeOf([...fromJvm(said), ...fromFile(said), ...fromVariables(said), ...fromFlags(said)], said);
+  return outcomeOf([...fromJvm(input), ...fromFile(input), ...fromVariables(input), ...fromFlags(input)], input);
 }
 
-function outcomeOf(list: readonly SourceItem[], said: ConfigurationInput): Outcome {
+function outcomeOf(list: readonly SourceItem[], input: ConfigurationInput): Outcome {
   const findings: Finding[] = [];
-  const steps = settle(list, said);
+  const steps = settle(list, input);
   let step = steps.next();
   for (; step.done !== true; step = steps.next()) findings.push(step.value);
   const { values } = step.value;
@@ -70,31 +70,31 @@ function outcomeOf(list: readonly SourceItem[], said: ConfigurationInput): Outco
     const wrong = problems.find(({ key, source }) => key === heard.key && source === "jvm");
     return wrong === undefined ? heard : idle(heard, wrong.message);
   });
-  return rest.every((heard, at) => heard === list[at]) ? { ok: false, problems } : outcomeOf(rest, said);
+  return rest.every((heard, at) => heard === list[at]) ? { ok: false, problems } : outcomeOf(rest, input);
 }
 
 type Settled = Omit<Configuration, "withoutEffect" | "warnings" | "notes" | "notices">;
 
-function* settle(list: readonly SourceItem[], said: ConfigurationInput): Generator<Finding, Settled> {
+function* settle(list: readonly SourceItem[], input: ConfigurationInput): Generator<Finding, Settled> {
   const chosen = new Selection();
   const lines: Assignment[] = [];
   for (const heard of list) {
     if ("type" in heard) yield heard;
     else if (isSetting(heard.key)) yield* chosen.offer(heard.key, heard);
     else if (familyOf(heard.key) !== undefined) lines.push(heard);
-    else yield judgeOtherKey(heard);
+    else yield classifyOtherKey(heard);
   }
-  yield* judgeFolder(said, chosen);
-  yield* judgeLogFolder(chosen);
-  const { ensemble, numbered } = yield* settleEnsemble(said, lines, chosen);
-  if (numbered.length === 0) yield* refuseAddressList(said);
-  const logins = yield* settleLogins(said, chosen);
-  yield* checkTogether(chosen, ensemble !== undefined);
+  yield* checkDataDirectory(input, chosen);
+  yield* checkLogDirectory(chosen);
+  const { ensemble, numbered } = yield* resolveEnsemble(input, lines, chosen);
+  if (numbered.length === 0) yield* refuseAddressList(input);
+  const logins = yield* resolveSasl(input, chosen);
+  yield* crossCheck(chosen, ensemble !== undefined);
   return { values: chosen.values, origins: chosen.origins, ensemble, numbered, logins };
 }
 
-function judgeOtherKey(given: Assignment): Finding {
-  const verdict = judgeZookeeperKey(given.key, given.value);
+function classifyOtherKey(given: Assignment): Finding {
+  const verdict = classifyZookeeperKey(given.key, given.value);
   if (verdict === undefined) {
     const numbered = NUMBERED_KEYS.map((family) => `${family}${/\.\d+$/.exec(given.key)?.[0] ?? ".N"}`);
     return unknownKey(given, closest(given.key, [...SETTING_KEYS, ...ZOOKEEPER_KEYS, ...numbered]));
@@ -110,7 +110,7 @@ function byKind(findings: readonly Finding[], { strictConfig, dataDir }: Values)
   const doubts: Problem[] = [];
   const withoutEffect: Assignment[] = [];
   const notices: Notice[] = [];
-  // If the key of the data folder is misspelt, the server must not use the default folder instead.
+  // If the key of the data directory is misspelt, the server must not use the default directory instead.
   const isRefused = ({ near }: Problem) =>
     strictConfig === true || (dataDir === undefined && (near === "dataDir" || near === variableOf("dataDir")));
   for (const finding of findings) {

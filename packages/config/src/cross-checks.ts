@@ -8,7 +8,7 @@ import { ELECTION_TIMEOUT_MIN_MS, ENSEMBLE_DEFAULTS } from "./settings/ensemble.
 import { DEFAULT_ENGINE } from "./settings/general.ts";
 import { unknownWords } from "./settings/kinds.ts";
 
-export function* checkTogether(chosen: Selection, ensemble: boolean): Generator<Finding> {
+export function* crossCheck(chosen: Selection, ensemble: boolean): Generator<Finding> {
   const { values } = chosen;
   const tick = values.tickTime ?? 3000;
   const { syncLimit = ENSEMBLE_DEFAULTS.syncLimit, electionTimeout } = values;

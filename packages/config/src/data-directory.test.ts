@@ -4,14 +4,14 @@ import { configure } from "./configuration.ts";
 
 const HOME = "/home/me";
 
-/** The verdict on a folder from a file, a variable and a flag: `warning …`, `refused: …`, or the folder alone. */
-function judge(said: { file?: string; variable?: string; flag?: string }, ...holding: readonly string[]): string {
+/** The verdict on a directory from a file, a variable and a flag: `warning …`, `refused: …`, or the directory alone. */
+function judge(input: { file?: string; variable?: string; flag?: string }, ...holding: readonly string[]): string {
   const outcome = configure({
-    flags: said.flag === undefined ? {} : { dataDir: said.flag },
-    variables: said.variable === undefined ? { HOME } : { HOME, ROOKERY_DATA_DIR: said.variable },
-    file: said.file === undefined ? undefined : { path: "zoo.cfg", text: said.file },
+    flags: input.flag === undefined ? {} : { dataDir: input.flag },
+    variables: input.variable === undefined ? { HOME } : { HOME, ROOKERY_DATA_DIR: input.variable },
+    file: input.file === undefined ? undefined : { path: "zoo.cfg", text: input.file },
     read: () => ({ text: undefined, missing: true, reason: "it does not exist" }),
-    holdsData: (folder) => holding.some((path) => resolve(path) === folder),
+    holdsData: (directory) => holding.some((path) => resolve(path) === directory),
   });
   if (!outcome.ok) return `refused: ${outcome.problems.map(({ message }) => message).join()}`;
   const { values, warnings } = outcome.configuration;
@@ -42,8 +42,8 @@ describe("dataDir", () => {
       ['"/zk', "/zk"],
       ["/zk;", "/zk"],
     ] as const) {
-      for (const said of [{ file: `dataDir=${typed}` }, { variable: typed }, { flag: typed }]) {
-        expect(judge(said)).toMatch(new RegExp(`^refused: is the directory .*\\. Write ${meant}$`));
+      for (const input of [{ file: `dataDir=${typed}` }, { variable: typed }, { flag: typed }]) {
+        expect(judge(input)).toMatch(new RegExp(`^refused: is the directory .*\\. Write ${meant}$`));
       }
     }
     expect(judge({ variable: "$(pwd)/zk" })).toMatch(/environment variables are not expanded here$/);
@@ -60,7 +60,7 @@ describe("dataDir", () => {
     expect(judge({ file: "dataDir=/data # the fast disk" })).toMatch(/^warning: .* a # after a value is/);
   });
 
-  it("goes on to be the folder that holds data already, with a warning", () => {
+  it("goes on to be the directory that holds data already, with a warning", () => {
     expect(judge({ file: "dataDir=~/zk" }, "~/zk")).toMatch(/^warning: .* ~ is not expanded here/);
     expect(judge({ file: "dataDir=C:\\zk" }, "C:zk")).toMatch(/^warning: .* a backslash is dropped/);
     expect(judge({ variable: '"/data"' }, '"/data"')).toMatch(/^warning: .* with the quotes: it is used/);

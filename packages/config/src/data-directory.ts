@@ -1,14 +1,14 @@
 /**
- * Checks whether `dataDir` can be used, and is the folder that its writer means. A value that a shell or an editor would have changed is
- * refused, with what to write instead. If a server already has its data in that folder, it goes on there, with a warning.
+ * Checks whether `dataDir` can be used, and is the directory that its writer means. A value that a shell or an editor would have changed is
+ * refused, with what to write instead. If a server already has its data in that directory, it goes on there, with a warning.
  */
 
 import { resolve } from "node:path";
-import { asShell, isCommented, isForeignPath, slipIn } from "./as-typed.ts";
-import { type Assignment, type ConfigurationInput, discreet, type Finding, problem, warning } from "./input.ts";
+import { asShell, isCommented, isForeignPath, likelyMistakeIn } from "./as-typed.ts";
+import { type Assignment, type ConfigurationInput, type Finding, problem, redacted, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";
 
-export function* judgeFolder(
+export function* checkDataDirectory(
   { holdsData = () => false, variables }: ConfigurationInput,
   chosen: Selection,
 ): Generator<Finding> {
@@ -16,40 +16,42 @@ export function* judgeFolder(
   if (given === undefined) return;
   const { value, quoted, place } = given;
   const warn = (message: string) =>
-    warning("DATA_DIR_SUSPICIOUS", `dataDir = ${JSON.stringify(discreet(value))} ${message} (${place})`);
+    warning("DATA_DIR_SUSPICIOUS", `dataDir = ${JSON.stringify(redacted(value))} ${message} (${place})`);
   if (quoted !== undefined && holdsData(resolve(quoted))) {
-    // The quotes belonged to the name when this folder was made.
+    // The quotes belonged to the name when this directory was made.
     yield* chosen.offer("dataDir", { ...given, value: quoted });
     yield warn(`holds no data, but ${resolve(quoted)} does, with the quotes: it is used. Rename it to remove them`);
     return;
   }
-  const slip = lostBackslash(given) ?? slipIn(value);
-  if (slip === undefined) {
-    if (isForeignPath(value)) yield warn(`is the path of another system: here it is ${discreet(resolve(value))}`);
+  const mistake = lostBackslash(given) ?? likelyMistakeIn(value);
+  if (mistake === undefined) {
+    if (isForeignPath(value)) yield warn(`is the path of another system: here it is ${redacted(resolve(value))}`);
     return;
   }
   const meant = given.entry !== undefined && lostBackslash(given) ? undefined : asShell(value, variables);
   const advice = meant === undefined || isCommented(value) ? "" : `. Write ${meant}`;
-  const message = `is the directory ${discreet(resolve(value))}: ${slip}${advice}`;
+  const message = `is the directory ${redacted(resolve(value))}: ${mistake}${advice}`;
   if (isCommented(value) || holdsData(resolve(value))) yield warn(message);
   else yield problem(given, message);
 }
 
 /**
- * Like {@link judgeFolder}, for the folder of the log. That setting may be left out, so if its writer cannot have meant the path, the log
+ * Like {@link checkDataDirectory}, for the directory of the log. That setting may be left out, so if its writer cannot have meant the path, the log
  * stays beside the state.
  */
-export function* judgeLogFolder(chosen: Selection): Generator<Finding> {
+export function* checkLogDirectory(chosen: Selection): Generator<Finding> {
   const given = chosen.origins.get("dataLogDir");
   if (given === undefined) return;
   const { value, place } = given;
-  const slip =
-    lostBackslash(given) ?? slipIn(value) ?? (isForeignPath(value) ? "it is a path of another system" : undefined);
-  if (slip === undefined) return;
+  const mistake =
+    lostBackslash(given) ??
+    likelyMistakeIn(value) ??
+    (isForeignPath(value) ? "it is a path of another system" : undefined);
+  if (mistake === undefined) return;
   chosen.drop("dataLogDir");
   yield warning(
     "DATA_LOG_DIR_IGNORED",
-    `dataLogDir = ${JSON.stringify(discreet(value))} has no effect: ${slip}. The log stays where it is (${place})`,
+    `dataLogDir = ${JSON.stringify(redacted(value))} has no effect: ${mistake}. The log stays where it is (${place})`,
   );
 }
 

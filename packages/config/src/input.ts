@@ -13,8 +13,8 @@ export interface ConfigurationInput {
   readonly file: NamedFile | undefined;
   /** Reads the files that settings lead to, such as myid and java.env. */
   readonly read: (path: string) => FileRead;
-  /** Whether a server keeps its data in a folder already. */
-  readonly holdsData?: (folder: string) => boolean;
+  /** Whether a server keeps its data in a directory already. */
+  readonly holdsData?: (directory: string) => boolean;
   /** The settings are those of other servers, and this one is none of them. So no `myid` is looked for. */
   readonly isOutsider?: boolean | undefined;
   /** The command can do without the server's id, so the file `myid` is not looked for. */
@@ -108,6 +108,6 @@ export function isSecret(key: string): boolean {
 }
 
 /** A value for people. A backslash at the end of a line makes the next line a part of the value; if that is a secret, it is hidden. */
-export function discreet(value: string): string {
+export function redacted(value: string): string {
   return value.replace(new RegExp(`([\\w.]*(?:${SECRET})[\\w.]*\\s*[=:]\\s*)\\S[^]*`, "i"), "$1(hidden)");
 }

@@ -1,5 +1,5 @@
 /** What the `rookery` command needs beyond the public interface. It may change in any release. */
-export { slipIn, unquoted } from "./as-typed.ts";
+export { likelyMistakeIn, unquoted } from "./as-typed.ts";
 export { dynamicFileOf, staticTextOf } from "./dynamic-config.ts";
 export { isSecret } from "./input.ts";
 export { isSetting } from "./keys.ts";

@@ -20,18 +20,18 @@ function outcome(text: string, files: Readonly<Record<string, string>> = {}, var
   });
 }
 
-function accepted(...said: Parameters<typeof outcome>) {
-  const result = outcome(...said);
+function accepted(...input: Parameters<typeof outcome>) {
+  const result = outcome(...input);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
   return result.configuration;
 }
 
-function refused(...said: Parameters<typeof outcome>): readonly string[] {
-  const result = outcome(...said);
+function refused(...input: Parameters<typeof outcome>): readonly string[] {
+  const result = outcome(...input);
   return result.ok ? [] : result.problems.map(({ place, key, message }) => `${place} | ${key} | ${message}`);
 }
 
-describe("a login file", () => {
+describe("a JAAS file", () => {
   it("says who can log in, in a configuration as container images write it", () => {
     const text = `authProvider.1=${PROVIDER}\njaasLoginRenew=3600000\nsuperUser=super`;
     const variables = { JVMFLAGS: "-Xmx1g -Djava.security.auth.login.config=/conf/zoo_jaas.conf" };
@@ -130,8 +130,8 @@ server.3=zk3:2888:3888;2181`;
   });
 
   it("never shows its passwords", () => {
-    const said = ["java.security.auth.login.config=/jaas", "SASLAuthenticationProvider.superPassword=hunter3"];
-    const configuration = accepted(said.join("\n"), { "/jaas": USERS });
+    const input = ["java.security.auth.login.config=/jaas", "SASLAuthenticationProvider.superPassword=hunter3"];
+    const configuration = accepted(input.join("\n"), { "/jaas": USERS });
     expect(configuration.logins.sasl?.users?.get("super")).toBe("hunter3");
     expect(formatConfiguration(configuration)).not.toMatch(/hunter|bobsecret/);
   });
@@ -142,19 +142,19 @@ server.3=zk3:2888:3888;2181`;
   });
 
   it("that cannot be used stops the start, with what is wrong", () => {
-    const said = "java.security.auth.login.config=/jaas";
+    const input = "java.security.auth.login.config=/jaas";
     const place = "zoo.cfg:1 | java.security.auth.login.config |";
     const server = (module: string) => ({ "/jaas": `Server { ${module}; };` });
-    expect(refused(said)).toEqual([`${place} cannot be read: it does not exist`]);
-    expect(refused(said, { "/jaas": 'Server { x required user_a="hunter2" }' })).toEqual([
+    expect(refused(input)).toEqual([`${place} cannot be read: it does not exist`]);
+    expect(refused(input, { "/jaas": 'Server { x required user_a="hunter2" }' })).toEqual([
       `${place} is not a valid JAAS file: line 1: expected ; behind the last option of a login module, found }`,
     ]);
-    expect(refused(said, server(`${KERBEROS} required principal="zookeeper/h@R"`))).toEqual([
+    expect(refused(input, server(`${KERBEROS} required principal="zookeeper/h@R"`))).toEqual([
       `${place} Server: a server needs a keytab to accept tickets: set useKeyTab=true and keyTab="FILE"`,
     ]);
-    expect(refused(said, server(`${KERBEROS} required useKeyTab=true keyTab="/k"`))[0]).toContain("has no principal=");
-    expect(refused(said, server("com.example.Ldap required"))[0]).toContain("cannot be loaded");
-    expect(refused(`${said}\nsasl.serverconfig=Other`, { "/jaas": USERS })).toEqual([
+    expect(refused(input, server(`${KERBEROS} required useKeyTab=true keyTab="/k"`))[0]).toContain("has no principal=");
+    expect(refused(input, server("com.example.Ldap required"))[0]).toContain("cannot be loaded");
+    expect(refused(`${input}\nsasl.serverconfig=Other`, { "/jaas": USERS })).toEqual([
       "zoo.cfg:2 | sasl.serverconfig | is not in the JAAS file /jaas, which has Server",
     ]);
     expect(refused("sessionRequireClientSASLAuth=true")).toEqual([

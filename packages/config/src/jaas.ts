@@ -1,4 +1,4 @@
-/** Turns a login file (JAAS) and the settings of SASL into options of the server. */
+/** Turns a JAAS file and the settings of SASL into options of the server. */
 import { homedir } from "node:os";
 import { resolve } from "node:path";
 import {
@@ -15,7 +15,7 @@ import { isBrought, SASL_CLASS } from "./settings/sasl.ts";
 import type { SettingKey, Values } from "./settings.ts";
 import { jaasFilePath } from "./text/jvm-flags.ts";
 
-export interface Logins {
+export interface SaslConfiguration {
   readonly sasl: SaslOptions | undefined;
   /** For logins among the servers. */
   readonly peers: PeerSaslOptions | undefined;
@@ -26,12 +26,12 @@ export interface Logins {
 type Sections = ReadonlyMap<string, readonly JaasModule[]>;
 type Blame = (key: SettingKey, message: string) => undefined;
 
-const LOGIN_FILE = "java.security.auth.login.config";
+const JAAS_FILE = "java.security.auth.login.config";
 const DEFAULT_KEYTAB = "/etc/krb5.keytab";
 
-export function* settleLogins(said: ConfigurationInput, chosen: Selection): Generator<Finding, Logins> {
+export function* resolveSasl(input: ConfigurationInput, chosen: Selection): Generator<Finding, SaslConfiguration> {
   const problems: Finding[] = [];
-  const logins = loginsOf(said, chosen.values, (key, message) => void problems.push(...chosen.blame(key, message)));
+  const logins = saslOf(input, chosen.values, (key, message) => void problems.push(...chosen.blame(key, message)));
   yield* problems;
   const password = chosen.origins.get("SASLAuthenticationProvider.superPassword");
   if (password !== undefined && logins.sasl?.users?.has("super") !== true)
@@ -42,7 +42,7 @@ export function* settleLogins(said: ConfigurationInput, chosen: Selection): Gene
   return logins;
 }
 
-function loginsOf({ read, variables }: ConfigurationInput, values: Values, blame: Blame): Logins {
+function saslOf({ read, variables }: ConfigurationInput, values: Values, blame: Blame): SaslConfiguration {
   const { authProvider = [] } = values;
   const providers = authProvider.filter(isBrought);
   const sections = sectionsOf(values, read, blame);
@@ -53,15 +53,15 @@ function loginsOf({ read, variables }: ConfigurationInput, values: Values, blame
   if (sections !== undefined && modules === undefined && values["sasl.serverconfig"] !== undefined)
     blame(
       "sasl.serverconfig",
-      `is not in the JAAS file ${values[LOGIN_FILE]}, which has ${[...sections.keys()].join(", ")}`,
+      `is not in the JAAS file ${values[JAAS_FILE]}, which has ${[...sections.keys()].join(", ")}`,
     );
   const secrets =
-    modules === undefined ? {} : secretsOf(modules, realm, (message) => blame(LOGIN_FILE, `${name}: ${message}`));
+    modules === undefined ? {} : secretsOf(modules, realm, (message) => blame(JAAS_FILE, `${name}: ${message}`));
   const { users } = secrets;
   const password = values["SASLAuthenticationProvider.superPassword"];
   if (modules === undefined && !authProvider.includes(SASL_CLASS)) {
     if (values.sessionRequireClientSASLAuth === true)
-      blame("sessionRequireClientSASLAuth", `needs ${LOGIN_FILE}, which defines the credentials`);
+      blame("sessionRequireClientSASLAuth", `needs ${JAAS_FILE}, which defines the credentials`);
     return { sasl: undefined, peers, providers };
   }
   return {
@@ -104,17 +104,17 @@ function settlePeers(
       "needs quorum.auth.learnerRequireSasl=true, or the servers would reject each other",
     );
   if (sections === undefined) {
-    return values[LOGIN_FILE] === undefined
+    return values[JAAS_FILE] === undefined
       ? blame(
           "quorum.auth.enableSasl",
-          `needs ${LOGIN_FILE}, a JAAS file with the sections QuorumServer and QuorumLearner`,
+          `needs ${JAAS_FILE}, a JAAS file with the sections QuorumServer and QuorumLearner`,
         )
       : undefined;
   }
   const section = (key: "server" | "learner", fallback: string): readonly JaasModule[] | undefined => {
     const name = values[`quorum.auth.${key}.saslLoginContext`] ?? fallback;
     const modules = sections.get(name);
-    return modules ?? blame(LOGIN_FILE, `has no section ${name}, which quorum.auth.enableSasl needs`);
+    return modules ?? blame(JAAS_FILE, `has no section ${name}, which quorum.auth.enableSasl needs`);
   };
   const server = section("server", "QuorumServer");
   const learner = section("learner", "QuorumLearner");
@@ -122,8 +122,8 @@ function settlePeers(
   const service = values["quorum.auth.kerberos.servicePrincipal"] ?? "zkquorum/localhost";
   const credentials = credentialsOf(learner, realm, service, values["java.security.krb5.conf"]);
   if (credentials === undefined)
-    return blame(LOGIN_FILE, "has neither username and password nor a Krb5LoginModule in the section for learners");
-  const secrets = secretsOf(server, realm, (message) => blame(LOGIN_FILE, `QuorumServer: ${message}`));
+    return blame(JAAS_FILE, "has neither username and password nor a Krb5LoginModule in the section for learners");
+  const secrets = secretsOf(server, realm, (message) => blame(JAAS_FILE, `QuorumServer: ${message}`));
   return { server: secrets, learner: logsIn ? credentials : undefined, demanded };
 }
 
@@ -153,16 +153,16 @@ function credentialsOf(
   return undefined;
 }
 
-/** The sections of the login file. Undefined if there is no file, or if it cannot be used. */
+/** The sections of the JAAS file. Undefined if there is no file, or if it cannot be used. */
 function sectionsOf(values: Values, read: ConfigurationInput["read"], blame: Blame): Sections | undefined {
-  const path = values[LOGIN_FILE];
+  const path = values[JAAS_FILE];
   if (path === undefined) return undefined;
   const file = read(resolve(jaasFilePath(path)));
-  if (file.text === undefined) return blame(LOGIN_FILE, `cannot be read: ${file.reason}`);
+  if (file.text === undefined) return blame(JAAS_FILE, `cannot be read: ${file.reason}`);
   try {
     return readJaas(file.text, (name) => (name === "user.home" ? homedir() : undefined));
   } catch (error) {
-    return blame(LOGIN_FILE, `is not a valid JAAS file: ${(error as Error).message}`);
+    return blame(JAAS_FILE, `is not a valid JAAS file: ${(error as Error).message}`);
   }
 }
 

@@ -2,7 +2,7 @@
 import { trimmed, unquoted } from "./as-typed.ts";
 import { type Assignment, doubt, type Finding, isSecret, SOURCES, warning } from "./input.ts";
 import { NUMBERED_KEYS, type NumberedKey, SETTINGS, type SettingKey } from "./settings.ts";
-import { judgeZookeeperKey } from "./zookeeper-keys.ts";
+import { classifyZookeeperKey } from "./zookeeper-keys.ts";
 
 /** The value that is meant, without the blanks and quotes around it. */
 export function typed(text: string): Pick<Assignment, "value" | "quoted"> {
@@ -13,7 +13,7 @@ export function typed(text: string): Pick<Assignment, "value" | "quoted"> {
 
 /** The family of a numbered key, such as `server` for `server.1`. SASL has settings of the same form, such as server.principal. */
 export function familyOf(key: string): NumberedKey | undefined {
-  return NUMBERED_KEYS.find((family) => key.startsWith(`${family}.`) && judgeZookeeperKey(key, "") === undefined);
+  return NUMBERED_KEYS.find((family) => key.startsWith(`${family}.`) && classifyZookeeperKey(key, "") === undefined);
 }
 
 /** The lines that count, if lines come from several sources: only those of the strongest source. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { reference } from "./reference.ts";
 import { SETTING_KEYS } from "./settings.ts";
-import { judgeZookeeperKey, ZOOKEEPER_KEYS } from "./zookeeper-keys.ts";
+import { classifyZookeeperKey, ZOOKEEPER_KEYS } from "./zookeeper-keys.ts";
 
 it("every setting stands in CONFIGURATION.md, with its flag and its variable", () => {
   const text = reference();
@@ -12,5 +12,5 @@ it("every setting stands in CONFIGURATION.md, with its flag and its variable", (
 it("no setting is also among the keys that ZooKeeper has and we do not", () => {
   expect(SETTING_KEYS.filter((key) => ZOOKEEPER_KEYS.includes(key))).toEqual([]);
   // A whole family of keys may have no effect while one of them is a setting. Settings are looked up first.
-  expect(judgeZookeeperKey("jute.maxbuffer", "1")).toBeUndefined();
+  expect(classifyZookeeperKey("jute.maxbuffer", "1")).toBeUndefined();
 });

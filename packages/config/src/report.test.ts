@@ -62,7 +62,7 @@ describe("what counts, shown", () => {
 describe("a secret", () => {
   const secrets = SETTING_KEYS.filter((key) => (SETTINGS[key] as Setting).secret === true);
   /** What the server says of its settings: the same text goes to the admin port. */
-  function said(more: Partial<ConfigurationInput>): string {
+  function input(more: Partial<ConfigurationInput>): string {
     const outcome = configure({ read, flags: {}, variables: {}, file: undefined, ...more });
     return outcome.ok ? formatConfiguration(outcome.configuration) : formatProblems(outcome.problems);
   }
@@ -76,11 +76,11 @@ describe("a secret", () => {
   it.each(secrets)("%s is never shown, whoever gives it, right or wrong", (key) => {
     for (const value of ["hunter2", "super:xQJmxLMiHGwaqBvst5y6rkB6HQs="]) {
       const texts = [
-        said({ flags: { [key]: value } }),
-        said({ variables: { [variableOf(key)]: value } }),
-        said({ variables: { SERVER_JVMFLAGS: `-Dzookeeper.${key}=${value}` } }),
-        said({ file: { path: "zoo.cfg", text: `${key}=${value}` } }),
-        said({ file: { path: "zoo.cfg", text: `zookeeper.${key}=${value}\n${key}=${value}x` } }),
+        input({ flags: { [key]: value } }),
+        input({ variables: { [variableOf(key)]: value } }),
+        input({ variables: { SERVER_JVMFLAGS: `-Dzookeeper.${key}=${value}` } }),
+        input({ file: { path: "zoo.cfg", text: `${key}=${value}` } }),
+        input({ file: { path: "zoo.cfg", text: `zookeeper.${key}=${value}\n${key}=${value}x` } }),
       ];
       expect(texts.filter((text) => text.includes(value))).toEqual([]);
       expect(texts.filter((text) => text.includes(key))).toEqual(texts);
@@ -90,11 +90,11 @@ describe("a secret", () => {
   it("is hidden where its key is misspelt, and where a backslash makes it a part of another setting", () => {
     const strict = "strictConfig=true\n";
     const texts = [
-      said({ file: { path: "zoo.cfg", text: `${strict}ssl.keyStore.pasword=hunter2` } }),
-      said({ file: { path: "zoo.cfg", text: strict }, variables: { ROOKERY_SSL_KEYSTORE_PASSWORD: "hunter2" } }),
-      said({ file: { path: "zoo.cfg", text: "tickTime=2000\\\nssl.keyStore.password=hunter2" } }),
-      said({ file: { path: "zoo.cfg", text: "dataDir=/data\\\n  ssl.keyStore.password = hunter2" } }),
-      said({
+      input({ file: { path: "zoo.cfg", text: `${strict}ssl.keyStore.pasword=hunter2` } }),
+      input({ file: { path: "zoo.cfg", text: strict }, variables: { ROOKERY_SSL_KEYSTORE_PASSWORD: "hunter2" } }),
+      input({ file: { path: "zoo.cfg", text: "tickTime=2000\\\nssl.keyStore.password=hunter2" } }),
+      input({ file: { path: "zoo.cfg", text: "dataDir=/data\\\n  ssl.keyStore.password = hunter2" } }),
+      input({
         file: {
           path: "zoo.cfg",
           text: "snapCount=9\\\nssl.keyStore.password=hunter2\\\nssl.trustStore.password=hunter2",
@@ -141,8 +141,8 @@ describe("what counts of an ensemble, shown", () => {
       const text = files[path];
       return text === undefined ? read(path) : { text };
     };
-    const said = { flags: { dataDir: "/data" }, variables: { ROOKERY_DYNAMIC_CONFIG_FILE: "/dyn" } };
-    const first = configure({ ...said, read: reading, file: undefined });
+    const input = { flags: { dataDir: "/data" }, variables: { ROOKERY_DYNAMIC_CONFIG_FILE: "/dyn" } };
+    const first = configure({ ...input, read: reading, file: undefined });
     if (!first.ok) throw new Error(JSON.stringify(first.problems));
     const text = formatConfiguration(first.configuration);
     expect(text).toContain("# /data/myid\nmyid=1\n");

@@ -1,6 +1,6 @@
 /** Formats a configuration and its problems for the operator. Secrets are never printed. */
 import type { Configuration } from "./configuration.ts";
-import { type Assignment, discreet, isSecret, type Problem } from "./input.ts";
+import { type Assignment, isSecret, type Problem, redacted } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTING_KEYS, SETTINGS } from "./settings.ts";
 
@@ -15,9 +15,9 @@ const PLAIN: TextStyle = { bold: String, dim: String };
 /** Describes every problem: the given value, its place, and what to do about it. */
 export function formatProblems(problems: readonly Problem[], { bold, dim }: TextStyle = PLAIN): string {
   const lines = problems.map(({ key, value, place, message, secret }) => {
-    const shownValue = secret === true || isHidden(key) ? "(hidden)" : JSON.stringify(discreet(value));
-    const said = key === "" ? "" : `${bold(visible(key))} = ${shownValue}  `;
-    return `  ${said}${dim(`(${place})`)}\n    ${message}`;
+    const shownValue = secret === true || isHidden(key) ? "(hidden)" : JSON.stringify(redacted(value));
+    const input = key === "" ? "" : `${bold(visible(key))} = ${shownValue}  `;
+    return `  ${input}${dim(`(${place})`)}\n    ${message}`;
   });
   const count = problems.length === 1 ? "One setting is" : `${problems.length} settings are`;
   return `${count} invalid, so the server cannot start:\n\n${lines.join("\n")}\n\n\`rookery settings\` describes every setting.`;
@@ -44,7 +44,7 @@ export function formatConfiguration(configuration: Configuration): string {
     if (key === "dynamicConfigFile") return `# ${key}=${given.value} (${given.place})`;
     return setting.secret === true
       ? `# ${key}: hidden (${given.place})`
-      : `# ${given.place}\n${key}=${discreet(given.value).replaceAll("\\", "\\\\")}`;
+      : `# ${given.place}\n${key}=${redacted(given.value).replaceAll("\\", "\\\\")}`;
   });
   const members = servers.map(({ key, value, place }) => `# ${place}\n${key}=${value}`);
   const idle = [...withoutEffect.map(describeIgnored), ...configuration.notes].map((line) => `# ${line}`);
@@ -58,6 +58,6 @@ function isHidden(key: string): boolean {
 
 /** Says that a setting has no effect, and what takes its place. Printed at the start, and with `--show-config`. */
 export function describeIgnored({ key, value, place, why }: Assignment): string {
-  const said = `${key}=${isHidden(key) ? "(hidden)" : discreet(value)} (${place}) has no effect`;
-  return why === undefined ? said : `${said}: ${why}`;
+  const input = `${key}=${isHidden(key) ? "(hidden)" : redacted(value)} (${place}) has no effect`;
+  return why === undefined ? input : `${input}: ${why}`;
 }

@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import { join, resolve } from "node:path";
 import { DEFAULT_OPTIONS } from "@rookery/server";
 import { type Placed as AnyPlaced, membership } from "@rookery/server/internal";
-import { slipIn } from "./as-typed.ts";
+import { likelyMistakeIn } from "./as-typed.ts";
 import { type Assignment, type ConfigurationInput, type Finding, idle, problem, SOURCES, warning } from "./input.ts";
 import { familyOf, strongest, typed } from "./keys.ts";
 import type { Selection } from "./selection.ts";
@@ -28,7 +28,7 @@ interface Settled {
  * Settles which servers there are, which of them is this one, and what that means for its own settings.
  * @param given - Every server.N, weight.N and group.N line, from all sources.
  */
-export function* settleEnsemble(
+export function* resolveEnsemble(
   { read, isOutsider, isMyidOptional }: ConfigurationInput,
   given: readonly Assignment[],
   chosen: Selection,
@@ -51,7 +51,7 @@ export function* settleEnsemble(
     else if (isMyidOptional !== true) yield* settleMyid(members, server, read, chosen);
     return { ensemble: yield* settleMember(members, chosen), numbered };
   }
-  yield* [...weight, ...group].map(idleAlone);
+  yield* [...weight, ...group].map(ignoredWhenStandalone);
   yield* settleStandalone(only, chosen);
   return { ensemble: undefined, numbered };
 }
@@ -70,8 +70,8 @@ function* dynamicLines(
   }
   const file = read(resolve(path));
   if (file.text === undefined) {
-    const slip = slipIn(path);
-    const message = `cannot be read: ${file.reason}${slip === undefined ? "" : `; ${slip}`}`;
+    const mistake = likelyMistakeIn(path);
+    const message = `cannot be read: ${file.reason}${mistake === undefined ? "" : `; ${mistake}`}`;
     yield problem(origin, message);
     return [];
   }
@@ -98,7 +98,8 @@ function* settleStandalone(only: Placed | undefined, chosen: Selection): Generat
   if (only !== undefined && only.member.role === "observer") {
     yield problem(only.given, "a standalone server cannot be an observer");
   } else if (only !== undefined) {
-    if (only.member.clientPort === undefined && only.member.secureClientPort === undefined) yield idleAlone(only.given);
+    if (only.member.clientPort === undefined && only.member.secureClientPort === undefined)
+      yield ignoredWhenStandalone(only.given);
     else yield* adoptClientAddress(only, "standalone", chosen);
   }
   for (const key of ENSEMBLE_KEYS) {
@@ -111,11 +112,11 @@ function* settleStandalone(only: Placed | undefined, chosen: Selection): Generat
       yield problem(given, "needs a server.N line that is a participant, for an ensemble of one");
     }
     chosen.drop(key);
-    yield idleAlone(given);
+    yield ignoredWhenStandalone(given);
   }
 }
 
-function idleAlone(given: Assignment): Finding {
+function ignoredWhenStandalone(given: Assignment): Finding {
   return idle({ ...given, harmless: true }, "this server is standalone");
 }
 
@@ -146,7 +147,7 @@ function* settleMember(members: readonly Placed[], chosen: Selection): Generator
   return { ...ENSEMBLE_DEFAULTS, ...toOptions(values).ensemble, sid, members: members.map(({ member }) => member) };
 }
 
-/** Takes this server's id from the file in the data folder, as ZooKeeper does, or from the setting. The two must not disagree. */
+/** Takes this server's id from the file in the data directory, as ZooKeeper does, or from the setting. The two must not disagree. */
 function* settleMyid(
   members: readonly Placed[],
   lines: readonly Assignment[],
@@ -156,18 +157,18 @@ function* settleMyid(
   const { dataDir, myid } = chosen.values;
   const path = join(resolve(dataDir ?? DEFAULT_DATA_DIR), "myid");
   const file = read(path);
-  const said = chosen.origins.get("myid");
+  const input = chosen.origins.get("myid");
   const ids = members.map(({ member }) => `${idOf(member)}`);
   if (file.text !== undefined) {
     // ZooKeeper reads only the first line.
     const [first = ""] = file.text.split(/[\r\n]/, 1);
     const given: Assignment = { key: "myid", ...typed(first), place: path, source: "file" };
-    if (said === undefined) yield* chosen.offer("myid", given);
+    if (input === undefined) yield* chosen.offer("myid", given);
     else if (Number(given.value) !== myid) {
       const message = `contradicts ${JSON.stringify(given.value)} in ${path}: remove one of them`;
-      yield problem(said, message);
+      yield problem(input, message);
     }
-  } else if (!file.missing || said === undefined) {
+  } else if (!file.missing || input === undefined) {
     const message = file.missing
       ? `is missing: it holds this server's id. Create it, here for server ${ids[0] ?? 1} of ${ids.join(", ")}: ` +
         `mkdir -p ${quoted(join(path, ".."))} && echo ${ids[0] ?? 1} > ${quoted(path)}`
@@ -189,7 +190,7 @@ function quoted(path: string): string {
 
 /**
  * Takes the client port of the server's own line as this server's port. In an ensemble, a setting that contradicts the line is refused,
- * since clients are told what the line says. For a server alone, a flag may win over a line of the file.
+ * since clients get the line's address. For a standalone server, a flag may win over a line of the file.
  */
 function* adoptClientAddress(
   { member, given: line }: Placed,
@@ -221,11 +222,11 @@ function* checkOwnPorts({ member, given: line }: Placed, chosen: Selection): Gen
   if (clientPort !== member.peerPort) return;
   const apart = isOneAddress(clientPortAddress) && isOneAddress(member.host) && clientPortAddress !== member.host;
   if (apart && quorumListenOnAllIPs !== true) return;
-  const said = chosen.origins.get("clientPort");
+  const input = chosen.origins.get("clientPort");
   const both = "the client port and the peer port must differ: change one of them";
-  yield said === undefined || said.place === line.place
+  yield input === undefined || input.place === line.place
     ? problem(line, `makes ${clientPort} its first port and this server's port for clients; ${both}`)
-    : problem(said, `is the first port of ${line.key} = ${line.value} (${line.place}), this server; ${both}`);
+    : problem(input, `is the first port of ${line.key} = ${line.value} (${line.place}), this server; ${both}`);
 }
 
 /** Whether `host` is one IP address. It is not if it stands for all addresses, or is a name, which may stand for any. */

@@ -1,6 +1,6 @@
 /** The value that counts for each setting, and where it comes from. */
-import { slipIn } from "./as-typed.ts";
-import { type Assignment, discreet, doubt, type Finding, idle, problem, warning } from "./input.ts";
+import { likelyMistakeIn } from "./as-typed.ts";
+import { type Assignment, doubt, type Finding, idle, problem, redacted, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey, type Values } from "./settings.ts";
 import { asJavaReads } from "./system-properties.ts";
@@ -15,8 +15,8 @@ export class Selection {
   offer(key: SettingKey, given: Assignment): readonly Finding[] {
     if (this.#take(key, given)) return [];
     const { allowed, secret }: Setting = SETTINGS[key];
-    const slip = slipIn(given.value);
-    const message = `must be ${allowed}${slip === undefined ? "" : `; ${slip}`}`;
+    const mistake = likelyMistakeIn(given.value);
+    const message = `must be ${allowed}${mistake === undefined ? "" : `; ${mistake}`}`;
     const wrong = { ...given, key, secret: secret === true };
     // Flags and variables are Rookery's own: ZooKeeper has never started with them.
     const read = given.source === "file" || given.source === "jvm" ? asJavaReads(key, given.value) : undefined;
@@ -25,8 +25,8 @@ export class Selection {
     if (value === undefined) this.drop(key);
     else if (!this.#take(key, { ...given, value })) return [problem(wrong, message)];
     if (value === undefined && given.value === "") return [idle({ ...given, harmless: true }, "it is empty")];
-    const said = `${key}=${discreet(given.value)} is treated as ${value ?? "not set"}: it ${message} (${given.place})`;
-    return [doubt({ ...wrong, message }, warning("SETTING_COERCED", said))];
+    const input = `${key}=${redacted(given.value)} is treated as ${value ?? "not set"}: it ${message} (${given.place})`;
+    return [doubt({ ...wrong, message }, warning("SETTING_COERCED", input))];
   }
 
   /** The default counts again. */

@@ -51,7 +51,7 @@ export const ENSEMBLE_KEYS: readonly SettingKey[] = SETTING_KEYS.filter((key) =>
 
 export type NumberedKey = "server" | "weight" | "group";
 
-/** A setting that can be given several times, told apart by a number: `server.1`, `server.2`. */
+/** A setting that can be given several times, distinguished by a number: `server.1`, `server.2`. */
 export interface NumberedSetting {
   readonly flag: string;
   /** The variable that holds all of them, with blanks or commas between. */

@@ -76,7 +76,7 @@ const RULES: readonly Rule[] = [
 ];
 
 /** Undefined if ZooKeeper, as far as we know, has no such key either. If several rules fit, the longest one decides. */
-export function judgeZookeeperKey(key: string, value: string): Verdict | undefined {
+export function classifyZookeeperKey(key: string, value: string): Verdict | undefined {
   const fitting = RULES.filter((rule) => fits(rule.key, key)).sort((a, b) => b.key.length - a.key.length);
   return fitting[0]?.judge(value);
 }

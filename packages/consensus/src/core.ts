@@ -19,6 +19,7 @@ import type { Progress } from "./progress.ts";
 import { Reads } from "./reads.ts";
 import {
   type BootState,
+  type Capacity,
   type Configuration,
   type ConfigurationRow,
   type CoreConfig,
@@ -37,7 +38,6 @@ import {
   type Proposal,
   type Reconfiguration,
   type RoleState,
-  type Room,
   type Witnessed,
 } from "./types.ts";
 
@@ -258,7 +258,7 @@ export class Core {
    * Whether an entry of `bytes` bytes may be proposed. The answer `yes` holds until the next input. A caller that has to decide
    * on a proposal before it knows the length asks with an estimate, and passes the same estimate to {@link propose}.
    */
-  mayPropose(bytes: number): Room {
+  mayPropose(bytes: number): Capacity {
     if (this.context.failed !== undefined || this.leader === undefined) return "later";
     return this.leader.mayPropose(bytes);
   }

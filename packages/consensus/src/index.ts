@@ -37,6 +37,7 @@ export {
   type Append,
   type AppendAck,
   type BootState,
+  type Capacity,
   type Configuration,
   type ConfigurationRow,
   type CoreConfig,

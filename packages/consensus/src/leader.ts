@@ -15,6 +15,7 @@ import { Transfer } from "./transfer.ts";
 import type {
   AckEpoch,
   AppendAck,
+  Capacity,
   Configuration,
   Entry,
   Heartbeat,
@@ -23,7 +24,6 @@ import type {
   Notify,
   Position,
   Proposal,
-  Room,
 } from "./types.ts";
 import { ENTRY } from "./types.ts";
 import { compareVote, compareZxid } from "./zxid.ts";
@@ -431,7 +431,7 @@ export class Leader {
   // ── Proposals ──────────────────────────────────────────────────────────────────────────────────────────────
 
   /** The only place that decides whether there is room for a proposal (B1). A caller that is put off is told when there is room. */
-  mayPropose(bytes: number): Room {
+  mayPropose(bytes: number): Capacity {
     if (bytes > this.context.config.limits.uncommittedBytes) return "never";
     if (this.hasRoomFor(bytes)) return "yes";
     this.putOff = Math.min(this.putOff, bytes);

@@ -8,6 +8,7 @@ import type { Progress } from "./progress.ts";
 import { quorumSystemOf } from "./quorum.ts";
 import { NO_DISK } from "./roster.ts";
 import {
+  type Capacity,
   type Configuration,
   ENTRY,
   type Entry,
@@ -15,7 +16,6 @@ import {
   type LostDisk,
   type MayReconfigure,
   type MemberSpec,
-  type Room,
 } from "./types.ts";
 
 /** What this needs of the leader. */
@@ -30,7 +30,7 @@ interface Lead {
   /** The epoch is established, and no other is being opened. */
   readonly settled: boolean;
   nameDisks(isReady: (sid: number) => boolean): void;
-  mayPropose(bytes: number): Room;
+  mayPropose(bytes: number): Capacity;
   append(kind: number, payload: Uint8Array): Entry;
   readonly transfer: { begin(to: number): void };
 }

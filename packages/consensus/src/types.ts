@@ -285,7 +285,7 @@ export interface Effects {
  * Whether an entry may be proposed. After `later`, the effect `room` says when to ask
  * again. `never`: the entry is too long for any time.
  */
-export type Room = "yes" | "later" | "never";
+export type Capacity = "yes" | "later" | "never";
 
 export type Proposal =
   | { readonly accepted: true; readonly entry: Entry }
@@ -311,3 +311,6 @@ export interface TraceEvent {
   readonly what: string;
   readonly detail: Readonly<Record<string, string | number | boolean>>;
 }
+
+/** @deprecated Use {@link Capacity}. */
+export type Room = Capacity;

@@ -31,6 +31,7 @@ export type {
 export type {
   ConsolePort,
   Identities,
+  MemberSample,
   Moment,
   WatcherFacts,
   ZnodeFacts,
@@ -38,7 +39,7 @@ export type {
 export type { Ended } from "./report/control.ts";
 export type { Check } from "./report/health.ts";
 export type { Counted, Metric, Quantiles } from "./report/metrics.ts";
-export { type Told, told, valuesOf } from "./report/mntr.ts";
+export { formatMetricValue, type MetricValue, type Told, told, valuesOf } from "./report/mntr.ts";
 export type { Permit } from "./report/permit.ts";
 export { FOUR_LETTER_WORDS } from "./report/word-names.ts";
 export { type SaslOptions, type SaslSecrets, SaslSetupError } from "./sasl/login.ts";

@@ -5,6 +5,7 @@ import { STATE_TABLES } from "@rookery/tree";
 import { expect, it } from "vitest";
 import { startServer } from "./server.ts";
 import type { StartOptions } from "./start-options.ts";
+import { checkedOptions } from "./start-options.ts";
 
 const member = { sid: 1, host: "127.0.0.1", peerPort: 1 };
 
@@ -35,4 +36,14 @@ it("the README's ensemble elects a leader", async () => {
   );
   expect(new Set(servers.map(({ address }) => address.port)).size).toBe(3);
   await Promise.all(servers.map((server) => server.halt()));
+});
+
+it("takes the current and the deprecated name of an option, and the current one has precedence", () => {
+  const old = { dataFolder: "/old", logFolder: "/old-log", wayBackMs: 5 };
+  expect(checkedOptions(old)).toEqual(old);
+  expect(checkedOptions({ ...old, dataDirectory: "/new", logDirectory: "/log", rollbackWindowMs: 0 })).toEqual({
+    dataFolder: "/new",
+    logFolder: "/log",
+    wayBackMs: 0,
+  });
 });

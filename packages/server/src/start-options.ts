@@ -14,6 +14,18 @@ export interface StartEnsemble extends Partial<Omit<EnsembleOptions, "sid" | "me
 /** {@link ServerOptions}, of which any may be left out. */
 export interface StartOptions extends Partial<Omit<ServerOptions, "ensemble">> {
   readonly ensemble?: StartEnsemble | undefined;
+  /** Where the engine keeps its files. Only reports use it. zoo.cfg: dataDir */
+  readonly dataDirectory?: string | undefined;
+  /** Where the log is, if it is not in `dataDirectory`. Only reports use it. zoo.cfg: dataLogDir */
+  readonly logDirectory?: string | undefined;
+  /** How long the previous release can still read the data once all servers are upgraded, in milliseconds. zoo.cfg: rollbackWindowHours */
+  readonly rollbackWindowMs?: number;
+  /** @deprecated Use `dataDirectory`, which has precedence. */
+  readonly dataFolder?: string | undefined;
+  /** @deprecated Use `logDirectory`, which has precedence. */
+  readonly logFolder?: string | undefined;
+  /** @deprecated Use `rollbackWindowMs`, which has precedence. */
+  readonly wayBackMs?: number;
 }
 
 const ENSEMBLE_DEFAULTS = {
@@ -58,13 +70,16 @@ const SERVER_RULES: Readonly<Record<string, Rule>> = {
     x509SuperUser: string,
     dataFolder: string,
     logFolder: string,
+    dataDirectory: string,
+    logDirectory: string,
+    rollbackWindowMs: NUMBER,
     enforceAuthSchemes: array,
     ensembleNames: array,
     fourLetterWords: rules.either(array, rules.oneOf("*")),
     authenticationProviders: array,
     tls: object,
     sasl: object,
-  } satisfies Partial<Record<keyof ServerOptions, Rule>>),
+  } satisfies Partial<Record<keyof StartOptions, Rule>>),
 };
 
 const ENSEMBLE_RULES: Readonly<Record<string, Rule>> = {
@@ -109,7 +124,14 @@ const MEMBER_RULES: Readonly<Record<keyof EnsembleMember, Rule>> = {
 
 /** @throws TypeError that names the option, and suggests the one that may have been meant. */
 export function checkedOptions(options: StartOptions): Partial<ServerOptions> {
-  const { ensemble, ...rest } = checked("startServer", options, SERVER_RULES);
+  const { ensemble, dataDirectory, logDirectory, rollbackWindowMs, ...rest } = checked(
+    "startServer",
+    options,
+    SERVER_RULES,
+  );
+  if (dataDirectory !== undefined) rest.dataFolder = dataDirectory;
+  if (logDirectory !== undefined) rest.logFolder = logDirectory;
+  if (rollbackWindowMs !== undefined) rest.wayBackMs = rollbackWindowMs;
   if (ensemble === undefined) return rest;
   const given = checked("ensemble", ensemble, ENSEMBLE_RULES);
   const members = given.members.map((each, at) => {

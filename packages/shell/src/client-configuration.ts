@@ -1,5 +1,5 @@
 /**
- * Reads for the shell what Java's client is told about TLS and SASL. It is in the file of `-client-configuration`, and in the `-D` flags of
+ * Reads the TLS and SASL settings of a Java client, for the shell. It is in the file of `-client-configuration`, and in the `-D` flags of
  * CLIENT_JVMFLAGS and JVMFLAGS, which zkCli.sh hands on. The file wins.
  */
 import { readFile } from "node:fs/promises";
@@ -21,7 +21,7 @@ import { Failure } from "./failure.ts";
 /** The properties by their names without `zookeeper.`. */
 type Properties = ReadonlyMap<string, string>;
 
-const LOGIN_FILE = "java.security.auth.login.config";
+const JAAS_FILE = "java.security.auth.login.config";
 const DEFAULT_SERVICE = "zookeeper";
 
 /** @throws Failure that names the file or property. */
@@ -92,9 +92,9 @@ async function storeOf(properties: Properties, name: "ssl.keyStore" | "ssl.trust
   }
 }
 
-/** The login in the section `Client` of the login file, unless SASL is switched off. */
+/** The credentials in the section `Client` of the JAAS file, unless SASL is switched off. */
 async function loginOf(properties: Properties): Promise<Pick<ConnectOptions, "sasl">> {
-  const path = properties.get(LOGIN_FILE);
+  const path = properties.get(JAAS_FILE);
   if (path === undefined || properties.get("sasl.client") === "false") return {};
   const section = properties.get("sasl.clientconfig") ?? "Client";
   let modules: readonly JaasModule[] | undefined;
@@ -104,7 +104,7 @@ async function loginOf(properties: Properties): Promise<Pick<ConnectOptions, "sa
     if (error instanceof JaasError) throw new Failure(`${path}, ${error.message}`);
     throw error;
   }
-  // A file that is only for servers has no login for a client.
+  // A file that is only for servers has no credentials for a client.
   const [first] = modules ?? [];
   if (first === undefined) return {};
   const { module, options } = first;

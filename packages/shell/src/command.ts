@@ -3,7 +3,7 @@ import type { ConnectionOptions } from "node:tls";
 import type { Client } from "@rookery/client";
 import type { OptionSpecs } from "./arguments.ts";
 import type { Output } from "./output.ts";
-import type { WatchDesk } from "./watch-registry.ts";
+import type { WatchRegistry } from "./watch-registry.ts";
 
 export interface Command {
   readonly name: string;
@@ -25,7 +25,7 @@ export interface Command {
   /** What Tab completes the command's words with. Default: paths. */
   readonly words?: "commands" | "none" | readonly string[];
   /** Whether the usage also explains the options, as in zkCli. */
-  readonly tellsOptions?: true;
+  readonly explainsOptions?: true;
   /** Resolves with the `result` that `--json` prints. */
   run(run: Run): Promise<object | undefined> | object | undefined;
 }
@@ -47,7 +47,7 @@ export interface Run {
   readonly isJson: boolean;
   /** The session's client, once there is one. */
   readonly zk: Client;
-  readonly watches: WatchDesk;
+  readonly watches: WatchRegistry;
   /** Prints a line of the answer. With `--json` it prints nothing, since the result says the same. */
   line(text: string): void;
   /** Prints a line on standard error, where zkCli prints what is not the answer. With `--json` it prints nothing. */
@@ -59,7 +59,7 @@ export interface Run {
   item(value: object, text: string): Promise<void> | undefined;
   /** Shows people how far the command is. */
   progress(text: string): void;
-  /** Reports that a part has failed. The command goes on, and its exit code tells of the failure. */
+  /** Reports that a part has failed. The command continues, and its exit code reports the failure. */
   failed(text: string): void;
 }
 

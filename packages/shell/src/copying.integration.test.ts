@@ -11,7 +11,7 @@ let here: TestServer;
 let there: TestServer;
 /** The session that has an ephemeral in the tree. */
 let session: Client;
-let folder: string;
+let directory: string;
 let file: string;
 beforeAll(async () => {
   [here, there] = await Promise.all([startTestServer(), startTestServer()]);
@@ -20,8 +20,8 @@ afterAll(async () => {
   await Promise.all([here.stop(), there.stop()]);
 });
 beforeEach(async () => {
-  folder = testDirectory();
-  file = join(folder, "tree.json");
+  directory = testDirectory();
+  file = join(directory, "tree.json");
   await using zk = await connect(here.connectString);
   await zk.create("/from", Buffer.from([0, 255, 10]));
   await zk.create("/from/null", null);

@@ -1,4 +1,4 @@
-/** The shell's session. It is opened in the background, and `connect` replaces it. Its state is told in ZooKeeper's words. */
+/** The shell's session. It is opened in the background, and `connect` replaces it. Its state is printed with ZooKeeper's names. */
 import { type Client, type ConnectOptions, connect, isCoordinationError, type SessionState } from "@rookery/client";
 import { Failure } from "./failure.ts";
 import { addressesOf, addressText, whyNotServing } from "./four-letter.ts";
@@ -132,7 +132,7 @@ export class Link {
         return client;
       } catch (error) {
         if (isCoordinationError(error, "AUTH_FAILED")) {
-          // Java's client has a session before it logs in.
+          // Java's client has a session before it authenticates.
           onState("SyncConnected");
           onState("AuthFailed");
         }
@@ -146,7 +146,7 @@ export class Link {
           this.refusal = why;
           throw error;
         }
-        this.tellRefusal(why);
+        this.reportRefusal(why);
       }
     }
   }
@@ -155,10 +155,10 @@ export class Link {
   async explain(): Promise<void> {
     if (this.client === undefined) return;
     const why = await this.askWhy();
-    if (this.state === "CONNECTING") this.tellRefusal(why);
+    if (this.state === "CONNECTING") this.reportRefusal(why);
   }
 
-  private tellRefusal(why: string | undefined): void {
+  private reportRefusal(why: string | undefined): void {
     if (why !== undefined && why !== this.refusal) this.options.onRefusal(why);
     this.refusal = why;
   }

@@ -11,9 +11,9 @@ import { HistoryFile } from "./history-file.ts";
 import { parseInvocation } from "./invocation.ts";
 import { quoted, splitLine } from "./words.ts";
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
 });
 
 const texts = (line: string) => splitLine(line).map(({ text }) => text);
@@ -80,7 +80,7 @@ describe("options", () => {
 });
 
 it("the history keeps commands for their owner, and neither passwords nor what may have been one", () => {
-  const path = join(folder, "new", "history");
+  const path = join(directory, "new", "history");
   const history = new HistoryFile(path, ["ls", "addauth"]);
   for (const line of ["ls /", "addauth digest ann:secret", "adauth digest ann:secret", "  addauth x y", "ls /a"])
     history.add(line);
@@ -94,7 +94,7 @@ it("TLS and SASL are read from Java's properties, and a file wins over CLIENT_JV
   const validity = { from: new Date(Date.now() - 1000), to: new Date(Date.now() + 86_400_000) };
   const authority = createAuthority({ commonName: "CA", ...validity });
   const own = issue(authority, { commonName: "ann", ...validity });
-  const at = (name: string) => join(folder, name);
+  const at = (name: string) => join(directory, name);
   writeFileSync(at("key.p12"), await keyPkcs12(own, [authority.certificate], "ann", "secret"));
   writeFileSync(at("trust.p12"), await trustPkcs12([authority.certificate], "secret"));
   writeFileSync(at("jaas"), 'Client { a.DigestLoginModule required username="ann" password="x"; };');

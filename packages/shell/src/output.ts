@@ -83,7 +83,7 @@ export class Output {
     this.err.write("\r\u001b[K");
   }
 
-  /** Resolves when there is room for more output. Undefined if there is room already, as is usual. */
+  /** Resolves when the stream accepts more output. Undefined if it already does, as is usual. */
   ready(signal: AbortSignal): Promise<void> | undefined {
     if (this.out.writableLength < UNREAD_BYTES_MAX) return undefined;
     return new Promise((resolve) => {

@@ -10,11 +10,11 @@ const STATS = "zookeeper_stats";
 export const QUOTA_FIELDS = ["count", "bytes", "countHardLimit", "byteHardLimit"] as const;
 export type QuotaField = (typeof QUOTA_FIELDS)[number];
 /** The limits by field. −1 stands for no limit. */
-export type Figures = Partial<Record<QuotaField, bigint>>;
+export type QuotaValues = Partial<Record<QuotaField, bigint>>;
 /** The limits that there are, as JSON has them. */
 export type Quota = Partial<Record<QuotaField, number>>;
 
-const NONE: Figures = { count: -1n, bytes: -1n, countHardLimit: -1n, byteHardLimit: -1n };
+const NONE: QuotaValues = { count: -1n, bytes: -1n, countHardLimit: -1n, byteHardLimit: -1n };
 
 export function limitsPath(path: string): string {
   return `${QUOTA_ROOT}${path}/${LIMITS}`;
@@ -24,8 +24,8 @@ export function statsPath(path: string): string {
   return `${QUOTA_ROOT}${path}/${STATS}`;
 }
 
-function parse(text: string): Figures {
-  const figures: Figures = {};
+function parse(text: string): QuotaValues {
+  const figures: QuotaValues = {};
   for (const pair of text.split(/[,;]+/)) {
     const [key = "", value = ""] = pair.split("=");
     if (key !== "") figures[key as QuotaField] = /^-?\d+$/.test(value) ? BigInt(value) : -1n;
@@ -34,14 +34,14 @@ function parse(text: string): Figures {
 }
 
 /** Older servers read only `count` and `bytes`, up to the `=` behind them. */
-export function figuresText(figures: Figures): string {
+export function quotaText(figures: QuotaValues): string {
   const { count = -1n, bytes = -1n, ...hard } = figures;
   const more = Object.entries(hard).sort(([a], [b]) => (a < b ? -1 : 1));
   const tail = more.map(([key, value]) => `;${key}=${value}`).join("");
   return `count=${count},bytes=${bytes}${more.length > 0 ? `=${tail}` : ""}`;
 }
 
-export function quotaOf(figures: Figures): Quota {
+export function quotaOf(figures: QuotaValues): Quota {
   return Object.fromEntries(
     Object.entries(figures)
       .filter(([, value]) => value >= 0n)
@@ -53,7 +53,7 @@ export function sameQuota(a: Quota | undefined, b: Quota | undefined): boolean {
   return QUOTA_FIELDS.every((field) => a?.[field] === b?.[field]);
 }
 
-export async function figuresAt(zk: Client, path: string, signal: AbortSignal): Promise<Figures> {
+export async function figuresAt(zk: Client, path: string, signal: AbortSignal): Promise<QuotaValues> {
   return parse((await zk.get(path, { signal })).data.toString());
 }
 
@@ -76,16 +76,21 @@ export async function quotasBelow(zk: Client, root: string, signal: AbortSignal)
 }
 
 /** Sets some limits of a znode, and leaves its others as they are. @returns All its limits. */
-export async function changeQuota(zk: Client, path: string, change: Figures, signal: AbortSignal): Promise<Figures> {
+export async function changeQuota(
+  zk: Client,
+  path: string,
+  change: QuotaValues,
+  signal: AbortSignal,
+): Promise<QuotaValues> {
   await refuseNested(zk, path, signal);
   await ensure(zk, `${QUOTA_ROOT}${path === "/" ? "" : path}`);
   const first = { ...NONE, ...change };
-  if (await createUnlessThere(zk, limitsPath(path), figuresText(first))) {
+  if (await createUnlessThere(zk, limitsPath(path), quotaText(first))) {
     await createUnlessThere(zk, statsPath(path), "count=0,bytes=0");
     return first;
   }
   const figures = { ...(await figuresAt(zk, limitsPath(path), signal)), ...change };
-  await zk.set(limitsPath(path), figuresText(figures), { signal });
+  await zk.set(limitsPath(path), quotaText(figures), { signal });
   return figures;
 }
 

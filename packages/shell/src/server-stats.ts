@@ -1,7 +1,7 @@
-/** The figures that a server gives about itself, by `mntr` or, if that is not allowed, by `srvr`. */
+/** The statistics that a server gives about itself, by `mntr` or, if that is not allowed, by `srvr`. */
 import { type Address, type AskOptions, ask } from "./four-letter.ts";
 
-export interface ServerFigures {
+export interface ServerStats {
   readonly mode: string;
   readonly version: string;
   /** How many requests came since the start. */
@@ -15,7 +15,7 @@ export interface ServerFigures {
   readonly dataBytes: number | undefined;
 }
 
-export async function figuresOf(address: Address, options: AskOptions): Promise<ServerFigures> {
+export async function figuresOf(address: Address, options: AskOptions): Promise<ServerStats> {
   const mntr = await ask(address, "mntr", options);
   if (mntr.startsWith("zk_")) return ofMntr(mntr);
   const srvr = await ask(address, "srvr", options);
@@ -24,7 +24,7 @@ export async function figuresOf(address: Address, options: AskOptions): Promise<
   return figures;
 }
 
-function ofMntr(text: string): ServerFigures {
+function ofMntr(text: string): ServerStats {
   const values = new Map(text.split("\n").map((line) => line.split("\t", 2) as [string, string]));
   const number = (key: string) => Number(values.get(`zk_${key}`) ?? 0);
   return {
@@ -40,7 +40,7 @@ function ofMntr(text: string): ServerFigures {
   };
 }
 
-export function ofSrvr(text: string): ServerFigures | undefined {
+export function ofSrvr(text: string): ServerStats | undefined {
   const value = (name: string) => new RegExp(`^${name}: (.*)$`, "m").exec(text)?.[1]?.trim();
   const mode = value("Mode");
   if (mode === undefined) return undefined;

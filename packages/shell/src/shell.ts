@@ -11,7 +11,7 @@ import { Failure, failureOf, INTERRUPTED } from "./failure.ts";
 import { Link, notReached } from "./link.ts";
 import type { Output } from "./output.ts";
 import { hex } from "./stat-text.ts";
-import { type ToldEvent, WatchDesk } from "./watch-registry.ts";
+import { type WatchNotice, WatchRegistry } from "./watch-registry.ts";
 import { splitLine } from "./words.ts";
 
 export interface ShellOptions {
@@ -49,7 +49,7 @@ export class Shell implements ShellControl {
   private readonly options: ShellOptions;
   private readonly identities: { readonly scheme: string; readonly credentials: string }[] = [];
   private link: Link;
-  private desk: { readonly client: Client; readonly watches: WatchDesk } | undefined;
+  private desk: { readonly client: Client; readonly watches: WatchRegistry } | undefined;
   private current: AbortController | undefined;
   /** Whether the command that runs has asked for the session. */
   private needsServer = false;
@@ -129,7 +129,7 @@ export class Shell implements ShellControl {
         output.styled(JSON.stringify({ command: command.name, ok: this.exitCode === 0, result: result ?? {} }));
       }
     } catch (error) {
-      this.tellFailure(
+      this.printFailure(
         name,
         stop.signal.aborted
           ? stop.signal.reason
@@ -240,7 +240,7 @@ export class Shell implements ShellControl {
         return (session as { client: Client }).client;
       },
       get watches() {
-        return (session as { watches: WatchDesk }).watches;
+        return (session as { watches: WatchRegistry }).watches;
       },
       line: (text) => {
         if (!isJson) output.line(text);
@@ -273,10 +273,10 @@ export class Shell implements ShellControl {
     if (this.desk?.client !== client)
       this.desk = {
         client,
-        watches: new WatchDesk(
+        watches: new WatchRegistry(
           client,
-          (event) => this.tellEvent(event),
-          (path) => this.tellGap(path),
+          (event) => this.printEvent(event),
+          (path) => this.printGap(path),
         ),
       };
     return this.desk;
@@ -286,7 +286,7 @@ export class Shell implements ShellControl {
     const { timeoutMs, readOnly, connectOptions, patient, waits = false } = this.options;
     return new Link({
       ...{ servers, timeoutMs, readOnly, options: connectOptions, patient, waits },
-      onState: (state) => this.tellState(state),
+      onState: (state) => this.printState(state),
       onRefusal: (why) => {
         if (!this.options.json && !this.options.quiet)
           this.aside(() => this.options.output.error(`Waiting for a session. ${why}`));
@@ -294,9 +294,9 @@ export class Shell implements ShellControl {
     });
   }
 
-  // ── What is told ───────────────────────────────────────────────────────────────────────────────────────────
+  // ── Notifications ───────────────────────────────────────────────────────────────────────────────────────────
 
-  private tellFailure(name: string, error: unknown, json: boolean): void {
+  private printFailure(name: string, error: unknown, json: boolean): void {
     const { output } = this.options;
     if (output.unread.signal.aborted) return;
     const { message, hint, exitCode, code, path } = failureOf(
@@ -316,10 +316,10 @@ export class Shell implements ShellControl {
     if (hint !== undefined && (output.errIsTerminal || isNoSession)) output.error(hint);
   }
 
-  private tellState(state: string): void {
+  private printState(state: string): void {
     const { quiet, json, output, isInteractive } = this.options;
     if (quiet || json || !this.printWatches) return;
-    if (!isInteractive) this.tellWatcher(`state:${state} type:None path:null zxid: -1`);
+    if (!isInteractive) this.printWatcher(`state:${state} type:None path:null zxid: -1`);
     // The prompt shows the state as well, and changes that the person has caused are no news.
     else if (state === "Disconnected" || state === "Expired")
       this.aside(() =>
@@ -330,21 +330,21 @@ export class Shell implements ShellControl {
     else this.aside(() => {});
   }
 
-  private tellEvent({ type, path, zxid }: ToldEvent): void {
+  private printEvent({ type, path, zxid }: WatchNotice): void {
     const { json, output, isInteractive } = this.options;
     if (!this.printWatches) return;
     if (json) this.aside(() => output.styled(JSON.stringify({ event: { type, path, zxid: hex(zxid) } })));
     else if (isInteractive) this.aside(() => output.line(`watch: ${type} ${path}`));
-    else this.tellWatcher(`state:SyncConnected type:${type} path:${path} zxid: ${zxid}`);
+    else this.printWatcher(`state:SyncConnected type:${type} path:${path} zxid: ${zxid}`);
   }
 
-  private tellGap(path: string): void {
+  private printGap(path: string): void {
     if (this.isInteractive)
       this.aside(() => this.options.output.error(`watch: changes of ${path} may have been missed: look again.`));
   }
 
   /** Prints an event in ZooKeeper's format, which scripts look for. */
-  private tellWatcher(text: string): void {
+  private printWatcher(text: string): void {
     this.options.output.line("\nWATCHER::");
     this.options.output.line(`\nWatchedEvent ${text}`);
   }
@@ -356,9 +356,9 @@ function isPath(word: string): boolean {
 
 /** The usage as zkCli prints it, for some commands with their options. */
 function usageOf(command: Command): string {
-  const { name, usage, options, tellsOptions } = command;
+  const { name, usage, options, explainsOptions } = command;
   const first = `${name} ${usage}`;
-  if (tellsOptions !== true) return first;
+  if (explainsOptions !== true) return first;
   const terms = Object.entries(options)
     .sort(([a], [b]) => (a.toLowerCase() < b.toLowerCase() ? -1 : 1))
     .map(([option, { value, help }]) => [` -${option}${value === undefined ? "" : " <arg>"}`, help] as const);

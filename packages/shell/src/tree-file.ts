@@ -1,6 +1,6 @@
 /**
  * Subtrees as files: a JSON document with one znode per line, in the order of the paths, so that a file of any size can be written and read
- * in parts. A file that was formatted anew, or written by hand, is read as a whole, up to a limit.
+ * in parts. A file that was reformatted, or written by hand, is read as a whole, up to a limit.
  *
  *     {"format":"rookery-tree","version":1,"root":"/app","znodes":[
  *     {"path":"/","data":"text","acl":["world:anyone:cdrwa"]},
@@ -179,7 +179,7 @@ function parse(text: string, path: string, line: number | undefined): object {
   throw new Failure(`${where} is not an object`);
 }
 
-/** The code page of such a file cannot be told, and a wrong guess would store wrong data. */
+/** The code page of such a file cannot be detected, and a wrong guess would store wrong data. */
 function notUtf8(path: string, line: number): Failure {
   return new Failure(`${path}, line ${line} is neither UTF-8 nor UTF-16`, {
     hint: 'Save the file as UTF-8. Write other bytes as {"base64":"…"}.',

@@ -31,21 +31,21 @@ const IN_FLIGHT_MAX = 64;
 const AHEAD_BYTES_MAX = 32 * 1024 * 1024;
 
 /** A znode that is to be visited. */
-interface Place<T> {
+interface Frame<T> {
   readonly path: string;
-  next: Place<T> | Rest<T> | undefined;
+  next: Frame<T> | Rest<T> | undefined;
   state: "new" | "asked" | "answered" | "failed";
   value: T | undefined;
   error: unknown;
   wake: (() => void) | undefined;
 }
 
-/** The siblings that have no {@link Place} yet. */
+/** The siblings that have no {@link Frame} yet. */
 interface Rest<T> {
   readonly parent: string;
   readonly names: readonly string[];
   from: number;
-  next: Place<T> | Rest<T> | undefined;
+  next: Frame<T> | Rest<T> | undefined;
 }
 
 export async function* walk<T extends Walked>(
@@ -54,9 +54,9 @@ export async function* walk<T extends Walked>(
 ): AsyncGenerator<Visit<T>, void, undefined> {
   let inFlight = 0;
   let aheadBytes = 0;
-  let head: Place<T> | Rest<T> | undefined = place(root, undefined);
+  let head: Frame<T> | Rest<T> | undefined = place(root, undefined);
 
-  const ask = (at: Place<T>) => {
+  const ask = (at: Frame<T>) => {
     at.state = "asked";
     inFlight++;
     read(at.path).then(
@@ -84,7 +84,7 @@ export async function* walk<T extends Walked>(
 
   /** Asks for the znodes that come next, the nearest first. */
   const look = () => {
-    let before: Place<T> | undefined;
+    let before: Frame<T> | undefined;
     let at = head;
     for (let count = 0; at !== undefined && count < AHEAD_MAX; ) {
       if ("names" in at) {
@@ -104,12 +104,12 @@ export async function* walk<T extends Walked>(
   };
 
   for (look(); head !== undefined; look()) {
-    const at = head as Place<T>;
+    const at = head as Frame<T>;
     if (at.state === "asked")
       await new Promise<void>((resolve) => {
         at.wake = resolve;
       });
-    if ((at.state as Place<T>["state"]) === "failed") throw at.error;
+    if ((at.state as Frame<T>["state"]) === "failed") throw at.error;
     head = at.next;
     if (at.value === undefined) continue;
     aheadBytes -= bytesOf(at.value);
@@ -117,12 +117,12 @@ export async function* walk<T extends Walked>(
   }
 }
 
-function place<T>(path: string, next: Place<T> | Rest<T> | undefined): Place<T> {
+function place<T>(path: string, next: Frame<T> | Rest<T> | undefined): Frame<T> {
   return { path, next, state: "new", value: undefined, error: undefined, wake: undefined };
 }
 
 /** A place for the next sibling, if there is one, in front of the rest. */
-function expanded<T>(rest: Rest<T>, skip: (path: string) => boolean): Place<T> | Rest<T> | undefined {
+function expanded<T>(rest: Rest<T>, skip: (path: string) => boolean): Frame<T> | Rest<T> | undefined {
   const { parent, names } = rest;
   while (rest.from < names.length) {
     const path = childPath(parent, names[rest.from++] as string);
@@ -148,7 +148,7 @@ export function walkStats(
   return walk(root, { read: (path) => childrenOf(zk, path, path === root, signal) });
 }
 
-/** Reads the children of a znode. If an ACL hides them, the walk goes on. Some servers tell the Stat all the same. */
+/** Reads the children of a znode. If an ACL hides them, the walk goes on. Some servers return the Stat anyway. */
 export function childrenOf(
   zk: Client,
   path: string,

@@ -8,7 +8,7 @@ import { Failure } from "./failure.ts";
 /** `exists` and `get` watch the data, and `ls` watches the children. The other two kinds stay after an event. */
 export type WatchKind = "data" | "child" | "persistent" | "recursive";
 
-export interface ToldEvent {
+export interface WatchNotice {
   /** ZooKeeper's name of the event, such as `NodeDataChanged`. */
   readonly type: string;
   readonly path: string;
@@ -29,20 +29,20 @@ const REMOVED: Readonly<Record<WatchKind, string>> = {
   recursive: "PersistentWatchRemoved",
 };
 
-export class WatchDesk {
+export class WatchRegistry {
   private readonly client: Client;
-  private readonly tell: (event: ToldEvent) => void;
+  private readonly tell: (event: WatchNotice) => void;
   private readonly onGap: (path: string) => void;
   /** The paths at which one-shot watches wait. */
   private readonly waiting = { data: new Set<string>(), child: new Set<string>() };
   private readonly staying = { persistent: new Map<string, Watch>(), recursive: new Map<string, Watch>() };
-  /** The newest event, and the kinds of watches that have brought it. All kinds share one listener, which must hear of the event once. */
+  /** The newest event, and the kinds of watches that have brought it. All kinds share one listener, which must receive the event once. */
   private last = "";
   private readonly lastKinds = new Set<WatchKind>();
   private readonly data: WatchListener;
   private readonly child: WatchListener;
 
-  constructor(client: Client, tell: (event: ToldEvent) => void, onGap: (path: string) => void) {
+  constructor(client: Client, tell: (event: WatchNotice) => void, onGap: (path: string) => void) {
     this.client = client;
     this.tell = tell;
     this.onGap = onGap;

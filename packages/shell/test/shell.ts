@@ -3,7 +3,7 @@ import { Writable } from "node:stream";
 import { Output } from "../src/output.ts";
 import { Shell, type ShellOptions } from "../src/shell.ts";
 
-export interface Heard extends AsyncDisposable {
+export interface TestShell extends AsyncDisposable {
   readonly shell: Shell;
   out: string;
   err: string;
@@ -12,7 +12,7 @@ export interface Heard extends AsyncDisposable {
 }
 
 /** `isTerminal`: as for a person, who gets hints and nothing that could steer a terminal. */
-export function openShell(servers: string, options: Partial<ShellOptions> = {}, isTerminal = false): Heard {
+export function openShell(servers: string, options: Partial<ShellOptions> = {}, isTerminal = false): TestShell {
   let said = "";
   const into = (name: "out" | "err") =>
     new Writable({
@@ -31,7 +31,7 @@ export function openShell(servers: string, options: Partial<ShellOptions> = {}, 
     ...{ isInteractive: isTerminal, json: false, quiet: true, output },
     ...options,
   });
-  const heard: Heard = {
+  const heard: TestShell = {
     ...{ shell, out: "", err: "" },
     async says(...lines) {
       said = "";

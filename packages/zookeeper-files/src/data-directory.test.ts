@@ -15,11 +15,11 @@ import { writeTree } from "./write.ts";
 
 /** Data of ZooKeeper 3.9.5 from three runs, each ended by kill -9. One snapshot is plain, one snappy and one gz. */
 const GOLDEN = fileURLToPath(new URL("../test/golden/version-2", import.meta.url));
-let folder: string;
+let directory: string;
 
 beforeEach(async () => {
-  folder = testDirectory();
-  await cp(GOLDEN, folder, { recursive: true });
+  directory = testDirectory();
+  await cp(GOLDEN, directory, { recursive: true });
 });
 
 async function pathsIn(dataDir: string): Promise<string[]> {
@@ -56,39 +56,39 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
   });
 
   it("is found with the newest snapshot that is whole, and more of the log", async () => {
-    expect(await pathsIn(folder)).toEqual(ALL);
+    expect(await pathsIn(directory)).toEqual(ALL);
     for (const name of ["snapshot.b.gz", "snapshot.8.snappy"]) {
-      await writeFile(join(folder, name), "damaged");
-      const { warnings } = await readZooKeeper({ dataDir: folder });
+      await writeFile(join(directory, name), "damaged");
+      const { warnings } = await readZooKeeper({ dataDir: directory });
       expect(warnings.join()).toContain(name);
-      expect(await pathsIn(folder)).toEqual(ALL);
+      expect(await pathsIn(directory)).toEqual(ALL);
     }
-    await writeFile(join(folder, "snapshot.0"), "damaged");
-    await expect(readZooKeeper({ dataDir: folder })).rejects.toThrow("use the directory of another server");
+    await writeFile(join(directory, "snapshot.0"), "damaged");
+    await expect(readZooKeeper({ dataDir: directory })).rejects.toThrow("use the directory of another server");
   });
 
   it("may be a single snapshot, whatever its name", async () => {
-    const saved = join(folder, "saved");
-    await rename(join(folder, "snapshot.b.gz"), saved);
+    const saved = join(directory, "saved");
+    await rename(join(directory, "snapshot.b.gz"), saved);
     expect((await readZooKeeper({ dataDir: saved })).tree.zxid).toBe(0xbn);
     expect(await pathsIn(saved)).toEqual(ALL.filter((path) => path !== "/later3"));
   });
 
   it("comes with a warning when all of the log is missing", async () => {
-    expect((await readZooKeeper({ dataDir: folder })).warnings).toEqual([]);
-    for (const name of await readdir(folder)) if (name.startsWith("log.")) await rm(join(folder, name));
-    expect((await readZooKeeper({ dataDir: folder })).warnings).toEqual([expect.stringContaining("--log-dir")]);
+    expect((await readZooKeeper({ dataDir: directory })).warnings).toEqual([]);
+    for (const name of await readdir(directory)) if (name.startsWith("log.")) await rm(join(directory, name));
+    expect((await readZooKeeper({ dataDir: directory })).warnings).toEqual([expect.stringContaining("--log-dir")]);
   });
 
   it("is refused when a part of the log is missing", async () => {
-    for (const name of ["snapshot.b.gz", "snapshot.8.snappy"]) await rm(join(folder, name));
-    await rename(join(folder, "log.9"), join(folder, "away"));
-    await expect(readZooKeeper({ dataDir: folder })).rejects.toThrow("a part of the log is missing");
+    for (const name of ["snapshot.b.gz", "snapshot.8.snappy"]) await rm(join(directory, name));
+    await rename(join(directory, "log.9"), join(directory, "away"));
+    await expect(readZooKeeper({ dataDir: directory })).rejects.toThrow("a part of the log is missing");
   });
 
   it("is refused whichever bit of a snapshot has changed", async () => {
-    for (const name of (await readdir(folder)).filter((one) => one.startsWith("snapshot."))) {
-      const bytes = await readFile(join(folder, name));
+    for (const name of (await readdir(directory)).filter((one) => one.startsWith("snapshot."))) {
+      const bytes = await readFile(join(directory, name));
       const { zxid } = await readSnapshot(streamOf(bytes), name);
       for (let at = 0; at < bytes.length; at++) {
         const changed = Buffer.from(bytes);
@@ -103,7 +103,7 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
   });
 
   it("loses the torn tail of a log, and nothing to a changed bit", async () => {
-    const bytes = await readFile(join(folder, "log.1"));
+    const bytes = await readFile(join(directory, "log.1"));
     const whole = await zxidsOf(bytes);
     expect(whole.length).toBeGreaterThan(5);
     const end = bytes.findLastIndex((byte) => byte !== 0) + 1;

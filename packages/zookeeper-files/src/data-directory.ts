@@ -1,5 +1,5 @@
 /**
- * Reads the data folder of a ZooKeeper server, as the server itself does at its start. It takes the newest snapshot that is
+ * Reads the data directory of a ZooKeeper server, as the server itself does at its start. It takes the newest snapshot that is
  * whole, and the transactions behind it. Source: ZooKeeper 3.9, FileTxnSnapLog.
  */
 import { createReadStream } from "node:fs";
@@ -7,7 +7,7 @@ import { readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { BackupError } from "./backup-error.ts";
 import { digestOfZooKeeper } from "./digest.ts";
-import { isGap, type NumberedFile, type ZooKeeperFiles, type ZooKeeperFolders, zooKeeperFiles } from "./files.ts";
+import { isGap, type NumberedFile, type ZooKeeperDirectories, type ZooKeeperFiles, zooKeeperFiles } from "./files.ts";
 import { readLog } from "./log.ts";
 import { readSnapshot } from "./snapshot.ts";
 import { fromZooKeeper } from "./translate.ts";
@@ -25,7 +25,7 @@ export interface ZooKeeperData {
   readonly isDigestRight?: boolean | undefined;
 }
 
-export interface ZooKeeperRange extends ZooKeeperFolders {
+export interface ZooKeeperRange extends ZooKeeperDirectories {
   /** The zxid of the last transaction that is wanted. With it, the server may be running. Default: the end of the log. */
   readonly until?: bigint | undefined;
 }
@@ -35,7 +35,7 @@ const FAILED = -1;
 
 type Progress = (bytes: number) => void;
 
-/** @throws {@link BackupError}; the system's errors for folders that cannot be read. */
+/** @throws {@link BackupError}; the system's errors for directories that cannot be read. */
 export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress = () => {}): Promise<ZooKeeperData> {
   const { dataDir, until } = range;
   if ((await stat(dataDir)).isFile()) {

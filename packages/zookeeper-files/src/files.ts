@@ -1,9 +1,9 @@
-/** The names of the files in a ZooKeeper server's folders. Source: ZooKeeper 3.9, FileTxnSnapLog and Util. */
+/** The names of the files in a ZooKeeper server's directories. Source: ZooKeeper 3.9, FileTxnSnapLog and Util. */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 
-export interface ZooKeeperFolders {
-  /** `dataDir` of zoo.cfg, or the folder `version-2` in it, or a single snapshot. */
+export interface ZooKeeperDirectories {
+  /** `dataDir` of zoo.cfg, or the directory `version-2` in it, or a single snapshot. */
   readonly dataDir: string;
   /** `dataLogDir` of zoo.cfg, if there is one. */
   readonly dataLogDir?: string | undefined;
@@ -16,7 +16,7 @@ export interface NumberedFile {
 }
 
 export interface ZooKeeperFiles {
-  /** The folder of snapshots and epochs. */
+  /** The directory of snapshots and epochs. */
   readonly folder: string;
   readonly logFolder: string;
   /** Both lists are in the order of their zxids. */
@@ -27,8 +27,8 @@ export interface ZooKeeperFiles {
 /** The name of the last log that there can be. A file of this name is no log: it keeps a server from starting. */
 export const BLOCKING_LOG = "log.7fffffffffffffff";
 
-/** @throws The system's errors for folders that cannot be read. */
-export async function zooKeeperFiles({ dataDir, dataLogDir }: ZooKeeperFolders): Promise<ZooKeeperFiles> {
+/** @throws The system's errors for directories that cannot be read. */
+export async function zooKeeperFiles({ dataDir, dataLogDir }: ZooKeeperDirectories): Promise<ZooKeeperFiles> {
   const folder = await versionFolder(dataDir);
   const logFolder = dataLogDir === undefined ? folder : await versionFolder(dataLogDir);
   // Logs first. A snapshot that covers a gap in them is written before the log behind the gap, so this order cannot miss it.

@@ -11,8 +11,8 @@ export {
   BLOCKING_LOG,
   isGap,
   type NumberedFile,
+  type ZooKeeperDirectories,
   type ZooKeeperFiles,
-  type ZooKeeperFolders,
   zooKeeperFiles,
 } from "./files.ts";
 export { readLog, writeLog } from "./log.ts";

@@ -1,7 +1,7 @@
 /** Reads on in the log of a ZooKeeper server, which may be writing it. **Invariant**: no transaction is left out without an error. */
 import { createReadStream } from "node:fs";
 import { BackupError } from "./backup-error.ts";
-import { isGap, type NumberedFile, type ZooKeeperFolders, zooKeeperFiles } from "./files.ts";
+import { isGap, type NumberedFile, type ZooKeeperDirectories, zooKeeperFiles } from "./files.ts";
 import { LOG_HEADER_BYTES, readRecords, recordBytesOf } from "./log.ts";
 import type { ZkTransaction } from "./tree.ts";
 
@@ -11,15 +11,15 @@ const PIECE_BYTES = 64 * 1024;
 export class LogTail {
   /** The zxid of the last transaction that was given out. */
   last: bigint;
-  readonly #folders: ZooKeeperFolders;
+  readonly #folders: ZooKeeperDirectories;
   /** The time of that transaction, if it is known. A server whose data was put back to an older day gives its zxids again. */
   #lastMs: bigint | undefined;
   /** Where the record of {@link last} begins. Undefined until it was read. */
   #place: { readonly path: string; readonly offset: number } | undefined;
 
   /** @param lastMs - The time of the transaction `last`. */
-  constructor(folders: ZooKeeperFolders, last: bigint, lastMs?: number) {
-    this.#folders = folders;
+  constructor(directories: ZooKeeperDirectories, last: bigint, lastMs?: number) {
+    this.#folders = directories;
     this.last = last;
     this.#lastMs = lastMs === undefined ? undefined : BigInt(lastMs);
   }

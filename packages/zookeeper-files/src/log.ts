@@ -1,6 +1,6 @@
 /**
  * Reads and writes ZooKeeper's transaction logs, `log.<zxid>`. Each transaction has a checksum before it and a "B" behind it. The file ends
- * with zeros, in room that was allocated and never used. Source: ZooKeeper 3.9, FileTxnLog.
+ * with zeros, in space that was preallocated and never used. Source: ZooKeeper 3.9, FileTxnLog.
  */
 import { JuteReader, JuteWriter } from "@rookery/protocol/client";
 import { adler32 } from "./adler.ts";
@@ -17,8 +17,8 @@ const END_OF_RECORD = 0x42;
 
 /**
  * Yields the transactions of one file, in order. Leaves out a transaction that the server was writing when it died, as ZooKeeper
- * does: nobody was told that it had succeeded.
- * @throws {@link BackupError} `DAMAGED` for a transaction that is whole and has the wrong checksum.
+ * does: it was never acknowledged.
+ * @throws {@link BackupError} `DAMAGED` for a transaction that is complete and has the wrong checksum.
  */
 export function readLog(bytes: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<ZkTransaction, void> {
   return readRecords(bytes, name, 0);
@@ -97,7 +97,7 @@ export async function* writeLog(
 const END = Uint8Array.of(END_OF_RECORD);
 const ZEROS = Buffer.alloc(1 << 20);
 
-/** What follows, up to the room that was allocated and never used. */
+/** What follows, up to the space that was preallocated and never used. */
 async function writtenRest(source: ByteSource): Promise<readonly Buffer[]> {
   const pieces: Buffer[] = [];
   while (pieces.length * ZEROS.length < REST_BYTES_MAX) {

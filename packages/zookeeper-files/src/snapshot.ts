@@ -106,7 +106,7 @@ function partIn(r: JuteReader): { readonly zxid: bigint; readonly digest?: bigin
   return { zxid };
 }
 
-/** Decompresses the snapshot if need be. The first bytes tell whether it is compressed, whatever the file's name says. */
+/** Decompresses the snapshot if need be. The first bytes show whether it is compressed, whatever the file's name says. */
 async function plain(bytes: AsyncIterable<Uint8Array>, name: string): Promise<AsyncIterable<Uint8Array>> {
   const source = new ByteSource(bytes);
   const first = await source.peek(8);

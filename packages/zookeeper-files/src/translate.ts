@@ -22,7 +22,7 @@ import { zxidOf, zxidText } from "./zxid.ts";
 const ERROR = -1;
 const DIGEST_VERSION = 2;
 const DIGEST_BYTES = 12;
-/** Room for most bodies. */
+/** Enough for most bodies. */
 const BODY_BYTES = 256;
 const NOTHING = { type: "failure", code: 0 } as const;
 /** The leader of the epochs that were ZooKeeper's. No member has this id. */

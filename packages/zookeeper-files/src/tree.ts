@@ -268,8 +268,7 @@ export class ZkTree {
   }
 
   /**
-   * Does what a ZooKeeper server does at its start. Deletes the ephemerals of sessions that are gone, and counts the usage below
-   * quotas anew. Also empties the configuration, which holds nothing until the servers write theirs. Its ACL stays.
+   * Does what a ZooKeeper server does at its start. Deletes the ephemerals of sessions that are gone, and recounts the quota usage. Also empties the configuration, which holds nothing until the servers write theirs. Its ACL stays.
    */
   settle(): void {
     for (const [session, paths] of this.#ephemerals) {
@@ -285,7 +284,7 @@ export class ZkTree {
     this.countQuotas();
   }
 
-  /** Counts the usage below quotas anew. No transaction tells of it. */
+  /** Recounts the quota usage. No transaction records it. */
   countQuotas(): void {
     const top = this.find(QUOTA);
     if (top !== undefined) this.#recount(top, QUOTA);

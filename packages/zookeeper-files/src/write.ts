@@ -19,7 +19,7 @@ const PIECE_BYTES = 256 * 1024;
 export interface SnapshotParts {
   /**
    * Whether the digest of the tree and the last zxid follow the state, as ZooKeeper writes them by default. A server with
-   * `digest.enabled=false` takes such a snapshot for a damaged one. Every server starts from a snapshot without them, whose zxid stands in
+   * `digest.enabled=false` takes such a snapshot for a corrupt one. Every server starts from a snapshot without them, whose zxid stands in
    * its name alone. Default true.
    */
   readonly digest?: boolean;

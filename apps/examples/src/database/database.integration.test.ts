@@ -35,7 +35,7 @@ const programs = usePrograms("database");
 const postgres = findPostgres();
 let ensemble: TestEnsemble;
 let client: Client;
-let folder: string;
+let directory: string;
 let discovery: ServiceDiscovery<Payload>;
 let agents: StartedProgram[];
 
@@ -43,20 +43,20 @@ beforeEach(async () => {
   ensemble = await startTestEnsemble({ servers: 3 });
   client = await connect(ensemble.connectString, { sessionTimeoutMs: SESSION_MS });
   discovery = new ServiceDiscovery<Payload>(client, pathsBelow("/database").discovery);
-  folder = mkdtempSync(join(tmpdir(), "rookery-database-"));
+  directory = mkdtempSync(join(tmpdir(), "rookery-database-"));
   agents = [];
   // PostgreSQL may run as another user.
-  chmodSync(folder, 0o755);
+  chmodSync(directory, 0o755);
 });
 
 afterEach(async () => {
   await client.close();
-  // An agent that runs would start its database again, and that would write to the folder.
+  // An agent that runs would start its database again, and that would write to the directory.
   for (const agent of agents) await agent.end("SIGKILL").catch(() => {});
   await ensemble.stop();
   for (const name of ["a", "b", "c"]) killPostgres(name);
   // The databases of dead agents need a moment to end.
-  rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+  rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
 });
 
 /** Its first line is the process's id. Its children notice, and end. */
@@ -64,7 +64,7 @@ function killPostgres(id: string): void {
   try {
     process.kill(
       Number(
-        readFileSync(join(folder, id, "data", "postmaster.pid"))
+        readFileSync(join(directory, id, "data", "postmaster.pid"))
           .toString()
           .split("\n")[0],
       ),
@@ -88,7 +88,7 @@ interface Node {
 }
 
 function startAgent(id: string, port: number, database: "postgres" | "store"): Node {
-  const flags = ["--port", `${port}`, "--folder", join(folder, id), "--database", database];
+  const flags = ["--port", `${port}`, "--folder", join(directory, id), "--database", database];
   const agent = programs.start(ensemble.connectString, "agent", id, ...flags, "--session-timeout-ms", `${SESSION_MS}`);
   agents.push(agent);
   return { id, port, agent };

@@ -25,7 +25,7 @@ export interface PostgresOptions {
 }
 
 export interface Installation {
-  /** The folder of initdb, pg_ctl, pg_basebackup … */
+  /** The directory of initdb, pg_ctl, pg_basebackup … */
   readonly bin: string;
   /** PostgreSQL does not run as root: then it runs as the user postgres. */
   readonly user: { readonly uid: number; readonly gid: number } | undefined;
@@ -39,9 +39,9 @@ const run = promisify(execFile);
 export function findPostgres(): Installation | undefined {
   const versions = "/usr/lib/postgresql";
   const packaged = existsSync(versions) ? readdirSync(versions).map((version) => join(versions, version, "bin")) : [];
-  for (const folder of [...(process.env.PATH ?? "").split(":"), ...packaged])
+  for (const directory of [...(process.env.PATH ?? "").split(":"), ...packaged])
     try {
-      const bin = dirname(realpathSync(join(folder, "initdb")));
+      const bin = dirname(realpathSync(join(directory, "initdb")));
       for (const name of ["pg_ctl", "pg_basebackup", "pg_rewind", "psql"]) accessSync(join(bin, name));
       const id = (flag: string) => Number(execFileSync("id", [flag, "postgres"], { stdio: "pipe" }).toString());
       return { bin, user: process.getuid?.() === 0 ? { uid: id("-u"), gid: id("-g") } : undefined };

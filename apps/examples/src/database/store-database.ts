@@ -26,7 +26,7 @@ export class StoreDatabase implements Database {
     this.address = { host: "127.0.0.1", port: options.port };
   }
 
-  /** An empty folder is an empty database. */
+  /** An empty directory is an empty database. */
   async initialize(): Promise<void> {}
 
   async follow({ host, port }: Address, signal: AbortSignal): Promise<void> {

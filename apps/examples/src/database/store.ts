@@ -50,9 +50,9 @@ interface Follower {
 }
 
 /** Runs until the signal is aborted. */
-export async function runStore(folder: string, port: number, signal: AbortSignal): Promise<void> {
-  mkdirSync(folder, { recursive: true });
-  const store = new Store(join(folder, "log"));
+export async function runStore(directory: string, port: number, signal: AbortSignal): Promise<void> {
+  mkdirSync(directory, { recursive: true });
+  const store = new Store(join(directory, "log"));
   const server = createServer((socket) => store.serve(socket));
   server.listen(port, "127.0.0.1");
   await once(server, "listening");

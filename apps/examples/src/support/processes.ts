@@ -1,4 +1,4 @@
-/** For tests: runs the programs as people do, each in a process and all in a folder of their own, bundled from their sources. */
+/** For tests: runs the programs as people do, each in a process and all in a directory of their own, bundled from their sources. */
 
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -37,7 +37,7 @@ export interface Programs {
 /** The program of the scenario `name`. Whatever a test has started is ended after it. */
 export function usePrograms(name: string): Programs {
   let program = "";
-  let folder = "";
+  let directory = "";
   let children: Process[] = [];
 
   beforeAll(async () => {
@@ -45,21 +45,21 @@ export function usePrograms(name: string): Programs {
   });
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "rookery-examples-"));
+    directory = mkdtempSync(join(tmpdir(), "rookery-examples-"));
     children = [];
   });
 
   afterEach(async () => {
     await Promise.all(children.map((child) => child.kill()));
-    removeDirectory(folder);
+    removeDirectory(directory);
   });
 
   return {
     get folder() {
-      return folder;
+      return directory;
     },
     start(connectString, ...words) {
-      const child = start([process.execPath, program, ...words], { cwd: folder, env: { ROOKERY: connectString } });
+      const child = start([process.execPath, program, ...words], { cwd: directory, env: { ROOKERY: connectString } });
       children.push(child);
       onTestFailed(() => console.error(`${name} ${words.join(" ")} said:\n${child.output}`));
       const ended = child.ended.then(({ code, stdout, stderr }) => ({ code, output: stdout, problems: stderr }));

@@ -1,5 +1,5 @@
 /**
- * An authentication provider: clients log in with tokens that somebody has signed, and each user has a folder of their own. A server
+ * An authentication provider: clients log in with tokens that somebody has signed, and each user has a directory of their own. A server
  * loads it by `--auth-provider`; `node dist/tokens/main.js NAME` signs a token.
  */
 import { createHmac, timingSafeEqual } from "node:crypto";
@@ -18,7 +18,7 @@ function signatureOf(secret: string, claim: string): string {
   return createHmac("sha256", secret).update(claim).digest("base64url");
 }
 
-/** The scheme `token`. In an ACL `token:ann` is Ann, and `token:owner` whoever the folder /home/NAME belongs to. */
+/** The scheme `token`. In an ACL `token:ann` is Ann, and `token:owner` whoever the directory /home/NAME belongs to. */
 export function tokenProvider(secret: string, nowMs = Date.now): AuthenticationProvider {
   return {
     scheme: "token",

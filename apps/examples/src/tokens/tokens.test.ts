@@ -6,7 +6,7 @@ import { signToken, tokenProvider } from "./main.ts";
 const SECRET = "a secret of the test's";
 const LATER = Date.now() + 60_000;
 
-it("gives everybody with a token a folder of their own", async () => {
+it("gives everybody with a token a directory of their own", async () => {
   await using server = await startTestServer({ authenticationProviders: [tokenProvider(SECRET)] });
   const login = (name: string) =>
     connect(server.connectString, { auth: [{ scheme: "token", credentials: signToken(SECRET, name, LATER) }] });

@@ -41,7 +41,7 @@ export async function bucketAt(
   signal?: AbortSignal,
 ): Promise<S3Options> {
   const [, bucket, key = ""] = /^s3:\/\/([a-z0-9][a-z0-9._-]{1,62})(?:\/(.*))?$/i.exec(target) ?? [];
-  // Other programs take a login there. It must not be repeated.
+  // Other programs accept credentials there. It must not be repeated.
   if (bucket === undefined)
     throw new Refusal(
       `${target.replace(/\/\/.*@/, "//…@")} is not a valid bucket URL: use s3://BUCKET or s3://BUCKET/PREFIX.`,

@@ -1,4 +1,4 @@
-/** `rookery backup` of a running server, by the socket in its folder. */
+/** `rookery backup` of a running server, by the socket in its directory. */
 import { mkdir, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
@@ -56,7 +56,7 @@ async function restored(into: string, until: { timeMs?: number } = {}) {
 }
 
 describe("a backup of a running server", { timeout: 120_000 }, () => {
-  it("waits for its turn when others take one, and the folder leads to the newest data", async () => {
+  it("waits for its turn when others take one, and the directory leads to the newest data", async () => {
     await zk.create("/orders", "first");
     await run();
     const runs = Array.from({ length: 6 }, (_, at) => run({ incremental: at % 2 === 0 }));
@@ -84,7 +84,7 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
     expect(await readdir(target)).toHaveLength(2);
   });
 
-  it("gives no moment that it does not have, and leaves the folder empty then", async () => {
+  it("gives no moment that it does not have, and leaves the directory empty then", async () => {
     await zk.create("/orders", "first");
     await run();
     await expect(restored("later", { timeMs: Date.now() + 60_000 })).rejects.toThrow(

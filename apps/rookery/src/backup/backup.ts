@@ -1,26 +1,35 @@
-/** `rookery backup`: writes a backup to a file, to a folder of backups, or to standard output. */
+/** `rookery backup`: writes a backup to a file, to a backup directory, or to standard output. */
 import { statSync } from "node:fs";
 import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { BackupFolder, backUp, Check, checked, compressed, type Run, type Verified, zxidText } from "@rookery/backup";
+import {
+  BackupDirectory,
+  backUp,
+  Check,
+  checked,
+  compressed,
+  type Run,
+  type Verified,
+  zxidText,
+} from "@rookery/backup";
 import { isServed } from "./control.ts";
 import { recordBackup } from "./last-backup.ts";
-import { checkTarget, isBucket, isFolderName, partAt, storeAt } from "./location.ts";
+import { checkTarget, isBucket, isDirectoryName, partAt, storeAt } from "./location.ts";
 import { writeNewFile } from "./new-file.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { openSource, type Source } from "./source.ts";
 
 export interface BackupRequest {
-  /** The data folder. */
+  /** The data directory. */
   readonly folder: string;
-  /** A file, a folder, or `-` for standard output. */
+  /** A file, a directory, or `-` for standard output. */
   readonly target: string;
   readonly incremental: boolean;
   /** With `incremental`: the age of the newest full backup at which another is taken. */
   readonly fullEveryMs?: number | undefined;
   readonly compress: boolean;
-  /** How many full backups stay in the folder. Undefined keeps all. */
+  /** How many full backups stay in the directory. Undefined keeps all. */
   readonly keep: number | undefined;
   /** Public keys. The backup is encrypted for whoever has the secret key of one of them. */
   readonly encryptTo?: readonly string[];
@@ -46,7 +55,7 @@ async function write(request: BackupRequest): Promise<Outcome> {
   checkTarget(target);
   if (fullEveryMs !== undefined && !incremental)
     throw new Refusal("--full-every requires --incremental: without it, every backup is a full backup.");
-  const toFolder = isFolderName(target);
+  const toFolder = isDirectoryName(target);
   if (!toFolder && (incremental || keep !== undefined)) {
     throw new Refusal("--incremental and --keep require a backup directory as the target.");
   }
@@ -61,9 +70,9 @@ async function write(request: BackupRequest): Promise<Outcome> {
   const opened: Source[] = [];
   try {
     const run = await backUp(
-      new BackupFolder(await storeAt(target, { encryptTo }, signal)),
+      new BackupDirectory(await storeAt(target, { encryptTo }, signal)),
       async (after) => {
-        // A stopped server's folder can be opened once at a time.
+        // A stopped server's directory can be opened once at a time.
         await opened.pop()?.close();
         const source = await openSource(folder, after, signal);
         opened.push(source);

@@ -30,7 +30,7 @@ it("a server whose disk is full gives a backup at once, with all that was acknow
 
   const restored = openMemoryEngine({ tables: STATE_TABLES });
   await restore(restored, [await asked()]);
-  // An increment needs the state. The command takes a full backup instead.
+  // An incremental backup needs the state. The command takes a full backup instead.
   await expect(askForBackup(folder, (await verify(before)).end)).rejects.toMatchObject({ code: "TRIMMED" });
   await expect(askForSnapshot(folder)).rejects.toThrow("the disk of the data is full");
 

@@ -1,5 +1,5 @@
 /**
- * A socket in the data folder. Through it, a command on this machine asks the running server for a backup. Whoever may enter the folder may
+ * A socket in the data directory. Through it, a command on this machine asks the running server for a backup. Whoever may enter the directory may
  * read the data, so the server asks for nothing else. The protocol is HTTP, so that errors have a place.
  */
 import { constants, promises as fs } from "node:fs";
@@ -8,7 +8,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { BackupError, type BackupErrorCode, takeFull, takeIncrement, writeSnapshot, zxidOf } from "@rookery/backup";
+import { BackupError, type BackupErrorCode, takeFull, takeIncremental, writeSnapshot, zxidOf } from "@rookery/backup";
 import { DescriptorBudget } from "@rookery/server/internal";
 import { type LogPosition, type StorageEngine, StorageError } from "@rookery/storage";
 import { Refusal } from "./refusal.ts";
@@ -100,8 +100,8 @@ class Line {
   }
 }
 
-/** The caller holds the folder's lock, so a socket that exists already belongs to a dead server. */
-export async function openControl(folder: string, backed: Backed): Promise<Control> {
+/** The caller holds the directory's lock, so a socket that exists already belongs to a dead server. */
+export async function openControl(directory: string, backed: Backed): Promise<Control> {
   const underWay = new Set<Promise<void>>();
   const server = createServer((asked, answer) => {
     void answerBackup(backed, asked, answer, (pouring) => {
@@ -113,8 +113,8 @@ export async function openControl(folder: string, backed: Backed): Promise<Contr
   });
   const descriptors = new DescriptorBudget();
   server.on("connection", (socket) => descriptors.admits("operator", socket) || socket.destroy());
-  await atSocket(folder, async (path) => {
-    if (process.platform !== "win32") await fs.rm(join(folder, SOCKET), { force: true });
+  await atSocket(directory, async (path) => {
+    if (process.platform !== "win32") await fs.rm(join(directory, SOCKET), { force: true });
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject);
       server.listen(path, resolve);
@@ -126,12 +126,12 @@ export async function openControl(folder: string, backed: Backed): Promise<Contr
       server.close();
       server.closeAllConnections();
       await Promise.all(underWay);
-      if (process.platform !== "win32") await fs.rm(join(folder, SOCKET), { force: true });
+      if (process.platform !== "win32") await fs.rm(join(directory, SOCKET), { force: true });
     },
   };
 }
 
-/** @param tracked - Is told of the work that reads the engine. */
+/** @param tracked - Is called with the work that reads the engine. */
 async function answerBackup(
   backed: Backed,
   asked: IncomingMessage,
@@ -166,7 +166,7 @@ async function pourBackup(
   const pieces =
     after === undefined
       ? takeFull(engine, askedMs, full !== undefined, isCurrent)
-      : takeIncrement(engine, after, askedMs, isCurrent);
+      : takeIncremental(engine, after, askedMs, isCurrent);
   // Wait for the first piece before the headers are sent, since a refusal comes before it.
   const first = await pieces.next();
   answer.writeHead(200, BYTES);
@@ -206,16 +206,21 @@ function refuse(answer: ServerResponse, status: number, code: string, message: s
 }
 
 /**
- * Asks the running server for a backup. Undefined if no server has the folder open.
+ * Asks the running server for a backup. Undefined if no server has the directory open.
  * @param patienceMs - How long the server may say nothing.
  */
 export async function askForBackup(
-  folder: string,
+  directory: string,
   after: LogPosition | undefined,
   patienceMs = ANSWER_MS,
   signal?: AbortSignal,
 ): Promise<Readable | undefined> {
-  const answer = await ask(folder, after === undefined ? "/backup" : `/backup?${queryOf(after)}`, patienceMs, signal);
+  const answer = await ask(
+    directory,
+    after === undefined ? "/backup" : `/backup?${queryOf(after)}`,
+    patienceMs,
+    signal,
+  );
   return answer === undefined ? undefined : wholeOf(answer);
 }
 
@@ -236,27 +241,27 @@ function wholeOf(answer: IncomingMessage): Readable {
   return Readable.from(bytes(), { objectMode: false }).once("close", () => answer.destroy());
 }
 
-/** Asks the running server for its state in ZooKeeper's format. Undefined if no server has the folder open. */
-export async function askForSnapshot(folder: string, signal?: AbortSignal): Promise<ForZooKeeper | undefined> {
-  const answer = await ask(folder, "/snapshot", ANSWER_MS, signal);
+/** Asks the running server for its state in ZooKeeper's format. Undefined if no server has the directory open. */
+export async function askForSnapshot(directory: string, signal?: AbortSignal): Promise<ForZooKeeper | undefined> {
+  const answer = await ask(directory, "/snapshot", ANSWER_MS, signal);
   if (answer === undefined) return undefined;
   const { last_zxid: zxid, epoch } = answer.headers;
   const bytes = wholeOf(answer);
   return { bytes, zxid: BigInt(`${zxid}`), epoch: Number(epoch), close: async () => void bytes.destroy() };
 }
 
-/** Whether a server has the folder open. */
-export async function isServed(folder: string): Promise<boolean> {
+/** Whether a server has the directory open. */
+export async function isServed(directory: string): Promise<boolean> {
   const connected = (path: string): Promise<boolean> =>
     new Promise((resolve) => {
       const socket = connect(path, () => resolve(true)).on("error", () => resolve(false));
       socket.on("connect", () => socket.destroy());
     });
-  return atSocket(folder, connected);
+  return atSocket(directory, connected);
 }
 
 async function ask(
-  folder: string,
+  directory: string,
   path: string,
   patienceMs: number,
   signal?: AbortSignal,
@@ -264,7 +269,7 @@ async function ask(
   let answer: IncomingMessage;
   try {
     answer = await atSocket(
-      folder,
+      directory,
       (socketPath) =>
         new Promise<IncomingMessage>((resolve, reject) => {
           let begun: IncomingMessage | undefined;
@@ -274,7 +279,7 @@ async function ask(
           });
           asked.on("error", reject).end();
           asked.setTimeout(patienceMs, () =>
-            (begun ?? asked).destroy(new Refusal(`The server that has ${folder} open does not respond.`)),
+            (begun ?? asked).destroy(new Refusal(`The server that has ${directory} open does not respond.`)),
           );
         }),
     );
@@ -301,14 +306,14 @@ function positionIn(query: URLSearchParams): LogPosition | undefined {
   return { index, epoch, counter, chain };
 }
 
-/** The path of a socket has room for 107 bytes, and the folder's path may be longer. On Linux the path of its descriptor never is. */
-async function atSocket<T>(folder: string, act: (path: string) => Promise<T>): Promise<T> {
+/** The path of a socket is limited to 107 bytes, and the directory's path may be longer. On Linux the path of its descriptor never is. */
+async function atSocket<T>(directory: string, act: (path: string) => Promise<T>): Promise<T> {
   if (process.platform === "win32") {
-    const { dev, ino } = await fs.stat(folder, { bigint: true });
+    const { dev, ino } = await fs.stat(directory, { bigint: true });
     return act(`\\\\.\\pipe\\rookery-control-${dev}-${ino}`);
   }
-  if (process.platform !== "linux") return act(join(folder, SOCKET));
-  const handle = await fs.open(folder, constants.O_RDONLY | constants.O_DIRECTORY);
+  if (process.platform !== "linux") return act(join(directory, SOCKET));
+  const handle = await fs.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
   try {
     return await act(`/proc/self/fd/${handle.fd}/${SOCKET}`);
   } finally {

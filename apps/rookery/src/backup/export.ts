@@ -1,4 +1,4 @@
-/** `rookery export`: makes a data folder that ZooKeeper's servers can start from. */
+/** `rookery export`: makes a data directory that ZooKeeper's servers can start from. */
 
 import { createReadStream, existsSync } from "node:fs";
 import { readdir, writeFile } from "node:fs/promises";
@@ -14,11 +14,11 @@ import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
 
 export interface ExportRequest {
-  /** The data folder of a server, or ZooKeeper's own, as it was before somebody moved to Rookery. */
+  /** The data directory of a server, or ZooKeeper's own, as it was before somebody moved to Rookery. */
   readonly folder: string;
   /** ZooKeeper's dataLogDir, if `folder` is ZooKeeper's. */
   readonly logFolder: string | undefined;
-  /** The folder to make. */
+  /** The directory to make. */
   readonly target: string;
   readonly signal?: AbortSignal;
 }

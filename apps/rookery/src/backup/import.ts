@@ -1,10 +1,10 @@
-/** `rookery import`: makes a data folder from the data of a stopped ZooKeeper server. */
+/** `rookery import`: makes a data directory from the data of a stopped ZooKeeper server. */
 import { importTree, readZooKeeper, type ZooKeeperRange, zxidText } from "@rookery/backup";
 import { fillFolder } from "./new-directory.ts";
 import { Progress } from "./progress.ts";
 
 export interface ImportRequest extends ZooKeeperRange {
-  /** The data folder to make. */
+  /** The data directory to make. */
   readonly folder: string;
   readonly sid: number | undefined;
   readonly storageEngine?: string | undefined;

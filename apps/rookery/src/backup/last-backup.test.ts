@@ -5,11 +5,11 @@ import { expect, it, onTestFinished } from "vitest";
 import { recordBackup } from "./last-backup.ts";
 
 it("records a backup without writing through a link in the data directory", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "last-backup-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  await writeFile(join(folder, "other"), "kept");
-  await symlink("other", join(folder, "last-backup.new"));
-  await recordBackup(folder);
-  expect(await readFile(join(folder, "other"), "utf8")).toBe("kept");
-  expect((await readdir(folder)).sort()).toEqual(["last-backup", "other"]);
+  const directory = await mkdtemp(join(tmpdir(), "last-backup-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  await writeFile(join(directory, "other"), "kept");
+  await symlink("other", join(directory, "last-backup.new"));
+  await recordBackup(directory);
+  expect(await readFile(join(directory, "other"), "utf8")).toBe("kept");
+  expect((await readdir(directory)).sort()).toEqual(["last-backup", "other"]);
 });

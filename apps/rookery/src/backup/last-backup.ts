@@ -6,8 +6,8 @@ const FILE = "last-backup";
 const POLL_MS = 2000;
 
 /** A backup is good without the record, so a full disk or a missing right to write is no error. The alert on the age then fires. */
-export async function recordBackup(folder: string): Promise<void> {
-  const path = join(folder, FILE);
+export async function recordBackup(directory: string): Promise<void> {
+  const path = join(directory, FILE);
   const draft = `${path}.new`;
   // Root may run this in a directory of the server's user, so it follows no link. A rename also replaces the file of another user.
   await rm(draft, { force: true })
@@ -23,12 +23,12 @@ export interface LastBackup {
 }
 
 /** Polls, so that a scrape never waits for the disk. */
-export function watchLastBackup(folder: string): LastBackup {
+export function watchLastBackup(directory: string): LastBackup {
   let seconds = 0;
   let timer: NodeJS.Timeout | undefined;
   let isStopped = false;
   const poll = async () => {
-    const facts = await stat(join(folder, FILE)).catch(() => undefined);
+    const facts = await stat(join(directory, FILE)).catch(() => undefined);
     seconds = Math.floor((facts?.mtimeMs ?? 0) / 1000);
     if (!isStopped) timer = setTimeout(poll, POLL_MS).unref();
   };

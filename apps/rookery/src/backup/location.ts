@@ -1,7 +1,14 @@
-/** Where backups are: files on this machine, folders of backups, and buckets; encrypted or not. */
+/** Where backups are: files on this machine, directories of backups, and buckets; encrypted or not. */
 import { readFileSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { BackupFolder, encryptedStore, localFolder, type ObjectStore, type Part, s3Bucket } from "@rookery/backup";
+import {
+  BackupDirectory,
+  encryptedStore,
+  localDirectory,
+  type ObjectStore,
+  type Part,
+  s3Bucket,
+} from "@rookery/backup";
 import { bucketAt } from "./aws-settings.ts";
 import { Refusal } from "./refusal.ts";
 
@@ -21,7 +28,7 @@ export async function storeAt(
 ): Promise<ObjectStore> {
   const store = isBucket(target)
     ? s3Bucket({ ...(await bucketAt(target, undefined, signal)), signal })
-    : localFolder(target);
+    : localDirectory(target);
   return encryptedStore(store, {
     recipients: encryptTo ?? [],
     identities: identity === undefined ? [] : keysIn(identity),
@@ -34,15 +41,15 @@ export function isBucket(target: string): boolean {
 
 /** Refuses an address that would be taken for a path: the backup would stay on this machine, and nobody would know. */
 export function checkTarget(target: string): void {
-  if (!/^[a-z][a-z0-9+.-]+:\/\//i.test(target) || (isBucket(target) && isFolderName(target))) return;
-  // The address may have a login, so it is not repeated.
+  if (!/^[a-z][a-z0-9+.-]+:\/\//i.test(target) || (isBucket(target) && isDirectoryName(target))) return;
+  // The address may contain credentials, so it is not repeated.
   throw new Refusal(
     "Unsupported backup target. Specify a file, a directory, s3://BUCKET/PREFIX/, or - for standard output.",
   );
 }
 
-/** Whether the name is that of a folder or a bucket, or ends like one. */
-export function isFolderName(target: string): boolean {
+/** Whether the name is that of a directory or a bucket, or ends like one. */
+export function isDirectoryName(target: string): boolean {
   if (isBucket(target)) return !/\.backup(\.\w+)*$/.test(target);
   return /[/\\]$/.test(target) || (statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? false);
 }
@@ -52,7 +59,7 @@ export function partAt(path: string, keys: Keys = {}, signal?: AbortSignal): Par
   return {
     name: path,
     async *open() {
-      yield* new BackupFolder(await storeAt(dirname(path), keys, signal)).part({ name: basename(path) }).open();
+      yield* new BackupDirectory(await storeAt(dirname(path), keys, signal)).part({ name: basename(path) }).open();
     },
   };
 }

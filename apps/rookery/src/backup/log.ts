@@ -60,15 +60,15 @@ function lineOf({ zxid, time, session, xid, type, changes }: DescribedTransactio
 }
 
 /**
- * Removes every transaction after `zxid`, including damaged ones. The old files are kept in a folder that the returned text names.
+ * Removes every transaction after `zxid`, including corrupt ones. The old files are kept in a directory that the returned text names.
  * @throws {@link Refusal} if the state already holds later transactions. Everything is then as before.
  */
-export async function cut(folder: string, zxid: bigint): Promise<string> {
+export async function cut(directory: string, zxid: bigint): Promise<string> {
   let index: number | undefined;
   let first: string | undefined;
   let last = 0n;
   try {
-    for await (const entry of readStoredLog(folder)) {
+    for await (const entry of readStoredLog(directory)) {
       first ??= zxidText(entry);
       last = zxidOf(entry);
       if (last <= zxid) index = entry.index;
@@ -79,23 +79,23 @@ export async function cut(folder: string, zxid: bigint): Promise<string> {
   }
   if (index === undefined)
     throw new Refusal(
-      `The log in ${folder} begins with ${first ?? "nothing"}: it cannot be truncated at an earlier zxid.`,
+      `The log in ${directory} begins with ${first ?? "nothing"}: it cannot be truncated at an earlier zxid.`,
     );
-  const kept = join(folder, `before-cut-${new Date().toISOString().replace(/[:.]/g, "-")}`);
-  const lock = await lockFolder(folder);
+  const kept = join(directory, `before-cut-${new Date().toISOString().replace(/[:.]/g, "-")}`);
+  const lock = await lockFolder(directory);
   try {
     await makeDirectory(kept, 0o750);
-    await cp(join(folder, "log"), join(kept, "log"), { recursive: true, dereference: true });
-    await cp(join(folder, "meta"), join(kept, "meta"));
+    await cp(join(directory, "log"), join(kept, "log"), { recursive: true, dereference: true });
+    await cp(join(directory, "meta"), join(kept, "meta"));
     await syncTree(kept);
-    await cutStoredLog(folder, index);
+    await cutStoredLog(directory, index);
   } finally {
     await lock.release();
   }
   try {
-    await (await readStopped(folder)).close();
+    await (await readStopped(directory)).close();
   } catch (error) {
-    await putBack(folder, kept);
+    await putBack(directory, kept);
     throw new Refusal(
       `The log was not truncated: a server could not start from the remainder (${(error as Error).message}) To recover to a point before the stored state, restore a backup with --to-zxid.`,
     );
@@ -103,13 +103,13 @@ export async function cut(folder: string, zxid: bigint): Promise<string> {
   return `Cut everything after ${`0x${zxid.toString(16)}`}. The original log is saved in ${kept}; remove it once you have verified the data.`;
 }
 
-/** Replaces the files of the log and not its folder, since the log may be on a disk of its own. */
-async function putBack(folder: string, kept: string): Promise<void> {
-  const log = join(folder, "log");
+/** Replaces the files of the log and not its directory, since the log may be on a disk of its own. */
+async function putBack(directory: string, kept: string): Promise<void> {
+  const log = join(directory, "log");
   for (const name of await readdir(log)) await rm(join(log, name));
   for (const name of await readdir(join(kept, "log"))) await cp(join(kept, "log", name), join(log, name));
-  await cp(join(kept, "meta"), join(folder, "meta"));
+  await cp(join(kept, "meta"), join(directory, "meta"));
   await syncTree(log);
-  await syncTree(folder);
+  await syncTree(directory);
   await rm(kept, { recursive: true });
 }

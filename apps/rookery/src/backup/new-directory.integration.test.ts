@@ -50,7 +50,7 @@ async function appliedIn(path: string): Promise<number> {
 }
 
 describe("a restore", () => {
-  it("into another storage engine makes a folder that this engine opens, and no other", async () => {
+  it("into another storage engine makes a directory that this engine opens, and no other", async () => {
     const file = join(work, "mine.mjs");
     // The file can be loaded anywhere, and this test's own engine does the work.
     Object.assign(globalThis, { engineOfTest: openLmdbEngine });
@@ -82,7 +82,7 @@ describe("a restore", () => {
     expect(await appliedIn(folder)).toBe(7);
   });
 
-  it("leaves an empty folder when the backup is damaged, or the disk is full", async () => {
+  it("leaves an empty directory when the backup is corrupt, or the disk is full", async () => {
     const damaged = {
       ...backup,
       open: () => Readable.from([Buffer.from("ROOKBAK1 and then nonsense that is long enough")]),
@@ -94,7 +94,7 @@ describe("a restore", () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it("for a member of an ensemble writes its myid, so that a server starts from the folder", async () => {
+  it("for a member of an ensemble writes its myid, so that a server starts from the directory", async () => {
     const fill = (sid: number | undefined) => fillFolder(folder, sid, (engine) => restore(engine, [backup]));
     await fill(2);
     expect(await readFile(join(folder, "myid"), "utf8")).toBe("2\n");

@@ -1,6 +1,6 @@
 /**
- * Fills an empty data folder. Everything is made in a folder within it, and moved up when it is complete. No server starts while that inner
- * folder is there. So nobody is served half a tree, whenever the process or the machine dies.
+ * Fills an empty data directory. Everything is made in a directory within it, and moved up when it is complete. No server starts while that inner
+ * directory is there. So nobody is served half a tree, whenever the process or the machine dies.
  */
 
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
@@ -15,37 +15,39 @@ import { openEngine } from "../engine.ts";
 import { syncFolder } from "./new-file.ts";
 import { Refusal } from "./refusal.ts";
 
-/** A file in the inner folder. It has the names of what is moved up, one per line. */
+/** A file in the inner directory. It has the names of what is moved up, one per line. */
 const MOVED = "moved";
 /**
- * The size of the log's segments while the folder is filled. Zeroing larger ones would take most of the time. The server goes on with
+ * The size of the log's segments while the directory is filled. Zeroing larger ones would take most of the time. The server goes on with
  * segments of its own size.
  */
 export const SEGMENT_BYTES = 4 << 20;
-/** Names that may be in a folder that counts as empty. Operators and file systems put them there. */
+/** Names that may be in a directory that counts as empty. Operators and file systems put them there. */
 const HARMLESS = ["myid", "initialize", "lost+found", "lock", DRAFT];
 
 /**
- * @param said - The id of the server that the folder is for, if somebody has said it. The folder then gets a file myid, without which no server of an
+ * @param said - The id of the server that the directory is for, if somebody has said it. The directory then gets a file myid, without which no server of an
  *   ensemble starts.
  * @param make - Fills the engine, which is new.
  * @param storageEngine - The package that keeps the data. Undefined stands for the default one.
  */
 export async function fillFolder<T>(
-  folder: string,
+  directory: string,
   said: number | undefined,
   make: (engine: StorageEngine) => Promise<T>,
   storageEngine?: string,
 ): Promise<T> {
-  await makeDirectory(folder, 0o750);
+  await makeDirectory(directory, 0o750);
   // A running server or another restore may hold the lock.
-  const lock = await lockFolder(folder);
+  const lock = await lockFolder(directory);
   try {
-    const written = await idIn(folder);
+    const written = await idIn(directory);
     if (said !== undefined && written !== undefined && said !== written)
-      throw new Refusal(`${join(folder, "myid")} contains ${written}, but --myid is ${said}. Correct the wrong one.`);
-    const made = await fill(folder, sidOf(said ?? written ?? 1), make, storageEngine);
-    if (said !== undefined && written === undefined) await replaceFile(join(folder, "myid"), `${said}\n`);
+      throw new Refusal(
+        `${join(directory, "myid")} contains ${written}, but --myid is ${said}. Correct the wrong one.`,
+      );
+    const made = await fill(directory, sidOf(said ?? written ?? 1), make, storageEngine);
+    if (said !== undefined && written === undefined) await replaceFile(join(directory, "myid"), `${said}\n`);
     return made;
   } finally {
     await lock.release();
@@ -53,26 +55,26 @@ export async function fillFolder<T>(
 }
 
 async function fill<T>(
-  folder: string,
+  directory: string,
   sid: number,
   make: (engine: StorageEngine) => Promise<T>,
   storageEngine: string | undefined,
 ): Promise<T> {
-  const draft = join(folder, DRAFT);
+  const draft = join(directory, DRAFT);
   // An earlier attempt may not have finished. Remove what it moved up.
   const moved = await readFile(join(draft, MOVED), "utf8").catch(() => "");
   for (const name of moved.split("\n").filter((one) => one !== "")) {
-    await rm(join(folder, name), { recursive: true, force: true });
+    await rm(join(directory, name), { recursive: true, force: true });
   }
-  const others = (await readdir(folder)).filter((name) => !HARMLESS.includes(name));
+  const others = (await readdir(directory)).filter((name) => !HARMLESS.includes(name));
   if (others.length > 0) {
     throw new Refusal(
-      `${folder} is not empty: it contains ${others.slice(0, 5).join(", ")}. Choose a new directory with --data-dir, or move the old data away.`,
+      `${directory} is not empty: it contains ${others.slice(0, 5).join(", ")}. Choose a new directory with --data-dir, or move the old data away.`,
     );
   }
   await rm(draft, { recursive: true, force: true });
   await mkdir(draft, { mode: 0o750 });
-  await syncFolder(folder);
+  await syncFolder(directory);
   let made: T;
   try {
     const engine = await openEngine(storageEngine, {
@@ -93,17 +95,17 @@ async function fill<T>(
   const names = (await readdir(draft)).filter((name) => !HARMLESS.includes(name));
   await writeFile(join(draft, MOVED), names.join("\n"), { flush: true } as object);
   await syncFolder(draft);
-  for (const name of names) await rename(join(draft, name), join(folder, name));
-  await syncFolder(folder);
-  // The last step. From here on this is a data folder like any other.
+  for (const name of names) await rename(join(draft, name), join(directory, name));
+  await syncFolder(directory);
+  // The last step. From here on this is a data directory like any other.
   await rm(draft, { recursive: true, force: true });
-  await rm(join(folder, "initialize"), { force: true });
-  await syncFolder(folder);
+  await rm(join(directory, "initialize"), { force: true });
+  await syncFolder(directory);
   return made;
 }
 
-/** The id of the server that a folder is for, as its myid says. Undefined without one: such a folder is for server 1, which a server alone is. */
-async function idIn(folder: string): Promise<number | undefined> {
-  const text = await readFile(join(folder, "myid"), "utf8").catch(() => "");
+/** The id of the server that a directory is for, as its myid says. Undefined without one: such a directory is for server 1, which a standalone server is. */
+async function idIn(directory: string): Promise<number | undefined> {
+  const text = await readFile(join(directory, "myid"), "utf8").catch(() => "");
   return /^\s*\d{1,10}\s*(?:[\r\n]|$)/.test(text) ? Number.parseInt(text, 10) : undefined;
 }

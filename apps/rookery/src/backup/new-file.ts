@@ -51,25 +51,25 @@ async function isSpecial(path: string): Promise<boolean> {
 
 /** @param nowMs - The time on the clock of the file system. */
 async function removeDeadDrafts(path: string, nowMs: number): Promise<void> {
-  const folder = dirname(path);
-  for (const name of await readdir(folder)) {
+  const directory = dirname(path);
+  for (const name of await readdir(directory)) {
     if (
       !name.startsWith(`${basename(path)}.`) ||
       !/^(?:[0-9a-f]{16}\.)?part$/.test(name.slice(basename(path).length + 1))
     )
       continue;
-    const { mtimeMs = nowMs } = (await stat(join(folder, name)).catch(() => undefined)) ?? {};
+    const { mtimeMs = nowMs } = (await stat(join(directory, name)).catch(() => undefined)) ?? {};
     // The draft of another user may have to stay.
-    if (nowMs - mtimeMs > DRAFT_LIVES_MS) await rm(join(folder, name)).catch(() => {});
+    if (nowMs - mtimeMs > DRAFT_LIVES_MS) await rm(join(directory, name)).catch(() => {});
   }
 }
 
 export async function syncFolder(path: string): Promise<void> {
   if (process.platform === "win32") return;
-  const folder = await open(path, "r");
+  const directory = await open(path, "r");
   try {
-    await folder.sync();
+    await directory.sync();
   } finally {
-    await folder.close();
+    await directory.close();
   }
 }

@@ -1,4 +1,4 @@
-/** Commands that read the folder of a stopped server leave every byte of it as it is. `tools/compat` has folders of earlier releases for the same. */
+/** Commands that read the directory of a stopped server leave every byte of it as it is. `tools/compat` has directories of earlier releases for the same. */
 
 import { cp, lstat, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -103,7 +103,7 @@ async function reconfigured(folder: string): Promise<void> {
 }
 
 // kills mutation: replay-membership
-it("a folder that ended just behind a reconfig stays as it is, and is read with the new members", async () => {
+it("a directory that ended just behind a reconfig stays as it is, and is read with the new members", async () => {
   await reconfigured(join(work, "data"));
   for (const folder of [join(work, "copy"), join(work, "data")]) {
     const before = await contents(folder);

@@ -22,10 +22,10 @@ export class Replacement {
   }
 
   /** Puts the data in force, in one step, in the engine of a server that has stopped. Returns the snapshot of what was there before. */
-  async install(folder: string, engine: StorageEngine): Promise<Snapshot> {
+  async install(directory: string, engine: StorageEngine): Promise<Snapshot> {
     // A server alone has committed all that its log holds.
     await replay(engine, engine.log.last.index);
-    const before = await writeState(folder, engine);
+    const before = await writeState(directory, engine);
     await replaceTree(engine, this.tree);
     return before;
   }

@@ -2,35 +2,35 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
-  BackupFolder,
+  BackupDirectory,
   type Part,
   type Range,
   readZooKeeper,
-  restoreFolder,
+  restoreFromDirectory,
   restore as restoreInto,
   type Until,
-  verifyFolder,
+  verifyDirectory,
   verify as verifyPart,
   zxidText,
 } from "@rookery/backup";
 import { STATE_TABLES } from "@rookery/server";
 import { KEY_BYTES_MAX } from "@rookery/storage";
 import { ownerOf } from "../engine.ts";
-import { isBucket, isFolderName, type Keys, partAt, storeAt } from "./location.ts";
+import { isBucket, isDirectoryName, type Keys, partAt, storeAt } from "./location.ts";
 import { fillFolder } from "./new-directory.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
 
 export interface RestoreRequest {
-  /** The data folder to make. */
+  /** The data directory to make. */
   readonly folder: string;
-  /** Files in order, or one folder of backups. */
+  /** Files in order, or one directory of backups. */
   readonly from: readonly string[];
   readonly until: Until;
-  /** The ensemble whose data is meant. Needed only if several fill one folder of backups at the same time. */
+  /** The ensemble whose data is meant. Needed only if several fill one directory of backups at the same time. */
   readonly clusterId: string | undefined;
-  /** The member that the folder is for. Undefined stands for the one that its myid names. */
+  /** The member that the directory is for. Undefined stands for the one that its myid names. */
   readonly sid: number | undefined;
   readonly signal: AbortSignal;
   readonly storageEngine: string | undefined;
@@ -53,10 +53,10 @@ export async function restore(request: RestoreRequest): Promise<string> {
       storageEngine,
     );
   const [first = ""] = from;
-  const isOneFolder = from.length === 1 && isFolderName(first);
+  const isOneFolder = from.length === 1 && isDirectoryName(first);
   if (!isOneFolder && clusterId !== undefined) throw new Refusal("--ensemble requires a backup directory.");
   const { position, rows, entries } = isOneFolder
-    ? await restoreFolder(new BackupFolder(await storeAt(first, keys, signal)), fill, until, clusterId)
+    ? await restoreFromDirectory(new BackupDirectory(await storeAt(first, keys, signal)), fill, until, clusterId)
     : await fill(from.map((path) => partAt(path, keys, signal)));
   const changes = entries === 0 ? "" : ` and ${entries} ${entries === 1 ? "change" : "changes"}`;
   return `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${folder} (${progress.end()}).`;
@@ -66,7 +66,7 @@ function notReached(parts: readonly Part[]): string {
   return `${parts.at(-1)?.name} ends before the requested point in time. Also specify the later incremental backups, or their directory. To restore all available data, omit --to-time and --to-zxid.`;
 }
 
-/** Checks every checksum at `path`: of a backup, of a folder of backups, or of the data folder of a stopped server. */
+/** Checks every checksum at `path`: of a backup, of a backup directory, or of the data directory of a stopped server. */
 export async function verify(
   path: string,
   say: (line: string) => void,
@@ -74,7 +74,7 @@ export async function verify(
   logDir?: string,
 ): Promise<void> {
   if (!isBucket(path) && !existsSync(path)) throw new Refusal(`${path} does not exist.`);
-  if (!isFolderName(path)) return say(await verifyFile(path, keys));
+  if (!isDirectoryName(path)) return say(await verifyFile(path, keys));
   if (!isBucket(path) && ownerOf(path) !== undefined) return say(await verifyData(path));
   const isZooKeepers = basename(path) === "version-2" || existsSync(join(path, "version-2"));
   if (!isBucket(path) && isZooKeepers) return say(await verifyZooKeeper(path, logDir));
@@ -90,11 +90,11 @@ async function verifyZooKeeper(dataDir: string, dataLogDir: string | undefined):
   return `${dataDir}: intact; a snapshot and ${transactions} transactions, up to zxid 0x${tree.zxid.toString(16)}; ${digest}`;
 }
 
-/** Says to which moments a folder of backups leads, and where there are gaps. */
+/** Says to which moments a backup directory leads, and where there are gaps. */
 async function verifyBackups(path: string, say: (line: string) => void, keys: Keys): Promise<void> {
   const progress = new Progress("reading");
-  const { catalog, files, bytes, unusable } = await verifyFolder(
-    new BackupFolder(await storeAt(path, keys)),
+  const { catalog, files, bytes, unusable } = await verifyDirectory(
+    new BackupDirectory(await storeAt(path, keys)),
     progress.add,
   );
   progress.end();

@@ -6,17 +6,17 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { watchCopies, writeState } from "./snapshots.ts";
 
-let folder: string;
+let directory: string;
 
 beforeEach(async () => {
-  folder = testDirectory();
-  await mkdir(join(folder, "snapshots"));
+  directory = testDirectory();
+  await mkdir(join(directory, "snapshots"));
 });
 
 /** A snapshot of this size. It takes no room on the disk, whose free room is what the test is about. */
 async function copy(name: string, bytes: number): Promise<void> {
-  await writeFile(join(folder, "snapshots", name), "");
-  await truncate(join(folder, "snapshots", name), bytes);
+  await writeFile(join(directory, "snapshots", name), "");
+  await truncate(join(directory, "snapshots", name), bytes);
 }
 
 async function withData(): Promise<MemoryEngine> {
@@ -30,34 +30,36 @@ const HUGE = 2 ** 42;
 describe("the server's own snapshots", { timeout: 60_000 }, () => {
   it("are the newest three, and nothing of those that were never finished", async () => {
     for (const name of ["snapshot.1", "snapshot.2", "snapshot.3", "snapshot.4.part"]) await copy(name, 10);
-    const { path } = await writeState(folder, await withData());
-    const left = await readdir(join(folder, "snapshots"));
+    const { path } = await writeState(directory, await withData());
+    const left = await readdir(join(directory, "snapshots"));
     expect(left.sort()).toEqual(["snapshot.2", "snapshot.3", path.slice(path.lastIndexOf("/") + 1)].sort());
   });
 
   it("make room for the next one, which is refused when there is none", async () => {
     const engine = await withData();
     await copy("snapshot.1", HUGE);
-    await expect(writeState(folder, engine)).rejects.toThrow("Not enough disk space");
-    expect(await readdir(join(folder, "snapshots"))).toEqual(["snapshot.1"]);
+    await expect(writeState(directory, engine)).rejects.toThrow("Not enough disk space");
+    expect(await readdir(join(directory, "snapshots"))).toEqual(["snapshot.1"]);
     await copy("snapshot.2", 10);
-    await writeState(folder, engine);
-    expect(await readdir(join(folder, "snapshots"))).not.toContain("snapshot.1");
+    await writeState(directory, engine);
+    expect(await readdir(join(directory, "snapshots"))).not.toContain("snapshot.1");
   });
 
   it("leave when the data needs their room, the oldest first", async () => {
     const engine: { space: Space } = { space: "ok" };
     const removed: unknown[] = [];
     const warn = (fields: object) => removed.push(fields);
-    const end = watchCopies(folder, engine, { ...SILENT, warn });
+    const end = watchCopies(directory, engine, { ...SILENT, warn });
     try {
       await copy("snapshot.2", 20);
       await copy("snapshot.1", HUGE);
       await vi.waitFor(() => expect(removed).toHaveLength(1), 10_000);
-      expect(removed).toEqual([{ removed: join(folder, "snapshots/snapshot.1"), bytes: HUGE }]);
+      expect(removed).toEqual([
+        { code: "SAVED_SNAPSHOT_REMOVED", removed: join(directory, "snapshots/snapshot.1"), bytes: HUGE },
+      ]);
       engine.space = "low";
       await vi.waitFor(() => expect(removed).toHaveLength(2), 10_000);
-      expect(await readdir(join(folder, "snapshots"))).toEqual([]);
+      expect(await readdir(join(directory, "snapshots"))).toEqual([]);
     } finally {
       end();
     }

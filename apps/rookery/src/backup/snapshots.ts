@@ -1,7 +1,7 @@
 /**
- * Snapshots in ZooKeeper's format. The admin command `snapshot` writes them to the folder `snapshots` of the data folder, as ZooKeeper
- * does, and sends them to its caller. **Invariant**: these copies never take more room than stays free on their disk, since the server needs
- * that room for its data.
+ * Snapshots in ZooKeeper's format. The admin command `snapshot` writes them to the directory `snapshots` of the data directory, as ZooKeeper
+ * does, and sends them to its caller. **Invariant**: these copies never take more space than stays free on their disk, since the server needs
+ * that space for its data.
  */
 
 import { readdir, rm, stat, statfs } from "node:fs/promises";
@@ -18,7 +18,7 @@ import { Refusal } from "./refusal.ts";
 const FOLDER = "snapshots";
 /** How many snapshots are kept. ZooKeeper keeps at least as many. */
 const KEPT = 3;
-/** How many bytes are written between two looks at the free room. */
+/** How many bytes are written between two checks of the free disk space. */
 const LOOK_BYTES = 8 << 20;
 const LOOK_MS = 1000;
 
@@ -37,8 +37,8 @@ export function takeSnapshot(dataFolder: string, backed: Backed): Promise<Snapsh
 }
 
 /**
- * Writes the state of an engine that nobody else backs up at the moment.
- * @throws {@link Refusal} if there is no room. Older snapshots then stay, unless they had to make room for this one.
+ * Writes the state of an engine that nobody else backs up concurrently.
+ * @throws {@link Refusal} if there is not enough disk space. Older snapshots then stay, unless they had to free space for this one.
  */
 export async function writeState(dataFolder: string, engine: StorageEngine): Promise<Snapshot> {
   const folder = join(dataFolder, FOLDER);
@@ -49,7 +49,7 @@ export async function writeState(dataFolder: string, engine: StorageEngine): Pro
   const zxid = zxidOf(snapshot.applied);
   const path = join(folder, `snapshot.${zxid.toString(16)}`);
   try {
-    await writeNewFile(path, whileRoom(folder, others, writeSnapshot(snapshot)), async () => {});
+    await writeNewFile(path, whileSpaceLasts(folder, others, writeSnapshot(snapshot)), async () => {});
   } finally {
     snapshot.close();
   }
@@ -59,7 +59,7 @@ export async function writeState(dataFolder: string, engine: StorageEngine): Pro
 }
 
 /**
- * Looks every second whether the copies still leave enough room, and removes the oldest if they do not. The data grows, and so may whatever
+ * Checks every second whether the copies still leave enough disk space, and removes the oldest if they do not. The data grows, and so may whatever
  * else is on that disk.
  * @returns Ends this.
  */
@@ -110,7 +110,7 @@ async function makeRoom(folder: string): Promise<number> {
   // What is free afterwards must be at least as much as what all copies then take.
   while (2 * (taken + size) > all) {
     const oldest = copies[gone.length];
-    if (oldest === undefined) throw noRoom(folder, size);
+    if (oldest === undefined) throw noSpace(folder, size);
     gone.push(oldest);
     taken -= oldest.bytes;
   }
@@ -118,13 +118,17 @@ async function makeRoom(folder: string): Promise<number> {
   return taken;
 }
 
-/** Yields the pieces of a new snapshot as long as there is room for them. */
-async function* whileRoom(folder: string, others: number, pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
+/** Yields the pieces of a new snapshot as long as there is disk space for them. */
+async function* whileSpaceLasts(
+  folder: string,
+  others: number,
+  pieces: AsyncIterable<Buffer>,
+): AsyncGenerator<Buffer, void> {
   let written = 0;
   let lookAt = 0;
   for await (const piece of pieces) {
     if (written >= lookAt) {
-      if (others + written > (await freeIn(folder))) throw noRoom(folder, written);
+      if (others + written > (await freeIn(folder))) throw noSpace(folder, written);
       lookAt = written + LOOK_BYTES;
     }
     written += piece.length;
@@ -132,12 +136,12 @@ async function* whileRoom(folder: string, others: number, pieces: AsyncIterable<
   }
 }
 
-/** Snapshots that a server was writing when it died. No other process writes to this folder. */
+/** Snapshots that a server was writing when it died. No other process writes to this directory. */
 async function removeDrafts(folder: string): Promise<void> {
   for (const name of await readdir(folder)) if (name.endsWith(".part")) await rm(join(folder, name), { force: true });
 }
 
-/** The snapshots in the folder, the oldest first. */
+/** The snapshots in the directory, the oldest first. */
 async function copiesIn(folder: string): Promise<Snapshot[]> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return [];
@@ -162,7 +166,7 @@ async function freeIn(folder: string): Promise<number> {
   return bavail * bsize;
 }
 
-function noRoom(folder: string, bytes: number): Refusal {
+function noSpace(folder: string, bytes: number): Refusal {
   return new Refusal(
     `Not enough disk space in ${folder} for a snapshot of more than ${sizeText(bytes)}: snapshots may use at most half of the free space. Back up to another disk with rookery backup.`,
   );

@@ -1,6 +1,6 @@
-/** The source of a backup: a running server, or the data folder of a stopped one. */
+/** The source of a backup: a running server, or the data directory of a stopped one. */
 import { Readable } from "node:stream";
-import { replay, takeFull, takeIncrement } from "@rookery/backup";
+import { replay, takeFull, takeIncremental } from "@rookery/backup";
 import { STATE_TABLES } from "@rookery/server";
 import { othersIn } from "@rookery/server/internal";
 import type { LogPosition, StorageEngine } from "@rookery/storage";
@@ -27,12 +27,12 @@ export async function openSource(
   const now = Date.now();
   const isAlone = await isAloneIn(engine);
   const pieces =
-    after === undefined ? takeFull(engine, now, true, isAlone) : takeIncrement(engine, after, now, isAlone);
+    after === undefined ? takeFull(engine, now, true, isAlone) : takeIncremental(engine, after, now, isAlone);
   return { bytes: Readable.from(pieces, { objectMode: false }), online: false, close: () => engine.close() };
 }
 
 /**
- * Opens the data folder of a stopped server for reading. Nothing is written there: what the log holds beyond the state is applied in memory.
+ * Opens the data directory of a stopped server for reading. Nothing is written there: what the log holds beyond the state is applied in memory.
  * In an ensemble, that is only what is known here to be committed.
  */
 export async function readStopped(folder: string): Promise<StorageEngine> {
@@ -42,7 +42,7 @@ export async function readStopped(folder: string): Promise<StorageEngine> {
   }
   const inUse = (why = "") =>
     new Refusal(`${folder} is in use: the server is still starting, or this command requires a stopped server.${why}`);
-  // Not every engine that reads a folder can tell.
+  // Not every engine that reads a directory can report it.
   if (await isServed(folder)) throw inUse();
   const engine = await readEngine(owner, { folder, tables: STATE_TABLES }).catch((error) => {
     throw (error as { readonly code?: string }).code === "LOCKED" ? inUse(` (${error.message})`) : error;

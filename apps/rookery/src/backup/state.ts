@@ -12,7 +12,7 @@ export interface StateRequest {
   readonly json: boolean;
   /** If given, prints only this many of the heaviest subtrees. */
   readonly largest: number | undefined;
-  /** How many levels below `path` are told apart by {@link largest}. */
+  /** How many levels below `path` are distinguished by {@link largest}. */
   readonly depth: number;
   readonly keys?: Keys;
   say(line: string): void;

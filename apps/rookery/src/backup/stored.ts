@@ -1,4 +1,4 @@
-/** Finds out what a path holds: data of Rookery's or of ZooKeeper's, in a folder or in one file of it. */
+/** Finds out what a path holds: data of Rookery's or of ZooKeeper's, in a directory or in one file of it. */
 import { closeSync, createReadStream, existsSync, openSync, readSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
@@ -101,10 +101,10 @@ export async function* transactionsAt(path: string, keys: Keys = {}): AsyncGener
   }
 }
 
-/** The log in a data folder. That of the default engine is also read where an engine would refuse it. */
-async function* entriesIn(folder: string): AsyncGenerator<LogEntry, void> {
-  if (ownerOf(folder) === DEFAULT_ENGINE) return yield* readStoredLog(folder);
-  const engine = await readStopped(folder);
+/** The log in a data directory. That of the default engine is also read where an engine would refuse it. */
+async function* entriesIn(directory: string): AsyncGenerator<LogEntry, void> {
+  if (ownerOf(directory) === DEFAULT_ENGINE) return yield* readStoredLog(directory);
+  const engine = await readStopped(directory);
   try {
     const { log } = engine;
     for (let next = log.firstIndex; next <= log.last.index; ) {

@@ -46,15 +46,15 @@ export async function certs(request: CertsRequest): Promise<number> {
     );
     return INVALID_INVOCATION;
   }
-  const folder = resolve(request.dir);
+  const directory = resolve(request.dir);
   try {
     const members = servers.flatMap((match) =>
       match === null ? [] : [{ id: match[1] ?? "", hosts: (match[2] ?? "").split(",") }],
     );
-    tell(folder, await make(folder, request, members));
+    tell(directory, await make(directory, request, members));
     return 0;
   } catch (error) {
-    process.stderr.write(`rookery: cannot create certificates in ${folder}: ${(error as Error).message}\n`);
+    process.stderr.write(`rookery: cannot create certificates in ${directory}: ${(error as Error).message}\n`);
     return 1;
   }
 }
@@ -65,21 +65,21 @@ interface Member {
 }
 
 async function make(
-  folder: string,
+  directory: string,
   { hosts, clients, days }: CertsRequest,
   members: readonly Member[],
 ): Promise<readonly Made[]> {
   const maker = await import("@rookery/credentials");
-  await makeDirectory(folder, 0o700);
-  const authority = await authorityIn(folder, maker);
-  const password = await passwordIn(folder);
+  await makeDirectory(directory, 0o700);
+  const authority = await authorityIn(directory, maker);
+  const password = await passwordIn(directory);
   const made: Made[] = [{ what: "CA certificate, for trust stores", files: ["ca.pem", "truststore.p12"] }];
-  await put(folder, "truststore.p12", await maker.trustPkcs12([authority.certificate], password));
+  await put(directory, "truststore.p12", await maker.trustPkcs12([authority.certificate], password));
   const validity = { from: new Date(Date.now() - DAY_MS), to: new Date(Date.now() + days * DAY_MS) };
   const issue = async (name: string, wanted: Pick<Wanted, "commonName" | "hosts">) => {
     const credential = maker.issue(authority, { ...validity, ...wanted });
     const { cert, key } = maker.pemPair(credential);
-    await put(folder, `${name}.pem`, key + cert);
+    await put(directory, `${name}.pem`, key + cert);
     return credential;
   };
   const wanted = members.length > 0 ? members : [{ id: "", hosts: [...hosts] }];
@@ -88,23 +88,23 @@ async function make(
     const [first = "localhost"] = own;
     const credential = await issue(name, { commonName: first, hosts: [...new Set([...own, ...OWN_HOSTS])] });
     // For a ZooKeeper server beside this one.
-    await put(folder, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
-    await put(folder, `${name}.cfg`, serverLines(folder, name, id !== ""));
+    await put(directory, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
+    await put(directory, `${name}.cfg`, serverLines(directory, name, id !== ""));
     made.push({ what: `Server ${id}`.trim(), files: [`${name}.pem`, `${name}.p12`, `${name}.cfg`] });
   }
   for (const name of clients) {
     // The name has only one part, since zkCli takes a comma in an ACL for the end of an entry.
     const credential = await issue(name, { commonName: name });
-    await put(folder, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
-    await put(folder, `${name}.properties`, clientLines(folder, name));
+    await put(directory, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
+    await put(directory, `${name}.properties`, clientLines(directory, name));
     made.push({ what: `Client ${name}`, files: [`${name}.pem`, `${name}.p12`, `${name}.properties`] });
   }
   return made;
 }
 
 /** The authority that exists already, so that the certificates that it has signed stay good. If there is none, makes one. */
-async function authorityIn(folder: string, maker: Maker): Promise<Credential> {
-  const [certificate, key] = await Promise.all(["ca.pem", "ca.key"].map((name) => readIfThere(join(folder, name))));
+async function authorityIn(directory: string, maker: Maker): Promise<Credential> {
+  const [certificate, key] = await Promise.all(["ca.pem", "ca.key"].map((name) => readIfThere(join(directory, name))));
   if (certificate !== undefined && key !== undefined) {
     return { certificate: Buffer.from(new X509Certificate(certificate).raw), key: createPrivateKey(key) };
   }
@@ -115,17 +115,17 @@ async function authorityIn(folder: string, maker: Maker): Promise<Credential> {
     organization: ORGANIZATION,
     ...validity,
   });
-  await put(folder, "ca.key", maker.pemPair(made).key);
-  await put(folder, "ca.pem", maker.toPem(made.certificate));
+  await put(directory, "ca.key", maker.pemPair(made).key);
+  await put(directory, "ca.pem", maker.toPem(made.certificate));
   return made;
 }
 
 /** The password of the PKCS12 files, since Java demands one. */
-async function passwordIn(folder: string): Promise<string> {
-  const there = await readIfThere(join(folder, "password"));
+async function passwordIn(directory: string): Promise<string> {
+  const there = await readIfThere(join(directory, "password"));
   if (there !== undefined) return there.trim();
   const password = randomBytes(18).toString("base64url");
-  await put(folder, "password", `${password}\n`);
+  await put(directory, "password", `${password}\n`);
   return password;
 }
 
@@ -141,13 +141,13 @@ async function readIfThere(path: string): Promise<string | undefined> {
 /**
  * Writes a file whole or not at all, since a server may be reading it. Only the owner may read it, except for the authority's certificate.
  */
-async function put(folder: string, name: string, content: string | Buffer): Promise<void> {
-  await replaceFile(join(folder, name), content, name === "ca.pem" ? 0o644 : 0o600);
+async function put(directory: string, name: string, content: string | Buffer): Promise<void> {
+  await replaceFile(join(directory, name), content, name === "ca.pem" ? 0o644 : 0o600);
 }
 
-function serverLines(folder: string, name: string, ensemble: boolean): string {
-  const stores = (prefix: string) => `${prefix}.keyStore.location=${join(folder, `${name}.pem`)}
-${prefix}.trustStore.location=${join(folder, "ca.pem")}
+function serverLines(directory: string, name: string, ensemble: boolean): string {
+  const stores = (prefix: string) => `${prefix}.keyStore.location=${join(directory, `${name}.pem`)}
+${prefix}.trustStore.location=${join(directory, "ca.pem")}
 `;
   const clients = `# For clients: TLS on a port of its own. Leave out clientPort to have no other.
 secureClientPort=2281
@@ -163,9 +163,9 @@ ${stores("ssl.quorum")}sslQuorumReloadCertFiles=true
 }
 
 /** The properties for `zkCli.sh -client-configuration` and for Java's clients. */
-function clientLines(folder: string, name: string): string {
-  const store = (kind: string, file: string) => `zookeeper.ssl.${kind}.location=${join(folder, file)}
-zookeeper.ssl.${kind}.passwordPath=${join(folder, "password")}
+function clientLines(directory: string, name: string): string {
+  const store = (kind: string, file: string) => `zookeeper.ssl.${kind}.location=${join(directory, file)}
+zookeeper.ssl.${kind}.passwordPath=${join(directory, "password")}
 `;
   return escaped(`zookeeper.client.secure=true
 zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
@@ -177,10 +177,10 @@ function escaped(text: string): string {
   return text.replaceAll("\\", "\\\\");
 }
 
-function tell(folder: string, made: readonly Made[]): void {
+function tell(directory: string, made: readonly Made[]): void {
   const { bold, dim } = picocolors;
-  const short = relative(process.cwd(), folder);
-  const shown = short !== "" && !short.startsWith("..") ? short : folder;
+  const short = relative(process.cwd(), directory);
+  const shown = short !== "" && !short.startsWith("..") ? short : directory;
   const lines = made.map(
     ({ what, files }) => `  ${bold(what)}\n${files.map((file) => `    ${join(shown, file)}`).join("\n")}`,
   );

@@ -28,9 +28,9 @@ export async function serve(request: ServeRequest): Promise<number> {
   const logger = openLog(configuration.values.logLevel ?? "warn");
   if (configuration.values.rotatedLogFile !== undefined) keepRotating(configuration.values.rotatedLogFile);
   announce(configuration, logger);
-  const folder = resolve(configuration.values.dataDir ?? DEFAULT_DATA_DIR);
+  const directory = resolve(configuration.values.dataDir ?? DEFAULT_DATA_DIR);
   const obstacle = await prepareFolder(
-    folder,
+    directory,
     configuration.values["datadir.autocreate"] ?? true,
     configuration.file !== undefined,
   );

@@ -37,20 +37,20 @@ function openShell(servers: string, timeoutMs = 10_000) {
 
 it("status finds the server by its configuration, as zkServer.sh does, and ends with 1 when it does not answer", async () => {
   const server = await startTestServer();
-  const folder = testDirectory();
+  const directory = testDirectory();
   onTestFinished(() => server.stop());
   const running = {
     code: 0,
     out: `Client port found: ${server.port}. Client address: 127.0.0.1. Client SSL: false.\nMode: standalone\n`,
   };
   expect(await statusOf(server.connectString)).toEqual(running);
-  const config = join(folder, "zoo.cfg");
+  const config = join(directory, "zoo.cfg");
   writeFileSync(config, `clientPort=${server.port}\r\nclientPortAddress=127.0.0.1\r\n`);
   expect(await statusOf(undefined, config)).toEqual(running);
-  mkdirSync(join(folder, "data"));
-  writeFileSync(join(folder, "data", "myid"), "2\n");
-  writeFileSync(join(folder, "zoo.dynamic"), `server.1=a:1:2;3\nserver.2=b:1:2;127.0.0.1:${server.port}\n`);
-  writeFileSync(config, `dataDir=${join(folder, "data")}\ndynamicConfigFile=zoo.dynamic\n`);
+  mkdirSync(join(directory, "data"));
+  writeFileSync(join(directory, "data", "myid"), "2\n");
+  writeFileSync(join(directory, "zoo.dynamic"), `server.1=a:1:2;3\nserver.2=b:1:2;127.0.0.1:${server.port}\n`);
+  writeFileSync(config, `dataDir=${join(directory, "data")}\ndynamicConfigFile=zoo.dynamic\n`);
   expect(await statusOf(undefined, config)).toEqual(running);
   expect(await statusOf("127.0.0.1:1")).toMatchObject({
     code: 1,

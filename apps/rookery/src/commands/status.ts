@@ -23,18 +23,18 @@ export function addStatus(program: Command, done: (code: number) => void): void 
 }
 
 export async function status(server: string | undefined, config: string | undefined): Promise<number> {
-  let place: Place;
+  let target: ClientAddress;
   try {
     const sources =
       server === undefined ? await sourcesOf({ flags: {}, numberedFlags: {}, configPath: config }) : undefined;
-    if (sources !== undefined) place = placeOf(sources);
-    else if (server !== undefined) place = { address: server, isSecure: false };
+    if (sources !== undefined) target = clientAddressOf(sources);
+    else if (server !== undefined) target = { address: server, isSecure: false };
     else return 1;
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n`);
     return 1;
   }
-  const { address: text, isSecure } = place;
+  const { address: text, isSecure } = target;
   const [address = { host: "localhost", port: 2181 }] = addressesOf(text);
   process.stdout.write(
     `Client port found: ${address.port}. Client address: ${address.host}. Client SSL: ${isSecure}.\n`,
@@ -43,16 +43,16 @@ export async function status(server: string | undefined, config: string | undefi
     const { tls } = await connectOptionsOf(undefined, process.env);
     const options = isSecure ? { tls: typeof tls === "object" ? tls : {} } : {};
     const answer = await ask(address, "srvr", { timeoutMs: ANSWER_MS, ...options });
-    const figures = ofSrvr(answer);
-    const lacksLeader = figures === undefined || figures.mode === "read-only";
+    const stats = ofSrvr(answer);
+    const lacksLeader = stats === undefined || stats.mode === "read-only";
     const why = lacksLeader ? await whyNotServing(address, { timeoutMs: ANSWER_MS, ...options }) : undefined;
-    if (figures === undefined) {
+    if (stats === undefined) {
       process.stdout.write(
         `Error contacting service. It is running, and does not serve clients.\n${why ?? answer.trim()}\n`,
       );
       return 1;
     }
-    process.stdout.write(`Mode: ${figures.mode}\n`);
+    process.stdout.write(`Mode: ${stats.mode}\n`);
     if (why !== undefined) process.stdout.write(`${why}\n`);
     const [format] = /^Format: .*$/m.exec(answer) ?? [];
     if (format !== undefined) process.stdout.write(`${format}\n`);
@@ -66,7 +66,7 @@ export async function status(server: string | undefined, config: string | undefi
   }
 }
 
-interface Place {
+interface ClientAddress {
   readonly address: string;
   readonly isSecure: boolean;
 }
@@ -75,7 +75,7 @@ interface Place {
  * The address that the settings give for clients: `clientPort`, the server's own `server.N` line, or `secureClientPort`. Other settings are not
  * checked, so that a user who may not read the server's key stores can ask.
  */
-function placeOf(sources: ConfigurationInput): Place {
+function clientAddressOf(sources: ConfigurationInput): ClientAddress {
   const path = sources.file?.path;
   const given = [...fromJvm(sources), ...fromFile(sources), ...fromVariables(sources)];
   const settings = new Map(given.flatMap((one) => ("type" in one ? [] : [[one.key, one.value.trim()] as const])));

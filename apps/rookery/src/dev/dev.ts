@@ -128,7 +128,7 @@ async function isFree(port: number): Promise<boolean> {
   }
 }
 
-/** Why the servers cannot use their folders. Undefined if they can. */
+/** Why the servers cannot use their directories. Undefined if they can. */
 async function prepareFolders(request: DevRequest): Promise<string | undefined> {
   const { dataDir, servers, fresh } = request;
   try {

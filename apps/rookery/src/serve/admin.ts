@@ -14,8 +14,8 @@ import type { AdminPort, SecurePort, TlsOptions } from "@rookery/server";
 import type { Logger } from "pino";
 import { type LastBackup, watchLastBackup } from "../backup/last-backup.ts";
 
-/** The folder where the build puts the console's page, beside this program. */
-const CONSOLE_FOLDER = new URL("./console/", import.meta.url);
+/** The directory where the build puts the console's page, beside this program. */
+const CONSOLE_DIRECTORY = new URL("./console/", import.meta.url);
 
 /** The ports for operators that are open. Clients are served with or without them, as by ZooKeeper. */
 export class OperatorPorts {
@@ -41,7 +41,7 @@ export class OperatorPorts {
     for (const server of this.ports) server.attach(port, takeSnapshot, restore);
   }
 
-  /** @param stage - Tells probes why there is no server. */
+  /** @param stage - Reports to probes why there is no server. */
   detach(stage: string): void {
     for (const server of this.ports) server.detach(stage);
   }
@@ -88,7 +88,7 @@ export async function openOperatorPorts(
       exportProcess,
       jmxNames,
       lastBackupSeconds,
-      consoleFolder: CONSOLE_FOLDER,
+      consoleFolder: CONSOLE_DIRECTORY,
       initialConfiguration,
     });
     const secure = tlsOfAdmin(values);

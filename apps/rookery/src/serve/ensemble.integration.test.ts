@@ -1,4 +1,4 @@
-/** Ensembles as people run them: a process for each server, its folder, its signals, its exit code. */
+/** Ensembles as people run them: a process for each server, its directory, its signals, its exit code. */
 import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -12,7 +12,7 @@ const at = useRookery();
 const { run, start, startDev } = at;
 
 describe("an ensemble of three processes", { timeout: 300_000 }, () => {
-  it("founds itself from empty folders, and says who leads", async () => {
+  it("founds itself from empty directories, and says who leads", async () => {
     const servers = await startThree(await threeOf());
     expect(servers[0]?.greeting).toMatch(/^Rookery, server 1 of 3, listens on 127\.0\.0\.1:\d+, /);
     await leaderOf(servers);
@@ -35,7 +35,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     await until(async () => (await modeOf(again.port)) === "follower");
   });
 
-  it("stops with 0 when each is asked to, and goes on from its folders", async () => {
+  it("stops with 0 when each is asked to, and goes on from its directories", async () => {
     const flags = await threeOf();
     const servers = await startThree(flags);
     const leader = await leaderOf(servers);
@@ -107,7 +107,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     expect(problem).toContain(`Peer port ${peerPort} on 127.0.0.1 is already in use.`);
   });
 
-  it("lets no other member, and no standalone server, use a member's folder", async () => {
+  it("lets no other member, and no standalone server, use a member's directory", async () => {
     const flags = await threeOf();
     const servers = await startThree(flags);
     await leaderOf(servers);
@@ -146,7 +146,7 @@ describe("rookery dev with three servers", { timeout: 300_000 }, () => {
   });
 });
 
-/** The flags of servers 1, 2 and 3, on free ports. The name of each folder is the server's id. */
+/** The flags of servers 1, 2 and 3, on free ports. The name of each directory is the server's id. */
 async function threeOf(): Promise<readonly (readonly string[])[]> {
   const base = await freePorts();
   const lines = [1, 2, 3].map((sid) => `--server=${sid}=127.0.0.1:${base + sid}:${base + 10 + sid};${base + 20 + sid}`);

@@ -81,7 +81,7 @@ async function startThree(): Promise<EnsembleMember[]> {
 
 const address = (sid: number) => `127.0.0.1:${(servers.get(sid) as RunningServer).address.port}`;
 
-it("a server whose state is damaged takes it from another one, and keeps its log", { timeout: 60_000 }, async () => {
+it("a server whose state is corrupt takes it from another one, and keeps its log", { timeout: 60_000 }, async () => {
   const members = await startThree();
   const leader = (engines.get(1) as StorageEngine).meta.acceptedLeader;
   const sid = leader === 3 ? 2 : 3;

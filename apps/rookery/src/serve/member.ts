@@ -21,7 +21,7 @@ import { whyNotStarted, whyRefused } from "./start-failure.ts";
 import { greet } from "./startup-messages.ts";
 import { recordSuperseded, refuseSuperseded } from "./superseded.ts";
 
-/** ZooKeeper's name for the file by which an operator vouches that a server with an empty folder may vote. */
+/** ZooKeeper's name for the file by which an operator vouches that a server with an empty directory may vote. */
 const VOUCHED_FILE = "initialize";
 
 /** What a takeover needs of the member that it starts. */
@@ -138,7 +138,7 @@ async function runOnce(
     onWanted = resolve;
   });
   try {
-    // A server that runs alone is member 1. So its folder can later become that of an ensemble's first server, and of no other.
+    // A server that runs alone is member 1. So its directory can later become that of an ensemble's first server, and of no other.
     const sid = ensemble?.sid ?? 1;
     const stateElsewhere = (ensemble?.members.length ?? 1) > 1;
     const engine =
@@ -258,7 +258,7 @@ async function runOnce(
   return OK;
 }
 
-/** Without room on the disk the data stays as it was, and the server goes on with it. */
+/** Without disk space the data stays as it was, and the server continues with it. */
 async function install(replacement: Replacement, folder: string, engine: StorageEngine, logger: Logger): Promise<void> {
   try {
     const { path } = await replacement.install(folder, engine);

@@ -126,7 +126,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(out).toContain("# dynamic:2\nclientPort=5181\n");
   });
 
-  it("ends with 3 when the data folder is another server's", async () => {
+  it("ends with 3 when the data directory is another server's", async () => {
     const alone = await start("--client-port=0", "--data-dir=data");
     alone.child.kill("SIGTERM");
     await alone.ended;
@@ -141,7 +141,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     });
   });
 
-  it("ends with 3 when the data folder cannot be used", async () => {
+  it("ends with 3 when the data directory cannot be used", async () => {
     writeFileSync(join(at.folder, "file"), "");
     expect(run("serve", "--client-port=0", "--data-dir=file")).toMatchObject({ code: 3 });
     expect(run("serve", "--client-port=0", "--data-dir=gone", "--datadir-autocreate=false")).toMatchObject({

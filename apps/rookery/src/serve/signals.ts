@@ -42,7 +42,7 @@ export function exitOnSurprise(logger: Logger): void {
 }
 
 /**
- * Tells systemd, if it started this process. Node has no datagram Unix sockets, so another program does it, and the unit needs
+ * Notifies systemd, if it started this process. Node has no datagram Unix sockets, so another program does it, and the unit needs
  * NotifyAccess=all.
  */
 export function notifySystemd(state: "READY=1" | "STOPPING=1"): void {

@@ -23,7 +23,7 @@ describe("why a server did not start", () => {
     expect(why(error("EACCES")).message).toContain("may not listen on port 2181");
   });
 
-  it("says of a data folder that cannot be used what storage says, with ZooKeeper's exit code", () => {
+  it("says of a data directory that cannot be used what storage says, with ZooKeeper's exit code", () => {
     expect(why(error("LOCKED", "another process holds it"))).toEqual({
       code: 3,
       message: "The data directory /data cannot be used.\nAnother process holds it.",
@@ -58,7 +58,7 @@ describe("why a server did not start", () => {
       expect(whyOf(error("EACCES"), 2888).message).toContain("may not listen on port 2888");
     });
 
-    it("says whose the folder is", () => {
+    it("says whose the directory is", () => {
       const thrown = error("UNUSABLE", "/data belongs to member 1 of ensemble 0, and this is member 2 of 0.");
       expect(whyOf(thrown).message).toContain("This server is member 2 of its ensemble, according to its myid.");
       expect(whyOf(thrown).message).toContain("A standalone server's data belongs to member 1");

@@ -4,7 +4,7 @@ import { type EnsembleMember, idOf } from "@rookery/config/internal";
 import { codeOf, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 
-/** The folder, address and port that the server tried to start with. */
+/** The directory, address and port that the server tried to start with. */
 export interface Attempt {
   readonly folder: string;
   readonly host: string;
@@ -13,7 +13,7 @@ export interface Attempt {
   readonly own: EnsembleMember | undefined;
 }
 
-/** The exit code, and what to tell the operator. Without a message nobody foresaw the error, and the log should have all of it. */
+/** The exit code, and the message for the operator. Without a message nobody foresaw the error, and the log should have all of it. */
 export function whyNotStarted(
   error: unknown,
   { folder, host, port, own }: Attempt,
@@ -75,7 +75,7 @@ export function whyNotStarted(
   }
 
   /**
-   * Storage only knows the numbers of members. This says what makes this server the member that it is, and which member a server alone
+   * Storage only knows the numbers of members. This says what makes this server the member that it is, and which member a standalone server
    * counts as.
    */
   function whose(): string {

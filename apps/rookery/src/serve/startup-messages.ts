@@ -1,4 +1,4 @@
-/** What `rookery serve` tells people about its settings and its start. */
+/** What `rookery serve` prints about its settings and its start. */
 
 import { relative } from "node:path";
 import type { Configuration } from "@rookery/config";

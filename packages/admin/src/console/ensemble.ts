@@ -3,7 +3,7 @@
  * `srvr`, which every server answers, and `mntr`, which may be refused. Servers are asked only while somebody looks, and at most once a
  * second.
  */
-import type { AdminPort, Moment } from "@rookery/server";
+import type { AdminPort, MemberSample } from "@rookery/server";
 import type { Figures, Role, ServerState } from "./api.ts";
 import type { History } from "./history.ts";
 import { ask, readMntr, readSrvr, type Told } from "./words.ts";
@@ -83,7 +83,7 @@ export class Ensemble {
     this.tellBehind(places);
   }
 
-  private async askOne(place: Place, before: Heard, moment: Moment): Promise<Heard> {
+  private async askOne(place: Place, before: Heard, moment: MemberSample): Promise<Heard> {
     const { host, port } = place;
     if (port === undefined) return connectedState(place, moment, "its server line names no client port without TLS");
     // One after the other, since a server counts each of these connections among its own.
@@ -176,7 +176,7 @@ function plain(port: number): number | undefined {
  *
  * @throws Error if this server has no connection to it.
  */
-function connectedState({ sid, voter }: Place, { missing, leader }: Moment, problem: string): Heard {
+function connectedState({ sid, voter }: Place, { missing, leader }: MemberSample, problem: string): Heard {
   if (missing.includes(sid)) throw new Error(problem);
   const role = leader === 0 ? "no leader" : leader === sid ? "leader" : voter ? "follower" : "observer";
   return { ...NOTHING, role, problem: `${problem}, so its metrics are missing` };

@@ -1,16 +1,16 @@
-import type { Moment } from "@rookery/server";
+import type { MemberSample } from "@rookery/server";
 import { describe, expect, it } from "vitest";
 import { History, MARKS_MAX, REIGNS_MAX } from "./history.ts";
 
 const START = 1_000_000;
 
 /** A moment of a healthy follower of server 2, after this many seconds. */
-function at(seconds: number, change: Partial<Moment> = {}): Moment {
+function at(seconds: number, change: Partial<MemberSample> = {}): MemberSample {
   const zero = { count: 0, sum: 0 };
   const quiet = { reads: 0, writes: 0, connections: 0, outstanding: 0, connectionsRefused: 0, requestsRefused: 0 };
   const well = { serving: true, missing: [], unfit: undefined, behindMs: 0, behind: 0, flushingMs: 0 };
   const role = { leader: 2, epoch: 1, roleSinceMs: START + 500, startedMs: START };
-  const latencies = undefined as unknown as Moment["latencies"];
+  const latencies = undefined as unknown as MemberSample["latencies"];
   return {
     atMs: START + seconds * 1000,
     ...role,

@@ -2,7 +2,7 @@
  * The reigns of leaders, and other events, as this server saw them. The newest are kept in memory. They come from one look at the member
  * per second. If a reign begins and ends between two looks, the epoch of the next one shows it.
  */
-import type { Moment } from "@rookery/server";
+import type { MemberSample } from "@rookery/server";
 import type { Mark, MarkKind, Reign } from "./api.ts";
 
 export const REIGNS_MAX = 200;
@@ -19,11 +19,11 @@ export class History {
   sinceMs = 0;
   /** The servers without a connection, and since when. */
   readonly lostSince = new Map<number, number>();
-  private last: Moment | undefined;
+  private last: MemberSample | undefined;
   private refused: { readonly mark: Mark; readonly count: number } | undefined;
 
   /** @param self - The id of this server. */
-  look(self: number, moment: Moment): void {
+  look(self: number, moment: MemberSample): void {
     const { last } = this;
     this.last = moment;
     if (last === undefined || last.startedMs !== moment.startedMs) this.begin(self, moment);
@@ -32,14 +32,14 @@ export class History {
     this.links(moment, last !== undefined && last.startedMs === moment.startedMs);
   }
 
-  private begin(self: number, { startedMs }: Moment): void {
+  private begin(self: number, { startedMs }: MemberSample): void {
     this.sinceMs ||= startedMs;
     this.lostSince.clear();
     this.refused = undefined;
     this.mark(startedMs, "start", self, `server ${self} started`);
   }
 
-  private compare(self: number, last: Moment, moment: Moment): void {
+  private compare(self: number, last: MemberSample, moment: MemberSample): void {
     const { atMs } = moment;
     if (last.flushingMs < SLOW_FLUSH_MS && moment.flushingMs >= SLOW_FLUSH_MS)
       this.mark(
@@ -68,7 +68,7 @@ export class History {
     this.refused = { mark, count };
   }
 
-  private reign({ atMs, leader, epoch, roleSinceMs }: Moment): void {
+  private reign({ atMs, leader, epoch, roleSinceMs }: MemberSample): void {
     const current = this.reigns.at(-1);
     if (current?.leader === leader && (leader === 0 || current.epoch === epoch)) return;
     // The time at which this server took its role is known exactly. The loss of a leader is known only to the second.
@@ -83,7 +83,7 @@ export class History {
   }
 
   /** At the start no server is connected yet, which is not worth a mark. */
-  private links({ atMs, missing }: Moment, tells: boolean): void {
+  private links({ atMs, missing }: MemberSample, tells: boolean): void {
     for (const sid of missing) {
       if (this.lostSince.has(sid)) continue;
       this.lostSince.set(sid, atMs);

@@ -2,7 +2,7 @@
  * Recent measurements for charts: a quarter of an hour in steps of a second, and a day in steps of half a minute. Both are rings of fixed
  * size. A second without a look, for example because the process was paused, is a gap.
  */
-import type { Moment } from "@rookery/server";
+import type { MemberSample } from "@rookery/server";
 import type { LoadAnswer, Measured } from "./api.ts";
 
 /** Measurements of the process, beside those of the member. */
@@ -35,10 +35,10 @@ const COARSE_ROWS = (24 * 60 * 60 * 1000) / COARSE_MS;
 export class Samples {
   private readonly fine = new Ring(FINE_MS, FINE_ROWS);
   private readonly coarse = new Ring(COARSE_MS, COARSE_ROWS);
-  private last: Moment | undefined;
-  private lastCoarse: { readonly moment: Moment; memoryBytes: number; turnMs: number } | undefined;
+  private last: MemberSample | undefined;
+  private lastCoarse: { readonly moment: MemberSample; memoryBytes: number; turnMs: number } | undefined;
 
-  look(moment: Moment, { memoryBytes, turnMs }: ProcessMoment): void {
+  look(moment: MemberSample, { memoryBytes, turnMs }: ProcessMoment): void {
     const { last, lastCoarse } = this;
     this.last = moment;
     if (last !== undefined) this.fine.put(moment.atMs, rowOf(last, moment, memoryBytes, turnMs));
@@ -60,11 +60,11 @@ export class Samples {
   }
 }
 
-function rowOf(last: Moment, moment: Moment, memoryBytes: number, turnMs: number): Row {
+function rowOf(last: MemberSample, moment: MemberSample, memoryBytes: number, turnMs: number): Row {
   const seconds = Math.max(0.001, (moment.atMs - last.atMs) / 1000);
   // A counter that somebody has reset begins again at 0.
   const since = (before: number, now: number) => (now < before ? now : now - before);
-  const average = (before: Moment["latency"], now: Moment["latency"]) => {
+  const average = (before: MemberSample["latency"], now: MemberSample["latency"]) => {
     const count = since(before.count, now.count);
     return count === 0 ? Number.NaN : (now.count < before.count ? now.sum : now.sum - before.sum) / count;
   };

@@ -3,12 +3,12 @@ import { armor, generateX25519Identity, identityToRecipient } from "age-encrypti
 import { beforeEach, describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/world.ts";
 import { encryptedStore } from "./encrypted.ts";
-import { localFolder } from "./local-folder.ts";
+import { localDirectory } from "./local-directory.ts";
 
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
 });
 
 async function newKey(): Promise<{ readonly identity: string; readonly recipient: string }> {
@@ -25,12 +25,12 @@ const TEXT = Buffer.from("a backup ".repeat(30_000));
 describe("an encrypted place for backups", { timeout: 60_000 }, () => {
   it("is written with public keys, and read with the secret key of any of them", async () => {
     const [ann, bob] = [await newKey(), await newKey()];
-    const server = encryptedStore(localFolder(folder), { recipients: [ann.recipient, bob.recipient] });
+    const server = encryptedStore(localDirectory(directory), { recipients: [ann.recipient, bob.recipient] });
     await server.write("a", pieces(TEXT));
     expect((await server.list()).map(({ name }) => name)).toEqual(["a.age"]);
-    expect((await bytesOf(localFolder(folder).read("a.age"))).includes("backup")).toBe(false);
+    expect((await bytesOf(localDirectory(directory).read("a.age"))).includes("backup")).toBe(false);
     for (const { identity } of [ann, bob]) {
-      const reader = encryptedStore(localFolder(folder), { identities: [identity] });
+      const reader = encryptedStore(localDirectory(directory), { identities: [identity] });
       expect((await bytesOf(reader.read("a.age"))).equals(TEXT)).toBe(true);
       expect((await bytesOf(reader.read("a.age", 200_000))).equals(TEXT.subarray(200_000))).toBe(true);
     }
@@ -38,12 +38,13 @@ describe("an encrypted place for backups", { timeout: 60_000 }, () => {
 
   it("says which key is missing, wrong or none, and shows no secret one", async () => {
     const [own, other] = [await newKey(), await newKey()];
-    await encryptedStore(localFolder(folder), { recipients: [own.recipient] }).write("a", pieces(TEXT));
-    const read = (identities: string[]) => bytesOf(encryptedStore(localFolder(folder), { identities }).read("a.age"));
+    await encryptedStore(localDirectory(directory), { recipients: [own.recipient] }).write("a", pieces(TEXT));
+    const read = (identities: string[]) =>
+      bytesOf(encryptedStore(localDirectory(directory), { identities }).read("a.age"));
     await expect(read([])).rejects.toThrow("a.age is encrypted: specify the file with its secret key with --identity");
     await expect(read([other.identity])).rejects.toMatchObject({ code: "NO_KEY" });
     await expect(read(["AGE-SECRET-KEY-1"])).rejects.toMatchObject({ code: "BAD_KEY" });
-    const swapped = encryptedStore(localFolder(folder), { recipients: [own.identity] }).write("b", pieces(TEXT));
+    const swapped = encryptedStore(localDirectory(directory), { recipients: [own.identity] }).write("b", pieces(TEXT));
     const error = await swapped.catch((reason: Error) => reason);
     expect(error).toMatchObject({ code: "BAD_KEY" });
     expect((error as Error).message).not.toContain(own.identity);
@@ -51,7 +52,7 @@ describe("an encrypted place for backups", { timeout: 60_000 }, () => {
 
   it("finds every change and every missing byte", async () => {
     const { identity, recipient } = await newKey();
-    const plain = localFolder(folder);
+    const plain = localDirectory(directory);
     await encryptedStore(plain, { recipients: [recipient] }).write("a", pieces(TEXT));
     const bytes = await bytesOf(plain.read("a.age"));
     const reader = encryptedStore(plain, { identities: [identity] });
@@ -66,7 +67,7 @@ describe("an encrypted place for backups", { timeout: 60_000 }, () => {
 
   it("reads armored files, with either line ending, and finds damage in them", async () => {
     const { identity, recipient } = await newKey();
-    const plain = localFolder(folder);
+    const plain = localDirectory(directory);
     await encryptedStore(plain, { recipients: [recipient] }).write("a", pieces(TEXT));
     const text = armor.encode(await bytesOf(plain.read("a.age")));
     let count = 0;
@@ -81,7 +82,7 @@ describe("an encrypted place for backups", { timeout: 60_000 }, () => {
   });
 
   it("leaves nothing behind when the source of the bytes fails", async () => {
-    const store = encryptedStore(localFolder(folder), { recipients: [(await newKey()).recipient] });
+    const store = encryptedStore(localDirectory(directory), { recipients: [(await newKey()).recipient] });
     const failing = (async function* () {
       yield TEXT;
       throw new Error("the server is gone");

@@ -1,5 +1,5 @@
 /**
- * The port for places that keep files of backups, such as a folder or a bucket. Several writers use one place at the same time, also from
+ * The port for places that keep files of backups, such as a directory or a bucket. Several writers use one place at the same time, also from
  * other machines. They agree on nothing beforehand. So an object never changes, and no writer can harm another one's.
  */
 

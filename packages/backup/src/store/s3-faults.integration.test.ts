@@ -6,10 +6,10 @@ import { Ensemble, newDisk } from "../../test/ensemble.ts";
 import { FakeS3, s3Error } from "../../test/fake-s3.ts";
 import { FAULTS, injecting } from "../../test/s3-faults.ts";
 import { bytesOf } from "../../test/world.ts";
-import { backUp } from "../folder/back-up.ts";
-import { BackupFolder } from "../folder/backup-folder.ts";
-import type { Backup } from "../folder/facts.ts";
-import { verifyFolder } from "../folder/verify-folder.ts";
+import { backUp } from "../directory/back-up.ts";
+import { BackupDirectory } from "../directory/backup-directory.ts";
+import type { Backup } from "../directory/facts.ts";
+import { verifyDirectory } from "../directory/verify-directory.ts";
 import { memoryStore } from "./memory-store.ts";
 import { redirectOf } from "./s3-errors.ts";
 import { objectStoreSuite } from "./suite.ts";
@@ -38,7 +38,7 @@ const first = new Map<string, Buffer>();
 beforeAll(async () => {
   ensemble = await Ensemble.found([newDisk(1, "1".repeat(16))], BEGIN);
   await ensemble.write("/orders", "first", BEGIN);
-  old = (await backUp(new BackupFolder(memoryStore(first)), ensemble.sourceAt(0, BEGIN + 1))).backup;
+  old = (await backUp(new BackupDirectory(memoryStore(first)), ensemble.sourceAt(0, BEGIN + 1))).backup;
   await ensemble.write("/orders", "second", BEGIN + 2);
 });
 
@@ -46,7 +46,7 @@ beforeAll(async () => {
 function withOneBackup() {
   const s3 = new FakeS3(new Map(first));
   const replace = (partBytes = 10_000) =>
-    backUp(new BackupFolder(s3.open({ partBytes })), ensemble.sourceAt(0, BEGIN + 3), { keep: 1 });
+    backUp(new BackupDirectory(s3.open({ partBytes })), ensemble.sourceAt(0, BEGIN + 3), { keep: 1 });
   return { s3, replace };
 }
 
@@ -61,7 +61,7 @@ describe("a backup with --keep 1 into a bucket that fails", { timeout: 60_000 },
       const isMultipart = ["uploads", "create", "part", "complete"].includes(operation);
       const outcome = await replace(isMultipart ? 700 : undefined).catch((error: unknown) => error);
       expect(hits, operation).toBeGreaterThan(0);
-      expect((await verifyFolder(new BackupFolder(memoryStore(s3.objects)))).unusable).toEqual([]);
+      expect((await verifyDirectory(new BackupDirectory(memoryStore(s3.objects)))).unusable).toEqual([]);
       if (fault.lasts === "fatal") {
         expect(outcome, operation).toBeInstanceOf(BackupError);
         expect([s3.objects.has(old.name), s3.uploads.size], operation).toEqual([true, 0]);

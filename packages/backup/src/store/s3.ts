@@ -16,7 +16,7 @@ const PART_BYTES = 32 << 20;
 const PARTS_MAX = 10_000;
 /** An unfinished upload that has got nothing for so long belongs to a writer that is dead. */
 const UPLOAD_LIVES_MS = 3_600_000;
-/** What backups are called. A listing of uploads also has those of other programs, and those in folders below. */
+/** What backups are called. A listing of uploads also has those of other programs, and those in directories below. */
 const IS_OWN_UPLOAD = /^rookery-[^/]*$/;
 /** How long a write that has failed tries to take its parts away. A later write removes what is left. */
 const TAKE_BACK_MS = 5000;
@@ -250,7 +250,7 @@ class S3Bucket implements ObjectStore {
 
   /** The mark of the write that has made an object. Undefined if none of this name can be seen. */
   async #writerOf({ key, signal }: Write): Promise<string | undefined> {
-    // A missing object gives 403 if the right to list is limited to a prefix. A response to HEAD has no body that would tell that from
+    // A missing object gives 403 if the right to list is limited to a prefix. A response to HEAD has no body that would distinguish that from
     // other errors, so the write itself reports them.
     const { status, headers } = await this.#client.send({ method: "HEAD", key, expected: [400, 403, 404], signal });
     return status >= 400 ? undefined : (headers.get(WRITER) ?? "");

@@ -40,7 +40,7 @@ export type Group =
 
 export type EnsembleDefaults = Required<Omit<EnsembleOptions, "sid" | "members" | "vouched" | "tls" | "sasl">>;
 
-/** Options that are made from several settings and files, in `login-file.ts` and `providers.ts`. */
+/** Options that are made from several settings and files, in `jaas.ts` and `providers.ts`. */
 type Composed = "sasl" | "authenticationProviders" | "x509Acls";
 
 /** Every option that a value can become, by its name: options of the server, of its ensemble and of the storage engine. */

@@ -35,7 +35,7 @@ export function* fromVariables({ variables }: ConfigurationInput): Generator<Sou
     // Compose files and shells say "unset" with an empty variable.
     if (!name.startsWith("ROOKERY_") || value === undefined || value === "") continue;
     if (name === CONFIG_VARIABLE || name === DEV_VARIABLE || name === CONNECT_VARIABLE) continue;
-    // Kubernetes tells every container about every service, in variables: a service called rookery-client becomes
+    // Kubernetes describes every service to every container in environment variables: a service called rookery-client becomes
     // ROOKERY_CLIENT_PORT=tcp://10.0.0.7:2181.
     if (/^(tcp|udp|sctp):\/\//.test(value) || /_(SERVICE_(HOST|PORT)(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)_\w+)$/.test(name))
       continue;

@@ -3,10 +3,10 @@ import { trimmed } from "../as-typed.ts";
 import {
   type Assignment,
   type ConfigurationInput,
-  discreet,
   type Finding,
   type NamedFile,
   problem,
+  redacted,
   type SourceItem,
   warning,
 } from "../input.ts";
@@ -14,7 +14,7 @@ import { familyOf, isSetting, typed, unknownKey } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { underOtherName } from "../system-properties.ts";
 import { parseProperties } from "../text/properties.ts";
-import { judgeZookeeperKey } from "../zookeeper-keys.ts";
+import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 
 export function* fromFile({ file }: ConfigurationInput): Generator<SourceItem> {
   if (file === undefined) return;
@@ -46,14 +46,14 @@ export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generat
     if (swallowed !== undefined) {
       yield warning(
         "CONFIG_LINE_CONTINUED",
-        `the backslash at the end of a line makes ${JSON.stringify(discreet(swallowed))} a part of ${name} (${place})`,
+        `the backslash at the end of a line makes ${JSON.stringify(redacted(swallowed))} a part of ${name} (${place})`,
       );
     }
     // People copy the name of a system property into the file. ZooKeeper then puts a second zookeeper. before it.
     const key = name.replace(/^zookeeper\./, "");
     const given: Assignment = { key, ...typed(entry.value), place, source: "file", entry };
     const isOverlooked = key !== name && isSetting(listOfKey(key) ?? key);
-    if (key !== name && !isOverlooked && judgeZookeeperKey(key, given.value)?.type === "refuse")
+    if (key !== name && !isOverlooked && classifyZookeeperKey(key, given.value)?.type === "refuse")
       yield unknownKey({ ...given, key: name }, undefined);
     else if (!isOverlooked || (yield* underOtherName(name, given))) all.push(given);
   }
@@ -79,5 +79,5 @@ export function gathered(entries: readonly Assignment[]): readonly Assignment[] 
 /** Whether a line looks like a setting of its own, although a backslash has joined it to the line before. */
 function isEntry(line: string): boolean {
   const [, key = ""] = /^([\w.]+)\s*[=:]/.exec(line) ?? [];
-  return isSetting(key) || familyOf(key) !== undefined || judgeZookeeperKey(key, "") !== undefined;
+  return isSetting(key) || familyOf(key) !== undefined || classifyZookeeperKey(key, "") !== undefined;
 }

@@ -71,15 +71,15 @@ describe("flags for a JVM", () => {
     ["a condition", RAISED],
     ["a BOM and CRLF", "\uFEFFJVMFLAGS=-Djute.maxbuffer=3000000\r\n\r\n"],
   ])("are those that zkEnv.sh has got from a script with %s", (_, text) => {
-    const folder = testDirectory();
-    const script = join(folder, "java.env");
+    const directory = testDirectory();
+    const script = join(directory, "java.env");
     writeFileSync(script, text);
     const zkEnv = fileURLToPath(new URL("../../../../packaging/bin/zkEnv.sh", import.meta.url));
-    const env = { PATH: process.env.PATH, ZOOCFGDIR: folder };
+    const env = { PATH: process.env.PATH, ZOOCFGDIR: directory };
     const { stdout, stderr } = spawnSync("bash", ["--norc", "-c", '. "$0"; env', zkEnv], { env, encoding: "utf8" });
     expect(stderr).toBe("");
     const variables = Object.fromEntries(stdout.split("\n").map((line) => line.split(/=(.*)/s)));
-    const file = { path: join(folder, "zoo.cfg"), text: "" };
+    const file = { path: join(directory, "zoo.cfg"), text: "" };
     expect(configure({ flags: {}, variables, file, read: reading({ [script]: text }) })).toMatchObject({
       configuration: { values: { "jute.maxbuffer": 3_000_000 }, warnings: [] },
     });

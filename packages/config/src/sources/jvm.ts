@@ -8,7 +8,7 @@ import { isSetting, typed } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { isPropertyName, underOtherName } from "../system-properties.ts";
 import { propertyOf, wordsOf } from "../text/jvm-flags.ts";
-import { judgeZookeeperKey } from "../zookeeper-keys.ts";
+import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 import { gathered } from "./file.ts";
 import { readScripts, type ShellAssignment, UNKNOWN } from "./script.ts";
 
@@ -20,7 +20,7 @@ const VARIABLES = [
 const SCRIPTS = ["zookeeper-env.sh", "java.env"];
 
 /** Every setting may be given in these variables. Elsewhere only ZooKeeper's system properties count. */
-const OPEN_PLACES = ["variable SERVER_JVMFLAGS", "variable JVMFLAGS"];
+const EXPLICIT_ORIGINS = ["variable SERVER_JVMFLAGS", "variable JVMFLAGS"];
 /** Properties that nearly every start script sets, for the Java server's logging. */
 const OF_LOGGING = /^zookeeper\.(log|tracelog|root|console|jmx)\./;
 
@@ -30,11 +30,11 @@ interface Flag {
 }
 
 export function* fromJvm({ file, variables, read }: ConfigurationInput): Generator<SourceItem> {
-  const folder = dirname(file?.path ?? "");
-  // Our zkEnv.sh names the folder whose scripts it has run. What they set is in the variables then.
-  const wereRun = variables.ZOOENVDIR !== undefined && resolve(variables.ZOOENVDIR) === resolve(folder);
-  const paths = file === undefined || wereRun ? [] : SCRIPTS.map((name) => join(folder, name));
-  const { assignments, unread } = readScripts(paths, { ZOOCFGDIR: resolve(folder), ...variables }, read);
+  const directory = dirname(file?.path ?? "");
+  // Our zkEnv.sh names the directory whose scripts it has run. What they set is in the variables then.
+  const wereRun = variables.ZOOENVDIR !== undefined && resolve(variables.ZOOENVDIR) === resolve(directory);
+  const paths = file === undefined || wereRun ? [] : SCRIPTS.map((name) => join(directory, name));
+  const { assignments, unread } = readScripts(paths, { ZOOCFGDIR: resolve(directory), ...variables }, read);
   const flags = VARIABLES.flatMap((name) => flagsIn(name, variables[name] ?? "", assignments));
   const given = new Map<string, Assignment>();
   const unused: Flag[] = [];
@@ -45,10 +45,10 @@ export function* fromJvm({ file, variables, read }: ConfigurationInput): Generat
     const setting = listOfKey(key) ?? key;
     if (flag.word.includes(UNKNOWN)) unused.push(flag);
     else if (!isSetting(setting)) {
-      if (name !== key && judgeZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
+      if (name !== key && classifyZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
       else unused.push(flag);
     } else if (isPropertyName(name)) given.set(key, one);
-    else if (!OPEN_PLACES.includes(flag.place)) unused.push(flag);
+    else if (!EXPLICIT_ORIGINS.includes(flag.place)) unused.push(flag);
     else if (yield* underOtherName(`-D${name}`, one)) given.set(key, one);
   }
   yield* gathered([...given.values()]);

@@ -60,7 +60,7 @@ export interface Ping {
    * Where the sender has found other members, if it tells that now. Earlier releases neither send nor read it. After a move, the name servers
    * may lead to the old address for half a minute.
    */
-  readonly places?: readonly Place[];
+  readonly places?: readonly MemberAddress[];
   /** The sender's leader, for a server that is no member: nobody calls such a server. Releases up to 1.0 neither send nor read it. */
   readonly leader?: LeaderAddresses;
   /** A server of an older ensemble on the same addresses has called the sender, which stops. Releases up to 1.0 do not read it. */
@@ -73,7 +73,10 @@ export interface LeaderAddresses {
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
 }
 
-export interface Place {
+/** @deprecated Use {@link MemberAddress}. */
+export type Place = MemberAddress;
+
+export interface MemberAddress {
   readonly sid: number;
   /** An IP address. */
   readonly address: string;

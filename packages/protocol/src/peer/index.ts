@@ -37,6 +37,7 @@ export {
   type HelloReject,
   type LeaderAddresses,
   type LinkMessage,
+  type MemberAddress,
   PEER_PROTO,
   type Ping,
   type Place,

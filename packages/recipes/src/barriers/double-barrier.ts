@@ -244,7 +244,7 @@ export class DoubleBarrier {
 
   /**
    * Deletes the `ready` of one round, and not that of the next round, which may replace it at any moment. A delete can only name a version,
-   * and both have version 0. So this writes to the znode first: the answer tells which of them has version 1 now.
+   * and both have version 0. So this writes to the znode first: the reply shows which of them has version 1 now.
    */
   private async deleteReady(czxid: Zxid, signal: AbortSignal): Promise<void> {
     const { client } = this;

@@ -1,10 +1,9 @@
 /**
- * A part of the tree held in memory. A persistent watch says what may have changed, reads find out the present state, and listeners are
- * told the differences. The three caches are this class in different shapes.
+ * A part of the tree held in memory. A persistent watch says what may have changed, reads find out the present state, and listeners are notified of the differences. The three caches are this class in different shapes.
  *
  * **Invariant**: an older state of a znode never replaces a newer one. Each znode has at most one read under way. A change during a read
  * causes another read, and a session's reads are answered in order.
- * **Invariant**: a change is told after it has been applied, and changes are told in the order in which they were applied.
+ * **Invariant**: a change is emitted after it has been applied, and changes are emitted in the order in which they were applied.
  */
 
 import { EventEmitter } from "node:events";
@@ -25,25 +24,25 @@ import { POSITIVE_INTEGER } from "../support/checks.ts";
 import { cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
-import { tell, tellProblem } from "../support/tell.ts";
+import { notify, reportProblem } from "../support/notify.ts";
 import { about, type WaitOptions, within } from "../support/waiting.ts";
 
 export interface CachedNode {
   readonly path: string;
-  /** Undefined if data is not cached, or if there was no room for it. All readers share this buffer: do not write to it. */
+  /** Undefined if data is not cached, or if there was no space for it in the cache. All readers share this buffer: do not write to it. */
   readonly data: Buffer | undefined;
   /** The Stat of the last read. Fields that a change of the data or the ACL does not touch (`pzxid`, `numChildren` …) may be older. */
   readonly stat: Stat;
 }
 
-/** A difference between a znode and its cached state. A znode that was deleted and created again is told as two changes. */
+/** A difference between a znode and its cached state. A znode that was deleted and created again is reported as two changes. */
 export type NodeChange =
   | { readonly type: "created"; readonly path: string; readonly node: CachedNode; readonly previous?: undefined }
   | { readonly type: "changed"; readonly path: string; readonly node: CachedNode; readonly previous: CachedNode }
   | { readonly type: "deleted"; readonly path: string; readonly node?: undefined; readonly previous: CachedNode };
 
 /**
- * - `initialized`: everything has been read for the first time. The changes before this one tell what was found.
+ * - `initialized`: everything has been read for the first time. The changes before this one report what was found.
  * - `resynchronized`: events may have been missed, and everything has been read again. The changes before this one are the differences.
  */
 export type CacheChange =
@@ -56,7 +55,7 @@ export type ResyncReason = Exclude<GapEvent["reason"], "closed">;
 
 /**
  * - `loading`: the first read of everything is not complete.
- * - `live`: a change is in the cache as soon as this session's server tells of it.
+ * - `live`: a change is in the cache as soon as this session's server reports it.
  * - `stale`: there is no connection, or the cache is reading what it missed without one. What is cached may be old.
  * - `closed`: `close` was called, or the client was closed.
  * - `failed`: an error ended the cache. `ready` and the iterators throw it. What is cached stays and may be old.
@@ -67,8 +66,8 @@ export interface CacheOptions {
   /** Whether data is cached. False reads and holds only the Stats, and `data` is undefined. Default true. */
   readonly data?: boolean | undefined;
   /**
-   * The bound for all cached data together, in bytes. Data that does not fit is left out until there is room. Data that is cached already
-   * stays. When data is read later, the znode is told as `changed`. Default: no bound.
+   * The bound for all cached data together, in bytes. Data that does not fit is left out until there is space. Data that is cached already
+   * stays. When data is read later, the znode is reported as `changed`. Default: no bound.
    */
   readonly dataBytesMax?: number | undefined;
   /** The cache fails with `OVERLOADED` when there are more znodes than this. A positive integer, default 1_000_000. */
@@ -78,7 +77,7 @@ export interface CacheOptions {
 }
 
 export interface CacheEvents {
-  /** The changes that the iterators get, told at once. */
+  /** The changes that the iterators get, emitted synchronously. */
   change: [change: CacheChange];
   /** A znode could not be read, for example because of its ACL. It stays cached as it was seen last. */
   problem: [error: CoordinationError];
@@ -95,7 +94,7 @@ export interface Scope {
 
 const NODES_MAX = 1_000_000;
 const READS_MAX = 32;
-/** How many of the znodes whose data is left out are looked at each time that there is more room. */
+/** How many of the znodes whose data is left out are looked at each time that there is more space. */
 const FILL_LOOKS = 64;
 
 interface Entry {
@@ -146,7 +145,7 @@ export abstract class Cache implements AsyncDisposable {
   private walk = 0;
   private walkReason: ResyncReason = "reconnected";
   private wasInitialized = false;
-  /** Whether somebody has called `ready`, and so hears why there is nothing. */
+  /** Whether somebody has called `ready`, and so learns why there is nothing. */
   private isAwaited = false;
   private dataBytes = 0;
   /** Znodes whose data is left out, in the order in which they are looked at. */
@@ -255,7 +254,7 @@ export abstract class Cache implements AsyncDisposable {
     this.entries.set(path, { node, walk: this.walk });
     if (data !== undefined && kept === undefined) this.leftOut.add(path);
     else this.leftOut.delete(path);
-    this.tell(
+    this.notify(
       before === undefined ? { type: "created", path, node } : { type: "changed", path, node, previous: before },
     );
     if ((kept?.length ?? 0) < (before?.data?.length ?? 0)) this.fillRoom();
@@ -265,7 +264,7 @@ export abstract class Cache implements AsyncDisposable {
     return this.dataBytesMax - this.dataBytes;
   }
 
-  /** Reads data that was left out, as far as there is room. Data that does not fit after all waits for the next time. */
+  /** Reads data that was left out, as far as there is space. Data that does not fit after all waits for the next time. */
   private fillRoom(): void {
     if (this.hasEnded) return;
     let { room } = this;
@@ -294,7 +293,7 @@ export abstract class Cache implements AsyncDisposable {
     const siblings = this.below.get(parent);
     siblings?.delete(path);
     if (siblings?.size === 0) this.below.delete(parent);
-    this.tell({ type: "deleted", path, previous });
+    this.notify({ type: "deleted", path, previous });
     if (previous.data !== undefined) this.fillRoom();
   }
 
@@ -306,11 +305,11 @@ export abstract class Cache implements AsyncDisposable {
     else siblings.add(path);
   }
 
-  private tell(change: CacheChange): void {
+  private notify(change: CacheChange): void {
     this.copy = undefined;
     if (this.hasEnded) return;
     this.feed.put(change);
-    tell(this.events, "change", change);
+    notify(this.events, "change", change);
   }
 
   private get hasEnded(): boolean {
@@ -504,7 +503,7 @@ export abstract class Cache implements AsyncDisposable {
       return;
     } else {
       this.keep(path);
-      tellProblem(this.events as EventEmitter<{ problem: [unknown] }>, error, error);
+      reportProblem(this.events as EventEmitter<{ problem: [unknown] }>, error, error);
     }
     if (read.isDeep) this.onWalked();
   }
@@ -523,11 +522,11 @@ export abstract class Cache implements AsyncDisposable {
     const { state } = this.client;
     this.current = state === "connected" || state === "read-only" ? "live" : "stale";
     if (this.wasInitialized) {
-      this.tell({ type: "resynchronized", reason: this.walkReason });
+      this.notify({ type: "resynchronized", reason: this.walkReason });
       return;
     }
     this.wasInitialized = true;
-    this.tell({ type: "initialized" });
+    this.notify({ type: "initialized" });
     this.initialized.resolve();
   }
 
@@ -546,7 +545,7 @@ export abstract class Cache implements AsyncDisposable {
     this.closing.abort(error);
     this.initialized.reject(error ?? new CoordinationError("CLOSED", `the cache of ${this.path} is closed`));
     this.feed.close(state === "failed" ? error : undefined, this.isAwaited && !this.wasInitialized);
-    // If the server cannot be told now, the watch ends with the connection.
+    // If the server cannot be reached now, the watch ends with the connection.
     if (state === "failed") this.unwatch().catch(() => {});
   }
 }

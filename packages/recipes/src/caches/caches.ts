@@ -17,9 +17,9 @@ const TREE_RULES: OptionRules<TreeCacheOptions> = { ...CHILDREN_RULES, depthMax:
  * ```
  *
  * The guarantees are the same for all three caches. A cache shows each znode only in states that it has really had, and never an earlier
- * state after a later one. Two changes in quick succession may be told as one. Znodes are read one by one, so the changes that one
+ * state after a later one. Two changes in quick succession may be reported as one. Znodes are read one by one, so the changes that one
  * transaction makes to several znodes may show one after the other. While there is no connection, the cache shows what it saw last (`state`
- * is `stale`). After that, also in another session, it reads everything again, tells the differences, and then `resynchronized`.
+ * is `stale`). After that, also in another session, it reads everything again, reports the differences, and then `resynchronized`.
  *
  * A cache needs ZooKeeper 3.6 or later. Servers before 3.9 keep only one kind of watch per path and connection. With those, this cache and
  * a {@link TreeCache} of the same path need separate clients.
@@ -37,7 +37,7 @@ export class NodeCache extends Cache {
 }
 
 export interface ChildrenCacheOptions extends CacheOptions {
-  /** Decides by name which children are cached. The others are neither read nor told of. Default: all. */
+  /** Decides by name which children are cached. The others are neither read nor reported. Default: all. */
   readonly include?: ((name: string) => boolean) | undefined;
 }
 

@@ -21,9 +21,9 @@ import { checkCall, checkRecipe, NAME, withMethods } from "../support/checks.ts"
 import { cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, Outlook } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
+import { notify, reportProblem } from "../support/notify.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { addUnchanged, creationsBelow, isChanged, isUnguarded } from "../support/same-node.ts";
-import { tell, tellProblem } from "../support/tell.ts";
 import { abortable, about, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 import type { Setting } from "./settings.ts";
 
@@ -59,7 +59,7 @@ export interface ConfigProblem {
 }
 
 export interface ConfigEvents<Schema extends ConfigSchema> {
-  /** The changes that the iterators get, told at once. */
+  /** The changes that the iterators get, emitted synchronously. */
   change: [change: ConfigChange<Schema>];
   problem: [problem: ConfigProblem];
 }
@@ -80,7 +80,7 @@ export interface SetAllOptions<Schema extends ConfigSchema> extends WaitOptions 
 /** What the last read found in a value's znode. */
 interface Stored {
   readonly version: number;
-  /** Tells the znode from another one at the same path. A znode that is created anew begins again at version 0. */
+  /** Distinguishes the znode from another one at the same path. A znode that is created again begins again at version 0. */
   readonly czxid: Zxid | undefined;
   readonly text: string;
 }
@@ -108,7 +108,7 @@ const SET_ALL_RULES: OptionRules<SetAllOptions<ConfigSchema>> = { ...WAIT_RULES,
  *
  * All values are read as of one moment. Values that one `setAll`, or any transaction, has stored show together or not at all. An earlier
  * state never follows a later one. A stored value that is not allowed is reported as a problem, and the last good value stays in force.
- * While there is no connection, the values are those seen last. After that, also in another session, the differences are told.
+ * While there is no connection, the values are those seen last. After that, also in another session, the differences are reported.
  *
  * All values together must fit in one reply (`replyBytesMax`; servers allow about 1 MB). A configuration needs ZooKeeper 3.6 or later.
  * Layout: `<path>/<name>` with the value as UTF-8 text, which any tool can read and write.
@@ -132,7 +132,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   private readonly watch: Promise<Watch | undefined>;
   private good: ConfigValues<Schema> | undefined;
   private current: CacheState = "loading";
-  /** Whether somebody has called `ready`, and so hears why there are no values. */
+  /** Whether somebody has called `ready`, and so learns why there are no values. */
   private isAwaited = false;
   private again = false;
   private running = false;
@@ -516,7 +516,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     if (previous === undefined) return;
     const change: ConfigChange<Schema> = Object.freeze({ type: "changed", names, values: this.good, previous });
     this.feed.put(change);
-    tell(this.events as EventEmitter<{ change: [ConfigChange<Schema>] }>, "change", change);
+    notify(this.events as EventEmitter<{ change: [ConfigChange<Schema>] }>, "change", change);
   }
 
   /** Reports a problem, unless it is the same as the last one of this value. */
@@ -531,7 +531,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     this.wrong.set(name, problem);
     const { path, allowed } = problem;
     const error = new CoordinationError("BAD_ARGUMENTS", `${path}: ${what}; it must be ${allowed}`, { path });
-    tellProblem(this.events as EventEmitter<{ problem: [ConfigProblem] }>, problem, error);
+    reportProblem(this.events as EventEmitter<{ problem: [ConfigProblem] }>, problem, error);
   }
 
   // ── End ────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -555,7 +555,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     this.firstly.reject(reason);
     this.endWaits(reason);
     this.feed.close(state === "failed" ? error : undefined, this.isAwaited && this.good === undefined);
-    // If the server cannot be told now, the watch ends with the connection.
+    // If the server cannot be reached now, the watch ends with the connection.
     if (state === "failed") this.unwatch().catch(() => {});
   }
 

@@ -48,7 +48,7 @@ export interface AtomicValueOptions<T> {
 interface Current {
   readonly data: Buffer;
   readonly version: number;
-  /** See {@link creationsBelow}. If undefined, the version alone tells whether the value has changed. */
+  /** See {@link creationsBelow}. If undefined, the version alone shows whether the value has changed. */
   readonly creations?: number | undefined;
 }
 
@@ -60,7 +60,7 @@ export interface Updated<T> extends Versioned<T> {
 
 const TRIES = 10;
 /**
- * Below this version, more than the version is compared, since a znode that was deleted and created anew may have the same version. From
+ * Below this version, more than the version is compared, since a znode that was deleted and created again may have the same version. From
  * this version on, the version is enough: nobody has seen a new znode that was written to as often between a read and the write that
  * follows it.
  */
@@ -88,7 +88,7 @@ export const ATOMIC_RULES: OptionRules<Omit<AtomicValueOptions<never>, "codec">>
  *
  * Layout: the znode holds the value as `codec` writes it, as in Curator's DistributedAtomicValue. Missing parents are created as
  * containers. Others may write to the znode as they like: `trySet`, `compareAndSet` and `update` never overwrite such a change.
- * `compareAndSet` and `update` also notice that the znode was deleted and created anew. There are two exceptions, and in both the new znode
+ * `compareAndSet` and `update` also notice that the znode was deleted and created again. There are two exceptions, and in both the new znode
  * must have exactly the version that was read: that version is 16 or more, or others create znodes beside it without a pause.
  */
 export class AtomicValue<T = Buffer> {

@@ -158,7 +158,7 @@ export class SharedValue<T> implements AsyncDisposable {
     this.state = "closed";
     this.end.abort();
     unwatch(this.client, this.path, this.onEvent);
-    this.tell();
+    this.notify();
     await this.following;
   }
 
@@ -179,7 +179,7 @@ export class SharedValue<T> implements AsyncDisposable {
     } catch (error) {
       if (signal.aborted) return;
       this.failure = { error };
-      this.tell();
+      this.notify();
     } finally {
       unwatch(this.client, this.path, this.onEvent);
     }
@@ -194,7 +194,7 @@ export class SharedValue<T> implements AsyncDisposable {
         // Several reads may be under way at once, and an older one may end last.
         if (this.seen !== undefined && this.seen.stat.mzxid >= stat.mzxid) return;
         this.seen = { value: this.options.codec.decode(data), version: stat.version, stat };
-        this.tell();
+        this.notify();
       } catch (error) {
         if (!isCoordinationError(error, "NO_NODE")) throw error;
         const stat = await client.exists(path, { watch: this.onEvent, signal });
@@ -214,7 +214,7 @@ export class SharedValue<T> implements AsyncDisposable {
     });
   }
 
-  private tell(): void {
+  private notify(): void {
     for (const listener of this.listeners) listener();
   }
 

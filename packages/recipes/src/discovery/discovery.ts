@@ -17,7 +17,7 @@ import { CODEC, checkRecipe, NAME, POSITIVE_INTEGER, STRATEGY } from "../support
 import { cleanedUp, FOR_CERTAIN } from "../support/cleaned-up.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
-import { tell, tellProblem } from "../support/tell.ts";
+import { notify, reportProblem } from "../support/notify.ts";
 import { checkWait, type WaitOptions } from "../support/waiting.ts";
 import { type InstanceCodec, jsonInstances, type ServiceInstance } from "./instance.ts";
 import { roundRobin, type Strategy } from "./strategies.ts";
@@ -119,7 +119,7 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
       mode: serviceType === "DYNAMIC" ? "ephemeral" : "persistent",
       foreign: "replace",
     });
-    node.events.on("problem", (error) => tellProblem(this.events, { path, error }, error));
+    node.events.on("problem", (error) => reportProblem(this.events, { path, error }, error));
     this.registered.set(path, { instance, node });
     try {
       await node.ready(options);
@@ -274,9 +274,9 @@ export class ServiceCache<Payload = unknown> implements AsyncDisposable {
     this.onClose = onClose;
     this.events.setMaxListeners(0);
     this.cache = new ChildrenCache(client, path);
-    this.cache.events.on("problem", (error) => this.tellProblem(error.path ?? path, error));
+    this.cache.events.on("problem", (error) => this.reportProblem(error.path ?? path, error));
     this.cache.events.on("change", (change) => {
-      if (change.type === "resynchronized") this.tell({ type: "resynchronized" });
+      if (change.type === "resynchronized") this.notify({ type: "resynchronized" });
       else if (change.type !== "initialized") this.put(change.path, change.node);
     });
     void this.feed.endWith(this.cache.changes({ bufferMax: 1 }));
@@ -318,10 +318,10 @@ export class ServiceCache<Payload = unknown> implements AsyncDisposable {
     this.sorted = undefined;
     if (instance === undefined) {
       this.byPath.delete(path);
-      this.tell({ type: "removed", instance: previous as ServiceInstance<Payload> });
+      this.notify({ type: "removed", instance: previous as ServiceInstance<Payload> });
     } else {
       this.byPath.set(path, instance);
-      this.tell({ type: previous === undefined ? "added" : "changed", instance });
+      this.notify({ type: previous === undefined ? "added" : "changed", instance });
     }
   }
 
@@ -329,18 +329,18 @@ export class ServiceCache<Payload = unknown> implements AsyncDisposable {
     try {
       return this.codec.decode(data);
     } catch (error) {
-      this.tellProblem(path, error as Error);
+      this.reportProblem(path, error as Error);
       return undefined;
     }
   }
 
-  private tellProblem(path: string, error: Error): void {
-    tellProblem(this.events as EventEmitter<{ problem: [InstanceProblem] }>, { path, error }, error);
+  private reportProblem(path: string, error: Error): void {
+    reportProblem(this.events as EventEmitter<{ problem: [InstanceProblem] }>, { path, error }, error);
   }
 
-  private tell(change: ServiceChange<Payload>): void {
+  private notify(change: ServiceChange<Payload>): void {
     this.feed.put(change);
-    tell(this.events as EventEmitter<{ change: [ServiceChange<Payload>] }>, "change", change);
+    notify(this.events as EventEmitter<{ change: [ServiceChange<Payload>] }>, "change", change);
   }
 }
 
@@ -428,7 +428,7 @@ export class ServiceProvider<Payload = unknown> implements AsyncDisposable {
     return all.length === 0 ? undefined : this.strategy.choose(all, key);
   }
 
-  /** Like `get`, and tells the strategy how long the instance is in use: `using use = provider.use();` */
+  /** Like `get`, and reports to the strategy how long the instance is in use: `using use = provider.use();` */
   use(key?: string): InstanceUse<Payload> | undefined {
     const instance = this.get(key);
     if (instance === undefined) return undefined;

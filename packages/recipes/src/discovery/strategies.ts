@@ -92,7 +92,7 @@ export function weighted<Payload>(
 }
 
 /**
- * Chooses the instance with the fewest uses at the moment, as far as this provider's `use` tells. Of several, it takes the one that was
+ * Chooses the instance with the fewest uses now, as counted by this provider's `use`. Of several, it takes the one that was
  * chosen longest ago.
  */
 export function leastConnections<Payload>(): Strategy<Payload> {

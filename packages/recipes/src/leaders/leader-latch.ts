@@ -13,13 +13,13 @@ import {
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import { Leftovers } from "../support/leftovers.ts";
-import { limitTurn, Place, type Queue, waitForPredecessor } from "../support/place.ts";
-import { throwLater, warn } from "../support/tell.ts";
+import { throwLater, warn } from "../support/notify.ts";
+import { limitTurn, type Queue, Ticket, waitForPredecessor } from "../support/ticket.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 
 /**
- * Whether a leader is told when it closes the latch itself. `silent` does not tell it. `notify` does, as for any other end of leadership.
+ * Whether a leader is notified when it closes the latch itself. `silent` does not notify it. `notify` does, as for any other end of leadership.
  */
 export type CloseMode = "silent" | "notify";
 
@@ -71,7 +71,7 @@ export class LeaderLatch implements AsyncDisposable {
   private readonly leftovers = new Leftovers();
   private readonly closing = new AbortController();
   private hold: Hold | undefined;
-  private place: Place | undefined;
+  private place: Ticket | undefined;
   private started: Promise<void> | undefined;
   private running: Promise<void> | undefined;
   private isSilent = false;
@@ -183,7 +183,7 @@ export class LeaderLatch implements AsyncDisposable {
       this.closing.abort(this.closedError());
       this.hold?.end(this.closedError());
     }
-    // The callers of `start` have been told of its failure.
+    // The callers of `start` have been notified of its failure.
     await this.started?.catch(() => {});
     const left = this.place?.leave();
     this.changed();
@@ -206,7 +206,7 @@ export class LeaderLatch implements AsyncDisposable {
       this.place = await limit(about(this.client, "starting", this.path), options, async (signal) => {
         const unfollow = follow(ended, [signal, this.closing.signal]);
         try {
-          return await Place.take(this.queue, ended.signal);
+          return await Ticket.take(this.queue, ended.signal);
         } finally {
           unfollow();
         }
@@ -218,18 +218,18 @@ export class LeaderLatch implements AsyncDisposable {
     this.running = this.run(this.place).catch((error) => this.fail(error));
   }
 
-  private async run(first: Place): Promise<void> {
+  private async run(first: Ticket): Promise<void> {
     const { signal } = this.closing;
-    for (let place = first; ; place = await Place.take(this.queue, signal)) {
-      this.place = place;
+    for (let ticket = first; ; ticket = await Ticket.take(this.queue, signal)) {
+      this.place = ticket;
       for (;;) {
-        const hold = await place.grant(signal, (each) => Hold.of(each, this.options.lossPolicy));
+        const hold = await ticket.grant(signal, (each) => Hold.of(each, this.options.lossPolicy));
         if (typeof hold === "string") break;
         this.onElected(hold);
         await aborted(hold.signal);
       }
       // The place may be lost although its znode is still there.
-      place.leaveSoon();
+      ticket.leaveSoon();
     }
   }
 
@@ -237,13 +237,13 @@ export class LeaderLatch implements AsyncDisposable {
     this.hold = hold;
     hold.signal.addEventListener("abort", () => this.onDeposed(hold.signal.reason), { once: true });
     this.changed();
-    this.tell(() => this.events.emit("elected", hold));
+    this.notify(() => this.events.emit("elected", hold));
   }
 
   private onDeposed(reason: CoordinationError): void {
     this.hold = undefined;
     this.changed();
-    if (!this.isSilent) this.tell(() => this.events.emit("deposed", reason));
+    if (!this.isSilent) this.notify(() => this.events.emit("deposed", reason));
   }
 
   private fail(error: unknown): void {
@@ -252,14 +252,14 @@ export class LeaderLatch implements AsyncDisposable {
     if (isFailure) this.failure = { error };
     this.changed();
     if (!isFailure) return;
-    // The caller of `start` is told in any case.
+    // The caller of `start` is notified in any case.
     if (this.events.listenerCount("failed") === 0 && this.running !== undefined)
       warn(`the latch ${this.path} has left the election`, error);
-    this.tell(() => this.events.emit("failed", error));
+    this.notify(() => this.events.emit("failed", error));
   }
 
   /** An error in a listener must not disturb the election. */
-  private tell(emit: () => void): void {
+  private notify(emit: () => void): void {
     try {
       emit();
     } catch (error) {

@@ -20,7 +20,7 @@ import {
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import { Leftovers } from "../support/leftovers.ts";
-import { contend, type Queue, waitForPredecessor } from "../support/place.ts";
+import { contend, type Queue, waitForPredecessor } from "../support/ticket.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 
@@ -137,7 +137,7 @@ export class LeaderSelector implements AsyncDisposable {
   async close(options: WaitOptions = {}): Promise<void> {
     checkWait("close", options);
     this.closing.abort(this.closedError());
-    // The caller of `run` is told of its failure.
+    // The caller of `run` is notified of its failure.
     const ended = (this.running ?? Promise.resolve()).catch(() => {});
     const gone = ended.then(() => this.leftovers.gone());
     await cleanedUp(this.client, `closing ${this.path}`, options, gone, ended);
@@ -164,7 +164,7 @@ export class LeaderSelector implements AsyncDisposable {
 
   /** Returns false if the lease was lost before `lead` could begin. */
   private async leadOnce(signal: AbortSignal): Promise<boolean> {
-    const granted = await contend(this.queue, signal, (place) => Hold.of(place, this.options.lossPolicy));
+    const granted = await contend(this.queue, signal, (ticket) => Hold.of(ticket, this.options.lossPolicy));
     const hold = granted as Hold;
     const end = () => hold.end(signal.reason);
     if (signal.aborted) end();

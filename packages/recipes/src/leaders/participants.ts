@@ -1,11 +1,11 @@
 /** The participants of an election. */
 
 import type { Client } from "@rookery/client";
-import { type Contender, contenders } from "../support/place.ts";
+import { type Contender, contenders } from "../support/ticket.ts";
 import { limit, type WaitOptions } from "../support/waiting.ts";
 
 export interface Participant extends Contender {
-  /** Whether the servers take this participant for the leader. It may not have heard of it yet, or may have lost its connection. */
+  /** Whether the servers take this participant for the leader. It may not have learned of it yet, or may have lost its connection. */
   readonly isLeader: boolean;
 }
 

@@ -4,7 +4,7 @@ import { type Client, type OptionRules, rules } from "@rookery/client";
 import { checkRecipe } from "../support/checks.ts";
 import { CONTENDER_RULES } from "../support/contender-options.ts";
 import type { LockLease } from "../support/hold.ts";
-import { contenders, type Place, waitForPredecessor } from "../support/place.ts";
+import { contenders, type Ticket, waitForPredecessor } from "../support/ticket.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { holdOf, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";
 import { Chains } from "./reentry.ts";
@@ -60,7 +60,7 @@ export class Mutex extends QueueLock {
   }
 
   /** @internal */
-  protected leaseOf(place: Place): LockLease | undefined {
-    return holdOf(place, this.options);
+  protected leaseOf(ticket: Ticket): LockLease | undefined {
+    return holdOf(ticket, this.options);
   }
 }

@@ -7,7 +7,7 @@ import { whileConnected } from "../support/cleaned-up.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
 import { Hold, type LockLease } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
-import { type Contender, contend, contenders, limitTurn, type Place, type Queue, REVOKE } from "../support/place.ts";
+import { type Contender, contend, contenders, limitTurn, type Queue, REVOKE, type Ticket } from "../support/ticket.ts";
 import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import type { Reentry } from "./reentry.ts";
 
@@ -64,7 +64,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     if (again !== undefined) return again;
     this.reentry?.checkMayWait();
     return limitTurn(about(this.client, "acquiring", this.path), this.queue, options, async (signal) => {
-      return (await contend(this.queue, signal, (place) => this.leaseOf(place))) as L;
+      return (await contend(this.queue, signal, (ticket) => this.leaseOf(ticket))) as L;
     });
   }
 
@@ -77,7 +77,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
       contend(
         this.queue,
         signal,
-        (place) => this.leaseOf(place),
+        (ticket) => this.leaseOf(ticket),
         async () => false,
       ),
     );
@@ -111,7 +111,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
   }
 
   /** @internal */
-  protected abstract leaseOf(place: Place): L | undefined;
+  protected abstract leaseOf(ticket: Ticket): L | undefined;
 }
 
 /**
@@ -137,8 +137,8 @@ export async function during<L extends Lease, T>(
   }
 }
 
-export function holdOf(place: Place, { lossPolicy }: CheckedContender): LockLease | undefined {
-  return Hold.of(place, lossPolicy);
+export function holdOf(ticket: Ticket, { lossPolicy }: CheckedContender): LockLease | undefined {
+  return Hold.of(ticket, lossPolicy);
 }
 
 /**
@@ -160,7 +160,7 @@ async function ask(client: Client, path: string, signal: AbortSignal): Promise<b
       await client.set(path, REVOKE, { signal });
       return true;
     } catch (error) {
-      // If the reply to an earlier request was lost, the holder may have heard of it and let go.
+      // If the reply to an earlier request was lost, the holder may have noticed it and released the lock.
       if (isCoordinationError(error, "NO_NODE")) return mayHaveAsked;
       if (isCoordinationError(error) && error.outcome === "unknown") mayHaveAsked = true;
       throw error;

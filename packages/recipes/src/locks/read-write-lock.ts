@@ -12,9 +12,9 @@ import { persist } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
 import { CONTENDER_RULES } from "../support/contender-options.ts";
 import { Hold, isSound, type LockLease } from "../support/hold.ts";
-import { type Contender, contenders, Place, type Queue, waitForPredecessor } from "../support/place.ts";
 import { noteWrite } from "../support/progress.ts";
 import { deleteForCertain } from "../support/protected-create.ts";
+import { type Contender, contenders, type Queue, Ticket, waitForPredecessor } from "../support/ticket.ts";
 import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { holdOf, type LockOptions, QueueLock } from "./queue-lock.ts";
 import { Chains } from "./reentry.ts";
@@ -99,7 +99,7 @@ export class ReadLock extends QueueLock {
   }
 
   /** @internal */
-  protected leaseOf(place: Place): LockLease | undefined {
+  protected leaseOf(place: Ticket): LockLease | undefined {
     return holdOf(place, this.options);
   }
 }
@@ -112,7 +112,7 @@ export class WriteLock extends QueueLock<WriteLease> {
   }
 
   /** @internal */
-  protected leaseOf(place: Place): WriteLease | undefined {
+  protected leaseOf(place: Ticket): WriteLease | undefined {
     const { lossPolicy } = this.options;
     return isSound(place, lossPolicy) ? new WriteHold(place, lossPolicy) : undefined;
   }
@@ -136,7 +136,7 @@ class WriteHold extends Hold implements WriteLease {
     const queue: Queue = { ...place.queue, name: READ, waitFor: waitForWriter };
     const { sessionId } = queue.client;
     try {
-      const reader = new Place(queue, await this.swap(queue, signal), place.token);
+      const reader = new Ticket(queue, await this.swap(queue, signal), place.token);
       // Nobody can be ahead in the queue. This only waits for the watch, and for a connection if that has broken.
       const lease = await reader.grant(signal, (each) => Hold.of(each, this.lossPolicy));
       if (typeof lease === "string") throw reader.signal.reason;

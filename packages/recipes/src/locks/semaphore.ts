@@ -26,10 +26,10 @@ import {
   contend,
   contenders,
   limitTurn,
-  Place,
   type Queue,
+  Ticket,
   waitForPredecessor,
-} from "../support/place.ts";
+} from "../support/ticket.ts";
 import { aborted, about, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { during, type Lock } from "./queue-lock.ts";
 
@@ -144,7 +144,7 @@ export class Semaphore implements Lock {
       const turn = await contend(
         this.queue,
         signal,
-        (place) => Hold.of(place, "session"),
+        (ticket) => Hold.of(ticket, "session"),
         async () => waits || !(await this.isFull(count, signal)),
       );
       if (turn === undefined) return undefined;
@@ -172,23 +172,23 @@ export class Semaphore implements Lock {
     waits: boolean,
   ): Promise<readonly LockLease[] | undefined | "over"> {
     const { lossPolicy } = this.options;
-    const places: Place[] = [];
+    const places: Ticket[] = [];
     const ended = new AbortController();
     const unfollow = [follow(ended, [signal, turn.signal])];
     let leases: readonly LockLease[] | undefined;
     try {
       while (places.length < count) {
-        const place = await Place.take(this.leases, ended.signal);
-        places.push(place);
-        unfollow.push(follow(ended, [place.signal]));
+        const ticket = await Ticket.take(this.leases, ended.signal);
+        places.push(ticket);
+        unfollow.push(follow(ended, [ticket.signal]));
       }
       await Promise.all(places.map(({ watching }) => watching));
-      // The first look sets no watch, since usually there is room.
+      // The first read sets no watch, since usually there is a free lease.
       for (let watches = false; leases === undefined; watches = true) {
-        if (!(await this.hasRoom(places, ended.signal, watches && waits))) {
+        if (!(await this.hasCapacity(places, ended.signal, watches && waits))) {
           if (!waits) return undefined;
-        } else if (places.every((place) => isSound(place, lossPolicy)))
-          leases = places.map((place) => new Hold(place, lossPolicy));
+        } else if (places.every((ticket) => isSound(ticket, lossPolicy)))
+          leases = places.map((ticket) => new Hold(ticket, lossPolicy));
       }
       return leases;
     } catch (error) {
@@ -196,12 +196,12 @@ export class Semaphore implements Lock {
       throw error;
     } finally {
       for (const each of unfollow) each();
-      if (leases === undefined) for (const place of places) place.leaveSoon();
+      if (leases === undefined) for (const ticket of places) ticket.leaveSoon();
     }
   }
 
   /** Whether these places are within the limit. If they are not and `waits` is true, resolves with false at the next change. */
-  private async hasRoom(places: readonly Place[], signal: AbortSignal, waits: boolean): Promise<boolean> {
+  private async hasCapacity(places: readonly Ticket[], signal: AbortSignal, waits: boolean): Promise<boolean> {
     if (!waits) return this.isWithin(places, signal);
     const { client, leases, count } = this;
     const woken = new AbortController();
@@ -220,7 +220,7 @@ export class Semaphore implements Lock {
     }
   }
 
-  private async isWithin(places: readonly Place[], signal: AbortSignal, watch?: () => void): Promise<boolean> {
+  private async isWithin(places: readonly Ticket[], signal: AbortSignal, watch?: () => void): Promise<boolean> {
     const { client, leases } = this;
     const read = async () => {
       await connected(client, signal);

@@ -87,7 +87,7 @@ export class Appender {
       return;
     }
     group.left.delete(pending);
-    // When the last caller gives up, the whole request is aborted. Its error tells whether it was sent.
+    // When the last caller gives up, the whole request is aborted. Its error reports whether it was sent.
     if (group.left.size === 0) group.abort.abort(cause);
     else pending.reject(new CoordinationError("ABORTED", "was aborted", { cause, outcome: "unknown" }));
   }
@@ -281,7 +281,7 @@ interface Group {
   readonly abort: AbortController;
 }
 
-/** The reply was lost, and the entry that would have told the outcome has been truncated. */
+/** The reply was lost, and the entry that would have shown the outcome has been truncated. */
 class UnresolvedError extends CoordinationError {
   constructor(path: string, position: number) {
     super("CONNECTION_LOSS", `the reply was lost, and entry ${position} of ${path} is truncated already`, {

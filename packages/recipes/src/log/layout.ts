@@ -16,7 +16,7 @@ export interface Head {
   readonly version: number;
   /** When `head` came to this version, in milliseconds since 1970 on the leader's clock. */
   readonly timeMs: number;
-  /** Tells a log from another that was created later at the same path, as `segments` does. */
+  /** Distinguishes a log from another that was created later at the same path, as `segments` does. */
   readonly czxid: Zxid;
 }
 

@@ -14,12 +14,12 @@
  *
  * 1. Entries are created only in one request with a change of `head` from the version that was read. `next` grows by the number of entries,
  *    which take exactly the positions in between. So positions are dense and batches are atomic, and of two writers that read the same head
- *    one succeeds. (Sequential znodes would not do: their number counts every child ever created, and begins anew in each segment. Versions
+ *    one succeeds. (Sequential znodes would not do: their number counts every child ever created, and begins again in each segment. Versions
  *    have 32 bits and wrap around. The rule holds all the same, since the name of an entry can be taken only once.)
  * 2. An entry never changes. It is deleted only after `first` has been raised above it.
  * 3. `next`, `first` and `fence` never fall, and `first` is never above `next`.
  * 4. An append whose reply was lost is sent again only for the same version of `head`, so at most one of the two is applied. Once `head`
- *    has moved on, neither can be applied any more. The id in the entry at the position that was tried then tells whether one of them was.
+ *    has moved on, neither can be applied any more. The id in the entry at the position that was tried then shows whether one of them was.
  * 5. Every change of `head` names the segments of the log that was read. So it fails if that log was deleted and another one created, even
  *    if the versions are equal.
  */

@@ -1,9 +1,9 @@
 import type { Client } from "@rookery/client";
 import { ifThere, persist } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
+import { throwLater, warn } from "../support/notify.ts";
 import { noteWrite } from "../support/progress.ts";
 import { deleteQuietly } from "../support/protected-create.ts";
-import { throwLater, warn } from "../support/tell.ts";
 import { type HeadStore, PARALLEL } from "./head.ts";
 import { type Head, type Layout, positionsOf, segmentStart } from "./layout.ts";
 import type { LogRetention } from "./options.ts";
@@ -71,14 +71,14 @@ export class Truncator {
       try {
         await this.retain(new AbortController().signal);
       } catch (error) {
-        this.tellError(error);
+        this.reportError(error);
       }
     }
     this.retaining = false;
   }
 
   /** An error in `onError` does not stop the retention. */
-  private tellError(error: unknown): void {
+  private reportError(error: unknown): void {
     try {
       const { onError = (unheard: unknown) => warn(`the retention of ${this.path}`, unheard) } = this.retention ?? {};
       onError(error);
@@ -89,7 +89,7 @@ export class Truncator {
 
   async retain(signal: AbortSignal): Promise<number> {
     const { entries, ageMs } = this.retention ?? {};
-    // A write that changes nothing tells the time on the leader's clock.
+    // A write that changes nothing returns the time on the leader's clock.
     const head =
       ageMs === undefined
         ? await persist(signal, () => this.heads.open(signal))

@@ -23,7 +23,7 @@ export interface Member {
   readonly data: Buffer;
 }
 
-/** `resynchronized`: changes may have been missed. The differences were told before this one. */
+/** `resynchronized`: changes may have been missed. The differences were reported before this one. */
 export type GroupChange =
   | { readonly type: "joined" | "left" | "changed"; readonly member: Member }
   | { readonly type: "resynchronized" };
@@ -40,7 +40,7 @@ const MEMBER_RULES: OptionRules<GroupMemberOptions> = { data: rules.bytes };
  * ```
  *
  * A member leaves when its session has expired. A member that is cut off for a shorter time stays. While this client has no connection, the
- * members are those that were seen last (`state` is `stale`). After that, the differences are told. Layout: that of Curator's GroupMember,
+ * members are those that were seen last (`state` is `stale`). After that, the differences are reported. Layout: that of Curator's GroupMember,
  * with a child per member that has its id as the name.
  */
 export class Group implements AsyncDisposable {

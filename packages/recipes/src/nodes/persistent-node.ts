@@ -25,10 +25,10 @@ import { checkCall, checkRecipe, PATH } from "../support/checks.ts";
 import { CLEAN_UP_MS, cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, Outlook } from "../support/deferred.ts";
 import { Leftovers } from "../support/leftovers.ts";
+import { notify, reportProblem } from "../support/notify.ts";
 import { isEphemeral } from "../support/owner.ts";
 import { withBackgroundWrite, withUnknownOutcome } from "../support/progress.ts";
 import { deleteQuietly, protectedCreate } from "../support/protected-create.ts";
-import { tell, tellProblem } from "../support/tell.ts";
 import { about, checkWait, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 
 /**
@@ -54,7 +54,7 @@ export interface PersistentNodeOptions {
   readonly sequential?: boolean | undefined;
   /**
    * What to do about a znode of another kind or session at the path: `wait` until it has gone, or `replace` it. A node that is itself
-   * replaced tells it by `problem`, and waits until the other has gone. Default `wait`.
+   * replaced reports it as `problem`, and waits until the other has gone. Default `wait`.
    */
   readonly foreign?: "wait" | "replace" | undefined;
   /** The ACL of the znode. Default: the client's. */
@@ -129,7 +129,7 @@ export class PersistentNode implements AsyncDisposable {
   private present = false;
   /** The session in which the znode was last there. */
   private session: SessionId | undefined;
-  /** The zxid that created the foreign znode that was last told as a problem. */
+  /** The zxid that created the foreign znode that was last reported as a problem. */
   private told: Zxid | undefined;
   private again = false;
   private running: Promise<void> | undefined;
@@ -258,7 +258,7 @@ export class PersistentNode implements AsyncDisposable {
         this.again = true;
         if (!isInterruption(error)) {
           this.firstly.reject(error as Error);
-          this.tellProblem(error as Error);
+          this.reportProblem(error as Error);
         }
         const most = isInterruption(error) ? INTERRUPTION_PAUSE_MS_MAX : PAUSE_MS_MAX;
         const ms = Math.min(PAUSE_MS * 2 ** Math.min(failures++, 10), most);
@@ -335,7 +335,7 @@ export class PersistentNode implements AsyncDisposable {
     const isOfLastSession = session !== undefined && stat.ephemeralOwner === session;
     if (isOfLastSession || (foreign === "replace" && session === undefined)) await this.replace(at, stat);
     else if (foreign === "replace") this.onReplaced(at, stat);
-    // The watch tells when an ephemeral has gone.
+    // The watch fires when an ephemeral has gone.
     else if (!isEphemeral(stat))
       throw new CoordinationError("NODE_EXISTS", `${at} is there and is not an ephemeral`, { path: at });
   }
@@ -362,11 +362,11 @@ export class PersistentNode implements AsyncDisposable {
     this.told = czxid;
     const whose = ephemeralOwner === 0n ? "" : ` by session ${formatSessionId(ephemeralOwner)}`;
     const text = `${at} was replaced${whose}: it is created again once that znode is deleted`;
-    this.tellProblem(new CoordinationError("NODE_EXISTS", text, { path: at }));
+    this.reportProblem(new CoordinationError("NODE_EXISTS", text, { path: at }));
   }
 
-  private tellProblem(error: Error): void {
-    tellProblem(this.events as EventEmitter<{ problem: [Error] }>, error, error);
+  private reportProblem(error: Error): void {
+    reportProblem(this.events as EventEmitter<{ problem: [Error] }>, error, error);
   }
 
   /** Whether the znode is this node's own: an ephemeral must belong to this session, and in the other modes it must be no ephemeral. */
@@ -404,7 +404,7 @@ export class PersistentNode implements AsyncDisposable {
     this.present = true;
     this.session = this.client.sessionId;
     this.firstly.resolve();
-    if (created || !wasPresent) tell(this.events, "created", path);
+    if (created || !wasPresent) notify(this.events, "created", path);
   }
 
   /** Renews the time to live. The write goes to a child, so that watches of the znode itself do not fire. */

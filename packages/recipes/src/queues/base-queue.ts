@@ -270,10 +270,10 @@ export abstract class BaseQueue<T> {
     const write: Write = (transaction) =>
       data.reduce((all, each) => all.create(`${path}/${prefix}`, each, { sequential: true, acl }), first(transaction));
     const act = async (signal: AbortSignal) => {
-      await this.waitForRoom(items.length, signal);
+      await this.waitForCapacity(items.length, signal);
       await commitOnce(this.host, write, signal);
     };
-    // Calls wait in line for room and for a missing queue. Otherwise a later call would overtake.
+    // Calls wait in line for capacity and for a missing queue. Otherwise a later call would overtake.
     const inOrder = (signal: AbortSignal) => inLine(client, path, signal, () => act(signal));
     await limit(about(this.client, "putting into", this.path), options, inOrder, table);
   }
@@ -290,7 +290,7 @@ export abstract class BaseQueue<T> {
     return (await this.taker.children(bell, signal)).filter((name) => isItem(this.host.layout, name));
   }
 
-  private async waitForRoom(count: number, signal: AbortSignal): Promise<void> {
+  private async waitForCapacity(count: number, signal: AbortSignal): Promise<void> {
     const { client, path, maxItems } = this;
     if (maxItems === Number.POSITIVE_INFINITY) return;
     const stat = await persist(signal, () => client.exists(path, { signal }));

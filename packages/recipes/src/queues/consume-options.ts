@@ -28,7 +28,7 @@ export type Handler<T> = (item: T, context: ItemContext) => Promise<unknown> | u
 /**
  * - `retry` leaves the item in the queue, and nobody gets it for a backoff that doubles with each failure.
  * - `fail` moves the item to the dead-letter queue, where {@link BaseQueue.failures} finds it.
- * - `requeue` puts a new item at the end, whose attempts are counted anew.
+ * - `requeue` puts a new item at the end, whose attempts are counted from zero.
  * - `release` leaves the item where it is, for the next consumer at once.
  * - `delete` removes the item, so that nobody gets it again.
  */

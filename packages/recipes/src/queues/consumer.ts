@@ -11,7 +11,7 @@ import { LiveBacklog } from "./live-backlog.ts";
 import { type Refusal, Run } from "./run.ts";
 
 /** How often a `concurrency` that can change is looked at while all places are taken, in milliseconds. */
-const PLACES_LOOK_MS = 1000;
+const TICKETS_CHECK_MS = 1000;
 /** An item that was locked although no event said so is tried again after this many milliseconds. */
 const LOCKED_PAUSE_MS = 100;
 
@@ -143,7 +143,7 @@ export class Consumer<T> implements Worker<T> {
       );
     // A race of the items in work would leave something at a slow one for each item that passes it.
     this.freed.silence();
-    return this.freed.wait(this.stop, typeof this.settings.concurrency === "function" ? PLACES_LOOK_MS : undefined);
+    return this.freed.wait(this.stop, typeof this.settings.concurrency === "function" ? TICKETS_CHECK_MS : undefined);
   }
 
   /** Takes one of the `concurrency` places until `work` has ended. */

@@ -1,4 +1,4 @@
-/** Reads, restores and deletes the dead letters of a queue, in batches that leave room for the client's other calls. */
+/** Reads, restores and deletes the dead letters of a queue, in batches that leave capacity for the client's other calls. */
 import { CoordinationError, isCoordinationError, type Zxid } from "@rookery/client";
 import { ifThere, persist } from "../support/calls.ts";
 import { childrenAfter } from "../support/children.ts";

@@ -12,8 +12,8 @@ import { pause } from "../support/bell.ts";
 import { ifThere, persist, unwatchAfter } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { withCauses } from "../support/describe-error.ts";
+import { notify, warn } from "../support/notify.ts";
 import { deleteForCertain } from "../support/protected-create.ts";
-import { tell, warn } from "../support/tell.ts";
 import { jobs } from "../support/tracing.ts";
 import type { ConsumeSettings, FailureDecision, Handler, ItemContext, JobEvent } from "./consume-options.ts";
 import { failedName, REASON, reasonOf } from "./failed.ts";
@@ -110,7 +110,7 @@ export class Job<T> {
     const event = this.eventOf(item);
     const context = contextOf(event, this.abort.signal, run);
     const startedAt = performance.now();
-    tell(host.events, "started", { ...event, crashes: run.crashes });
+    notify(host.events, "started", { ...event, crashes: run.crashes });
     try {
       const { path, attempt, jobId } = event;
       await jobs.trace(host.client, { queue: host.path, path, attempt, jobId }, async () => {
@@ -121,13 +121,14 @@ export class Job<T> {
       if (!this.isInterruption(error)) return this.decide(item, error, context);
       return async () => {
         await run.release();
-        tell(host.events, "interrupted", { ...event, error });
+        notify(host.events, "interrupted", { ...event, error });
       };
     }
     const durationMs = performance.now() - startedAt;
     return async () => {
-      if (await run.remove()) tell(host.events, "completed", { ...event, durationMs });
-      else tell(host.events, "interrupted", { ...event, error: this.lossOf("NO_NODE", "another consumer took over") });
+      if (await run.remove()) notify(host.events, "completed", { ...event, durationMs });
+      else
+        notify(host.events, "interrupted", { ...event, error: this.lossOf("NO_NODE", "another consumer took over") });
     };
   }
 
@@ -176,7 +177,7 @@ export class Job<T> {
     return async () => {
       this.worker.onFailed(this.run.name);
       await this.carryOut(decision, item, error);
-      tell(host.events, "failed", { ...this.eventOf(item), error, decision });
+      notify(host.events, "failed", { ...this.eventOf(item), error, decision });
       await pause(failurePauseMs, stop).catch(() => {});
     };
   }
@@ -255,7 +256,7 @@ export class Job<T> {
       warn(`${run.itemPath} stays in its queue, since it does not fit into one request`, failure);
       return this.retry(item);
     }
-    if (isMoved) tell(events, "deadLettered", { ...this.eventOf(item), error, deadLetterPath: path });
+    if (isMoved) notify(events, "deadLettered", { ...this.eventOf(item), error, deadLetterPath: path });
   }
 
   // ── The item and its lock ──────────────────────────────────────────────────────────────────────────────────
@@ -282,7 +283,7 @@ export class Job<T> {
     else this.watchLock(this.abort.signal).catch(() => {});
   };
 
-  /** A closing client hears of the deletion before its state changes. It refuses calls at once, which tells the two reasons apart. */
+  /** A closing client learns of the deletion before its state changes. It refuses calls at once, which distinguishes the two reasons. */
   private onLockDeleted(): void {
     this.run.doubt();
     this.host.client.exists(this.run.lockPath).catch((error) => {

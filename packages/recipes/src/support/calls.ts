@@ -33,8 +33,7 @@ export function persist<T>(
 }
 
 /**
- * Whether an error is one that passes: the connection or the session ended and the next one begins by itself, the server had too much to
- * do, or the client had no room for another call (`OVERLOADED`: pause before the next try). A `TIMEOUT` is that of a single call. When the
+ * Whether an error is transient: the connection or the session ended and the next one begins by itself, the server was overloaded, or the client had no capacity for another call (`OVERLOADED`: pause before the next try). A `TIMEOUT` is that of a single call. When the
  * caller's own time is over, the error is the reason of the caller's signal.
  */
 export function isInterruption(error: unknown): error is CoordinationError {
@@ -89,7 +88,7 @@ export async function withGrace<T>(
   }
 }
 
-/** Ends one-shot watches here at once, and does not wait until the server has heard of it. */
+/** Ends one-shot watches here at once, and does not wait until the server has confirmed it. */
 export function unwatch(client: Client, path: string, listener: WatchListener): void {
   // A watch that cannot be taken back ends with the connection.
   client.unwatch(path, listener).catch(() => {});

@@ -1,8 +1,8 @@
 import type { Client } from "@rookery/client";
 import { expect, it } from "vitest";
 import { OPCODE, type RecipeServer, type World, worldOfTest } from "../../test/world.ts";
-import { Place, type Queue, waitForPredecessor } from "./place.ts";
 import { protectedCreate } from "./protected-create.ts";
+import { type Queue, Ticket, waitForPredecessor } from "./ticket.ts";
 
 const PATH = "/places";
 const ALL = 31;
@@ -64,9 +64,9 @@ async function start(): Promise<World & { readonly server: RecipeServer; readonl
   return { ...world, zk: await world.client({ waitingMax: 1 }) };
 }
 
-async function takePlace(client: Client): Promise<Place> {
+async function takePlace(client: Client): Promise<Ticket> {
   const queue: Queue = { client, path: PATH, name: "a-", id: "", acl: undefined, waitFor: waitForPredecessor };
-  const place = await Place.take(queue, new AbortController().signal);
+  const place = await Ticket.take(queue, new AbortController().signal);
   await place.watching;
   return place;
 }

@@ -1,7 +1,7 @@
-/** Tells changes to many readers. Each reader has an iterator of its own with a bounded buffer, and a mark where changes were dropped. */
+/** Broadcasts changes to many readers. Each reader has an iterator of its own with a bounded buffer, and a mark where changes were dropped. */
 import { CoordinationError, type OptionRules, offAbort, onAbort } from "@rookery/client";
 import { checkCall, POSITIVE_INTEGER, SIGNAL_RULES } from "./checks.ts";
-import { warn } from "./tell.ts";
+import { warn } from "./notify.ts";
 
 export interface ChangesOptions {
   /**
@@ -117,7 +117,7 @@ export class Changes<T> implements AsyncIterableIterator<T | ResyncChange>, Asyn
 
 type Result<T> = IteratorResult<T | ResyncChange, undefined>;
 
-/** Takes changes and tells them to all readers. */
+/** Takes changes and delivers them to all readers. */
 export class Feed<T> {
   private readonly readers = new Set<Changes<T>>();
   private end: { readonly error: Error | undefined } | undefined;
@@ -146,12 +146,12 @@ export class Feed<T> {
   /**
    * Ends all iterators, with `error` if there is one.
    *
-   * @param isTold - Whether somebody else hears of the error. Otherwise the process warns of it if nobody iterates.
+   * @param isReported - Whether the error is reported elsewhere. Otherwise the process warns of it if nobody iterates.
    */
-  close(error?: Error, isTold = false): void {
+  close(error?: Error, isReported = false): void {
     if (this.end !== undefined) return;
     this.end = { error };
-    if (error !== undefined && !isTold && this.readers.size === 0) warn("nothing is followed any more", error);
+    if (error !== undefined && !isReported && this.readers.size === 0) warn("nothing is followed any more", error);
     for (const reader of [...this.readers]) reader.finish(error);
   }
 }

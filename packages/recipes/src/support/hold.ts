@@ -2,7 +2,7 @@
 import { type Client, CoordinationError, offAbort, onAbort, type SessionState, type Zxid } from "@rookery/client";
 import { cleanedUp } from "./cleaned-up.ts";
 import type { Lease, LossPolicy } from "./lease.ts";
-import type { Place } from "./place.ts";
+import type { Ticket } from "./ticket.ts";
 import { checkWait, type WaitOptions } from "./waiting.ts";
 
 /** A {@link Lease} whose holder others can ask to let go. */
@@ -15,16 +15,16 @@ export interface LockLease extends Lease {
 }
 
 export class Hold implements LockLease {
-  protected readonly place: Place;
+  protected readonly place: Ticket;
   protected readonly lossPolicy: LossPolicy;
   private readonly ended = new AbortController();
 
   /** Undefined if the lease could not be relied on from the beginning. */
-  static of(place: Place, lossPolicy: LossPolicy): Hold | undefined {
+  static of(place: Ticket, lossPolicy: LossPolicy): Hold | undefined {
     return isSound(place, lossPolicy) ? new Hold(place, lossPolicy) : undefined;
   }
 
-  constructor(place: Place, lossPolicy: LossPolicy) {
+  constructor(place: Ticket, lossPolicy: LossPolicy) {
     this.place = place;
     this.lossPolicy = lossPolicy;
     const { client } = place.queue;
@@ -79,7 +79,7 @@ export class Hold implements LockLease {
 }
 
 /** Whether a lease on this place can be relied on at this moment. */
-export function isSound({ queue, signal }: Place, lossPolicy: LossPolicy): boolean {
+export function isSound({ queue, signal }: Ticket, lossPolicy: LossPolicy): boolean {
   return !signal.aborted && (lossPolicy === "session" || isConnected(queue.client));
 }
 

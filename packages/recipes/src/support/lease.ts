@@ -2,7 +2,7 @@
  * Ownership that may end without its owner's doing, as given by locks, semaphores and elections.
  *
  * A lease is a promise by a service on other machines. It has two safeguards. `signal` is aborted as early as this process can know that
- * the promise is off: pass it to whatever you do under the lease. `token` protects data from a holder that did not hear in time, since its
+ * the lease is lost: pass it to whatever you do under the lease. `token` protects data from a holder that did not notice in time, since its
  * process was paused or the network was slow. Send the token along with each write, and let the resource refuse a token that is lower than
  * one it has seen.
  */
@@ -35,7 +35,7 @@ export interface Lease extends AsyncDisposable {
 /**
  * When a lease counts as lost:
  *
- * - `connection`: as soon as the connection breaks, since nobody can tell any more whether the session lives. This is the safe policy.
+ * - `connection`: as soon as the connection breaks, since the session may have expired. This is the safe policy.
  * - `session`: when the session has ended. Short breaks do no harm. But the servers may end the session, and grant the lease to another
  *   client, some time before this client learns of it. Use this only for work that a fencing token protects, or that may be done twice.
  */

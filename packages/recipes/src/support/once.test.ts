@@ -66,7 +66,7 @@ it("writes in the order of the calls, with one mark", async () => {
   expect((await client.getChildren("/marks")).children).toHaveLength(1);
 });
 
-it("goes on when somebody has deleted the mark or its folder", async () => {
+it("goes on when somebody has deleted the mark or its directory", async () => {
   const writer = new OnceWriter(client, "/marks", undefined);
   const add = () => writer.commit((all) => all.create("/list/item-", "", { sequential: true }), undefined);
   await add();

@@ -37,7 +37,7 @@ const PAUSE_MS_MAX = 1000;
 /** How many marks a session keeps although no call is using them. Each of them saves the next call a create. */
 const IDLE_MAX = 64;
 
-/** The writers of one session, by the folder of their marks. */
+/** The writers of one session, by the directory of their marks. */
 class Writers {
   private readonly all = new Map<string, OnceWriter>();
   /** The writers without a call. The one that was used last is at the end. */
@@ -68,7 +68,7 @@ class Writers {
 /** The writers of each session. Clients of different namespaces have the same session. */
 const writers = new WeakMap<Client["events"], Writers>();
 
-/** The writer of a session for one folder of marks. There is only one, so that there is one mark. Each call must ask for it anew. */
+/** The writer of a session for one directory of marks. There is only one, so that there is one mark. Each call must ask for it again. */
 export function onceWriter(client: Client, folder: string, acl: readonly Acl[] | undefined): OnceWriter {
   let ofSession = writers.get(client.events);
   if (ofSession === undefined) {
@@ -159,11 +159,11 @@ export class OnceWriter {
             return;
           }
           if (!isCoordinationError(error, "NO_NODE", "BAD_VERSION", "NODE_EXISTS")) throw error;
-          // Somebody deleted or changed this session's own mark, or the folder does not exist yet.
+          // Somebody deleted or changed this session's own mark, or the directory does not exist yet.
           this.mark = undefined;
           if (mark.version >= 0 && sentIn !== undefined) throw expired("the mark of this session has gone");
           sentIn = undefined;
-          if (mark.version < 0) await this.ensureFolder(signal);
+          if (mark.version < 0) await this.ensureParent(signal);
         } else if (isInterruption(error) && error !== signal?.reason) {
           if (isCoordinationError(error, "SESSION_EXPIRED")) {
             this.mark = undefined;
@@ -204,7 +204,7 @@ export class OnceWriter {
     deleteForCertain(this.client, mark.path).catch(() => {});
   }
 
-  private async ensureFolder(signal: AbortSignal | undefined): Promise<void> {
+  private async ensureParent(signal: AbortSignal | undefined): Promise<void> {
     try {
       await this.client.ensurePath(this.folder, { container: true, acl: this.acl, signal });
     } catch (error) {

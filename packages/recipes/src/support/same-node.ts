@@ -1,6 +1,6 @@
 /**
- * Tells a znode from another one that was created in its place. Versions do not, since each znode begins at 0. But the number of znodes
- * ever created below the parent never goes back, and servers tell it in the name of the next sequential znode. So a write that depends on
+ * Distinguishes a znode from another one that was created in its place. Versions do not, since each znode begins at 0. But the number of znodes
+ * ever created below the parent never goes back, and servers expose it in the name of the next sequential znode. So a write that depends on
  * an earlier read also creates such a znode, checks its name, and deletes it, all in one transaction.
  */
 import { type Acl, isCoordinationError, type Stat } from "@rookery/client";

@@ -12,7 +12,7 @@ import {
 import { Bell, pause } from "../support/bell.ts";
 import { ifThere, persist, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe, withMethods } from "../support/checks.ts";
-import { throwLater, warn } from "../support/tell.ts";
+import { throwLater, warn } from "../support/notify.ts";
 import { follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionRecord } from "./ledger.ts";
 
@@ -210,7 +210,7 @@ export class TransactionParticipant implements AsyncDisposable {
         await ledger.acknowledge(id, name, signal);
         return;
       } catch (error) {
-        // The transaction was forgotten by force, so nobody can tell the decision.
+        // The transaction was forgotten by force, so the decision is unknown.
         isForgotten ||= isCoordinationError(error, "NO_NODE");
         if (!(await this.mayTryAgain(error, id, pauseMs))) return;
       }

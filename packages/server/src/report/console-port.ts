@@ -12,7 +12,7 @@ import { isEveryAddress } from "../net/listen.ts";
 import type { Report } from "./report.ts";
 
 /** A member at one moment. Counters go up from the member's start, and begin again when somebody resets them. */
-export interface Moment {
+export interface MemberSample {
   /** By the wall clock. */
   readonly atMs: number;
   readonly startedMs: number;
@@ -77,7 +77,7 @@ export interface WatcherFacts {
 export interface ConsolePort {
   /** The address at which a program on this machine reaches the server as a client; undefined when clients need TLS. */
   readonly clientAddress: { readonly host: string; readonly port: number } | undefined;
-  moment(): Moment;
+  moment(): MemberSample;
   /** How much room there is on the disk to which the server writes; undefined if the engine cannot say. */
   freeBytes(): number | undefined;
   /** The identities of somebody who asks from this address, perhaps with `user:password`. */
@@ -131,7 +131,7 @@ class MemberView implements ConsolePort {
     return { host: isEveryAddress(clientPortAddress) ? "127.0.0.1" : clientPortAddress, port: this.report.clientPort };
   }
 
-  moment(): Moment {
+  moment(): MemberSample {
     const { member, report } = this;
     const { stats, tree } = member.base;
     const { fitness } = member.role;
@@ -297,3 +297,6 @@ function readsAndWrites(requests: Float64Array): readonly [number, number] {
   }
   return [reads, writes];
 }
+
+/** @deprecated Use {@link MemberSample}. */
+export type Moment = MemberSample;

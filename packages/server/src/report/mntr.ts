@@ -7,15 +7,15 @@ export function mntr(report: Report): string {
   let text = "";
   for (const metric of metrics(report))
     for (const [key, value] of valuesOf(metric))
-      text += `zk_${key}\t${typeof value === "string" ? value : told(value)}\n`;
+      text += `zk_${key}\t${typeof value === "string" ? value : formatMetricValue(value)}\n`;
   return text;
 }
 
 /** A value, and whether it is printed with a point even when it is whole. */
-export type Told = { readonly value: number; readonly decimal: boolean };
+export type MetricValue = { readonly value: number; readonly decimal: boolean };
 
 /** The keys and values that `mntr` and the admin port's `monitor` show for a metric. A summary has several keys. */
-export function* valuesOf(metric: Metric): Generator<readonly [key: string, value: string | Told]> {
+export function* valuesOf(metric: Metric): Generator<readonly [key: string, value: string | MetricValue]> {
   const name = metric.key === undefined ? metric.name : `${metric.key}_${metric.name}`;
   if (metric.kind === "text") yield [name, metric.value];
   else if (metric.kind !== "summary") yield [name, { value: metric.value, decimal: metric.decimal === true }];
@@ -32,12 +32,12 @@ export function* valuesOf(metric: Metric): Generator<readonly [key: string, valu
   }
 }
 
-function whole(value: number): Told {
+function whole(value: number): MetricValue {
   return { value, decimal: false };
 }
 
 /** Prints a number as Java prints a Long or a Double. */
-export function told({ value, decimal }: Told): string {
+export function formatMetricValue({ value, decimal }: MetricValue): string {
   return decimal ? javaAverage(value) : `${value}`;
 }
 
@@ -47,3 +47,9 @@ const PERCENTILES = [
   ["p99", 99],
   ["p999", 99.9],
 ] as const;
+
+/** @deprecated Use {@link MetricValue}. */
+export type Told = MetricValue;
+
+/** @deprecated Use {@link formatMetricValue}. */
+export const told: typeof formatMetricValue = formatMetricValue;

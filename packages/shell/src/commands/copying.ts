@@ -15,12 +15,12 @@ const DIFFERENT = 1;
 const TROUBLE = 2;
 
 /** Where a subtree is. */
-type Place =
+type Endpoint =
   | { readonly type: "znode"; readonly zk: Client; readonly path: string; readonly text: string }
   | { readonly type: "file"; readonly path: string; readonly text: string };
 
 /** A name that ends in `.json` is a file. `zk:/a.json` is a znode with such a name, and `file:copy` is a file without it. */
-async function placeOf(text: string, { shell, signal }: Run, opened: Client[]): Promise<Place> {
+async function placeOf(text: string, { shell, signal }: Run, opened: Client[]): Promise<Endpoint> {
   const own =
     /^zk:(\/(?!\/).*)$/s.exec(text)?.[1] ?? (text.startsWith("/") && !text.endsWith(".json") ? text : undefined);
   if (own !== undefined) return { type: "znode", path: checkPath(own), zk: await shell.ownClient(signal), text };
@@ -32,7 +32,7 @@ async function placeOf(text: string, { shell, signal }: Run, opened: Client[]): 
   return { type: "znode", zk: other, path, text };
 }
 
-function entriesAt(place: Place, signal: AbortSignal, mayBeMissing: boolean): Entries {
+function entriesAt(place: Endpoint, signal: AbortSignal, mayBeMissing: boolean): Entries {
   return place.type === "file" ? entriesOfFile(place.path) : entriesOf(place.zk, place.path, signal, mayBeMissing);
 }
 
@@ -80,7 +80,7 @@ function refuseNested(from: string, to: string): void {
     throw new Failure(`${from} and ${to} are the same subtree, or one contains the other`);
 }
 
-async function intoCluster(run: Run, source: Place, target: Extract<Place, { type: "znode" }>): Promise<object> {
+async function intoCluster(run: Run, source: Endpoint, target: Extract<Endpoint, { type: "znode" }>): Promise<object> {
   const { options, signal, progress, failed, line, output } = run;
   const { zk, path: root } = target;
   if (source.type === "file" && source.path !== "-") await check(source.path, run);
@@ -101,7 +101,7 @@ function leftOut(ephemerals: number): string {
   return `${ephemerals} ephemeral${ephemerals === 1 ? "" : "s"} left out`;
 }
 
-/** Reads the whole file first, since a damaged file must change nothing. */
+/** Reads the whole file first, since a corrupt file must change nothing. */
 async function check(path: string, { signal, progress }: Run): Promise<void> {
   let count = 0;
   for await (const { path: at } of entriesOfFile(path)) {
@@ -118,7 +118,7 @@ function summary({ created, changed, deleted, same, ephemerals, others, failed, 
   return parts.join(", ");
 }
 
-async function intoFile(run: Run, source: Place, target: Extract<Place, { type: "file" }>): Promise<object> {
+async function intoFile(run: Run, source: Endpoint, target: Extract<Endpoint, { type: "file" }>): Promise<object> {
   const { options, signal, progress, failed, output } = run;
   const counts = { znodes: 0, ephemerals: 0, failed: 0 };
   const isDry = options.has("dry-run");
@@ -152,7 +152,7 @@ async function intoFile(run: Run, source: Place, target: Extract<Place, { type: 
   return { source: source.text, target: target.text, ...counts };
 }
 
-async function rehearse(run: Run, source: Place, target: Place): Promise<object> {
+async function rehearse(run: Run, source: Endpoint, target: Endpoint): Promise<object> {
   const { options, signal, line } = run;
   const counts = { created: 0, changed: 0, deleted: 0, same: 0, ephemerals: 0 };
   for await (const pair of join(entriesAt(source, signal, false), entriesAt(target, signal, true))) {
@@ -160,14 +160,14 @@ async function rehearse(run: Run, source: Place, target: Place): Promise<object>
     else if (pair.source === undefined) {
       if (!options.has("delete")) continue;
       counts.deleted++;
-      await tell(run, "delete", "-", pair, []);
+      await report(run, "delete", "-", pair, []);
     } else if (pair.target === undefined) {
       counts.created++;
-      await tell(run, "create", "+", pair, []);
+      await report(run, "create", "+", pair, []);
     } else {
       const what = whatDiffers(pair, options.has("delete"));
       counts[what.length > 0 ? "changed" : "same"]++;
-      if (what.length > 0) await tell(run, "change", "~", pair, what);
+      if (what.length > 0) await report(run, "change", "~", pair, what);
     }
   }
   const { created, changed, deleted, same } = counts;
@@ -185,7 +185,7 @@ function whatDiffers({ source, target }: Pair, isBoth: boolean): readonly string
   return what;
 }
 
-function tell(
+function report(
   run: Run,
   type: string,
   sign: string,
@@ -233,9 +233,9 @@ export const diff: Command = {
         if (source === undefined) counts.onlyRight++;
         else if (target === undefined) counts.onlyLeft++;
         else counts[what.length > 0 ? "different" : "same"]++;
-        if (source === undefined) await tell(run, "onlyRight", "+", pair, []);
-        else if (target === undefined) await tell(run, "onlyLeft", "-", pair, []);
-        else if (what.length > 0) await tell(run, "different", "~", pair, what);
+        if (source === undefined) await report(run, "onlyRight", "+", pair, []);
+        else if (target === undefined) await report(run, "onlyLeft", "-", pair, []);
+        else if (what.length > 0) await report(run, "different", "~", pair, what);
       }
     } catch (error) {
       signal.throwIfAborted();

@@ -24,9 +24,9 @@ export const edit: Command = {
         path,
         hint: "`get -b` shows it as base64, and `set -b` writes it.",
       });
-    const folder = await mkdtemp(join(tmpdir(), "rookery-edit-"));
+    const directory = await mkdtemp(join(tmpdir(), "rookery-edit-"));
     // The editor sees from the file's name how to show it.
-    const file = join(folder, path.slice(path.lastIndexOf("/") + 1).replace(/[^\w.-]/g, "_") || "root");
+    const file = join(directory, path.slice(path.lastIndexOf("/") + 1).replace(/[^\w.-]/g, "_") || "root");
     let isKept = false;
     try {
       await writeFile(file, data, { mode: 0o600 });
@@ -50,7 +50,7 @@ export const edit: Command = {
         : (error as Error).message;
       throw new Failure(`${path} is unchanged: ${why}. Your text is in ${file}`, { code: error.code, path });
     } finally {
-      if (!isKept) await rm(folder, { recursive: true, force: true });
+      if (!isKept) await rm(directory, { recursive: true, force: true });
     }
   },
 };

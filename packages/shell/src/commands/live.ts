@@ -4,7 +4,7 @@ import type { Command, Run } from "../command.ts";
 import { Failure } from "../failure.ts";
 import { type Address, addressesOf, addressText } from "../four-letter.ts";
 import { byteText, durationMs } from "../quantities.ts";
-import { figuresOf, type ServerFigures } from "../server-stats.ts";
+import { figuresOf, type ServerStats } from "../server-stats.ts";
 import { checkPath } from "./paths.ts";
 
 export const watch: Command = {
@@ -103,7 +103,7 @@ export const top: Command = {
 interface Look {
   readonly address: Address;
   readonly atMs: number;
-  readonly figures?: ServerFigures;
+  readonly figures?: ServerStats;
   readonly problem?: string;
 }
 

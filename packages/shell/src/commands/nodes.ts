@@ -11,7 +11,7 @@ import { again, childPath, parentPath, unlessGone, walk } from "../walk.ts";
 import { allChildren } from "./children.ts";
 import { checkPath } from "./paths.ts";
 
-/** The longest time to live that a znode's record has room for. */
+/** The longest time to live that a znode's record can store. */
 const TTL_MS_MAX = 0xff_ffff_ffffn;
 /** How long to wait for the answer, in milliseconds. Java's SyncCommand waits as long. */
 const SYNC_MS = 30_000;
@@ -189,7 +189,7 @@ export const set: Command = {
   },
   examples: { 'set /app/config "two words"': "", "set -v 3 /app/config new": "not if somebody has changed it" },
   wordsMin: 2,
-  tellsOptions: true,
+  explainsOptions: true,
   async run({ options, words: [path = "", text = ""], zk, line, signal }) {
     const data = options.has("b") ? fromBase64(text) : text;
     const stat = await zk.set(checkPath(path), data, { version: versionOf(options), signal });
@@ -210,7 +210,7 @@ export const get: Command = {
   },
   examples: { "get /app/config": "", "get -s /app/config": "with its versions and times", "get -x /app/blob": "bytes" },
   wordsMin: 1,
-  tellsOptions: true,
+  explainsOptions: true,
   async run(run) {
     const { options, words, zk, line, signal, output, isJson } = run;
     const path = words[0] as string;

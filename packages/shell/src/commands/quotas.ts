@@ -6,10 +6,10 @@ import {
   changeQuota,
   deleteQuota,
   figuresAt,
-  figuresText,
   limitsPath,
   QUOTA_ROOT,
   quotaOf,
+  quotaText,
   statsPath,
 } from "../quota.ts";
 import { checkPath } from "./paths.ts";
@@ -100,8 +100,8 @@ export const listquota: Command = {
     try {
       const quota = await figuresAt(zk, limits, signal);
       const used = await figuresAt(zk, statsPath(path), signal);
-      line(`Output quota for ${path} ${figuresText(quota)}`);
-      line(`Output stat for ${path} ${figuresText(used)}`);
+      line(`Output quota for ${path} ${quotaText(quota)}`);
+      line(`Output stat for ${path} ${quotaText(used)}`);
       return { path, quota: quotaOf(quota), used: quotaOf(used) };
     } catch (error) {
       if (!isCoordinationError(error, "NO_NODE")) throw error;
@@ -128,7 +128,7 @@ export const delquota: Command = {
     const letter = chosen(options);
     if (letter !== undefined) {
       const figures = { ...(await figuresAt(zk, limits, signal)), [FIELDS[letter]]: -1n };
-      await zk.set(limits, figuresText(figures), { signal });
+      await zk.set(limits, quotaText(figures), { signal });
       return { path, quota: quotaOf(figures) };
     }
     await deleteQuota(zk, path, signal);

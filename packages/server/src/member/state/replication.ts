@@ -8,6 +8,7 @@
  */
 import {
   type BootState,
+  type Capacity,
   type Configuration,
   type ConfigurationRow,
   Core,
@@ -23,7 +24,6 @@ import {
   type Position,
   type Reconfiguration,
   type RoleState,
-  type Room,
   type StoreOperation,
   type Timeouts,
 } from "@rookery/consensus";
@@ -209,7 +209,7 @@ export class Replication {
    * - `later`: {@link ReplicationEvents.onRoom} says when.
    * - `never`: the proposal is too long for the log.
    */
-  mayPropose(bytes: number): Room {
+  mayPropose(bytes: number): Capacity {
     return this.stopped ? "later" : this.core.mayPropose(bytes);
   }
 

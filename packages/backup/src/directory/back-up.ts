@@ -1,9 +1,9 @@
-/** One run of a backup into a folder: what a timer does on one server, while others do the same on theirs. */
+/** One run of a backup into a directory: what a timer does on one server, while others do the same on theirs. */
 import type { LogPosition } from "@rookery/storage";
 import { BackupError } from "@rookery/zookeeper-files";
 import type { Head } from "../format.ts";
 import { isAfter } from "../positions.ts";
-import type { Added, AddOptions, BackupFolder } from "./backup-folder.ts";
+import type { Added, AddOptions, BackupDirectory } from "./backup-directory.ts";
 import { type Catalog, type History, timeText } from "./catalog.ts";
 import { type Backup, isOwnName } from "./facts.ts";
 
@@ -15,7 +15,7 @@ export type Source = (after: LogPosition | undefined) => Promise<AsyncIterable<U
 
 export interface RunOptions extends Pick<AddOptions, "compress" | "signal" | "onProgress"> {
   readonly incremental?: boolean;
-  /** With `incremental`: a full backup is taken instead if the newest one is at least this old. All writers of a folder share that one. */
+  /** With `incremental`: a full backup is taken instead if the newest one is at least this old. All writers of a directory share that one. */
   readonly fullEveryMs?: number | undefined;
   /** The time now, for `fullEveryMs`. Default: the system's. */
   readonly nowMs?: number | undefined;
@@ -24,56 +24,56 @@ export interface RunOptions extends Pick<AddOptions, "compress" | "signal" | "on
 }
 
 export interface Run extends Added {
-  /** Why this is a full backup, although an increment was asked for. */
+  /** Why this is a full backup, although an incremental backup was asked for. */
   readonly whyFull: string | undefined;
   readonly removed: readonly Backup[];
   /** Whether the backup has everything that was acknowledged before the run began. Otherwise it is complete up to `backup.untilMs`. */
   readonly isCurrent: boolean;
-  /** Whether the folder now leads to newer data than before the run, or shows for a later moment that there is none. */
+  /** Whether the directory now leads to newer data than before the run, or shows for a later moment that there is none. */
   readonly isLonger: boolean;
 }
 
-export async function backUp(folder: BackupFolder, source: Source, options: RunOptions = {}): Promise<Run> {
+export async function backUp(directory: BackupDirectory, source: Source, options: RunOptions = {}): Promise<Run> {
   const { incremental = false, keep, fullEveryMs, nowMs = Date.now(), ...rest } = options;
-  const before = await folder.catalog();
-  const how: AddOptions = { ...rest, onHead: incremental ? (head) => mustAdd(head, before, folder) : undefined };
+  const before = await directory.catalog();
+  const how: AddOptions = { ...rest, onHead: incremental ? (head) => mustAdd(head, before, directory) : undefined };
   let whyFull: string | undefined;
   let added: Added | undefined;
   if (incremental) {
     const isDue = (history: History) =>
       fullEveryMs !== undefined && !history.fulls.some(({ untilMs }) => Math.abs(nowMs - untilMs) < fullEveryMs);
     const histories = before.histories.filter((history) => !isDue(history));
-    const found = await addIncrement(folder, source, histories, how);
+    const found = await addIncrement(directory, source, histories, how);
     if (found instanceof BackupError) whyFull = found.message;
     else added = found;
   }
-  added ??= await folder.add(await source(undefined), how);
-  let { catalog, backup } = await folder.catalogWith(added.backup);
+  added ??= await directory.add(await source(undefined), how);
+  let { catalog, backup } = await directory.catalogWith(added.backup);
   const { clusterId } = backup;
   if (backup.kind === "increment" && catalog.history(clusterId)?.reaches(backup.to) !== true) {
     whyFull = "The base of the newest incremental backups was removed concurrently.";
-    added = await folder.add(await source(undefined), how);
-    ({ catalog, backup } = await folder.catalogWith(added.backup));
+    added = await directory.add(await source(undefined), how);
+    ({ catalog, backup } = await directory.catalogWith(added.backup));
   }
   // The moments between the last increment and this full backup would be in no file until the next increment.
   const hole = backup.kind === "full" ? catalog.history(clusterId)?.holeBefore(backup) : undefined;
   if (hole !== undefined) {
-    const between = await addBehind(folder, source, hole, { ...how, clusterId });
-    if (!(between instanceof BackupError)) ({ catalog } = await folder.catalogWith(backup, between.backup));
+    const between = await addBehind(directory, source, hole, { ...how, clusterId });
+    if (!(between instanceof BackupError)) ({ catalog } = await directory.catalogWith(backup, between.backup));
   }
-  const removed = keep === undefined ? [] : await prune(folder, keep, backup);
+  const removed = keep === undefined ? [] : await prune(directory, keep, backup);
   const { verified } = added;
   return { backup, verified, whyFull, removed, ...progressOf(before, catalog, { backup, verified }) };
 }
 
 /** Removes what `keep` full backups leave over. Only listed files count: a restore would find no others. */
-async function prune(folder: BackupFolder, keep: number, added: Backup): Promise<readonly Backup[]> {
-  const surplus = (await folder.catalog())
+async function prune(directory: BackupDirectory, keep: number, added: Backup): Promise<readonly Backup[]> {
+  const surplus = (await directory.catalog())
     .surplus(keep, added.clusterId, ({ name }) => isOwnName(name))
     .filter(({ name }) => name !== added.name);
   try {
-    // Full backups stand first. If this ends halfway, the increments that are left lead nowhere, and no range has a hole.
-    for (const one of surplus) await folder.remove(one);
+    // Full backups stand first. If this ends halfway, the incremental backups that are left lead nowhere, and no range has a hole.
+    for (const one of surplus) await directory.remove(one);
   } catch (cause) {
     if (!(cause instanceof BackupError)) throw cause;
     const message = `The backup ${added.name} was written, but older ones could not be removed. ${cause.message}`;
@@ -83,30 +83,34 @@ async function prune(folder: BackupFolder, keep: number, added: Backup): Promise
 }
 
 /**
- * A timer goes on while a server has no leader. What such a server has must not fill the folder, if that leads further already.
+ * A timer goes on while a server has no leader. What such a server has must not fill the directory, if that leads further already.
  * @throws {@link BackupError} `OUT_OF_RANGE`
  */
-function mustAdd({ clusterId, end, takenMs, untilMs = takenMs }: Head, before: Catalog, folder: BackupFolder): void {
+function mustAdd(
+  { clusterId, end, takenMs, untilMs = takenMs }: Head,
+  before: Catalog,
+  directory: BackupDirectory,
+): void {
   const newest = before.history(clusterId)?.newest();
   if (untilMs >= takenMs || end === undefined || newest === undefined || !isAfter(newest.to, end)) return;
   throw new BackupError(
     "OUT_OF_RANGE",
-    `No leader confirms this server's data, last changed at ${timeText(untilMs)}. ${folder.store.name} already has newer data, so nothing was written. To back up anyway, omit --incremental.`,
+    `No leader confirms this server's data, last changed at ${timeText(untilMs)}. ${directory.store.name} already has newer data, so nothing was written. To back up anyway, omit --incremental.`,
   );
 }
 
-/** Resolves to an error that says why there is no increment. Undefined stands for a folder that has nothing to follow. */
+/** Resolves to an error that says why there is no increment. Undefined stands for a directory that has nothing to follow. */
 async function addIncrement(
-  folder: BackupFolder,
+  directory: BackupDirectory,
   source: Source,
   histories: readonly History[],
   how: AddOptions,
 ): Promise<Added | BackupError | undefined> {
   let why: BackupError | undefined;
-  // The newest history is that of this server, unless several ensembles share the folder.
+  // The newest history is that of this server, unless several ensembles share the directory.
   for (const history of [...histories].reverse()) {
     for (const base of history.bases()) {
-      const added = await addBehind(folder, source, base, { ...how, clusterId: history.clusterId });
+      const added = await addBehind(directory, source, base, { ...how, clusterId: history.clusterId });
       if (!(added instanceof BackupError)) return added;
       why ??= added;
     }
@@ -116,13 +120,13 @@ async function addIncrement(
 
 /** Resolves to the error if the server's log does not have this position. */
 async function addBehind(
-  folder: BackupFolder,
+  directory: BackupDirectory,
   source: Source,
   base: LogPosition,
   how: AddOptions,
 ): Promise<Added | BackupError> {
   try {
-    return await folder.add(await source(base), how);
+    return await directory.add(await source(base), how);
   } catch (error) {
     if (error instanceof BackupError && (error.code === "TRIMMED" || error.code === "GAP")) return error;
     throw error;

@@ -32,8 +32,8 @@ const minutesOf = (catalog: Catalog) =>
   catalog.ranges().map(({ sinceMs, untilMs }) => [(sinceMs - MIDNIGHT) / MINUTE, (untilMs - MIDNIGHT) / MINUTE]);
 const minute = (count: number) => ({ timeMs: MIDNIGHT + count * MINUTE });
 
-describe("a folder of backups", () => {
-  it("leads from a full backup over increments that meet or overlap, whatever the files are called", () => {
+describe("a backup directory", () => {
+  it("leads from a full backup over incremental backups that meet or overlap, whatever the files are called", () => {
     const catalog = new Catalog([increment(15, 30, 30), full(10, 0), increment(10, 20, 20), increment(30, 30, 40)]);
     expect(minutesOf(catalog)).toEqual([[0, 40]]);
     expect(namesOf(catalog.plan())).toEqual(["full 10", "10-20", "15-30"]);
@@ -53,7 +53,7 @@ describe("a folder of backups", () => {
     expect(namesOf(catalog.plan({ zxid: (1n << 32n) + 19n }))).toEqual(["full 10", "10-20"]);
   });
 
-  it("continues the increments where a full backup came between, so that no moment is missing", () => {
+  it("continues the incremental backups where a full backup came between, so that no moment is missing", () => {
     const before = [full(10, 0), increment(10, 20, 10), full(25, 20)];
     expect(minutesOf(new Catalog(before))).toEqual([
       [0, 10],
@@ -66,7 +66,7 @@ describe("a folder of backups", () => {
     expect(namesOf(after.plan())).toEqual(["full 25", "20-40"]);
   });
 
-  it("takes an increment of another log for no continuation, where the positions can tell", () => {
+  it("takes an incremental backup of another log for no continuation, where the positions can tell", () => {
     const other = { from: at(20, 8), to: at(40, 8) };
     expect(minutesOf(new Catalog([full(10, 0), increment(10, 20, 10), increment(20, 40, 20, other)]))).toEqual([
       [0, 10],

@@ -1,12 +1,12 @@
-/** Restores from a folder. Where files overlap, one that is damaged or gone does no harm. */
+/** Restores from a directory. Where files overlap, one that is corrupt or gone does no harm. */
 import { BackupError, zxidOf } from "@rookery/zookeeper-files";
 import { isAfter } from "../positions.ts";
 import type { Part, Restored, Until } from "../restore.ts";
-import type { BackupFolder, Unusable } from "./backup-folder.ts";
+import type { BackupDirectory, Unusable } from "./backup-directory.ts";
 import { Catalog, type History, timeText } from "./catalog.ts";
 import { type Backup, factsIn, zxidIn } from "./facts.ts";
 
-/** Where the newest data of a folder ends. */
+/** Where the newest data of a directory ends. */
 type End = Pick<Backup, "clusterId" | "to" | "untilMs">;
 
 /** How many files may turn out to be of no use. */
@@ -14,11 +14,11 @@ const ATTEMPTS = 20;
 
 /**
  * @param attempt - Restores these parts into a new engine. It is called again, with other parts, if one of them could not be used.
- * @param clusterId - The ensemble whose data is meant, if the folder has several.
+ * @param clusterId - The ensemble whose data is meant, if the directory has several.
  * @throws {@link BackupError} if the moment cannot be restored exactly. Older data is never given in its place.
  */
-export async function restoreFolder<T = Restored>(
-  folder: BackupFolder,
+export async function restoreFromDirectory<T = Restored>(
+  directory: BackupDirectory,
   attempt: (parts: readonly Part[]) => Promise<T>,
   until: Until = {},
   clusterId?: string,
@@ -27,10 +27,10 @@ export async function restoreFolder<T = Restored>(
   const isNewest = until.timeMs === undefined && until.zxid === undefined;
   let wanted: End | undefined;
   for (;;) {
-    const { backups, unusable: unread } = await folder.contents();
-    const usable = backups.filter((one) => !unusable.has(folder.part(one).name));
+    const { backups, unusable: unread } = await directory.contents();
+    const usable = backups.filter((one) => !unusable.has(directory.part(one).name));
     const lost = [
-      ...backups.filter((one) => unusable.has(folder.part(one).name)),
+      ...backups.filter((one) => unusable.has(directory.part(one).name)),
       ...unread.flatMap(({ name }) => factsIn(name, 0) ?? []),
     ];
     let parts: readonly Part[];
@@ -44,7 +44,7 @@ export async function restoreFolder<T = Restored>(
       if (isNewest && (last.clusterId !== wanted.clusterId || isAfter(wanted.to, last.to))) throw onlyOlder(last);
       const newer = isNewest ? unread.find((one) => isNewer(one, last, clusterId)) : undefined;
       if (newer !== undefined) throw new BackupError("DAMAGED", `${newer.error.message} ${onlyOlder(last).message}`);
-      parts = plan.map((one) => ({ ...folder.part(one), hasDiscardedTail: history.hasDiscardedTail(one) }));
+      parts = plan.map((one) => ({ ...directory.part(one), hasDiscardedTail: history.hasDiscardedTail(one) }));
     } catch (error) {
       const [first] = unusable.values();
       if (first === undefined || !(error instanceof BackupError)) throw error;
@@ -59,7 +59,7 @@ export async function restoreFolder<T = Restored>(
   }
 }
 
-/** Whether a file that cannot be read had newer data than `last`, as far as its name tells. */
+/** Whether a file that cannot be read had newer data than `last`, as far as its name shows. */
 function isNewer({ name }: Unusable, last: End, wantedId: string | undefined): boolean {
   const facts = factsIn(name, 0);
   if (facts === undefined) return (zxidIn(name) ?? 0n) > zxidOf(last.to);

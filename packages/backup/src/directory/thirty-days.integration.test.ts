@@ -13,8 +13,8 @@ import { restore, type Until } from "../restore.ts";
 import { memoryStore } from "../store/memory-store.ts";
 import type { ObjectStore } from "../store/object-store.ts";
 import { backUp, type RunOptions, type Source } from "./back-up.ts";
-import { BackupFolder } from "./backup-folder.ts";
-import { restoreFolder } from "./restore-folder.ts";
+import { BackupDirectory } from "./backup-directory.ts";
+import { restoreFromDirectory } from "./restore-from-directory.ts";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -104,7 +104,7 @@ function fullDisk(store: ObjectStore): ObjectStore {
 describe("the manual's crontab", () => {
   const jobs = jobsOf(readFileSync(PAGE, "utf8"));
 
-  it("is a full backup every night, and increments in between", () => {
+  it("is a full backup every night, and incremental backups in between", () => {
     expect(jobs.map(({ options }) => options)).toEqual([
       { incremental: false, compress: true, keep: 14 },
       { incremental: true, compress: true, keep: undefined },
@@ -117,8 +117,8 @@ describe("the manual's crontab", () => {
     async (seed) => {
       const dice = diceOf(seed);
       const objects = new Map<string, Buffer>();
-      const folders = [0, 1].map(() => new BackupFolder(memoryStore(objects)));
-      const reader = new BackupFolder(memoryStore(objects));
+      const directories = [0, 1].map(() => new BackupDirectory(memoryStore(objects)));
+      const reader = new BackupDirectory(memoryStore(objects));
       let life = 1;
       let ensemble = await Ensemble.found([newDisk(1, idOf(life)), newDisk(2, idOf(life))], BEGIN);
       const lives = [{ ensemble, sinceMs: BEGIN }];
@@ -140,9 +140,9 @@ describe("the manual's crontab", () => {
         s3.intercept = injecting(fault, operation, () => faultsHit.add(fault.name));
         const isMultipart = ["uploads", "create", "part", "complete"].includes(operation);
         const partBytes = isMultipart ? 150 : 100_000;
-        const folder = new BackupFolder(s3.open({ partBytes, listedAtOnce: 10_000 }));
+        const directory = new BackupDirectory(s3.open({ partBytes, listedAtOnce: 10_000 }));
         const before = [...objects.keys()];
-        const running = backUp(folder, source, options);
+        const running = backUp(directory, source, options);
         if (fault.lasts !== "fatal") return expect((await running).isLonger, fault.name).toBe(true);
         await expect(running, fault.name).rejects.toBeInstanceOf(BackupError);
         expect(before.filter((name) => !objects.has(name))).toEqual([]);
@@ -154,13 +154,13 @@ describe("the manual's crontab", () => {
         const store = memoryStore(objects);
         const isFull = FULL_DISK_DAYS.includes(day);
         const isKilled = dice(12) === 0;
-        const folder = isFull
-          ? new BackupFolder(fullDisk(store))
+        const directory = isFull
+          ? new BackupDirectory(fullDisk(store))
           : isKilled
-            ? new BackupFolder(killedAt(store, dice(6)))
-            : folders[server];
+            ? new BackupDirectory(killedAt(store, dice(6)))
+            : directories[server];
         try {
-          const done = await backUp(folder as BackupFolder, source, options);
+          const done = await backUp(directory as BackupDirectory, source, options);
           expect(done.isCurrent).toBe(ensemble.servers[server]?.inTouch);
           if (done.isCurrent) expect(done.isLonger).toBe(true);
         } catch (error) {
@@ -172,7 +172,7 @@ describe("the manual's crontab", () => {
       };
 
       const restored = async (until: Until, clusterId?: string): Promise<Seen> => {
-        const engine = await restoreFolder(
+        const engine = await restoreFromDirectory(
           reader,
           async (parts) => {
             const disk = newDisk(9, "9".repeat(16));
@@ -213,7 +213,7 @@ describe("the manual's crontab", () => {
           for (const until of [{}, { timeMs: nowMs }]) expect(await restored(until)).toEqual(ensemble.seenAt(nowMs));
           deposals++;
         }
-        // Three times a day, the folder is a bucket that fails.
+        // Three times a day, the directory is a bucket that fails.
         if (minute % 480 === 180 && !FULL_DISK_DAYS.includes(day)) {
           const source = ensemble.sourceAt(crashed?.server === 0 ? 1 : 0, nowMs);
           for (const { options } of due.slice(0, 1)) await runInBucket(source, options);
@@ -237,7 +237,7 @@ describe("the manual's crontab", () => {
         life++;
         const disks = await Promise.all(
           [1, 2].map((sid) =>
-            restoreFolder(
+            restoreFromDirectory(
               reader,
               async (parts) => {
                 const disk = newDisk(sid, idOf(life));

@@ -1,5 +1,5 @@
 /**
- * A folder of backups, wherever it is. It adds backups, and reads what is there. The rules are in `catalog.ts`. Objects never change, so the
+ * A backup directory, wherever it is. It adds backups, and reads what is there. The rules are in `catalog.ts`. Objects never change, so the
  * facts of a file are read once.
  */
 import type { LogPosition } from "@rookery/storage";
@@ -42,7 +42,7 @@ export interface Added {
   readonly verified: Verified;
 }
 
-export class BackupFolder {
+export class BackupDirectory {
   readonly store: ObjectStore;
   /** What was found under each name. */
   readonly #known = new Map<string, Backup>();
@@ -125,7 +125,7 @@ export class BackupFolder {
   }
 
   /**
-   * Writes a backup under a new name. Every checksum is looked at on the way, so that a damaged backup never gets a name.
+   * Writes a backup under a new name. Every checksum is looked at on the way, so that a corrupt backup never gets a name.
    * @throws {@link BackupError} `GAP` if the backup is of another ensemble than `options.clusterId`.
    */
   async add(bytes: AsyncIterable<Uint8Array>, options: AddOptions = {}): Promise<Added> {
@@ -203,7 +203,7 @@ async function headOf({ name, open }: Part): Promise<Head> {
   throw new BackupError("DAMAGED", `${name} has no beginning.`);
 }
 
-/** Whether an increment begins where no backup is known to end, so that this full backup may end there. */
+/** Whether an incremental backup begins where no backup is known to end, so that this full backup may end there. */
 function leadsElsewhere({ clusterId, to }: Backup, backups: readonly Backup[]): boolean {
   const own = backups.filter((one) => one.clusterId === clusterId);
   return own.some(

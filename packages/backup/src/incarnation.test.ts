@@ -4,7 +4,7 @@ import { ZkTree } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { bytesOf, openEngine, partOf, startWorld } from "../test/world.ts";
 import { importTree, replaceTree } from "./import.ts";
-import { type Clock, firstEpoch } from "./new-life.ts";
+import { type Clock, firstEpoch } from "./incarnation.ts";
 import { restore } from "./restore.ts";
 import { takeFull } from "./take.ts";
 

@@ -1,4 +1,4 @@
-/** What happens in a folder when real logs go into it. */
+/** What happens in a directory when real logs go into it. */
 import { readdirSync, readFileSync } from "node:fs";
 import { BackupError } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
@@ -7,9 +7,9 @@ import { restore, type Until } from "../restore.ts";
 import { memoryStore } from "../store/memory-store.ts";
 import { takeFull } from "../take.ts";
 import { backUp } from "./back-up.ts";
-import { BackupFolder } from "./backup-folder.ts";
-import { restoreFolder } from "./restore-folder.ts";
-import { verifyFolder } from "./verify-folder.ts";
+import { BackupDirectory } from "./backup-directory.ts";
+import { restoreFromDirectory } from "./restore-from-directory.ts";
+import { verifyDirectory } from "./verify-directory.ts";
 
 const MINUTE = 60_000;
 const BEGIN = Date.UTC(2027, 0, 31);
@@ -17,7 +17,7 @@ const LIFE = "1".padStart(16, "0");
 
 async function stand(clusterId = LIFE, objects = new Map<string, Buffer>()) {
   const ensemble = await Ensemble.found([newDisk(1, clusterId), newDisk(2, clusterId)], BEGIN);
-  const folder = new BackupFolder(memoryStore(objects));
+  const folder = new BackupDirectory(memoryStore(objects));
   return {
     ensemble,
     folder,
@@ -27,7 +27,7 @@ async function stand(clusterId = LIFE, objects = new Map<string, Buffer>()) {
     run: (minute: number, options: { incremental?: boolean; keep?: number; compress?: boolean } = {}, server = 0) =>
       backUp(folder, ensemble.sourceAt(server, BEGIN + minute * MINUTE), options),
     restored: async (until: Until = {}) =>
-      restoreFolder(
+      restoreFromDirectory(
         folder,
         async (parts) => {
           const disk = newDisk(9, "9".repeat(16));
@@ -39,7 +39,7 @@ async function stand(clusterId = LIFE, objects = new Map<string, Buffer>()) {
   };
 }
 
-describe("a run into a folder", () => {
+describe("a run into a directory", () => {
   it("in a quiet time shows that nothing came, and takes nothing away", async () => {
     const { write, run, restored, at } = await stand();
     await write("first", 0);
@@ -96,7 +96,7 @@ describe("a run into a folder", () => {
     });
   });
 
-  it("of a server without a leader never fills the folder, and takes no night away from --keep", async () => {
+  it("of a server without a leader never fills the directory, and takes no night away from --keep", async () => {
     const { ensemble, write, run, folder, objects } = await stand();
     const night = 24 * 60;
     for (let count = 0; count < 6; count++) {
@@ -110,7 +110,7 @@ describe("a run into a folder", () => {
     await run(6 * night + 1, { keep: 4 });
     const before = objects.size;
     await expect(run(6 * night + 10, { incremental: true }, 1)).rejects.toThrow(
-      /^No leader confirms .* memory has newer data, so nothing was written/,
+      /^No leader confirms .* memory already has newer data, so nothing was written/,
     );
     expect(objects.size).toBe(before);
     for (const minute of [10, 20, 30, 40]) await run(6 * night + minute, {}, 1);
@@ -127,7 +127,7 @@ describe("a run into a folder", () => {
     await write("second", 2);
     objects.set((await run(10, { incremental: true })).backup.name, Buffer.alloc(0));
     await write("third", 12);
-    const nextProcess = new BackupFolder(memoryStore(objects));
+    const nextProcess = new BackupDirectory(memoryStore(objects));
     const { backup } = await backUp(nextProcess, ensemble.sourceAt(0, at(20)), { incremental: true });
     expect(backup.kind).toBe("increment");
     expect(await restored()).toEqual({ "/orders": "third" });
@@ -155,7 +155,7 @@ describe("a run into a folder", () => {
     await ensemble.trim(0);
     const elsewhere = await stand("2".padStart(16, "0"));
     await elsewhere.write("other", 5);
-    const other = await backUp(new BackupFolder(memoryStore(new Map())), elsewhere.ensemble.sourceAt(0, BEGIN), {
+    const other = await backUp(new BackupDirectory(memoryStore(new Map())), elsewhere.ensemble.sourceAt(0, BEGIN), {
       incremental: true,
     });
     expect({ kind: other.backup.kind, whyFull: other.whyFull }).toEqual({ kind: "full", whyFull: undefined });
@@ -183,7 +183,7 @@ describe("a run into a folder", () => {
   it("goes on when the place adds to the names, as encryption does", async () => {
     const { ensemble, write, objects, at } = await stand();
     const plain = memoryStore(objects);
-    const folder = new BackupFolder({
+    const folder = new BackupDirectory({
       ...plain,
       write: (name, bytes, signal) => plain.write(`${name}.age`, bytes, signal),
     });
@@ -208,7 +208,7 @@ describe("a run into a folder", () => {
   });
 });
 
-describe("a restore from a folder", () => {
+describe("a restore from a directory", () => {
   it.each([true, false])("gives no older data when the newest file is empty (increment: %s)", async (incremental) => {
     const { write, run, objects } = await stand();
     await write("first", 0);
@@ -230,7 +230,7 @@ describe("a restore from a folder", () => {
     expect(await (await stand(LIFE, objects)).restored()).toEqual({ "/orders": "second" });
   });
 
-  it("does without a damaged file where another server's file has the same entries", async () => {
+  it("does without a corrupt file where another server's file has the same entries", async () => {
     const { write, run, restored, objects, folder } = await stand();
     await write("first", 0);
     await run(1);
@@ -243,12 +243,12 @@ describe("a restore from a folder", () => {
     await run(12, { incremental: true }, 1);
     objects.set(backup.name, Buffer.from(kept.map((byte, at) => (at === 400 ? byte ^ 1 : byte))));
     expect(await restored()).toEqual({ "/orders": "third" });
-    const { unusable, catalog } = await verifyFolder(folder);
+    const { unusable, catalog } = await verifyDirectory(folder);
     expect(unusable.map(({ name }) => name)).toEqual([backup.name]);
     expect(catalog.ranges()).toHaveLength(1);
   });
 
-  it("says which file is damaged when nothing stands in for it, and gives no older data", async () => {
+  it("says which file is corrupt when nothing stands in for it, and gives no older data", async () => {
     const { write, run, restored, objects, at } = await stand();
     await write("first", 0);
     await run(1);
@@ -292,17 +292,17 @@ describe("a restore from a folder", () => {
   });
 });
 
-describe("a folder of the first version", () => {
+describe("a directory of the first version", () => {
   const golden = new URL("../../test/golden/backups/", import.meta.url);
   const read = () => new Map(readdirSync(golden).map((name) => [name, readFileSync(new URL(name, golden))] as const));
 
   it("leads to the same moments, and its files go when their time is over", async () => {
     const objects = read();
-    const folder = new BackupFolder(memoryStore(objects));
+    const folder = new BackupDirectory(memoryStore(objects));
     const [range, ...more] = (await folder.catalog()).ranges();
     expect(more).toEqual([]);
     expect([range?.from.counter, range?.to.counter]).toEqual([0x50, 0x53]);
-    const { catalog, unusable } = await verifyFolder(folder);
+    const { catalog, unusable } = await verifyDirectory(folder);
     expect(unusable).toEqual([]);
     expect(catalog.ranges()).toEqual([range]);
     expect(catalog.plan({ zxid: 0x1_0000_0051n })).toHaveLength(3);

@@ -2,7 +2,7 @@ import { mkdir, readdir, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
-import { localFolder } from "./local-folder.ts";
+import { localDirectory } from "./local-directory.ts";
 import { objectStoreSuite } from "./suite.ts";
 
 async function emptyFolder(): Promise<string> {
@@ -12,37 +12,37 @@ async function emptyFolder(): Promise<string> {
 objectStoreSuite({
   name: "a local folder",
   async open() {
-    const folder = await emptyFolder();
-    return { store: localFolder(folder), again: () => localFolder(folder) };
+    const directory = await emptyFolder();
+    return { store: localDirectory(directory), again: () => localDirectory(directory) };
   },
 });
 
 const ID = "0123456789abcdef";
 
 it("removes what a dead writer has left behind, and leaves living ones and files of other programs alone", async () => {
-  const folder = await emptyFolder();
-  const store = localFolder(folder);
+  const directory = await emptyFolder();
+  const store = localDirectory(directory);
   await store.write("a", some());
   const drafts = [`dead.${ID}.part`, "rookery-0000000100000001-full.backup.part", `alive.${ID}.part`, "film.part"];
   for (const name of drafts) {
     const minutes = name.startsWith("alive") ? 50 : 61;
-    const path = join(folder, name);
+    const path = join(directory, name);
     await writeFile(path, "half");
     const changed = new Date(Date.now() - minutes * 60_000);
     await utimes(path, changed, changed);
   }
   expect((await store.list()).map(({ name }) => name)).toEqual(["a"]);
   await store.write("b", some());
-  expect((await readdir(folder)).sort()).toEqual(["a", `alive.${ID}.part`, "b", "film.part"]);
+  expect((await readdir(directory)).sort()).toEqual(["a", `alive.${ID}.part`, "b", "film.part"]);
 });
 
 it("goes on beside remains that it cannot remove", async () => {
-  const folder = await emptyFolder();
-  const remains = join(folder, `dead.${ID}.part`);
+  const directory = await emptyFolder();
+  const remains = join(directory, `dead.${ID}.part`);
   await mkdir(remains, { recursive: true });
   await utimes(remains, 0, 0);
-  await localFolder(folder).write("a", some());
-  expect(await readdir(folder)).toContain("a");
+  await localDirectory(directory).write("a", some());
+  expect(await readdir(directory)).toContain("a");
 });
 
 async function* some(): AsyncGenerator<Uint8Array, void> {

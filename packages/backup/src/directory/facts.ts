@@ -1,6 +1,6 @@
 /**
- * What the rules of a folder must know of a backup. It stands in the backup's first block, and in the name of its file. So a listing is
- * enough to know a folder, also if it is a bucket, or if the files are encrypted for somebody else.
+ * What the rules of a directory must know of a backup. It stands in the backup's first block, and in the name of its file. So a listing is
+ * enough to know a directory, also if it is a bucket, or if the files are encrypted for somebody else.
  */
 import { randomBytes } from "node:crypto";
 import type { LogPosition } from "@rookery/storage";
@@ -11,12 +11,12 @@ export interface Backup {
   /** Size of the file. */
   readonly bytes: number;
   readonly kind: Head["kind"];
-  /** The ensemble whose history this is. An ensemble that was made anew, or restored, has another id. */
+  /** The ensemble whose history this is. An ensemble that was bootstrapped again, or restored, has another id. */
   readonly clusterId: string;
   /** `full`: position of the state. `increment`: the position before the first entry. */
   readonly from: LogPosition;
   readonly to: LogPosition;
-  /** See {@link Head.sinceMs}. 0 for an increment. */
+  /** See {@link Head.sinceMs}. 0 for an incremental backup. */
   readonly sinceMs: number;
   /** See {@link Head.untilMs}. */
   readonly untilMs: number;

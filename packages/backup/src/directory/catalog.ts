@@ -1,8 +1,8 @@
 /**
- * The rules of a folder of backups: which moments can be restored and from which files, where the next increment begins, and what may be
+ * The rules of a backup directory: which moments can be restored and from which files, where the next increment begins, and what may be
  * removed. The rules know histories, positions and times. Names and the order of files mean nothing to them.
  *
- * Several writers fill a folder without knowing of each other. So backups may overlap: two backups of one ensemble hold the same entries in
+ * Several writers fill a directory without knowing of each other. So backups may overlap: two backups of one ensemble hold the same entries in
  * the same positions. A restore sees by the chain of the entries that this holds. The one exception is the tail of a full backup (`tails.ts`).
  */
 import type { LogPosition } from "@rookery/storage";
@@ -26,7 +26,7 @@ export interface Range {
   readonly to: LogPosition;
 }
 
-/** A full backup, and how far the increments lead from there. */
+/** A full backup, and how far the incremental backups lead from there. */
 interface Reach {
   readonly path: readonly Backup[];
   /** The last increment, if it is empty. It shows that nothing came up to its moment. */
@@ -106,8 +106,8 @@ export class Catalog {
     if (reach !== undefined && lost?.kind === "full")
       throw new BackupError(
         "GAP",
-        `${lost.name} has newer entries, and the time of ${reach.path[0]?.name} is later: a clock was wrong, or a disk was rolled back. Say with ` +
-          `--to-time which you mean: ${timeText(lost.untilMs)}, or ${timeText(reach.certainMs)}.`,
+        `${lost.name} has newer entries, and the time of ${reach.path[0]?.name} is later: a clock was wrong, or a disk was rolled back. Choose one ` +
+          `with --to-time: ${timeText(lost.untilMs)}, or ${timeText(reach.certainMs)}.`,
       );
     const last =
       reach === undefined
@@ -130,7 +130,10 @@ export class Catalog {
     const ranges = histories.flatMap((history) => history.ranges());
     const said = ranges.slice(-RANGES_SAID).map(rangeText).join("; ");
     const more = ranges.length > RANGES_SAID ? `, and ${ranges.length - RANGES_SAID} earlier ranges` : "";
-    throw new BackupError("OUT_OF_RANGE", `No backup has ${momentText(until)}. What can be restored: ${said}${more}.`);
+    throw new BackupError(
+      "OUT_OF_RANGE",
+      `No backup has ${pointInTimeText(until)}. What can be restored: ${said}${more}.`,
+    );
   }
 
   /**
@@ -251,9 +254,9 @@ export class History {
     );
   }
 
-  /** Where the increments before a full backup end, if they do not lead up to it. Undefined if there is no hole, or no increment. */
+  /** Where the incremental backups before a full backup end, if they do not lead up to it. Undefined if there is no hole, or no increment. */
   holeBefore(full: Backup): LogPosition | undefined {
-    // A deposed leader's backup that nothing follows says nothing about the increments.
+    // A deposed leader's backup that nothing follows says nothing about the incremental backups.
     const isDeadEnd = (one: Backup) => this.isSuperseded(one) && this.#reachOf(one).path.length === 1;
     const before = this.fulls.find((one) => one.from.index < full.from.index && !isDeadEnd(one));
     if (before === undefined) return undefined;
@@ -322,7 +325,7 @@ export class History {
         return true;
       });
       if (best === undefined) {
-        // An increment that begins within the tail shows that the tail was committed up to there.
+        // An incremental backup that begins within the tail shows that the tail was committed up to there.
         const within = isAfter(full.to, to)
           ? increments.slice(next).find(({ from }) => mayHold(full, from))
           : undefined;
@@ -353,8 +356,8 @@ export class History {
 }
 
 /**
- * Which of two increments to take behind entry `index`. One that begins right there belongs to the same log for certain. With an overlap,
- * only the entries can tell.
+ * Which of two incremental backups to take behind entry `index`. One that begins right there belongs to the same log for certain. With an overlap,
+ * only the entries decide.
  */
 function leadsBetter(one: Backup, other: Backup, index: number): boolean {
   const isExact = one.from.index === index;
@@ -401,7 +404,7 @@ function rangeText({ sinceMs, untilMs, from, to }: Range): string {
   return `${timeText(sinceMs)} to ${timeText(untilMs)} (zxid ${zxidText(from)} to ${zxidText(to)})`;
 }
 
-function momentText({ zxid, timeMs }: Until): string {
+function pointInTimeText({ zxid, timeMs }: Until): string {
   const words = [
     ...(timeMs === undefined ? [] : [`the state of ${timeText(timeMs)}`]),
     ...(zxid === undefined ? [] : [`the state at zxid 0x${zxid.toString(16)}`]),

@@ -3,7 +3,7 @@ import { isCoordinationError } from "@rookery/client";
 import { describeError, messageOf } from "./describe-error.ts";
 
 /** Calls every listener. An error in one of them stops neither the others nor the caller. */
-export function tell<Events extends Record<keyof Events, unknown[]>, Name extends keyof Events & string>(
+export function notify<Events extends Record<keyof Events, unknown[]>, Name extends keyof Events & string>(
   emitter: EventEmitter<Events>,
   name: Name,
   ...event: Events[Name]
@@ -17,12 +17,12 @@ export function tell<Events extends Record<keyof Events, unknown[]>, Name extend
 }
 
 /**
- * Tells a problem to the listeners of an event. If there are none, the process warns of it.
+ * Reports a problem to the listeners of an event. If there are none, the process warns of it.
  *
  * @param error - The problem as an error.
  */
-export function tellProblem<Event>(emitter: EventEmitter<{ problem: [Event] }>, event: Event, error: unknown): void {
-  if (emitter.listenerCount("problem") > 0) tell(emitter, "problem", event);
+export function reportProblem<Event>(emitter: EventEmitter<{ problem: [Event] }>, event: Event, error: unknown): void {
+  if (emitter.listenerCount("problem") > 0) notify(emitter, "problem", event);
   else warn("nobody listens to this problem", error);
 }
 

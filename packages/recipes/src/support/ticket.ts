@@ -1,9 +1,9 @@
 /**
- * A place in a queue: an ephemeral sequential znode of this session, next to those of the others. A place has the turn when nobody that
+ * A ticket in a queue: an ephemeral sequential znode of this session, next to those of the others. A ticket has the turn when nobody that
  * counts is ahead of it. Locks and elections differ only in the names of their znodes and in who counts.
  *
- * **Invariant**: a place that waits watches only one other znode, so that a change wakes one.
- * **Invariant**: a place gets the turn only by what a server said after the place's own znode was created and was being watched.
+ * **Invariant**: a ticket that waits watches only one other znode, so that a change wakes one.
+ * **Invariant**: a ticket gets the turn only by what a server said after the ticket's own znode was created and was being watched.
  */
 
 import {
@@ -34,7 +34,7 @@ export interface Queue {
   /** The id of the contender, which is the data of its places. */
   readonly id: string;
   readonly acl: readonly Acl[] | undefined;
-  /** Chooses which of the places ahead must go first. The names are in order. Undefined if it is this place's turn. */
+  /** Chooses which of the places ahead must go first. The names are in order. Undefined if it is this ticket's turn. */
   readonly waitFor: (ahead: readonly string[]) => string | undefined;
   /** The places that were given up, for a caller that waits until none of them is left. */
   readonly leftovers?: Leftovers | undefined;
@@ -73,30 +73,30 @@ export function childPath(parent: string, name: string): string {
   return parent === "/" ? `/${name}` : `${parent}/${name}`;
 }
 
-export class Place {
+export class Ticket {
   readonly queue: Queue;
   readonly path: string;
   readonly token: Zxid;
   private readonly over = new AbortController();
   private readonly asked = new AbortController();
-  /** Resolves when the znode is being watched. Before that, the place may be lost without notice. */
+  /** Resolves when the znode is being watched. Before that, the ticket may be lost without notice. */
   readonly watching: Promise<void>;
   private left: Promise<void> | undefined;
 
-  /** Takes a place at the end of the queue, however often the connection breaks. @throws The signal's reason once it is aborted. */
-  static async take(queue: Queue, signal: AbortSignal): Promise<Place> {
+  /** Takes a ticket at the end of the queue, however often the connection breaks. @throws The signal's reason once it is aborted. */
+  static async take(queue: Queue, signal: AbortSignal): Promise<Ticket> {
     const { client, path, name, id, acl, leftovers } = queue;
     const options = { mode: "ephemeral", sequential: true, acl, signal, leftovers } as const;
     const create = () => protectedCreate(client, path, name, id, options);
     try {
-      return new Place(queue, await persist(signal, create));
+      return new Ticket(queue, await persist(signal, create));
     } catch (error) {
       signal.throwIfAborted();
       throw error;
     }
   }
 
-  /** For a znode that this session has just created. `token` is given if the place takes over from another one. */
+  /** For a znode that this session has just created. `token` is given if the ticket takes over from another one. */
   constructor(queue: Queue, { path, stat }: CreateResult, token = stat.czxid) {
     this.queue = queue;
     this.path = path;
@@ -115,7 +115,7 @@ export class Place {
     return this.path.slice(this.path.lastIndexOf("/") + 1);
   }
 
-  /** Aborted when the place is lost for good, or left; its reason is a CoordinationError. */
+  /** Aborted when the ticket is lost for good, or left; its reason is a CoordinationError. */
   get signal(): AbortSignal {
     return this.over.signal;
   }
@@ -129,7 +129,7 @@ export class Place {
    * Waits for the turn.
    *
    * @param stays - Called each time that somebody is ahead. False gives up.
-   * @returns `first`: nobody is ahead. `behind`: `stays` returned false. `over`: the place was lost or left.
+   * @returns `first`: nobody is ahead. `behind`: `stays` returned false. `over`: the ticket was lost or left.
    */
   async turn(stays: () => Promise<boolean> = async () => true): Promise<"first" | "behind" | "over"> {
     const { client, path } = this.queue;
@@ -149,12 +149,12 @@ export class Place {
   }
 
   /**
-   * Waits for the turn, and then for a result of `granted`. If that returns undefined, looks again. Leaves the place if there is no result,
+   * Waits for the turn, and then for a result of `granted`. If that returns undefined, looks again. Leaves the ticket if there is no result,
    * and when the signal is aborted.
    */
   async grant<T extends object>(
     signal: AbortSignal,
-    granted: (place: Place) => T | undefined,
+    granted: (place: Ticket) => T | undefined,
     stays?: () => Promise<boolean>,
   ): Promise<T | "behind" | "over"> {
     const leave = () => this.leaveSoon();
@@ -175,7 +175,7 @@ export class Place {
     }
   }
 
-  /** Gives the place up. Resolves when its znode is gone for certain, or the session has ended. If this fails, call it again. */
+  /** Gives the ticket up. Resolves when its znode is gone for certain, or the session has ended. If this fails, call it again. */
   leave(): Promise<void> {
     this.left ??= deleteForCertain(this.queue.client, this.path).catch((error) => {
       this.left = undefined;
@@ -190,7 +190,7 @@ export class Place {
     (this.queue.leftovers ?? new Leftovers()).clear(() => this.leave());
   }
 
-  /** The name of the place that must go first. */
+  /** The name of the ticket that must go first. */
   private async before(): Promise<string | undefined> {
     const { client, path, waitFor } = this.queue;
     const { signal, name } = this;
@@ -206,7 +206,7 @@ export class Place {
     return waitFor(places.slice(0, index));
   }
 
-  /** Watches the place's own znode for its end, and for requests in its data. */
+  /** Watches the ticket's own znode for its end, and for requests in its data. */
   private async look(): Promise<void> {
     const { signal, path } = this;
     const read = () => this.queue.client.get(path, { watch: this.onEvent, signal });
@@ -244,20 +244,20 @@ export class Place {
 }
 
 /**
- * Takes a place and waits for its turn. If the place is lost, since the session expired or somebody deleted the znode, takes another one at
+ * Takes a ticket and waits for its turn. If the ticket is lost, since the session expired or somebody deleted the znode, takes another one at
  * the end of the queue.
  *
- * @param granted - Turns a place that has the turn into the result. If it returns undefined, looks again.
- * @param stays - See {@link Place.turn}. If it returns false, the result is undefined.
+ * @param granted - Turns a ticket that has the turn into the result. If it returns undefined, looks again.
+ * @param stays - See {@link Ticket.turn}. If it returns false, the result is undefined.
  */
 export async function contend<T extends object>(
   queue: Queue,
   signal: AbortSignal,
-  granted: (place: Place) => T | undefined,
+  granted: (place: Ticket) => T | undefined,
   stays?: () => Promise<boolean>,
 ): Promise<T | undefined> {
   for (;;) {
-    const place = await Place.take(queue, signal);
+    const place = await Ticket.take(queue, signal);
     const outcome = await place.grant(signal, granted, stays);
     if (outcome !== "over") return outcome === "behind" ? undefined : outcome;
   }

@@ -1,8 +1,8 @@
-/** A login by SASL on one connection, whatever the mechanism. */
+/** SASL authentication on one connection, whatever the mechanism. */
 import { GssapiClient, type KerberosPackage } from "@rookery/protocol/client";
 import { answerChallenge, type DigestMd5Credentials } from "./sasl.ts";
 
-/** A login by Kerberos, with the npm package `kerberos`. */
+/** Kerberos authentication, with the npm package `kerberos`. */
 export interface KerberosCredentials {
   readonly mechanism: "GSSAPI";
   /** The principal whose ticket is used, such as `alice@EXAMPLE.COM`. Default: the owner of the ticket cache or of the client keytab. */
@@ -15,7 +15,7 @@ export interface KerberosCredentials {
 
 export type SaslCredentials = DigestMd5Credentials | KerberosCredentials;
 
-export interface Login {
+export interface Authenticator {
   /** The user's name, for messages. */
   readonly who: string;
   /** True once this client has said all it has to say. The server's next token is its last, for {@link verify}. */
@@ -27,11 +27,13 @@ export interface Login {
 }
 
 /** @param host - The server's name. */
-export function loginOf(credentials: SaslCredentials, host: string): Login {
-  return "mechanism" in credentials ? new KerberosLogin(credentials, host) : new DigestLogin(credentials);
+export function authenticatorOf(credentials: SaslCredentials, host: string): Authenticator {
+  return "mechanism" in credentials
+    ? new KerberosAuthenticator(credentials, host)
+    : new DigestAuthenticator(credentials);
 }
 
-class DigestLogin implements Login {
+class DigestAuthenticator implements Authenticator {
   readonly who: string;
   private readonly credentials: DigestMd5Credentials;
   private expected: string | undefined;
@@ -59,7 +61,7 @@ class DigestLogin implements Login {
   }
 }
 
-class KerberosLogin implements Login {
+class KerberosAuthenticator implements Authenticator {
   readonly who: string;
   private readonly credentials: KerberosCredentials;
   private readonly service: string;

@@ -1,4 +1,4 @@
-/** Keeps objects as files of a folder, which may be on another machine (NFS, SMB). */
+/** Keeps objects as files of a directory, which may be on another machine (NFS, SMB). */
 
 import { randomBytes } from "node:crypto";
 import { createReadStream } from "node:fs";
@@ -21,12 +21,12 @@ const READ_BYTES = 256 * 1024;
 /** What a file system says that has no hard links. */
 const NO_LINKS = ["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS", "EMLINK", "EINVAL"];
 
-/** The folder is made when the first object is written. */
-export function localFolder(path: string): ObjectStore {
-  return new LocalFolder(path);
+/** The directory is made when the first object is written. */
+export function localDirectory(path: string): ObjectStore {
+  return new LocalDirectory(path);
 }
 
-class LocalFolder implements ObjectStore {
+class LocalDirectory implements ObjectStore {
   readonly name: string;
 
   constructor(path: string) {
@@ -57,7 +57,7 @@ class LocalFolder implements ObjectStore {
   async write(name: string, bytes: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
     await makeDirectory(this.name, 0o750);
     const path = join(this.name, name);
-    // Writers in containers have the same process id, and maybe the same host name. Only chance tells them apart.
+    // Writers in containers have the same process id, and maybe the same host name. Only the random part distinguishes them.
     const draft = `${path}.${randomBytes(8).toString("hex")}${DRAFT}`;
     const file = await open(draft, "wx+", 0o640);
     try {
@@ -123,7 +123,7 @@ async function fill(
     readBack += bytesRead;
     const now = performance.now();
     if (now - signedAt < SIGN_EVERY_MS) continue;
-    // Other writers see by the time of the last change that this one lives.
+    // Other writers see by the time of the last change that this one is alive.
     signedAt = now;
     const changed = new Date(writtenMs + now - began);
     await file.utimes(changed, changed);
@@ -157,11 +157,11 @@ async function isSameFile(one: string, other: string): Promise<boolean> {
 
 async function syncFolder(path: string): Promise<void> {
   if (process.platform === "win32") return;
-  const folder = await open(path, "r");
+  const directory = await open(path, "r");
   try {
-    await folder.sync();
+    await directory.sync();
   } finally {
-    await folder.close();
+    await directory.close();
   }
 }
 

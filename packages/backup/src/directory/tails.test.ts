@@ -4,9 +4,9 @@ import { clockAt, Ensemble, newDisk, seenIn } from "../../test/ensemble.ts";
 import { type Part, restore, type Until } from "../restore.ts";
 import { memoryStore } from "../store/memory-store.ts";
 import { backUp, type RunOptions } from "./back-up.ts";
-import { BackupFolder } from "./backup-folder.ts";
-import { restoreFolder } from "./restore-folder.ts";
-import { verifyFolder } from "./verify-folder.ts";
+import { BackupDirectory } from "./backup-directory.ts";
+import { restoreFromDirectory } from "./restore-from-directory.ts";
+import { verifyDirectory } from "./verify-directory.ts";
 
 const BEGIN = Date.UTC(2027, 0, 31);
 const at = (second: number) => BEGIN + second * 1000;
@@ -24,13 +24,13 @@ async function crashed(tail: number, crashSecond = 10) {
   await ensemble.write("/orders", "first", at(0));
   const stopped = await ensemble.crashWithTail(0, tail, at(crashSecond));
   const objects = new Map<string, Buffer>();
-  const folder = new BackupFolder(memoryStore(objects));
+  const folder = new BackupDirectory(memoryStore(objects));
   return {
     ...{ ensemble, objects, folder },
     ofDeposed: (options?: RunOptions) => backUp(folder, stopped(at(9000)), options),
     ofLeader: (second: number, options?: RunOptions) => backUp(folder, ensemble.sourceAt(1, at(second)), options),
     restored: (until: Until = {}) =>
-      restoreFolder(new BackupFolder(memoryStore(objects)), (parts) => restoredFrom(parts, until), until),
+      restoreFromDirectory(new BackupDirectory(memoryStore(objects)), (parts) => restoredFrom(parts, until), until),
   };
 }
 
@@ -49,7 +49,7 @@ describe("the backup of a deposed leader", () => {
     expect(await ofLeader(shape.second + 1, { keep: 1 })).toMatchObject({ isLonger: true });
     if (!shape.isFirst) expect(await ofDeposed({ keep: 1 })).toMatchObject({ isLonger: false });
     expect(await restored()).toEqual({ "/orders": "acknowledged" });
-    expect((await verifyFolder(folder)).catalog.plan().at(-1)?.to.epoch).toBe(1 + shape.elections);
+    expect((await verifyDirectory(folder)).catalog.plan().at(-1)?.to.epoch).toBe(1 + shape.elections);
   });
 
   it.each([1, 2])("loses to a stopped server that has seen only %i elections since", async (elections) => {
@@ -62,7 +62,7 @@ describe("the backup of a deposed leader", () => {
     expect(await restored()).toEqual({ "/orders": "first" });
   });
 
-  it("is a base for increments, which give every point in time without its tail", async () => {
+  it("is a base for incremental backups, which give every point in time without its tail", async () => {
     const { ensemble, ofDeposed, ofLeader, restored, folder } = await crashed(5);
     await ofDeposed();
     await ensemble.elect(2);

@@ -1,32 +1,32 @@
-/** Reads a whole folder, and says to which moments it leads. */
+/** Reads a whole directory, and says to which moments it leads. */
 import type { BackupError } from "@rookery/zookeeper-files";
 import { readBlocks } from "../format.ts";
 import { Check } from "../restore.ts";
-import type { BackupFolder, Unusable } from "./backup-folder.ts";
+import type { BackupDirectory, Unusable } from "./backup-directory.ts";
 import { Catalog } from "./catalog.ts";
 import { type Backup, factsOf } from "./facts.ts";
 
-export interface FolderReport {
+export interface DirectoryReport {
   /** Only the backups that are whole. */
   readonly catalog: Catalog;
   readonly files: number;
   readonly bytes: number;
-  /** Files that are damaged, or no backups at all. */
+  /** Files that are corrupt, or no backups at all. */
   readonly unusable: readonly Unusable[];
 }
 
 /** Reads every byte. Where backups overlap, it also sees whether they are of the same log. */
-export async function verifyFolder(
-  folder: BackupFolder,
+export async function verifyDirectory(
+  directory: BackupDirectory,
   onProgress: (bytes: number) => void = () => {},
-): Promise<FolderReport> {
-  const { backups, unusable } = await folder.contents();
+): Promise<DirectoryReport> {
+  const { backups, unusable } = await directory.contents();
   const ends = new Set(backups.flatMap(({ from, to }) => [from.index, to.index]));
   const whole: Backup[] = [];
   const damaged: Unusable[] = [...unusable];
   for (const backup of backups) {
     try {
-      whole.push(await read(folder, backup, ends, onProgress));
+      whole.push(await read(directory, backup, ends, onProgress));
     } catch (error) {
       // Another writer may have removed it since it was listed.
       if ((error as BackupError).code !== "MISSING") damaged.push({ name: backup.name, error: error as Error });
@@ -41,12 +41,12 @@ export async function verifyFolder(
 }
 
 async function read(
-  folder: BackupFolder,
+  directory: BackupDirectory,
   backup: Backup,
   ends: ReadonlySet<number>,
   onProgress: (bytes: number) => void,
 ): Promise<Backup> {
-  const { name, open } = folder.part(backup);
+  const { name, open } = directory.part(backup);
   const check = new Check(name);
   const chains = new Map<number, number>();
   for await (const block of readBlocks(open(), name)) {
