@@ -68,7 +68,7 @@ rookery backup "$place" --data-dir origin --incremental --compress --encrypt-to 
 grep -q 'Backed up [0-9]* changes\?' increment
 rookery verify "$place" --identity key
 rookery restore "$place" --data-dir none && { echo "FAILED: restored without the key"; exit 1; }
-grep -q 'is encrypted: say with --identity' said
+grep -q 'is encrypted: specify the file' said
 rookery restore "$place" --data-dir last --identity key
 rookery restore "$place" --data-dir earlier --identity key --to-time "$moment"
 serve last "$((port + 1))"
