@@ -5,10 +5,10 @@ WORKDIR /clone
 COPY . .
 RUN npm install --global "$(node -p 'require("./package.json").packageManager.split("+")[0]')" \
  && pnpm install --frozen-lockfile \
- && pnpm release folder
+ && pnpm release directory
 
 FROM docker.io/library/debian:bookworm-slim
-# Process 1 loses signals until it has a handler, and Node needs a moment for that: so tini is process 1.
+# PID 1 ignores signals until it has a handler, and Node takes time to install one, so tini is PID 1.
 # The probes and start scripts that were written for ZooKeeper's images call the other programs.
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends curl netcat-openbsd openssl tini wget \

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts, stops and asks a server, with the commands, variables and answers that scripts expect of ZooKeeper's zkServer.sh.
+# Starts, stops and queries a server, with the commands, environment variables and output that scripts expect of ZooKeeper's zkServer.sh.
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$(readlink -f "$0")")/zkEnv.sh"
 
@@ -17,17 +17,17 @@ fail() {
   exit 1
 }
 
-# A server must be stoppable while its file has a wrong setting. So only this one line is read.
+# A server must be stoppable while its configuration is invalid, so only this one line is read.
 find_pid_file() {
   [ -z "${ZOOPIDFILE:-}" ] || return 0
   local data=${ROOKERY_DATA_DIR:-}
   [ -n "$data" ] || data=$(LC_ALL=C sed -nE '1s/^\xEF\xBB\xBF//; s/\s+$//; s/^\s*dataDir\s*[=: ]\s*"?([^"]*)"?$/\1/p' "$ZOOCFG" | tail -n 1)
-  [ -n "$data" ] || fail "FAILED: $ZOOCFG names no dataDir. Name one, or set ZOOPIDFILE."
-  [ -d "$data" ] || [ -z "${ZOO_DATADIR_AUTOCREATE_DISABLE:-}" ] || fail "FAILED: the data folder $data is missing."
+  [ -n "$data" ] || fail "FAILED: $ZOOCFG has no dataDir. Set it, or set ZOOPIDFILE."
+  [ -d "$data" ] || [ -z "${ZOO_DATADIR_AUTOCREATE_DISABLE:-}" ] || fail "FAILED: the data directory $data is missing."
   ZOOPIDFILE=$data/zookeeper_server.pid
 }
 
-# After a restart of the machine, the number in the file may be that of any program. During a move it may be ZooKeeper's.
+# After a reboot, the pid in the file may belong to any program. During a migration it may be ZooKeeper's.
 is_server() {
   [[ $1 =~ ^[0-9]+$ ]] && { tr '\0' ' ' <"/proc/$1/cmdline"; } 2>/dev/null | grep -qE ' serve --config |QuorumPeerMain'
 }
@@ -43,7 +43,7 @@ start() {
   ROOKERY_ROTATED_LOG_FILE=$out nohup "${serve[@]}" >>"$out" 2>&1 </dev/null &
   pid=$!
   printf %s "$pid" >"$ZOOPIDFILE"
-  # A server that waits for its own name or port runs, too.
+  # A server that still waits for its host name or port counts as started.
   until grep -q '^[^{].* listens' "$out" || [ "$SECONDS" -ge "$end" ]; do
     if ! kill -0 "$pid" 2>/dev/null; then
       rm -f "$ZOOPIDFILE"
@@ -83,7 +83,7 @@ case ${1:-} in
   version) echo "Rookery, version $("$rookery" --version)" ;;
   print-cmd) echo "${serve[*]@Q}" ;;
   *)
-    echo "Usage: $0 [--config FOLDER] start|start-foreground|stop|restart|status|version|print-cmd [FILE]" >&2
+    echo "Usage: $0 [--config DIRECTORY] start|start-foreground|stop|restart|status|version|print-cmd [FILE]" >&2
     exit 2
     ;;
 esac

@@ -1,29 +1,29 @@
 image:
-  # Where you have pushed the image. It must be said.
+  # Required: the repository to which you have pushed the image.
   repository: ""
   # Default: the chart's version. Quote a tag such as "1.0" or "0123": YAML reads it as a number, and drops the zero.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The servers. All of them vote. Those beyond the founders join and leave by themselves.
+# Number of servers. All are voters. Those beyond `founders` join and leave automatically.
 replicas: 3
-# The servers that begin the ensemble and always stay. It cannot be changed later. 1 is for trials.
+# Number of initial members, which bootstrap the ensemble and are never removed. Immutable. Use 1 only for testing.
 founders: 3
 
-# Lines of zoo.cfg, such as `jute.maxbuffer: 4194304`. They win over the chart's own. A change restarts one server after the other.
+# zoo.cfg settings, such as `jute.maxbuffer: 4194304`. They override the chart's own. A change triggers a rolling restart.
 settings: {}
-# More variables and volumes, for settings that are secret.
+# Extra environment variables and volumes, such as for secrets.
 env: []
 volumes: []
 volumeMounts: []
 
 persistence:
   size: 8Gi
-  # Default: the cluster's.
+  # Default: the cluster's default storage class.
   storageClass: ""
 
-# Scheduled backups, by a sidecar in each pod. `bucket` or `claimName` switches them on.
+# Scheduled backups, by a sidecar in each pod. `bucket` or `claimName` enables them.
 backup:
   # Such as s3://my-bucket/rookery/. Give each ensemble a prefix of its own.
   bucket: ""
@@ -33,11 +33,11 @@ backup:
   intervalSeconds: 600
   # One of them takes a full backup when the newest is this old.
   fullEvery: 24h
-  # How many full backups stay, with every point in time since the oldest.
+  # Retention: the number of full backups to keep. Any point in time since the oldest can be restored.
   keep: 14
-  # Public keys of age.
+  # Public keys (age recipients) to encrypt the backups to.
   encryptTo: []
-  # With monitoring.alerts: the age of the newest backup at which RookeryBackupOld fires, a quarter of an hour later.
+  # With monitoring.alerts: the age of the newest backup at which RookeryBackupOld becomes pending. It fires 15 minutes later.
   alertAfterSeconds: 3600
   # AWS_REGION, AWS_ENDPOINT_URL and access keys, such as envFrom: [{ secretRef: { name: s3 } }]. For an IAM role, set serviceAccountName.
   env: []
@@ -45,38 +45,38 @@ backup:
   resources:
     requests: { cpu: 10m, memory: 128Mi }
 
-# Starts an ensemble whose volumes are all empty from a backup. Switch it off again afterwards.
+# Restores a backup into an ensemble whose volumes are all empty. Disable it again afterwards.
 restore:
   enabled: false
-  # Default: where the backups go. Another bucket or a path below /backups makes a copy of another ensemble.
+  # Default: the backup target. Another bucket, or a path below /backups, clones another ensemble.
   from: ""
-  # Default: the newest data. Such as "2026-01-31T12:00:00Z".
+  # The point in time to restore. Default: the latest. Example: "2026-01-31T12:00:00Z".
   toTime: ""
   # The id that `rookery verify` prints, if several ensembles have backups of that time.
   ensemble: ""
-  # For encrypted backups: a secret whose entry `key` is the secret key of age.
+  # For encrypted backups: a Secret whose `key` entry holds the age identity.
   identitySecret: ""
 
 tls:
   # TLS between the servers, and for clients on port 2281.
   enabled: false
-  # An issuer of cert-manager that fills in ca.crt, such as { name: my-ca, kind: ClusterIssuer }. The chart then asks for the certificate.
+  # A cert-manager issuer that populates ca.crt, such as { name: my-ca, kind: ClusterIssuer }. The chart then requests the certificate.
   issuerRef: {}
-  # Or a secret that is there. Its certificate is for *.NAME-peers.NAMESPACE.svc.cluster.local, as a server and as a client.
+  # Alternatively, an existing Secret. Its certificate must be valid for *.NAME-peers.NAMESPACE.svc.cluster.local, for server and client auth.
   secretName: ""
-  # The secret's entries with key and certificate, and with the authority.
+  # The Secret's entries for the key with its certificate, and for the CA certificate.
   keyStore: tls-combined.pem
   trustStore: ca.crt
   # Whether port 2181 stays open, without TLS.
   plainPort: false
 
 networkPolicy:
-  # Only the servers reach each other's port, and only the bootstrap job reaches the admin port, which shows znodes.
+  # Restricts the peer port to the servers, and the admin port (which exposes znodes) to the bootstrap job.
   enabled: true
-  # Who may connect, as in `from` of a NetworkPolicy. Empty: everybody.
+  # Allowed sources, as in `from` of a NetworkPolicy. Empty: allow all.
   clients: []
   metrics: []
-  # Empty: nobody. Probes and `kubectl port-forward` need no entry.
+  # Empty: deny all. Probes and `kubectl port-forward` need no entry.
   admin: []
 
 monitoring:
@@ -85,7 +85,7 @@ monitoring:
   alerts: false
   # The labels by which your Prometheus selects them.
   labels: {}
-  # A ConfigMap that Grafana's sidecar finds.
+  # Creates a dashboard ConfigMap for Grafana's sidecar.
   dashboard: false
 
 resources:
@@ -98,13 +98,13 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
 podAnnotations: {}
-# Default: the namespace's default.
+# Default: the namespace's default service account.
 serviceAccountName: ""
-# Default: the servers prefer different nodes and zones.
+# Default: preferred anti-affinity across nodes and zones.
 affinity: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 clusterDomain: cluster.local
-# The name of all objects. Default: the release's, with "-rookery" behind it unless it has that word.
+# The name of all objects. Default: the release name, with the suffix "-rookery" unless it contains that word.
 fullnameOverride: ""

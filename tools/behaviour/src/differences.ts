@@ -113,7 +113,7 @@ export const DIFFERENCES = {
   "root-quota": {
     subject: "znodes",
     title: "A quota of the root",
-    zookeeper: "stops serving for good when /zookeeper/quota/zookeeper_limits is created",
+    zookeeper: "stops serving permanently when /zookeeper/quota/zookeeper_limits is created",
     rookery: "refuses to create it",
     why: "one request of one client must not end the service",
   },
@@ -181,8 +181,8 @@ export const DIFFERENCES = {
     subject: "limits",
     title: "A full disk",
     zookeeper: "stops when its disk is full",
-    rookery: "refuses writes with SYSTEMERROR while room is short; deletes, reads and sessions go on",
-    why: "an operator can make room without losing the service",
+    rookery: "refuses writes with SYSTEMERROR while disk space is low; deletes, reads and sessions go on",
+    why: "an operator can free disk space without losing the service",
     untested: "shown by the tests of the storage engine and of the member, on a small file system of their own",
   },
   founding: {

@@ -46,7 +46,8 @@ try {
 /** @param {readonly string[]} names */
 function release(names) {
   if (process.platform !== "linux") throw new Error("a release is made on Linux. `docker build .` works everywhere");
-  const steps = [...new Set(names)].filter((name) => name !== "folder").map(stepOf);
+  // Every release builds the directory. `folder` is its former name.
+  const steps = [...new Set(names)].filter((name) => name !== "directory" && name !== "folder").map(stepOf);
   for (const folder of [OUT, WORK, FOLDER]) {
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder, { recursive: true });
@@ -77,7 +78,7 @@ function makePortable() {
 /** @param {string} name */
 function stepOf(name) {
   const part = Object.hasOwn(PARTS, name) ? PARTS[name] : undefined;
-  const all = `folder, ${Object.keys(PARTS).join(", ")}`;
+  const all = `directory, ${Object.keys(PARTS).join(", ")}`;
   if (part === undefined) throw new Error(`there is no part "${name}". Name none for all, or some of: ${all}`);
   const program = part.needs.find((each) => spawnSync(each, ["--help"]).error === undefined);
   if (program === undefined)
