@@ -88,7 +88,7 @@ describe("the admin port over TLS", () => {
   });
 
   it("is not opened where nobody could have a good certificate", async () => {
-    await expect(open({ trustStore: undefined, clientAuth: "need" })).rejects.toThrow("no trust store says");
+    await expect(open({ trustStore: undefined, clientAuth: "need" })).rejects.toThrow("no trust store is configured");
     await expect(open({ keyStore: join(folder, "none.pem") })).rejects.toThrow("it does not exist");
   });
 });

@@ -95,7 +95,7 @@ function readIndefinite(bytes: Buffer, at: number, tag: number, depth: number): 
 }
 
 function truncated(): StoreError {
-  return new StoreError("it is cut off or damaged");
+  return new StoreError("it is truncated or corrupt");
 }
 
 /** The child at that place. Throws if there is none. */
@@ -122,7 +122,7 @@ export function oidOf({ body }: DerNode): string {
 }
 
 export function integerOf({ body }: DerNode): number {
-  if (body.length === 0 || body.length > 6) throw new StoreError("it holds a number that is too large");
+  if (body.length === 0 || body.length > 6) throw new StoreError("it contains a number that is too large");
   return body.readUIntBE(0, body.length);
 }
 

@@ -173,7 +173,7 @@ async function meshOf(
 ): Promise<PeerNetwork> {
   const { sid, members, listenOnAllIps } = ensemble;
   const self = members.find((member) => member.sid === sid);
-  if (self === undefined) throw new Error(`server ${sid} is not one of the ensemble's`);
+  if (self === undefined) throw new Error(`server ${sid} is not a member of the ensemble`);
   const login = ensemble.sasl === undefined ? undefined : await PeerLogin.open(ensemble.sasl, hostsOf(members), logger);
   const security = await peerTls(ensemble, logger);
   return new PeerMesh({
@@ -210,7 +210,7 @@ export async function peerTls(
   if (identity.material.trusted === 0) {
     identity.close();
     throw new StoreError(
-      "TLS between servers needs the authority that the others are trusted by: ssl.quorum.trustStore.location",
+      "TLS between servers needs a trust store with the peers' CA: set ssl.quorum.trustStore.location",
     );
   }
   return new PeerSecurity(identity, secure, secureAndPlain, RUNTIME);
@@ -225,7 +225,7 @@ function running(
   admin: AdminPort,
 ): RunningServer {
   const address = plain ?? secure;
-  if (address === undefined) throw new Error("there is no port for clients: set clientPort or secureClientPort");
+  if (address === undefined) throw new Error("there is no client port: set clientPort or secureClientPort");
   let settle: { resolve(): void; reject(error: Error): void };
   const stopped = new Promise<void>((resolve, reject) => {
     settle = { resolve, reject };

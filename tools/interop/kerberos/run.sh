@@ -89,7 +89,7 @@ together "servers log in with the tickets of kinit"
 principal mended aes256-cts
 by_hand mended wrong mended.keytab
 pair mended
-timeout 120 sh -c "until grep -q 'write the keytab anew' 1.log; do sleep 0.1; done" || fail "a wrong key is named"
+timeout 120 sh -c "until grep -q 'export the keytab again' 1.log; do sleep 0.1; done" || fail "a wrong key is named"
 [[ $(srvr "$port") != *Mode:* ]] || fail "a server with a wrong key serves"
 by_hand mended trial mended.keytab
 together "a wrong key is refused; the right one is taken under another version number, without a restart"

@@ -202,7 +202,7 @@ joining() {
   until_serving $(seq "$port" $((port + 2))) || fail "servers log in to each other on hosts of their own"
   member 4 "${lines[@]}"
   for n in {1..600}; do
-    if grep -q 'zkquorum/127.0.0.4@KAZOOTEST.ORG is nobody of this ensemble' "$work/joining4/log"; then break; fi
+    if grep -q 'zkquorum/127.0.0.4@KAZOOTEST.ORG is not a member of this ensemble' "$work/joining4/log"; then break; fi
     sleep 0.1
   done
   [ "$n" -lt 600 ] || fail "a server that nobody has added is refused"

@@ -94,7 +94,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
   });
 
   it.each([
-    ["ssl.keyStore.location=own.pem\nssl.crl=true", 2, "name the files with lists"],
+    ["ssl.keyStore.location=own.pem\nssl.crl=true", 2, "need CRL files"],
     ["ssl.keyStore.location=own.pem\nssl.ocspResponder=http://127.0.0.1/", 2, "needs ocsp=true"],
     ["", 2, "TLS needs a key and a certificate"],
     ["ssl.keyStore.location=own.pem", 0, "# Warning: the server would not start here with its settings ssl.*: own.pem"],

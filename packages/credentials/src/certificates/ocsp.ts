@@ -45,24 +45,24 @@ export function readOcspAnswer(
 ): "good" | "revoked" {
   const response = readDer(bytes);
   const status = child(response, 0).body[0];
-  if (status !== 0) throw new Error(`it refuses the question with status ${status}`);
+  if (status !== 0) throw new Error(`the responder rejected the request with status ${status}`);
   const typed = child(child(response, 1), 0);
-  if (oidOf(child(typed, 0)) !== BASIC) throw new Error("its answer is of an unknown type");
+  if (oidOf(child(typed, 0)) !== BASIC) throw new Error("the response has an unknown type");
   const basic = readDer(child(typed, 1).body);
-  if (!isSignedFor(issuer, basic, nowMs)) throw new Error("its answer is not signed by the authority, or for it");
+  if (!isSignedFor(issuer, basic, nowMs)) throw new Error("the response is not signed by the CA or its delegate");
   const [, , answers, more] = child(basic, 0).children.filter(({ tag }) => tag !== 0xa0);
   const id = idOf(certificate, issuer);
   const answer = answers?.children.find((one) => id.every((part, at) => part.equals(child(child(one, 0), at + 1).raw)));
-  if (answer === undefined) throw new Error("its answer is about another certificate");
+  if (answer === undefined) throw new Error("the response is for another certificate");
   const { tag } = child(answer, 1);
   if (tag === Status.revoked) return "revoked";
-  if (tag !== Status.good) throw new Error("it does not know the certificate");
+  if (tag !== Status.good) throw new Error("the responder does not know the certificate");
   if ([more, partOf(answer, 0xa1)].some((list) => new Extensions(list?.children[0]).critical.length > 0))
-    throw new Error("its answer has a critical extension that is not known here");
+    throw new Error("the response has an unsupported critical extension");
   const from = child(answer, 2);
   const to = partOf(answer, 0xa0)?.children[0] ?? from;
   if (momentOf(from) > nowMs + SKEW_MS || momentOf(to) < nowMs - SKEW_MS)
-    throw new Error("its answer is not valid now: look at both clocks");
+    throw new Error("the response is outside its validity period: check both clocks");
   return "good";
 }
 

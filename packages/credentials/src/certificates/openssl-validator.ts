@@ -52,7 +52,7 @@ export class OpensslValidator {
         const server = createServer({ ...options, requestCert: side === "client" });
         server.on("tlsClientError", reject).emit("connection", far);
         const client = connect({ ...options, socket: near, checkServerIdentity: () => undefined });
-        client.on("error", reject).on("close", () => reject(new Error("the handshake was cut off")));
+        client.on("error", reject).on("close", () => reject(new Error("the handshake was interrupted")));
         server.on("secureConnection", (socket) => {
           socket.on("error", reject);
           resolve(side === "client" ? socket : client);

@@ -34,7 +34,7 @@ export interface Occasion {
 
 /** How a reason names the certificate at that place of a path. What varies stands in brackets: the log counts reasons by the text before. */
 export function called({ name }: Certificate, at: number): string {
-  return at === 0 ? "its certificate" : `the certificate of its authority (${name})`;
+  return at === 0 ? "its certificate" : `its CA certificate (${name})`;
 }
 
 /** A reason for people, or undefined if there is no objection. */
@@ -51,29 +51,29 @@ export function objectionTo(path: Path, occasion: Occasion): string | undefined 
     if (flaw !== undefined) return `${called(one, at)} ${flaw}`;
   }
   if (satisfiesPolicies(path)) return undefined;
-  return "its certificate lacks a certificate policy that one of its authorities requires: see their policy constraints";
+  return "its certificate lacks a certificate policy that one of its CAs requires: see their policy constraints";
 }
 
 function flawOfSigner(signer: Certificate, below: readonly Certificate[], isAnchor: boolean): string | undefined {
   // A root of version 1 has no extensions, so it cannot say that it is an authority.
   const isOldRoot = isAnchor && signer.isSelfIssued && signer.isVersion1;
   const max = signer.authoritiesBelowMax ?? (isOldRoot ? Number.POSITIVE_INFINITY : -1);
-  if (max < 0) return "may not sign others: its basic constraints must say CA:TRUE";
+  if (max < 0) return "is not a CA: its basic constraints must have CA:TRUE";
   const counted = below.filter((one, at) => at === 0 || !one.isSelfIssued);
-  if (counted.length - 1 > max) return `allows only ${max} authorities below it`;
+  if (counted.length - 1 > max) return `allows only ${max} intermediate CAs below it`;
   if (counted.every((one, at) => permitsNames(signer, one, at === 0, isAnchor))) return undefined;
   return "may not sign these names: see its name constraints";
 }
 
 function flawOfDates({ fromMs, toMs, x509 }: Certificate, nowMs: number): string | undefined {
   if (nowMs > toMs) return `has expired (${x509.validTo}): renew it`;
-  return nowMs < fromMs ? "is not valid yet: look at both clocks" : undefined;
+  return nowMs < fromMs ? "is not valid yet: check both clocks" : undefined;
 }
 
 function flawOfForm(one: Certificate, isAnchor: boolean): string | undefined {
   const { critical } = one.extensions;
   const unknown = critical.find((name) => !(isAnchor ? KNOWN : PROCESSED).includes(name));
-  if (unknown !== undefined) return `has a critical extension that is not known here (${unknown})`;
+  if (unknown !== undefined) return `has an unsupported critical extension (${unknown})`;
   // OpenSSL reads this extension only when it checks policies.
   if (critical.includes(Extension.policies) && one.extensions.find(Extension.policies)?.tag !== Tag.sequence)
     return "has corrupt certificate policies";
@@ -88,7 +88,7 @@ function flawOfUse(one: Certificate, occasion: Occasion, isLeaf: boolean, isAnch
   const { extensions, purposes } = one;
   const { side } = occasion;
   if (purposes !== undefined && !purposes.includes(Purpose[side]) && !purposes.includes(Purpose.any))
-    return "is not meant for this side of a connection: its extended key usage must name both, or none";
+    return "is not meant for this side of a connection: its extended key usage must include serverAuth and clientAuth, or be absent";
   if (!isLeaf) return undefined;
   const isServer = side === "server";
   const enciphers = isServer && occasion.isKeyTransport === true;
@@ -100,7 +100,7 @@ function flawOfUse(one: Certificate, occasion: Occasion, isLeaf: boolean, isAnch
 }
 
 function flawOfStrength(one: Certificate, isAnchor: boolean, takesWeak: boolean): string | undefined {
-  if (hasWeakKey(one, takesWeak)) return "has a key that is too short: take RSA with 2048 bits, or a curve with 256";
+  if (hasWeakKey(one, takesWeak)) return "has a key that is too short: use at least RSA 2048 or a 256-bit curve";
   if (isAnchor || !hasWeakSignature(one, takesWeak)) return undefined;
-  return "is signed with a weak hash: have it signed with SHA-256";
+  return "is signed with a weak hash: reissue it with SHA-256";
 }

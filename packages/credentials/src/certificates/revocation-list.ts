@@ -14,7 +14,7 @@ const UNDERSTOOD: readonly string[] = [Extension.listScope, Extension.issuerKey,
 /** Reads all lists of a file in PEM or DER. Rejects with a {@link StoreError}. */
 export async function readRevocationLists(bytes: Buffer): Promise<readonly RevocationList[]> {
   const blocks = bytes.toString("latin1").split("-----BEGIN X509 CRL-----").slice(1);
-  if (blocks.length === 0 && bytes[0] !== Tag.sequence) throw new StoreError("it has no list in PEM or DER");
+  if (blocks.length === 0 && bytes[0] !== Tag.sequence) throw new StoreError("it contains no CRL in PEM or DER");
   const encoded = blocks.map((block) => Buffer.from(block.split("-", 1)[0] ?? "", "base64"));
   const lists: RevocationList[] = [];
   for (const one of blocks.length === 0 ? [bytes] : encoded) {
@@ -104,5 +104,5 @@ function placesOf(point: DerNode | undefined): readonly string[] {
 }
 
 function damaged(): StoreError {
-  return new StoreError("it is cut off or damaged");
+  return new StoreError("it is truncated or corrupt");
 }

@@ -10,7 +10,7 @@ import { type Certificate, comparable, Extension, type Path } from "./x509.ts";
 /** What a responder has said, or why it has said nothing of use. */
 export type Standing = "good" | "revoked" | { readonly unknown: string };
 
-const REVOKED = "has been revoked: give it another";
+const REVOKED = "has been revoked: issue a new one";
 
 export class Revocation {
   private readonly trust: Trust;
@@ -33,12 +33,12 @@ export class Revocation {
       if (answer === "revoked" || isListed) return `${who} ${REVOKED}`;
       const covering = lists.filter((list) => list.covers(one));
       if (answer === "good" || covering.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs <= toMs)) continue;
-      if (answer !== undefined) return `nobody says whether ${who} is revoked (ocsp): ${answer.unknown}`;
+      if (answer !== undefined) return `cannot determine whether ${who} is revoked (ocsp): ${answer.unknown}`;
       if (covering.length === 0)
-        return `there is no list of revoked certificates of the authority that signed ${who}: add one, or check none`;
+        return `there is no CRL of the CA that signed ${who}: add one, or disable CRL checks`;
       return covering.some(({ toMs }) => toMs < nowMs)
-        ? `the list of revoked certificates has expired: renew it (${issuer.name})`
-        : "the list of revoked certificates is not valid yet: look at this server's clock";
+        ? `the CRL has expired: renew it (${issuer.name})`
+        : "the CRL is not valid yet: check this server's clock";
     }
     return undefined;
   }

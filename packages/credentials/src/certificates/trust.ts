@@ -53,16 +53,16 @@ export class Trust {
     }
     if (first !== undefined) return first;
     if (leaf.isSelfIssued)
-      return "its certificate is signed by itself: add it to the trust store, or have an authority of the trust store sign one";
+      return "its certificate is self-signed: add it to the trust store, or have a trusted CA sign it";
     const [namesake] = this.named(comparable(leaf.issuer));
-    const hint = namesake === undefined ? "" : ` (${namesake.name} there has another key, or may not sign)`;
-    return `no authority of the trust store has signed its certificate${hint}: add the one that has`;
+    const hint = namesake === undefined ? "" : ` (${namesake.name} in the trust store has a different key, or is not a CA)`;
+    return `no CA in the trust store has signed its certificate${hint}: add the issuing CA`;
   }
 
   private async opensslObjectionTo(path: Path, { side }: Occasion): Promise<string | undefined> {
     const error = await this.openssl.errorOf(path, side);
     if (error === undefined) return undefined;
-    return `OpenSSL refuses its certificate chain (${error}): check the chain with openssl verify -purpose ssl${side}`;
+    return `OpenSSL rejects its certificate chain (${error}): check the chain with openssl verify -purpose ssl${side}`;
   }
 
   private *paths(

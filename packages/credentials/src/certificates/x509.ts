@@ -151,7 +151,7 @@ export function momentOf({ tag, body }: DerNode): number {
   const [, ...parts] = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(?:\.\d+)?Z$/.exec(century + text) ?? [];
   const ms =
     parts.length === 0 ? Number.NaN : Date.parse(`${parts.slice(0, 3).join("-")}T${parts.slice(3).join(":")}Z`);
-  if (Number.isNaN(ms)) throw new StoreError("it holds a time that cannot be read");
+  if (Number.isNaN(ms)) throw new StoreError("it contains a malformed time");
   return ms;
 }
 

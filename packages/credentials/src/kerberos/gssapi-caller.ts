@@ -70,20 +70,20 @@ export class GssapiCaller {
   /** The first token that is handed in is empty. Throws {@link SaslError}. */
   answer(token: Buffer): Buffer {
     const step = this.steps.next(token);
-    if (step.done) throw new SaslError("the Kerberos login is over");
+    if (step.done) throw new SaslError("the Kerberos exchange has already ended");
     return step.value;
   }
 
   private *converse(ticket: Ticket, nowMs: number): Generator<Buffer, void, Buffer> {
     const { bytes, micros, sequence } = apRequest(ticket, USAGE.authenticator, WISHES, nowMs);
     const reply = unframed(TOKEN.reply, yield framed(TOKEN.request, bytes));
-    if (reply === undefined) throw new SaslError("the other side does not prove who it is");
+    if (reply === undefined) throw new SaslError("the peer did not complete mutual authentication");
     const sealed = sealedOf(new Fields(within(readDer(reply), 0x6f)).get(2));
     const proof = new Fields(within(readDer(decrypt(ticket.session, USAGE.apReply, sealed.bytes)), 0x7b));
     if (timeOf(proof.get(0)) !== nowMs - (nowMs % 1000) || numberOf(proof.get(1)) !== micros)
-      throw new SaslError("the other side shows the proof of another login");
+      throw new SaslError("the peer's reply belongs to another authentication exchange");
     const [layers = 0] = unwrap(ticket.session, "acceptor", yield Buffer.alloc(0));
-    if ((layers & 1) === 0) throw new SaslError("the other side demands a security layer");
+    if ((layers & 1) === 0) throw new SaslError("the peer requires a SASL security layer");
     this.isComplete = true;
     yield wrap(ticket.session, "initiator", sequence, NO_LAYER);
   }

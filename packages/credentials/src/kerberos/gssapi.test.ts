@@ -77,7 +77,7 @@ describe("a login by Kerberos", () => {
     expect(server.step(Buffer.alloc(0)).token?.subarray(16, 20)).toEqual(Buffer.from([1, 0, 0, 0]));
     expect(server.step(client.wish()).user).toBe(BOB);
     expect(() => server.step(client.wish())).toThrow("over");
-    expect(() => login(true).step(clientWith(asked).token)).toThrow("does not want to know");
+    expect(() => login(true).step(clientWith(asked).token)).toThrow("did not request mutual");
   });
 
   it.each([
@@ -87,7 +87,7 @@ describe("a login by Kerberos", () => {
       { version: 2, key: newKey(18) },
       "has no key for zookeeper/h1.example.com@EXAMPLE.COM, encryption type 18",
     ],
-    ["a key that somebody made up", { key: newKey(18) }, "another key"],
+    ["a key that somebody made up", { key: newKey(18) }, "a different key"],
     ["a ticket that has ended", { endsMs: NOW - 400_000 }, "not valid now"],
     ["a client whose clock is wrong", { sentMs: NOW + 400_000 }, "are 400 s apart"],
     ["somebody else's ticket", { bearer: "eve@EXAMPLE.COM" }, "another's"],
@@ -177,7 +177,7 @@ describe("a keytab", () => {
   it("that is damaged says so", () => {
     const whole = keytabOf([{ principal: SERVICE, version: 1, key: newKey(18) }]);
     expect(() => parseKeytab(Buffer.from("[libdefaults]"))).toThrow("is not a keytab");
-    expect(() => parseKeytab(whole.subarray(0, 40))).toThrow("is cut off");
+    expect(() => parseKeytab(whole.subarray(0, 40))).toThrow("is truncated");
     whole[8] = 0xff;
     expect(() => parseKeytab(whole)).toThrow("damaged");
   });

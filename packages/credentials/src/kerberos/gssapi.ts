@@ -32,7 +32,7 @@ export class ReplayCache {
     }
     const once = createHash("sha256").update(authenticator).digest("base64");
     if (this.seen.has(once)) throw new SaslError("this Kerberos token has been used before");
-    if (this.seen.size >= this.max) throw new SaslError(`more than ${this.max} Kerberos logins within ten minutes`);
+    if (this.seen.size >= this.max) throw new SaslError(`more than ${this.max} Kerberos authentications within ten minutes`);
     this.seen.set(once, nowMs);
   }
 }
@@ -77,12 +77,12 @@ export class GssapiServer implements SaslExchange {
         return { token: this.offer() };
       case "layers": {
         const wish = unwrap(this.key as KerberosKey, "initiator", token);
-        if (wish[0] !== 1) throw new SaslError("the client wants a security layer, which ZooKeeper does not have");
+        if (wish[0] !== 1) throw new SaslError("the client requires a SASL security layer, which ZooKeeper does not support");
         // An identity that the client asks for follows. The ticket's identity counts instead.
         return { token: null, user: this.user };
       }
       default:
-        throw new SaslError("the Kerberos login is over");
+        throw new SaslError("the Kerberos exchange has already ended");
     }
   }
 
@@ -111,7 +111,7 @@ export class GssapiServer implements SaslExchange {
       this.stage = "agreed";
       return { token: this.reply(authenticator, session) };
     }
-    if (this.service.mutual === true) throw new SaslError("the other side does not want to know who this one is");
+    if (this.service.mutual === true) throw new SaslError("the peer did not request mutual authentication");
     // Java's client does this. Both sides then count from the client's number.
     const theirs = authenticator.find(7);
     this.sequence = theirs === undefined ? 0 : numberOf(theirs) >>> 0;
@@ -122,7 +122,7 @@ export class GssapiServer implements SaslExchange {
   private judge(granted: Fields, authenticator: Fields): void {
     const nowMs = this.service.nowMs();
     const owner = principalOf(granted, 2);
-    if (principalOf(authenticator, 1) !== owner) throw new SaslError("the Kerberos ticket is another's");
+    if (principalOf(authenticator, 1) !== owner) throw new SaslError("the Kerberos ticket belongs to another principal");
     const skewMs = Math.abs(timeOf(authenticator.get(5)) - nowMs);
     if (skewMs > SKEW_MS)
       throw new SaslError(

@@ -33,15 +33,15 @@ const PROOF_NEEDED = 25;
 /** The life that is asked for. The KDC shortens it. */
 const LIFE_MS = 86_400_000;
 const ERRORS: Readonly<Record<number, string>> = {
-  6: "it does not know the caller's principal",
-  7: "it does not know the service: see quorum.auth.kerberos.servicePrincipal, and the host in the server line",
-  12: "its policy forbids that",
-  14: "it allows no encryption type of the keys",
-  18: "the caller's principal is locked",
-  23: "the caller's key has expired",
-  24: "the key in the keytab is not the KDC's: write the keytab anew",
+  6: "the client principal is unknown",
+  7: "the service principal is unknown: check quorum.auth.kerberos.servicePrincipal, and the host in the server line",
+  12: "the KDC's policy forbids it",
+  14: "the KDC supports none of the keys' encryption types",
+  18: "the client principal is locked",
+  23: "the client's key has expired",
+  24: "the key in the keytab does not match the KDC's: export the keytab again",
   32: "the ticket in the cache has expired: run kinit",
-  37: "its clock and this one are too far apart",
+  37: "the clock skew is too great",
 };
 
 export function granterOf(client: string): string {
@@ -133,13 +133,13 @@ function granted(
   const code = errorCodeOf(answer);
   if (code !== undefined)
     throw new SaslError(
-      `the KDC gives ${client} no ticket for ${service}: ${ERRORS[code] ?? "see its log"} (error ${code})`,
+      `the KDC denied ${client} a ticket for ${service}: ${ERRORS[code] ?? "see its log"} (error ${code})`,
     );
   const reply = new Fields(within(readDer(answer), 0x61 + type));
   // The outer tag of the encrypted part differs from KDC to KDC. Only what this part says can be believed.
   const part = new Fields(readDer(readDer(open(sealedOf(reply.get(6)))).body));
-  if (numberOf(part.get(2)) !== nonce) throw new SaslError("the KDC's answer belongs to another question");
+  if (numberOf(part.get(2)) !== nonce) throw new SaslError("the KDC's reply does not match the request");
   const named = principalOf(part, 9);
-  if (named !== service) throw new SaslError(`the KDC gives a ticket for ${named}, and not for ${service}`);
+  if (named !== service) throw new SaslError(`the KDC issued a ticket for ${named} instead of ${service}`);
   return { client, service, bytes: reply.get(5).raw, session: keyOf(part.get(0)), endsMs: timeOf(part.get(7)) };
 }

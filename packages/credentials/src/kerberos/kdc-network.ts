@@ -26,7 +26,7 @@ export class KdcNetwork {
   /** Tries all KDCs over TCP, and then over UDP. */
   async ask(conf: Krb5Conf, realm: string, message: Buffer): Promise<Buffer> {
     const kdcs = (await kdcsOf(conf, realm)).slice(0, KDCS_MAX);
-    if (kdcs.length === 0) throw new SaslError(`no KDC of ${realm} is known: name one in krb5.conf, as kdc = HOST:88`);
+    if (kdcs.length === 0) throw new SaslError(`no KDC of ${realm} is configured: add one to krb5.conf, as kdc = HOST:88`);
     const ways = Object.entries({ TCP: overTcp, UDP: overUdp })
       .flatMap(([kind, send]) => kdcs.map((kdc) => ({ kdc, send, name: `${kdc.host}:${kdc.port} over ${kind}` })))
       .sort((a, b) => Number(b.name === this.worked) - Number(a.name === this.worked));
@@ -37,7 +37,7 @@ export class KdcNetwork {
         const answer = await send(kdc, message, signal);
         const code = errorCodeOf(answer);
         if (code === UNAVAILABLE) throw new Error("it is not available");
-        if (code === TOO_LONG) throw new Error("its answer needs TCP");
+        if (code === TOO_LONG) throw new Error("the reply is too large for UDP");
         this.worked = name;
         return answer;
       } catch (error) {
@@ -81,7 +81,7 @@ async function overTcp(kdc: Kdc, message: Buffer, signal: AbortSignal): Promise<
     held = Buffer.concat([held, chunk]);
     if (held.length < 4) continue;
     const end = 4 + held.readUInt32BE();
-    if (end > ANSWER_BYTES_MAX) throw new Error("its answer is too long");
+    if (end > ANSWER_BYTES_MAX) throw new Error("the reply is too long");
     if (held.length >= end) return held.subarray(4, end);
   }
   throw new Error("it closed the connection");

@@ -56,7 +56,7 @@ function profileOf({ type, key }: KerberosKey): Profile {
   const profile = PROFILES[type];
   if (profile === undefined)
     throw new SaslError(
-      `encryption type ${type} (${nameOfType(type)}) is not supported: give the principal keys for AES`,
+      `encryption type ${type} (${nameOfType(type)}) is not supported: create AES keys for the principal`,
     );
   if (key.length !== profile.keyBytes) throw new SaslError(`a key of type ${type} with ${key.length} bytes`);
   return profile;
@@ -127,7 +127,7 @@ export function verify(key: KerberosKey, usage: number, sum: Buffer, ...parts: r
 
 export function sameSum(right: Buffer, given: Buffer): void {
   if (right.length !== given.length || !timingSafeEqual(right, given))
-    throw new SaslError("a Kerberos token was made with another key, or was changed on its way");
+    throw new SaslError("a Kerberos token was encrypted with a different key, or was modified in transit");
 }
 
 export function encrypt(key: KerberosKey, usage: number, text: Buffer): Buffer {

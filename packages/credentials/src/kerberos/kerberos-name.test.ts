@@ -39,9 +39,9 @@ describe("what a principal is called in ACLs", () => {
   });
 
   it.each([
-    ["RULE:[1:$1]s/a/b", "no rule begins with"],
-    ["RULE:[1:$2]", "names more than $0, the realm, and $1 to $1"],
-    ["DEFAULT RULE:[1:$1](*)", "a regular expression that JavaScript does not understand"],
+    ["RULE:[1:$1]s/a/b", "invalid rule at"],
+    ["RULE:[1:$2]", "may only refer to $0 (the realm) and $1 to $1"],
+    ["DEFAULT RULE:[1:$1](*)", "a regular expression that is invalid in JavaScript"],
     ["default", 'no rule begins with "default"'],
   ])("cannot be decided by the rule %s", (authToLocal, message) => {
     expect(() => kerberosNamer({ authToLocal })).toThrow(message);

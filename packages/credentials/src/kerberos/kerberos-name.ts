@@ -62,7 +62,7 @@ export function kerberosNamer(naming: KerberosNaming): (principal: string) => st
       return result;
     }
     throw new SaslError(
-      `no rule of security.auth_to_local makes a short name of ${parts.slice(1).join("/")}@${parts[0]}`,
+      `no rule of security.auth_to_local matches ${parts.slice(1).join("/")}@${parts[0]}`,
     );
   }
 }
@@ -77,7 +77,7 @@ function parseRules(text: string, defaultRealm: string | undefined): readonly Ru
     if (match === null) {
       const rest = trimmed.slice(from).trim();
       throw new Error(
-        `no rule begins with ${JSON.stringify(rest.slice(0, 60))}: DEFAULT, or as RULE:[1:$1@$0](.*@EXAMPLE\\.COM)s/@.*//`,
+        `invalid rule at ${JSON.stringify(rest.slice(0, 60))}: expected DEFAULT, or a rule such as RULE:[1:$1@$0](.*@EXAMPLE\\.COM)s/@.*//`,
       );
     }
     const [whole, isDefault, count = "", format = "", fits, pattern, replacement = "", global] = match;
@@ -88,7 +88,7 @@ function parseRules(text: string, defaultRealm: string | undefined): readonly Ru
     const components = Number(count);
     const beyond = [...format.matchAll(/\$(\d*)/g)].find(([, n = ""]) => n === "" || Number(n) > components);
     if (beyond !== undefined || /\$(?!\d)/.test(replacement))
-      throw new Error(`${whole.trim()} names more than $0, the realm, and $1 to $${components}`);
+      throw new Error(`${whole.trim()} may only refer to $0 (the realm) and $1 to $${components}`);
     const wanted = fits === undefined ? undefined : regexOf(`^(?:${fits})$`, whole);
     const replaced = pattern === undefined ? undefined : regexOf(pattern, whole, global);
     rules.push((parts) => {
@@ -105,6 +105,6 @@ function regexOf(source: string, rule: string, flags = ""): RegExp {
   try {
     return new RegExp(source, flags);
   } catch {
-    throw new Error(`${rule.trim()} has a regular expression that JavaScript does not understand`);
+    throw new Error(`${rule.trim()} has a regular expression that is invalid in JavaScript`);
   }
 }

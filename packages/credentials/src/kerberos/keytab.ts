@@ -17,7 +17,7 @@ export function parseKeytab(bytes: Buffer): readonly KeytabEntry[] {
     const size = bytes.readInt32BE(at);
     at += 4;
     const end = at + Math.abs(size);
-    if (end > bytes.length) throw new Error("is cut off");
+    if (end > bytes.length) throw new Error("is truncated");
     // A negative size marks a hole that a deleted entry has left.
     if (size > 0) entries.push(entryOf(bytes.subarray(at, end)));
     at = end;
@@ -49,7 +49,7 @@ function entryOf(bytes: Buffer): KeytabEntry {
     const key = Buffer.from(bytes.subarray(at + 5, end));
     return { principal: `${names.join("/")}@${realm}`, type, version: long || short, key };
   } catch {
-    throw new Error("has a damaged entry");
+    throw new Error("has a corrupt entry");
   }
 }
 
@@ -112,7 +112,7 @@ export class Keytab {
     if (this.readAgain()) return this.open(usage, sealed);
     if (keys.some(isNamed)) throw failure;
     const which = `${this.principal}, encryption type ${type} (${nameOfType(type)}), version ${version ?? "unknown"}`;
-    throw new SaslError(`the keytab ${this.path} has no key for ${which}: write it anew from the KDC`);
+    throw new SaslError(`the keytab ${this.path} has no key for ${which}: export it again from the KDC`);
   }
 
   /** The newest comes first. */

@@ -6,7 +6,7 @@ export function parseTicketCache(bytes: Buffer): readonly Ticket[] {
   let at = 0;
   const take = (length: number) => {
     at += length;
-    if (at > bytes.length) throw new SaslError("the ticket cache is cut off");
+    if (at > bytes.length) throw new SaslError("the ticket cache is truncated");
     return bytes.subarray(at - length, at);
   };
   const number = (length = 4) => take(length).readUIntBE(0, length);

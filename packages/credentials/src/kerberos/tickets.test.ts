@@ -69,10 +69,10 @@ describe("a caller with a ticket", () => {
     const { server, ticket } = newService();
     const first = new GssapiCaller(ticket, NOW);
     const token = first.answer(NOTHING);
-    expect(() => first.answer(token)).toThrow("does not prove");
+    expect(() => first.answer(token)).toThrow("did not complete mutual");
     const second = new GssapiCaller(ticket, NOW + 1000);
     second.answer(NOTHING);
-    expect(() => second.answer(server.step(token).token as Buffer)).toThrow("another login");
+    expect(() => second.answer(server.step(token).token as Buffer)).toThrow("another authentication exchange");
     expect(() => second.answer(NOTHING)).toThrow("over");
   });
 
@@ -109,13 +109,13 @@ describe("the answer of a KDC", () => {
 
   it("counts only with the keytab's key, for this question and this service", async () => {
     expect((await answered({})).session).toEqual(ticket.session);
-    await expect(answered({}, newKey(18))).rejects.toThrow("another key");
-    await expect(answered({ 2: makeInteger(-1) })).rejects.toThrow("another question");
-    await expect(answered({ 10: makeName(client) })).rejects.toThrow(`gives a ticket for ${client}`);
+    await expect(answered({}, newKey(18))).rejects.toThrow("a different key");
+    await expect(answered({ 2: makeInteger(-1) })).rejects.toThrow("does not match the request");
+    await expect(answered({ 10: makeName(client) })).rejects.toThrow(`issued a ticket for ${client}`);
   });
 
   it("is explained when it is an error", async () => {
-    await expect(firstTicket(keytab, { ask: async () => errorOf(37), nowMs: () => NOW })).rejects.toThrow("its clock");
+    await expect(firstTicket(keytab, { ask: async () => errorOf(37), nowMs: () => NOW })).rejects.toThrow("clock skew");
   });
 
   it("comes over UDP when TCP brings none, and that way is then tried first", async () => {
@@ -166,9 +166,9 @@ describe("tickets", () => {
 
   it.each([
     [{ keytab }, "no KDC of R.TEST is known"],
-    [{ ticketCache: "KCM:0" }, "is no file"],
+    [{ ticketCache: "KCM:0" }, "is not a file"],
     [{ ticketCache: join(folder, "none") }, "run kinit"],
-    [{ ticketCache: file("half", Buffer.from("0504000000000001ffffffff00000000", "hex")) }, "cut off"],
+    [{ ticketCache: file("half", Buffer.from("0504000000000001ffffffff00000000", "hex")) }, "truncated"],
   ])("that cannot be had come with a reason (%#)", async (source, reason) => {
     const krb5Conf = file("quiet.conf", "[libdefaults]\ndns_lookup_kdc = false");
     await expect(fromKdc({ ...source, krb5Conf }, () => NOW)("a/b")).rejects.toThrow(reason);

@@ -97,9 +97,9 @@ async function fromCache({ ticketCache, principal }: TicketSource, conf: Krb5Con
   const name = ticketCache ?? conf.get("libdefaults default_ccache_name")?.[0] ?? "/tmp/krb5cc_%{uid}";
   const path = name.replace(/^FILE:/, "").replace(/%\{e?uid\}/g, `${process.getuid?.()}`);
   if (/^[A-Z]{2,}:/.test(path))
-    throw new SaslError(`the ticket cache ${path} is no file: name a keytab, or a file in KRB5CCNAME`);
+    throw new SaslError(`the ticket cache ${path} is not a file: configure a keytab, or set KRB5CCNAME to a file`);
   const bytes = await readFile(path).catch(({ code }) => {
-    throw new SaslError(`the ticket cache ${path} cannot be read (${code}): run kinit, or name a keytab`);
+    throw new SaslError(`the ticket cache ${path} cannot be read (${code}): run kinit, or configure a keytab`);
   });
   const isOwn = (client: string) =>
     principal === undefined || client === principal || client.startsWith(`${principal}@`);
@@ -107,6 +107,6 @@ async function fromCache({ ticketCache, principal }: TicketSource, conf: Krb5Con
     ({ client, service }) => isOwn(client) && service === granterOf(client),
   );
   if (first === undefined)
-    throw new SaslError(`the ticket cache ${path} has no ticket of ${principal ?? "anybody"}: run kinit`);
+    throw new SaslError(`the ticket cache ${path} has no ticket for ${principal ?? "any principal"}: run kinit`);
   return first;
 }

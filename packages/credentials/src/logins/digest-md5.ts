@@ -85,7 +85,7 @@ export class DigestMd5Server implements SaslExchange {
 
   /** The first token is empty. ZooKeeper does not look at it. */
   step(token: Buffer): SaslStep {
-    if (this.stage === "over") throw new SaslError("the DIGEST-MD5 login is over");
+    if (this.stage === "over") throw new SaslError("the DIGEST-MD5 exchange has already ended");
     if (this.stage === "begin") {
       this.stage = "asked";
       const challenge = `realm="${this.place.realm}",nonce="${this.nonce}",charset=utf-8,algorithm=md5-sess`;
@@ -142,7 +142,7 @@ export class DigestMd5Client {
     const { service, realm } = this.place;
     const said = directives(challenge.toString("latin1"));
     const nonce = said.get("nonce");
-    if (nonce === undefined || said.get("realm") !== realm) throw new SaslError("not a challenge of DIGEST-MD5");
+    if (nonce === undefined || said.get("realm") !== realm) throw new SaslError("not a DIGEST-MD5 challenge");
     const uri = `${service}/${realm}`;
     const [user, password] = [this.user, this.password];
     const bytes = (text: string) => Buffer.from(text, "latin1");
@@ -162,6 +162,6 @@ export class DigestMd5Client {
     const theirs = Buffer.from(directives(answer.toString("latin1")).get("rspauth") ?? "");
     const right = this.proof === undefined ? undefined : Buffer.from(proofOf(this.proof, ":"));
     if (right === undefined || theirs.length !== right.length || !timingSafeEqual(theirs, right))
-      throw new SaslError("the other side does not know the password either");
+      throw new SaslError("the peer failed to prove that it knows the password");
   }
 }

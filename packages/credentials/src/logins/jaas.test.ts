@@ -56,7 +56,7 @@ describe("a login file", () => {
   it.each([
     [
       'Server {\n m required\n user_a="hunter2"\n};',
-      "line 4: expected ; behind the last option of a login module, found }",
+      "line 4: expected ; after the last option of a login module, found }",
     ],
     [
       'Server {\n m required user_a="hunter2";\n}\n',
@@ -64,17 +64,17 @@ describe("a login file", () => {
     ],
     ["# note\n", "line 1: a comment begins with // here, not with #"],
     ["Server {\n m required user_a=p@ss;\n};", 'line 2: "@" must be in double quotes'],
-    ['Server {\n m required user_a="hunter2;\n};', "line 2: a text in quotes does not end in its line"],
+    ['Server {\n m required user_a="hunter2;\n};', "line 2: unterminated string"],
     ['Server { m user_a="hunter2"; };', "line 1: expected one of required, requisite, sufficient, optional"],
     ['Server { m required user_a "hunter2"; };', "line 1: expected = behind user_a, found a word"],
     [
       "Server { m required password=my hunter2; };",
-      "line 1: expected = behind the name of an option, or quotes around a value with blanks, found ;",
+      "line 1: expected = after the name of an option, or quotes around a value with spaces, found ;",
     ],
     [
       // biome-ignore lint/suspicious/noTemplateCurlyInString: the file says so
       'Server { m required user_a="${hunter2}"; };',
-      "line 1: what $ begins stands for a Java property that is not set",
+      "line 1: what $ begins refers to a Java property that is not set",
     ],
   ])("says where it is wrong and what belongs there, and no password: %j", (text, problem) => {
     expect(problemOf(text)).toBe(problem);

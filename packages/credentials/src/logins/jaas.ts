@@ -66,7 +66,7 @@ export function readJaas(
       const found = property(name);
       if (found === undefined) {
         const what = /^user_|password/i.test(option) ? "what $ begins" : all;
-        throw new JaasError(line, `${what} stands for a Java property that is not set`);
+        throw new JaasError(line, `${what} refers to a Java property that is not set`);
       }
       return found;
     });
@@ -81,10 +81,10 @@ export function readJaas(
       const name = word("the name of an option");
       // A password with blanks and without quotes reads as if its second word were the next option, which is not told then.
       const isSafe = options.size === 0 || tokens[at - 2]?.quoted === true;
-      sign("=", isSafe ? `behind ${name}` : "behind the name of an option, or quotes around a value with blanks");
+      sign("=", isSafe ? `after ${name}` : "after the name of an option, or quotes around a value with spaces");
       options.set(name, value(name));
     }
-    sign(";", "behind the last option of a login module");
+    sign(";", "after the last option of a login module");
     return { module, flag, options };
   };
 
@@ -93,11 +93,11 @@ export function readJaas(
     const { line } = next();
     const name = word("the name of a section");
     const modules: JaasModule[] = [];
-    sign("{", `behind ${name}`);
+    sign("{", `after ${name}`);
     while (next().sign !== "}") modules.push(entry());
     sign("}", "");
-    sign(";", `behind the } of ${name}`);
-    if (sections.has(name)) throw new JaasError(line, `section ${name} is there twice`);
+    sign(";", `after the } of ${name}`);
+    if (sections.has(name)) throw new JaasError(line, `section ${name} is defined twice`);
     if (modules.length > 0) sections.set(name, modules);
   }
   return sections;
@@ -123,7 +123,7 @@ function tokensOf(text: string): readonly Token[] {
 }
 
 function unexpected(sign: string): string {
-  if (sign === '"') return "a text in quotes does not end in its line";
+  if (sign === '"') return "unterminated string";
   if (sign === "#") return "a comment begins with // here, not with #";
   return `${JSON.stringify(sign)} must be in double quotes`;
 }

@@ -22,7 +22,7 @@ export async function readBcfks(bytes: Buffer, password: string): Promise<KeySto
   const check = child(whole, 1);
   const algorithm = oidOf(child(child(check, 0), 0));
   const hash = MACS[algorithm];
-  if (hash === undefined) throw new StoreError(`it is checked in a way that is not known here (${algorithm})`);
+  if (hash === undefined) throw new StoreError(`it uses an unsupported MAC algorithm (${algorithm})`);
   const key = await deriveKey(child(check, 1), secretFor("INTEGRITY_CHECK"), MAC_KEY_BYTES);
   checkHmac(hash, key, store.raw, child(check, 2).body);
   const second = child(store, 1);

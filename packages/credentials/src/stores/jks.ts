@@ -18,7 +18,7 @@ export function readJks(bytes: Buffer, password: string): KeyStore {
   const hasTypes = bytes.readUInt32BE(4) === 2;
   let at = 12;
   const take = (length: number): Buffer => {
-    if (at + length > content.length) throw new StoreError("it is cut off or damaged");
+    if (at + length > content.length) throw new StoreError("it is truncated or corrupt");
     at += length;
     return content.subarray(at - length, at);
   };
@@ -57,7 +57,7 @@ function openKey(sealed: Buffer, secret: Buffer, alias: string): Buffer {
     plain[at] = (plain[at] as number) ^ (mask[at % HASH_BYTES] as number);
   }
   if (!sha1(secret, plain).equals(sealed.subarray(-HASH_BYTES))) {
-    throw new StoreError(`its key ${alias} has a password of its own: give it the store's (keytool -keypasswd)`);
+    throw new StoreError(`its key ${alias} has a different password: change it to the store's (keytool -keypasswd)`);
   }
   return plain;
 }

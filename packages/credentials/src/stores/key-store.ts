@@ -18,12 +18,12 @@ export async function readKeyStore(bytes: Buffer, password: string): Promise<Key
     return await readerOf(bytes)(bytes, password);
   } catch (error) {
     if (error instanceof StoreError) throw error;
-    throw new StoreError(`it is damaged, or holds what Node's OpenSSL does not take (${(error as Error).message})`);
+    throw new StoreError(`it is corrupt, or Node's OpenSSL does not support its content (${(error as Error).message})`);
   }
 }
 
 function readerOf(bytes: Buffer): (bytes: Buffer, password: string) => KeyStore | Promise<KeyStore> {
-  if (bytes.length < 12) throw new StoreError("it is empty or cut off");
+  if (bytes.length < 12) throw new StoreError("it is empty or truncated");
   if (bytes.readUInt32BE(0) === JKS_MAGIC) return readJks;
   if (bytes[0] !== Tag.sequence) return readPem;
   return child(readDer(bytes), 0).tag === Tag.integer ? readPkcs12 : readBcfks;

@@ -63,7 +63,7 @@ export async function deriveKey(algorithm: DerNode, secret: Buffer, bytes: numbe
   }
   const prf = parameters.children.find((node, at) => at > 1 && node.tag === 0x30);
   const hash = prf === undefined ? "sha1" : HMACS[oidOf(child(prf, 0))];
-  if (hash === undefined) throw new StoreError("its password is hashed in a way that is not known here");
+  if (hash === undefined) throw new StoreError("it uses an unsupported key derivation function");
   return await derivePbkdf2(secret, salt, bounded(integerOf(child(parameters, 1))), bytes, hash);
 }
 
@@ -108,7 +108,7 @@ function addToEach(input: Buffer, part: Buffer, block: number): void {
 }
 
 function bounded(iterations: number): number {
-  if (iterations > ITERATIONS_MAX) throw new StoreError(`its password takes ${iterations} rounds to check`);
+  if (iterations > ITERATIONS_MAX) throw new StoreError(`its iteration count of ${iterations} is out of range`);
   return iterations;
 }
 
@@ -123,7 +123,7 @@ export async function decrypt(
   const parameters = child(algorithm, 1);
   if (name === PBES2) return await decryptPbes2(parameters, data, secret);
   const [keyBytes, rc2Bits] = OLD[name] ?? [0, 0];
-  if (keyBytes === 0) throw new StoreError(`it is encrypted in a way that is not known here (${name})`);
+  if (keyBytes === 0) throw new StoreError(`it uses an unsupported encryption scheme (${name})`);
   const salt = child(parameters, 0).body;
   const iterations = integerOf(child(parameters, 1));
   const key = await pkcs12Key(1, password, salt, iterations, keyBytes);
@@ -136,7 +136,7 @@ async function decryptPbes2(parameters: DerNode, data: Buffer, secret: Buffer): 
   const name = oidOf(child(scheme, 0));
   const [cipher, keyBytes] = CIPHERS[name] ?? [];
   if (cipher === undefined || keyBytes === undefined) {
-    throw new StoreError(`it is encrypted with a cipher that is not known here (${name})`);
+    throw new StoreError(`it uses an unsupported cipher (${name})`);
   }
   const key = await deriveKey(child(parameters, 0), secret, keyBytes);
   const how = child(scheme, 1);
@@ -167,7 +167,7 @@ function orWrongPassword<T>(step: () => T): T {
 }
 
 function wrongPassword(): StoreError {
-  return new StoreError("the password is wrong, or the file is damaged");
+  return new StoreError("the password is wrong, or the file is corrupt");
 }
 
 /** Throws unless the two are equal. */

@@ -6,7 +6,7 @@ import type { KeyStore } from "./store-content.ts";
 
 export function readPem(bytes: Buffer, password: string): KeyStore {
   const blocks = bytes.toString("latin1").match(/-----BEGIN ([A-Z0-9 ]+)-----[\s\S]+?-----END \1-----/g) ?? [];
-  if (blocks.length === 0) throw new StoreError("it is no PEM, PKCS12, JKS or BCFKS file");
+  if (blocks.length === 0) throw new StoreError("it is not a PEM, PKCS12, JKS or BCFKS file");
   const certificates = blocks
     .filter((block) => /^-----BEGIN (X509 |TRUSTED )?CERTIFICATE-/.test(block))
     .map((block) => Buffer.from(new X509Certificate(block).raw));
@@ -26,9 +26,9 @@ function privateKey(pem: string, password: string): KeyObject {
     const { code = "", message } = error as NodeJS.ErrnoException;
     const encrypted = /ENCRYPTED/.test(pem);
     if (encrypted && /unsupported/i.test(`${code} ${message}`)) {
-      throw new StoreError("its key is encrypted in an old way; write it anew: openssl pkcs8 -topk8 -in OLD -out NEW");
+      throw new StoreError("its key uses legacy encryption; convert it: openssl pkcs8 -topk8 -in OLD -out NEW");
     }
-    throw new StoreError(encrypted ? "the password does not open its private key" : "its private key is damaged");
+    throw new StoreError(encrypted ? "the password does not decrypt its private key" : "its private key is corrupt");
   }
 }
 

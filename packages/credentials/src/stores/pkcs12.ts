@@ -64,13 +64,13 @@ async function checkMac(mac: DerNode, safe: Buffer, password: string): Promise<v
   if (name === PBMAC1) {
     const derivation = child(child(algorithm, 1), 0);
     const hash = HMACS[oidOf(child(child(child(algorithm, 1), 1), 0))];
-    if (hash === undefined) throw new StoreError("it is checked in a way that is not known here");
+    if (hash === undefined) throw new StoreError("it uses an unsupported MAC algorithm");
     const key = await deriveKey(derivation, Buffer.from(password), integerOf(child(child(derivation, 1), 2)));
     checkHmac(hash, key, safe, stored);
     return;
   }
   const hash = HASHES[name];
-  if (hash === undefined) throw new StoreError(`it is checked in a way that is not known here (${name})`);
+  if (hash === undefined) throw new StoreError(`it uses an unsupported MAC algorithm (${name})`);
   const rounds = mac.children[2];
   const iterations = rounds === undefined ? 1 : integerOf(rounds);
   checkHmac(hash, await pkcs12Key(3, password, child(mac, 1).body, iterations, stored.length, hash), safe, stored);

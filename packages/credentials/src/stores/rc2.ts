@@ -16,7 +16,7 @@ const SHIFTS = [1, 2, 3, 5] as const;
 
 /** @param effectiveBits - 40 or 128, whatever the key's length is. */
 export function decryptRc2(key: Buffer, effectiveBits: number, iv: Buffer, data: Buffer): Buffer {
-  if (data.length === 0 || data.length % BLOCK !== 0) throw new StoreError("it is cut off or damaged");
+  if (data.length === 0 || data.length % BLOCK !== 0) throw new StoreError("it is truncated or corrupt");
   const words = expand(key, effectiveBits);
   const out = Buffer.alloc(data.length);
   let before = iv;

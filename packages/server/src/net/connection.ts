@@ -171,7 +171,7 @@ export class Connection implements Transport {
         "a request is longer than jute.maxbuffer: its connection was closed",
       );
     } else {
-      this.logger.debug({ address, error: message }, "connection closed: no such frame");
+      this.logger.debug({ address, error: message }, "connection closed: malformed frame");
     }
   }
 

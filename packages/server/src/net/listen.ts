@@ -33,10 +33,10 @@ const ATTEMPTS_PER_WARNING = 30;
 
 /** Errors that may be gone at the next attempt: the name is published later, or the predecessor lets go of the port. */
 const PASSING: Readonly<Record<string, string>> = {
-  ENOTFOUND: "the name is not known yet",
-  EAI_AGAIN: "the name server does not answer yet",
-  EADDRNOTAVAIL: "the address is not this machine's yet",
-  EADDRINUSE: "the port is still taken",
+  ENOTFOUND: "the host name does not resolve yet",
+  EAI_AGAIN: "the DNS server does not respond yet",
+  EADDRNOTAVAIL: "the address is not assigned to this machine yet",
+  EADDRINUSE: "the port is still in use",
 };
 
 /**

@@ -76,7 +76,7 @@ describe("TLS between members", () => {
     [
       "of another authority",
       certificates.issue({ commonName: "x", hosts: ["127.0.0.1"] }, other),
-      /no authority of the trust/,
+      /no CA in the trust/,
     ],
     [
       "for another host",

@@ -49,11 +49,11 @@ function schemeOf(provider: AuthenticationProvider, onFault: (reason: string) =>
     try {
       return question() === true;
     } catch (error) {
-      onFault(`it throws where ACLs are judged: ${error instanceof Error ? error.message : String(error)}`);
+      onFault(`it threw during an ACL check: ${error instanceof Error ? error.message : String(error)}`);
       return false;
     } finally {
       const ms = Math.round(performance.now() - beganMs);
-      if (ms > SLOW_MS) onFault(`it held up the whole server for ${ms} ms, where ACLs are judged`);
+      if (ms > SLOW_MS) onFault(`it blocked the server for ${ms} ms during an ACL check`);
     }
   };
   return {

@@ -14,9 +14,9 @@ const TOKEN_BYTES_MAX = 1 << 16;
 const LAST_WORD_MS = 1000;
 
 /** Why the other side may have left. The first text is for the side that was called, the second for the side that calls. */
-const CALLER_LEFT = "it closed the connection within its login: its own log says why";
+const CALLER_LEFT = "it closed the connection during SASL authentication: see its log";
 const CALLED_LEFT =
-  "it closed the connection within the login: perhaps quorum.auth.enableSasl is not set there, or its version does not know it";
+  "it closed the connection during SASL authentication: perhaps quorum.auth.enableSasl is not set there, or its version does not support it";
 
 export interface Frame {
   readonly kind: number;
@@ -118,7 +118,7 @@ export class LoginWire {
   async heard(): Promise<Frame> {
     const frame = await this.read();
     if (frame.kind !== KIND.refused) return frame;
-    throw new Error(`the other server refuses this one's login: ${frame.token.toString("utf8", 0, 500)}`);
+    throw new Error(`the peer rejected this server's credentials: ${frame.token.toString("utf8", 0, 500)}`);
   }
 
   /**

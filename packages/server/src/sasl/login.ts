@@ -61,8 +61,8 @@ export function exchanges(
 function digestOf(users: ReadonlyMap<string, string>, place: DigestPlace): () => SaslExchange {
   if (!hasMd5()) {
     throw new SaslSetupError(
-      "this Node's OpenSSL runs in FIPS mode and has no MD5, which SASL's DIGEST-MD5 needs: let clients log in by Kerberos or " +
-        "certificates, and remove the users from the login file, or run Node without FIPS mode",
+      "this Node's OpenSSL runs in FIPS mode and has no MD5, which SASL's DIGEST-MD5 needs: authenticate clients with Kerberos or " +
+        "certificates, and remove the users from the JAAS file, or run Node without FIPS mode",
     );
   }
   return () => new DigestMd5Server(place, (user) => users.get(user));
@@ -111,8 +111,8 @@ export function openKeytab(path: string, principal: string | undefined): Keytab 
 
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: "does not exist",
-  EACCES: "may not be read by this user",
-  EISDIR: "is a folder",
+  EACCES: "is not readable by this user",
+  EISDIR: "is a directory",
 };
 
 /** Chooses the mechanism by the first token. Kerberos begins with a ticket, DIGEST-MD5 with an empty token. */

@@ -47,13 +47,13 @@ describe("members that log in", () => {
   it("refuse who does not log in, and both say why", async () => {
     const { caller, called } = await two(undefined, ALL);
     await caller.hears(/^refused 2: this server talks only to those who log in/);
-    await expect.poll(() => called.logged.join()).toContain("it did not log in, which quorum.auth.serverRequireSasl");
+    await expect.poll(() => called.logged.join()).toContain("it did not authenticate, which quorum.auth.serverRequireSasl");
     expect(caller.count("up 2")).toBe(0);
   });
 
   it("refuse a wrong password, and both say why without it", async () => {
     const { caller, called } = await two({ ...ALL, learner: { user: "rookery", password: "hunter2" } }, ALL);
-    await caller.hears(/^refused 2: the other server refuses this one's login: user "rookery" is not known/);
+    await caller.hears(/^refused 2: the peer rejected this server's credentials: user "rookery" is not known/);
     await expect.poll(() => called.logged.join()).toContain('a login failed: user \\"rookery\\"');
     expect([...caller.logged, ...called.logged].join()).not.toMatch(/hunter2|peersecret/);
   });
@@ -102,7 +102,7 @@ describe("members that log in", () => {
     };
     expect(await answerTo("learner/h2.example.com@EXAMPLE.COM")).toBe("let in");
     for (const stranger of ["alice@EXAMPLE.COM", "http/h3.example.com@EXAMPLE.COM", "learner/h2.example.com@OTHER.ORG"])
-      expect(await answerTo(stranger)).toContain(`${stranger} is nobody of this ensemble`);
+      expect(await answerTo(stranger)).toContain(`${stranger} is not a member of this ensemble`);
   });
 
   it("are not held up by strangers that say nothing, too much or nonsense", async () => {

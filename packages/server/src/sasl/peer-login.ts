@@ -46,7 +46,7 @@ export interface PeerSaslOptions {
 }
 
 const STEPS_MAX = 8;
-const REFUSED_HERE = "a login failed: ";
+const REFUSED_HERE = "authentication failed: ";
 
 /** Begins logins with tickets at services, which are named as `service/host`. */
 export interface Kerberos {
@@ -83,7 +83,7 @@ export class PeerLogin {
     const login = new PeerLogin(options, hosts, needsKerberos ? await kerberosOf(learner, logger) : undefined, logger);
     if (login.begin === undefined) {
       throw new SaslSetupError(
-        "logins among servers need passwords or a keytab to check them with: a section QuorumServer in the login file",
+        "SASL between servers needs passwords or a keytab: add a QuorumServer section to the JAAS file",
       );
     }
     return login;
@@ -117,10 +117,10 @@ export class PeerLogin {
     if (!(await wire.begins())) {
       if (!this.options.demanded) return;
       const reason =
-        "this server talks only to those who log in (quorum.auth.serverRequireSasl): set quorum.auth.enableSasl and " +
+        "this server requires SASL authentication (quorum.auth.serverRequireSasl): set quorum.auth.enableSasl and " +
         "quorum.auth.learnerRequireSasl there";
       await wire.end(encodePeerMessage({ type: "helloReject", reason }));
-      throw new Error("it did not log in, which quorum.auth.serverRequireSasl demands");
+      throw new Error("it did not authenticate, which quorum.auth.serverRequireSasl requires");
     }
     try {
       await this.converse(wire);
@@ -140,7 +140,7 @@ export class PeerLogin {
       wire.say(user === undefined ? KIND.token : KIND.done, answer ?? Buffer.alloc(0));
       if (user !== undefined) return;
     }
-    throw new SaslError("the login has no end");
+    throw new SaslError("the SASL exchange has too many steps");
   }
 
   /**
@@ -156,7 +156,7 @@ export class PeerLogin {
     const isOwn = learner !== undefined && "service" in learner && learner.principal === user;
     if (isOwn || (isMember && name?.realm === own?.realm)) return;
     throw new SaslError(
-      `${user} is nobody of this ensemble: its host must be one of ${[...new Set(this.hosts)].join(", ")}. Add a new server first (reconfig -add)`,
+      `${user} is not a member of this ensemble: its host must be one of ${[...new Set(this.hosts)].join(", ")}. Add a new server first (reconfig -add)`,
     );
   }
 
@@ -173,7 +173,7 @@ export class PeerLogin {
     wire.say(KIND.token, Buffer.alloc(0));
     wire.say(KIND.token, client.answer((await wire.heard()).token));
     const { kind, token } = await wire.heard();
-    if (kind !== KIND.done) throw new Error("the other server does not end the login");
+    if (kind !== KIND.done) throw new Error("the peer did not complete the SASL exchange");
     client.verify(token);
   }
 
@@ -191,9 +191,9 @@ export class PeerLogin {
       }
     } catch (error) {
       this.kerberos?.onFailed?.(asked);
-      throw new Error(`no login at ${asked}: ${(error as Error).message}`);
+      throw new Error(`cannot authenticate to ${asked}: ${(error as Error).message}`);
     }
-    throw new Error("the login has no end");
+    throw new Error("the SASL exchange has too many steps");
   }
 }
 

@@ -44,6 +44,6 @@ export function objectionToProvider(value: unknown): string | undefined {
   if (BUILT_IN.includes(scheme)) return `has the scheme ${scheme}, which is built in`;
   if (typeof identify !== "function") return "has no function identify(credentials, client)";
   for (const [name, optional] of Object.entries({ isValidId, permits }))
-    if (optional !== undefined && typeof optional !== "function") return `has a ${name} that is no function`;
+    if (optional !== undefined && typeof optional !== "function") return `has a ${name} that is not a function`;
   return undefined;
 }

@@ -37,7 +37,7 @@ const NAME_LENGTH_MAX = 4096;
 const HANDSHAKE = 0x16;
 const VERSION = 0x03;
 
-const LEFT = "it left in the middle of its handshake: perhaps it does not trust this server's certificate";
+const LEFT = "it disconnected during the handshake: perhaps it does not trust this server's certificate";
 
 /** What is known of the other side when its connection is handed out. */
 export interface Proof {
@@ -129,7 +129,7 @@ export class TlsAcceptor {
     socket.on("error", ignore);
     if (outstandingMax > 0 && this.guests.size >= outstandingMax) {
       this.ports.onExceeded?.();
-      this.refuse(guest, `${outstandingMax} handshakes are under way (netty.server.outstandingHandshake.limit)`);
+      this.refuse(guest, `${outstandingMax} handshakes are in progress (netty.server.outstandingHandshake.limit)`);
       return;
     }
     this.guests.set(key, guest);
@@ -140,7 +140,7 @@ export class TlsAcceptor {
       if (begun) onRefused(guest.address, LEFT);
     });
     guest.timer = runtime.after(identity.options.detectionMs, () =>
-      this.refuse(guest, "it connected and said nothing (ssl.handshakeDetectionTimeoutMillis)"),
+      this.refuse(guest, "it connected and sent nothing (ssl.handshakeDetectionTimeoutMillis)"),
     );
     const onReadable = () => {
       const first = socket.read() as Buffer | null;
@@ -155,7 +155,7 @@ export class TlsAcceptor {
       } else if (plain) {
         this.handOut(guest, socket, PLAIN);
       } else {
-        this.refuse(guest, "it does not speak TLS, and this port takes nothing else");
+        this.refuse(guest, "it does not speak TLS, which this port requires");
       }
     };
     socket.on("readable", onReadable);
@@ -223,7 +223,7 @@ export class TlsAcceptor {
   ): Promise<string | undefined> {
     const { clientAuth, checkClientHostNames, checkHostNames } = this.ports.identity.options;
     if (shown === undefined) {
-      return clientAuth === "need" ? "it shows no certificate, and one is needed (clientAuth=need)" : undefined;
+      return clientAuth === "need" ? "it presented no certificate, and one is required (clientAuth=need)" : undefined;
     }
     if (subject === undefined) return "the name in its certificate cannot be read";
     const who = `; it is ${subject}`;
@@ -232,7 +232,7 @@ export class TlsAcceptor {
     if (!this.ports.checksAddresses || !checkHostNames || !checkClientHostNames || isFor(shown.leaf, address)) {
       return undefined;
     }
-    return `its certificate is not for its address ${address} (clientHostnameVerification)${who}`;
+    return `its certificate does not match its address ${address} (clientHostnameVerification)${who}`;
   }
 
   private onFailed(error: Error, socket: TLSSocket): void {

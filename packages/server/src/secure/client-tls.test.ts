@@ -120,7 +120,7 @@ describe("TLS for clients", () => {
     expect(await ask(wants.port, stranger)).toBe("");
     expect(await ask(wants.port, createAuthority({ commonName: "self", ...validity(-1, 9) }))).toBe("");
     expect(wants.warnings.join("\n")).toMatch(
-      /no authority of the trust store.*signed by itself: add it to the trust store/s,
+      /no CA in the trust store.*self-signed: add it to the trust store/s,
     );
     await using asksNobody = await serve({ clientAuth: "none" });
     expect(await ask(asksNobody.port, stranger)).toBe("imok");
@@ -132,7 +132,7 @@ describe("TLS for clients", () => {
   const here = certificates.issue({ commonName: "here", hosts: ["127.0.0.1"] });
   const crl = certificates.file("crl.pem", revocationList(authority, [revoked], validity(-1, 9)));
   it.each<[what: string, by: Credential | undefined, reason: RegExp]>([
-    ["no certificate", undefined, /shows no certificate, and one is needed \(clientAuth=need\)/],
+    ["no certificate", undefined, /presented no certificate, and one is required \(clientAuth=need\)/],
     [
       "an expired one",
       certificates.issue({ commonName: "old", ...validity(-9, -1) }),
@@ -141,12 +141,12 @@ describe("TLS for clients", () => {
     [
       "one of tomorrow",
       certificates.issue({ commonName: "new", ...validity(1, 2) }),
-      /not valid yet: look at both clocks/,
+      /not valid yet: check both clocks/,
     ],
     [
       "one of another authority",
       certificates.issue({ commonName: "x" }, selfSigned),
-      /no authority of the trust store/,
+      /no CA in the trust store/,
     ],
     ["a revoked one", revoked, /has been revoked/],
     ["one for another address", elsewhere, /not for its address 127.0.0.1/],
@@ -163,14 +163,14 @@ describe("TLS for clients", () => {
     expect(await answerTo(connectPlain(server.port), Buffer.from("160301000501000000ff", "hex"))).not.toContain("imok");
     const leaver = connectPlain(server.port);
     leaver.write(Buffer.from("16030102000100", "hex"), () => leaver.resetAndDestroy());
-    await vi.waitFor(() => expect(server.warnings.join("\n")).toMatch(/left in the middle/));
+    await vi.waitFor(() => expect(server.warnings.join("\n")).toMatch(/disconnected during the handshake/));
     expect(server.warnings.join("\n")).toContain("does not speak TLS");
     expect(await ask(server.port, client)).toBe("imok");
     expect(await ask(server.port, client, "mntr")).toContain("zk_outstanding_tls_handshake\t0\n");
     // Who does speak may be heard late on a busy machine, so only this one meets a server without patience.
     await using impatient = await serve({ detectionMs: 50 });
     expect(await answerTo(connectPlain(impatient.port), "")).toBe("");
-    expect(impatient.warnings.join("\n")).toContain("said nothing");
+    expect(impatient.warnings.join("\n")).toContain("sent nothing");
   });
 
   it("speaks the versions and suites that it is told to", async () => {
@@ -183,7 +183,7 @@ describe("TLS for clients", () => {
     ]);
     socket.destroy();
     expect(await ask(old.port, client, "ruok", { minVersion: "TLSv1.3" })).toBe("");
-    expect(old.warnings.join("\n")).toMatch(/no version of TLS that is allowed here/);
+    expect(old.warnings.join("\n")).toMatch(/none of the enabled TLS versions/);
   });
 
   it("counts who comes without a certificate", async () => {

@@ -118,10 +118,10 @@ const GOOD: readonly [what: string, tls: TlsOptions, chain: Chain][] = [
 ];
 
 const BAD: readonly [what: string, tls: TlsOptions, chain: Chain, reason: string][] = [
-  ["what a pinned certificate has signed", trusting([bob]), below(bob), "may not sign others"],
-  ["what a pinned one that signs itself has signed", trusting([self]), below(self), "may not sign others"],
-  ["what a pinned one with CA:FALSE has signed", trusting([noAuthority]), below(noAuthority), "may not sign others"],
-  ["what a pinned one with keyCertSign has signed", trusting([signingClient]), below(signingClient), "may not sign"],
+  ["what a pinned certificate has signed", trusting([bob]), below(bob), "is not a CA"],
+  ["what a pinned one that signs itself has signed", trusting([self]), below(self), "is not a CA"],
+  ["what a pinned one with CA:FALSE has signed", trusting([noAuthority]), below(noAuthority), "is not a CA"],
+  ["what a pinned one with keyCertSign has signed", trusting([signingClient]), below(signingClient), "is not a CA"],
   ["a certificate without the required policy", trusting([root]), below(partner), "lacks a certificate policy"],
   [
     "another policy",
@@ -174,12 +174,12 @@ const BAD: readonly [what: string, tls: TlsOptions, chain: Chain, reason: string
     [forge("::1", noAddresses), noAddresses],
     "name constr",
   ],
-  ["what a client has signed", trusting([root]), below(bob), "may not sign others"],
-  ["a pinned name with another key", trusting([bob]), [forge("bob", root), root], "no authority"],
-  ["a stranger who encloses a pinned certificate", trusting([self]), [forge("self"), self], "signed by itself"],
-  ["a certificate of the root above the anchor", trusting([issuing]), [bob, issuing, root], "no authority"],
-  ["an authority's name with another key", trusting([root]), [carol, twin], "has another key"],
-  ["a third authority of one name", trusting([root, twin]), below(forge("root", undefined, CA)), "has another key"],
+  ["what a client has signed", trusting([root]), below(bob), "is not a CA"],
+  ["a pinned name with another key", trusting([bob]), [forge("bob", root), root], "no CA"],
+  ["a stranger who encloses a pinned certificate", trusting([self]), [forge("self"), self], "self-signed"],
+  ["a certificate of the root above the anchor", trusting([issuing]), [bob, issuing, root], "no CA"],
+  ["an authority's name with another key", trusting([root]), [carol, twin], "has a different key"],
+  ["a third authority of one name", trusting([root, twin]), below(forge("root", undefined, CA)), "has a different key"],
   ["an expired certificate", trusting([issuing]), [forge("x", issuing, [], PAST)], "its certificate has expired"],
   ["an expired one of an expired root", trusting([oldRoot]), [forge("x", oldRoot, [], PAST)], "has expired"],
   ["an expired one that is pinned", trusting([ended]), [ended], "its certificate has expired"],
@@ -190,7 +190,7 @@ const BAD: readonly [what: string, tls: TlsOptions, chain: Chain, reason: string
     "an authority whose key is not for that",
     trusting([root]),
     below(forge("x", root, [...CA, usage(Usage.signs)])),
-    "no authority",
+    "no CA",
   ],
   ["an unknown critical extension", trusting([root]), [forge("x", root, [extension("1.2.3", NULL, true)])], "(1.2.3)"],
   ["an authority with a short key", trusting([root]), below(forge("x", root, CA, { key: rsa(512) })), "too short"],
@@ -220,30 +220,30 @@ const BAD: readonly [what: string, tls: TlsOptions, chain: Chain, reason: string
     [bob],
     "been revoked",
   ],
-  ["a certificate with only a namesake's list", trusting([root, twin], listOf(twin)), [bob], "there is no list"],
+  ["a certificate with only a namesake's list", trusting([root, twin], listOf(twin)), [bob], "there is no CRL"],
   [
     "a certificate with only a delta",
     trusting([root], listOf(root, [], NOW, extension(Extension.delta, integer(1)))),
     [bob],
-    "there is no list",
+    "there is no CRL",
   ],
   [
     "a certificate with only a list of authorities",
     trusting([root], listOf(root, [], NOW, scope(der(0x82, Buffer.of(255))))),
     [bob],
-    "there is no list",
+    "there is no CRL",
   ],
   [
     "a certificate with only another part of the list",
     trusting([root], listOf(root, [], NOW, scope(place))),
     [bob],
-    "there is no list",
+    "there is no CRL",
   ],
   [
     "a certificate whose list has ended",
     trusting([root], listOf(root, [], PAST.days)),
     [bob],
-    "certificates has expired",
+    "CRL has expired",
   ],
 ];
 
@@ -362,7 +362,7 @@ describe("OCSP", () => {
       (id) => ocspAnswer(id, { ...forge("r", root, RESPONDS), key: bob.key }, "good"),
       "not signed by",
     ],
-    ["refuses an old answer", (id) => ocspAnswer(id, root, "good", PAST.days), "not valid now"],
+    ["refuses an old answer", (id) => ocspAnswer(id, root, "good", PAST.days), "outside its validity"],
     [
       "refuses an answer for another number",
       (id) =>
@@ -379,10 +379,10 @@ describe("OCSP", () => {
       "another certificate",
     ],
     ["refuses a certificate that is not known", (id) => ocspAnswer(id, root, "unknown"), "does not know"],
-    ["refuses half an answer", (id) => ocspAnswer(id, root, "good").subarray(0, 99), "cut off"],
+    ["refuses half an answer", (id) => ocspAnswer(id, root, "good").subarray(0, 99), "truncated"],
     ["refuses an answer that is too long", () => Buffer.alloc(1 << 17), "longer than"],
     ["follows no redirection", (_, response) => void response.writeHead(302, { location: "/b" }).end(), "status 302"],
-    ["gives up on an answer that never ends", (_, response) => void response.write("0"), "no answer within"],
+    ["gives up on an answer that never ends", (_, response) => void response.write("0"), "no response within"],
   ])("%s", async (_, answer, verdict) => {
     const { named } = await responder(answer);
     expect(await atClientPort(tls, [forge("x", root, named)])).toContain(verdict);
@@ -397,14 +397,14 @@ describe("OCSP", () => {
 
   it("calls no address that a stranger names", async () => {
     const { named, asked } = await responder((id) => ocspAnswer(id, twin, "good"));
-    expect(await atClientPort(tls, [forge("x", twin, named), twin])).toContain("no authority");
+    expect(await atClientPort(tls, [forge("x", twin, named), twin])).toContain("no CA");
     expect(asked).toEqual([]);
   });
 
   it("needs a responder from the settings or a list for a certificate that names none", async () => {
     const { url } = await responder((id) => ocspAnswer(id, root, "good"));
     const fixed = { ocsp: true, ocspResponder: url };
-    expect(await atClientPort(tls, [bob])).toContain("names no responder");
+    expect(await atClientPort(tls, [bob])).toContain("no OCSP responder");
     expect(await atClientPort({ ...tls, ...fixed, checkRevocation: true }, [bob])).toBe(SERVED);
     expect(await atClientPort({ ...trusting([root], listOf(root)), ocsp: true }, [bob])).toBe(SERVED);
     expect(await atClientPort({ ...trusting([root], listOf(root, [bob])), ...fixed }, [bob])).toContain("been revoked");
@@ -482,7 +482,7 @@ describe("a server with TLS", () => {
   it("refuses what only OpenSSL objects to", async () => {
     const pinned = forge("x", root, [usage(Usage.signsLists)]);
     expect(await atClientPort(trusting([pinned]), [pinned])).toContain(
-      "OpenSSL refuses its certificate chain (INVALID_PURPOSE)",
+      "OpenSSL rejects its certificate chain (INVALID_PURPOSE)",
     );
   });
 
@@ -508,7 +508,7 @@ describe("a server with TLS", () => {
   it("serves a chain that is out of order once the trust store has its root", async () => {
     const knock = await CLIENT_PORT.open({ ...trusting([twin]), reload: true });
     const chain: Chain = [forge("deep", lower), issuing, lower];
-    expect((await knock(chain)).verdict).toContain("no authority");
+    expect((await knock(chain)).verdict).toContain("no CA");
     files.file(`${count}.pem`, toPem(root.certificate));
     await expect.poll(async () => (await knock([bob])).verdict, { timeout: 20_000, interval: 200 }).toBe(SERVED);
     expect((await knock(chain)).verdict).toBe(SERVED);
@@ -516,7 +516,7 @@ describe("a server with TLS", () => {
 
   it("gives up on authorities that all sign each other", async () => {
     const maze = Array.from({ length: 9 }, () => forge("root", twin, CA, { key: twin.key }));
-    expect(await atClientPort(trusting([issuing]), [carol, ...maze])).toContain("no authority");
+    expect(await atClientPort(trusting([issuing]), [carol, ...maze])).toContain("no CA");
   });
 
   it("speaks suites with DHE, and names those that it leaves out", async () => {

@@ -49,10 +49,10 @@ export function checkTlsSettings(
 ): asserts options is SettledTlsOptions & { readonly keyStore: string } {
   const { keyStore, revocationLists, checkRevocation, ocsp, ocspResponder } = options;
   if (keyStore === undefined)
-    throw new StoreError("TLS needs a key and a certificate: name their file as the key store");
+    throw new StoreError("TLS needs a key and a certificate: configure a key store");
   if (checkRevocation && revocationLists.length === 0 && !ocsp) {
     throw new StoreError(
-      "to refuse revoked certificates (crl), name the files with lists of them (crlFiles): Node fetches none",
+      "revocation checks (crl) need CRL files (crlFiles): Node does not download CRLs",
     );
   }
   if (ocspResponder !== undefined && !(ocsp && /^https?:\/\//i.test(ocspResponder) && URL.canParse(ocspResponder)))
@@ -89,7 +89,7 @@ export async function loadMaterial(options: SettledTlsOptions): Promise<Material
   try {
     createSecureContext(context);
   } catch (error) {
-    throw new StoreError(`${keyStore} and the settings beside it cannot be used: ${(error as Error).message}`);
+    throw new StoreError(`${keyStore} cannot be used with these TLS settings: ${(error as Error).message}`);
   }
   const known = lists.map(({ list }) => list);
   return {
@@ -133,7 +133,7 @@ async function openLists(file: string): Promise<Material["lists"]> {
   try {
     return (await readRevocationLists(bytes)).map((list) => ({ file, list }));
   } catch (error) {
-    throw new StoreError(`${file} is no list of revoked certificates: ${(error as Error).message}`);
+    throw new StoreError(`${file} is not a CRL: ${(error as Error).message}`);
   }
 }
 
@@ -142,7 +142,7 @@ async function read(path: string): Promise<Buffer> {
     return await readFile(path);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const reasons: Readonly<Record<string, string>> = { ENOENT: "it does not exist", EACCES: "this user may not" };
+    const reasons: Readonly<Record<string, string>> = { ENOENT: "it does not exist", EACCES: "permission denied" };
     throw new StoreError(`${path} cannot be read: ${reasons[code ?? ""] ?? message}`);
   }
 }

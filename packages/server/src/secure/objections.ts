@@ -5,11 +5,11 @@ export function handshakeObjection({ code = "", message }: NodeJS.ErrnoException
   switch (code) {
     case "ERR_SSL_UNSUPPORTED_PROTOCOL":
     case "ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION":
-      return "it speaks no version of TLS that is allowed here: see ssl.enabledProtocols";
+      return "it supports none of the enabled TLS versions: see ssl.enabledProtocols";
     case "ERR_SSL_NO_SHARED_CIPHER":
     case "ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE":
     case "ERR_SSL_SSL/TLS_ALERT_HANDSHAKE_FAILURE":
-      return "it has no cipher suite in common with this server: see ssl.ciphersuites, and the kind of the server's key";
+      return "it has no cipher suite in common with this server: see ssl.ciphersuites, and the type of the server's key";
     case "ERR_SSL_TLSV1_ALERT_UNKNOWN_CA":
     case "ERR_SSL_SSLV3_ALERT_CERTIFICATE_UNKNOWN":
     case "ERR_SSL_SSL/TLS_ALERT_CERTIFICATE_UNKNOWN":
@@ -17,9 +17,9 @@ export function handshakeObjection({ code = "", message }: NodeJS.ErrnoException
     case "ERR_SSL_SSL/TLS_ALERT_BAD_CERTIFICATE":
     case "ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED":
     case "ERR_SSL_SSL/TLS_ALERT_CERTIFICATE_EXPIRED":
-      return "it does not trust this server's certificate: give it the authority that signed that";
+      return "it does not trust this server's certificate: add the issuing CA to its trust store";
     case "ERR_TLS_HANDSHAKE_TIMEOUT":
-      return "its handshake took too long";
+      return "its handshake timed out";
     default:
       return `its handshake failed: ${message}`;
   }

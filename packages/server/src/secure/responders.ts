@@ -42,12 +42,12 @@ export class Responders {
     const awaited = this.awaited.get(id);
     if (awaited !== undefined) return awaited;
     const address = this.fixed ?? responderOf(certificate);
-    if (address === undefined) return { unknown: "it names no responder: set ocspResponder, or name lists (crlFiles)" };
-    if (this.awaited.size >= QUESTIONS_MAX) return { unknown: `${QUESTIONS_MAX} questions wait for a responder` };
+    if (address === undefined) return { unknown: "it has no OCSP responder URL: set ocspResponder, or configure CRLs (crlFiles)" };
+    if (this.awaited.size >= QUESTIONS_MAX) return { unknown: `${QUESTIONS_MAX} OCSP requests are already pending` };
     const { origin } = new URL(address);
     const asked = this.post(address, ocspRequest(certificate, issuer))
       .then((answer) => readOcspAnswer(answer, certificate, issuer, this.runtime.wallMs()))
-      .catch(({ message, code }: NodeJS.ErrnoException) => ({ unknown: `asking ${origin} failed: ${message || code}` }))
+      .catch(({ message, code }: NodeJS.ErrnoException) => ({ unknown: `the request to ${origin} failed: ${message || code}` }))
       .then((standing) => this.keep(id, standing));
     this.awaited.set(id, asked);
     return asked;
@@ -71,12 +71,12 @@ export class Responders {
   private async post(address: string, question: Buffer): Promise<Buffer> {
     // A server that asks nobody does not load HTTP.
     const http = await (/^https:/i.test(address) ? import("node:https") : import("node:http"));
-    if (this.closed) throw new Error("this server stops");
+    if (this.closed) throw new Error("this server is stopping");
     const headers = { "content-type": "application/ocsp-request" };
     const request = http.request(address, { method: "POST", headers, agent: false });
     this.requests.add(request);
     const timer = this.runtime.after(ANSWER_MS_MAX, () =>
-      request.emit("error", new Error(`no answer within ${ANSWER_MS_MAX} ms`)),
+      request.emit("error", new Error(`no response within ${ANSWER_MS_MAX} ms`)),
     );
     try {
       return await new Promise<Buffer>((resolve, reject) => {
@@ -92,12 +92,12 @@ export class Responders {
 }
 
 async function bodyOf(response: IncomingMessage): Promise<Buffer> {
-  if (response.statusCode !== 200) throw new Error(`it answers with HTTP status ${response.statusCode}`);
+  if (response.statusCode !== 200) throw new Error(`it responded with HTTP status ${response.statusCode}`);
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > ANSWER_BYTES_MAX) throw new Error(`its answer is longer than ${ANSWER_BYTES_MAX} bytes`);
+    if (bytes > ANSWER_BYTES_MAX) throw new Error(`the response is longer than ${ANSWER_BYTES_MAX} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

@@ -32,7 +32,7 @@ export async function openSecurePort({ name, tls, plain }: SecurePortOptions, lo
   const identity = await TlsIdentity.open(name, tls, RUNTIME, logger);
   if (identity.options.clientAuth === "need" && identity.material.trusted === 0) {
     identity.close();
-    throw new StoreError("callers must show a certificate, and no trust store says which ones are good");
+    throw new StoreError("client certificates are required, but no trust store is configured");
   }
   const refusals = new Refusals(logger, RUNTIME);
   const onRefused = (address: string, reason: string) =>

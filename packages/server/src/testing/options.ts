@@ -138,7 +138,7 @@ function checkServerOption(asker: string, name: string, value: unknown): void {
     const all = ["port", "superPassword", "logger", "openEngine", ...known];
     throw new TypeError(`${asker}: there is no option ${name}.${suggestion(name, all)} There are ${all.join(", ")}`);
   }
-  if (FIXED.has(name)) throw new TypeError(`${asker}: ${name} is not for tests to choose`);
+  if (FIXED.has(name)) throw new TypeError(`${asker}: ${name} cannot be set for a test server`);
   if (name === "fourLetterWords" && value === "*") return;
   if (name === "fourLetterWords" || name === "enforceAuthSchemes") {
     if (Array.isArray(value) && value.every((word) => typeof word === "string")) return;

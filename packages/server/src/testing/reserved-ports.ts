@@ -39,7 +39,7 @@ export async function reservePorts(count: number, groups: readonly number[] = [0
     }
     release();
   }
-  throw new Error(`there are no ${count} free neighbouring ports from ${PORT_MIN} to ${PORT_MAX}`);
+  throw new Error(`there are no ${count} consecutive free ports from ${PORT_MIN} to ${PORT_MAX}`);
 }
 
 function marked(port: number): Promise<Socket | undefined> {

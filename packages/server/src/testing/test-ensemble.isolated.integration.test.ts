@@ -103,7 +103,7 @@ it("loses a reply at one server only", async () => {
 
 it.each<[Record<string, unknown>, RegExp]>([
   [{ servers: 0 }, /servers is 0, and should be a whole number from 1 to 7/],
-  [{ port: 2181 }, /each server has a port of the system's choice/],
+  [{ port: 2181 }, /port cannot be set; each server gets a free one/],
   [{ tick: 1 }, /startTestEnsemble: there is no option tick/],
 ])("refuses the options %j", async (options, message) => {
   await expect(startTestEnsemble(options as TestEnsembleOptions)).rejects.toThrow(message);

@@ -39,7 +39,7 @@ const ELECTION_TIMEOUT_MS = 400;
 export async function startTestEnsemble(options: TestEnsembleOptions = {}): Promise<TestEnsemble> {
   const { servers = SERVERS, ...rest } = options;
   checkCount("startTestEnsemble", "servers", servers, 1, SERVERS_MAX);
-  if ("port" in rest) throw new TypeError("startTestEnsemble: each server has a port of the system's choice");
+  if ("port" in rest) throw new TypeError("startTestEnsemble: port cannot be set; each server gets a free one");
   const ensemble = new LocalEnsemble(checkOptions("startTestEnsemble", rest), servers);
   try {
     await ensemble.start();

@@ -170,5 +170,5 @@ class ForeignServer extends Gated implements TestGate {
 
 function checkSession(asker: string, id: unknown): void {
   if (typeof id !== "bigint") throw new TypeError(`${asker}: the session id is a ${typeof id}, and should be a bigint`);
-  if (id === 0n) throw new RangeError(`${asker}: ${formatSessionId(id)} is no session's id`);
+  if (id === 0n) throw new RangeError(`${asker}: ${formatSessionId(id)} is not a session id`);
 }

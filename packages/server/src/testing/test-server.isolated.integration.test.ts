@@ -72,7 +72,7 @@ describe("a test server", () => {
       { tickTime: 100 },
       /startTestServer: there is no option tickTime\. Did you mean tickTimeMs\? There are port, .*tickTimeMs/,
     ],
-    [{ clientPort: 2181 }, /clientPort is not for tests to choose/],
+    [{ clientPort: 2181 }, /clientPort cannot be set for a test server/],
     [{ port: "2181" }, /port is "2181", and should be a whole number from 0 to 65535/],
     [{ tickTimeMs: 0 }, /tickTimeMs is 0, and should be a whole number from 10/],
     [{ maxConnections: -1 }, /maxConnections is -1/],
@@ -328,7 +328,7 @@ describe("expireSession", () => {
   it("rejects for a session that there is not", async () => {
     const server = await start();
     await expect(server.expireSession(7n)).rejects.toThrow("the server knows no session 0x0000000000000007");
-    await expect(server.expireSession(0n)).rejects.toThrow(/no session's id/);
+    await expect(server.expireSession(0n)).rejects.toThrow(/not a session id/);
   });
 });
 
@@ -355,7 +355,7 @@ describe("restart, kill and start", () => {
     await server.kill();
     await client.closed;
     await expect(RawClient.open(server.port)).rejects.toThrow(ConnectionLost);
-    await expect(server.expireSession(client.id)).rejects.toThrow(/does not run/);
+    await expect(server.expireSession(client.id)).rejects.toThrow(/is not running/);
     await server.start();
     expect(await (await open(server, client)).exists("/kept")).toMatchObject({ error: 0 });
   });
