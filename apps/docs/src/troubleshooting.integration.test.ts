@@ -73,7 +73,7 @@ describe("the messages of a source", () => {
       logger[level]({ code: up ? "IS_UP" : "IS_DOWN" }, up ? "up" : "down");
       logger.debug({}, "details");
       logger.warn({ code, ...fields }, message);
-      this.refusals.tell("key", { code: "C_D" }, "refused: " + key);
+      this.refusals.record("key", { code: "C_D" }, "refused: " + key);
       yield warning("E_F", "odd");
       throw new StorageError("FULL", "disk full");`);
     expect(logged).toEqual([

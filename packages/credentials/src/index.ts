@@ -1,9 +1,10 @@
 /**
- * The files by which programs for Java prove who they are: key stores, certificates, login files and keytabs. This package reads them in
- * Node, and makes certificates for trials. It serves no connection: TLS on sockets is left to the caller.
+ * Credential files of Java programs: key stores, certificates, JAAS files and keytabs. This package reads them in
+ * Node, and makes certificates for tests. It serves no connection: TLS on sockets is left to the caller.
  */
 
 export {
+  type CertificateOptions,
   type Credential,
   createAuthority,
   issue,

@@ -1,5 +1,5 @@
 /**
- * For other packages of Rookery only; it promises nothing to anybody else. It has the rules of trust and revocation, the mechanisms of
+ * For other packages of Rookery only; it has no compatibility guarantee. It has the rules of trust and revocation, the mechanisms of
  * SASL, and the parts of which tests make certificates and tickets.
  */
 
@@ -21,12 +21,12 @@ export { RC4 } from "./kerberos/rc4.ts";
 export { clientWith, keytabOf, newKey } from "./kerberos/staged.ts";
 export { fromKdc, Tickets } from "./kerberos/tickets.ts";
 export {
-  CLIENT_PLACE,
+  CLIENT_SCOPE,
   DigestMd5Client,
   DigestMd5Server,
-  type DigestPlace,
+  type DigestScope,
   hasMd5,
-  PEER_PLACE,
+  PEER_SCOPE,
 } from "./logins/digest-md5.ts";
 export type { SaslExchange, SaslStep } from "./logins/exchange.ts";
 export { chainOf } from "./stores/chain.ts";

@@ -46,7 +46,7 @@ export interface EnsembleOptions {
   readonly initLimit: number;
   /** After how many ticks a silent peer is given up. This also bounds `electionTimeoutMs`. */
   readonly syncLimit: number;
-  /** How long a leader may be silent before it is taken for dead, in milliseconds. Undefined means 2000, or less when ticks are short. */
+  /** How long a leader may be silent before it is considered dead, in milliseconds. Undefined means 2000, or less when ticks are short. */
   readonly electionTimeoutMs: number | undefined;
   /** Whether to listen for peers on every address, and not only on that of this server's own host. zoo.cfg: quorumListenOnAllIPs */
   readonly listenOnAllIps: boolean;
@@ -63,7 +63,7 @@ export interface EnsembleOptions {
   readonly leaderServes: boolean;
   /** The operator vouches that this server may vote though its disk is empty: there was an `initialize` marker. */
   readonly vouched: boolean;
-  /** Whether empty disks may found an ensemble without being vouched for. Default: true. zookeeper.db.autocreate */
+  /** Whether empty disks may bootstrap an ensemble without being vouched for. Default: true. zookeeper.db.autocreate */
   readonly autocreate?: boolean;
   /**
    * The only ensemble that this server joins, as 16 lower-case hexadecimal digits. The server then bootstraps none, and stops for no
@@ -76,7 +76,7 @@ export interface EnsembleOptions {
    */
   readonly discoveryHost?: string | undefined;
   /**
-   * How often to try, a second apart, when a port is taken or this server's own name is not known yet; 0 means without end. Default: 3.
+   * How often to try, a second apart, when a port is taken or this server's own name is not known yet; 0 means no limit. Default: 3.
    * zookeeper.electionPortBindRetry
    */
   readonly listenAttempts?: number;
@@ -88,13 +88,13 @@ export interface EnsembleOptions {
   readonly secureAndPlain?: boolean;
   /** Keys, certificates and rules for TLS between servers. ssl.quorum.* */
   readonly tls?: TlsOptions;
-  /** Logins among the servers. If it is undefined, there are none. zoo.cfg: quorum.auth.* */
+  /** Authentication between servers. If it is undefined, there are none. zoo.cfg: quorum.auth.* */
   readonly sasl?: PeerSaslOptions | undefined;
 }
 
 /** Options that were added later are optional, so that programs that name every option still compile. */
 export interface ServerOptions {
-  /** The ensemble to which this server belongs; undefined when it stands alone. */
+  /** The ensemble to which this server belongs; undefined for a standalone server. */
   readonly ensemble: EnsembleOptions | undefined;
   /**
    * The TCP port for clients. 0 lets the system choose. −1 means that there is none, because clients come over TLS only. zoo.cfg:
@@ -113,7 +113,7 @@ export interface ServerOptions {
    */
   readonly minSessionTimeoutMs: number | undefined;
   readonly maxSessionTimeoutMs: number | undefined;
-  /** How many connections there may be from one address, and in all; 0 means no bound. zoo.cfg: maxClientCnxns, maxCnxns. */
+  /** How many connections there may be from one address, and in all; 0 means no limit. zoo.cfg: maxClientCnxns, maxCnxns. */
   readonly maxClientConnections: number;
   readonly maxConnections: number;
   /** The longest frame that is accepted from a client, in bytes. System property jute.maxbuffer. */
@@ -141,7 +141,7 @@ export interface ServerOptions {
   /** How often containers and TTL nodes are collected, in milliseconds, and how many per minute at most. znode.container.* */
   readonly containerCheckIntervalMs: number;
   readonly containersPerMinuteMax: number;
-  /** How long a container that never had a child is kept, in milliseconds; 0 means for ever. */
+  /** How long a container that never had a child is kept, in milliseconds; 0 means forever. */
   readonly containerNeverUsedMs: number;
   /** Whether hard quotas refuse writes. zookeeper.enforceQuota */
   readonly enforceQuota: boolean;
@@ -201,7 +201,7 @@ export interface ServerOptions {
   /** Whether `clientPort` accepts TLS as well as plain connections. client.portUnification */
   readonly clientPortUnification?: boolean;
   /**
-   * How many TLS handshakes may be under way; 0 means no bound. Above that, new connections over TLS are closed.
+   * How many TLS handshakes may be under way; 0 means no limit. Above that, new connections over TLS are closed.
    * netty.server.outstandingHandshake.limit
    */
   readonly outstandingHandshakesMax?: number;
@@ -238,12 +238,12 @@ export interface ServerOptions {
    * zoo.cfg: rollbackWindowHours
    */
   readonly wayBackMs?: number;
-  /** How fast sessions may be opened: how many tokens the bucket holds (0 means no bound), and how they come back. connection_throttle_* */
+  /** How fast sessions may be opened: how many tokens the bucket holds (0 means no limit), and how they come back. connection_throttle_* */
   readonly connectionTokens?: number;
   readonly connectionTokenFillMs?: number;
   readonly connectionTokenFillCount?: number;
   /**
-   * A share of the clients can be turned away at random. These options say how often that share is set anew, in milliseconds (−1 means that
+   * A share of the clients can be turned away at random. These options say how often that share is set again, in milliseconds (−1 means that
    * nobody is turned away), and by how much it changes.
    */
   readonly connectionFreezeMs?: number;
@@ -255,13 +255,13 @@ export interface ServerOptions {
   readonly globalSessionWeight?: number;
   readonly localSessionWeight?: number;
   readonly renewSessionWeight?: number;
-  /** How many requests may be on their way; 0 means no bound. Above that, all others wait. request_throttle_max_requests */
+  /** How many requests may be on their way; 0 means no limit. Above that, all others wait. request_throttle_max_requests */
   readonly throttledRequestsMax?: number;
   /** What happens to requests whose client is gone, or will have given up. request_throttle_drop_stale, request_stale_* */
   readonly dropStaleRequests?: boolean;
   readonly staleByLatency?: boolean;
   readonly staleByConnection?: boolean;
-  /** How long a request may wait, in milliseconds, before it is refused with THROTTLEDOP; 0 means for ever. throttled_op_wait_time */
+  /** How long a request may wait, in milliseconds, before it is refused with THROTTLEDOP; 0 means forever. throttled_op_wait_time */
   readonly throttledOpWaitMs?: number;
   /**
    * From which size on a request is large, in bytes (−1 means never), and how many bytes all large requests on their way may have.

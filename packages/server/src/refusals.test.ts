@@ -9,8 +9,8 @@ it("names eight addresses a minute, and counts every refusal", () => {
   const logger = { ...SILENT, warn: (fields: object) => named.push(Reflect.get(fields, "address")) };
   const counts = new Map<string, number>();
   const refusals = new Refusals(logger, { monotonicMs: () => 0 }, counts);
-  for (const address of "aababcdefghij") refusals.tell("jute.maxbuffer", { code, address }, "too long");
-  refusals.tell("TLS: expired", { code }, "refused");
+  for (const address of "aababcdefghij") refusals.record("jute.maxbuffer", { code, address }, "too long");
+  refusals.record("TLS: expired", { code }, "refused");
   expect(named.join("")).toBe("abcdefgh");
   expect(Object.fromEntries(counts)).toEqual({ jute_maxbuffer: 13, TLS: 1 });
 });
@@ -23,15 +23,15 @@ it("warns at once, then once a minute with the number of those in between, and o
     warn: (fields: object, message: string) => lines.push(`${JSON.stringify(fields)} ${message}`),
   };
   const refusals = new Refusals(logger, { monotonicMs: () => nowMs });
-  for (let at = 0; at < 4; at++) refusals.tell("maxCnxns", { code, limit: 3, at }, "too many");
-  refusals.tell("maxClientCnxns", { code, limit: 1 }, "too many of one");
+  for (let at = 0; at < 4; at++) refusals.record("maxCnxns", { code, limit: 3, at }, "too many");
+  refusals.record("maxClientCnxns", { code, limit: 1 }, "too many of one");
   nowMs += 59_999;
-  refusals.tell("maxCnxns", { code, limit: 3 }, "too many");
+  refusals.record("maxCnxns", { code, limit: 3 }, "too many");
   expect(lines).toEqual([
     '{"code":"TOO_MUCH","setting":"maxCnxns","limit":3,"at":0} too many',
     '{"code":"TOO_MUCH","setting":"maxClientCnxns","limit":1} too many of one',
   ]);
   nowMs += 1;
-  refusals.tell("maxCnxns", { code, limit: 3 }, "too many");
+  refusals.record("maxCnxns", { code, limit: 3 }, "too many");
   expect(lines.at(-1)).toBe('{"code":"TOO_MUCH","setting":"maxCnxns","limit":3,"moreSinceLastWarning":4} too many');
 });

@@ -15,7 +15,10 @@ export class Refusals {
   private readonly logger: Logger;
   private readonly runtime: Pick<Runtime, "monotonicMs">;
   private readonly counts: Map<string, number>;
-  private readonly told = new Map<string, { atMs: number; unsaid: number; readonly addresses: Set<unknown> }>();
+  private readonly lastWarnings = new Map<
+    string,
+    { atMs: number; suppressed: number; readonly addresses: Set<unknown> }
+  >();
 
   /** @param counts - Gets the number of refusals by limit. The key is the setting's first word, in a form that suits a metric. */
   constructor(logger: Logger, runtime: Pick<Runtime, "monotonicMs">, counts = new Map<string, number>()) {
@@ -29,28 +32,28 @@ export class Refusals {
    * @param fields - The log code, the request, the client and the limit.
    * @param message - Says what was refused, in words.
    */
-  tell(setting: string, fields: Fields, message: string): void {
+  record(setting: string, fields: Fields, message: string): void {
     const key = setting.replace(/[: ].*/s, "").replaceAll(".", "_");
     this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
     this.warn(setting, fields, message);
   }
 
-  /** Like {@link tell}, for what is no refusal or is counted elsewhere. */
+  /** Like {@link record}, for an event that is not a refusal or is counted elsewhere. */
   warn(setting: string, { code, ...fields }: Fields, message: string): void {
     const nowMs = this.runtime.monotonicMs();
-    let last = this.told.get(setting);
+    let last = this.lastWarnings.get(setting);
     if (last === undefined || nowMs - last.atMs >= REPEAT_MS) {
-      last = { atMs: nowMs, unsaid: last?.unsaid ?? 0, addresses: new Set() };
-      this.told.set(setting, last);
+      last = { atMs: nowMs, suppressed: last?.suppressed ?? 0, addresses: new Set() };
+      this.lastWarnings.set(setting, last);
     }
     const address = fields.address;
     if (last.addresses.has(address) || last.addresses.size >= ADDRESSES_MAX) {
-      last.unsaid++;
+      last.suppressed++;
       return;
     }
     last.addresses.add(address);
-    const more = last.unsaid === 0 ? {} : { moreSinceLastWarning: last.unsaid };
-    last.unsaid = 0;
+    const more = last.suppressed === 0 ? {} : { moreSinceLastWarning: last.suppressed };
+    last.suppressed = 0;
     this.logger.warn({ code, setting, ...fields, ...more }, message);
   }
 }

@@ -1,4 +1,4 @@
-/** The time and the turns of this process. */
+/** The real clock, timers and event loop of this process. */
 import type { Runtime } from "./member/base/ports.ts";
 import { BUDGET, Turn } from "./member/base/turn.ts";
 
@@ -18,7 +18,7 @@ export const RUNTIME: Runtime = {
   },
 };
 
-/** Begins a slice of long work that is no member's. The returned function says when the work must give way. */
+/** Begins a slice of long work outside a member. The returned function says when the work must yield. */
 export function beginSlice(): () => boolean {
   const turn = new Turn(RUNTIME);
   return () => turn.isSpent(BUDGET.longWork);

@@ -35,7 +35,7 @@ export interface RunningServer extends AsyncDisposable {
   /** Where clients connect over TLS; undefined if there is no such port. If it is the only port, `address` is the same. */
   readonly secureAddress?: { readonly host: string; readonly port: number } | undefined;
   /**
-   * Resolves when clients are served for the first time. A server that stands alone serves at once; an ensemble serves when it has a
+   * Resolves when clients are served for the first time. A standalone server serves at once; an ensemble serves when it has a
    * leader.
    */
   readonly serving: Promise<void>;
@@ -57,13 +57,13 @@ export interface RunningServer extends AsyncDisposable {
   stop(): Promise<void>;
   /** Like `stop`, for all members at once: it hands no lead over, and waits for nothing that is in flight. */
   halt(): Promise<void>;
-  /** Closes the ports for clients for good, and their connections. The member goes on to vote. */
+  /** Closes the ports for clients permanently, and their connections. The member goes on to vote. */
   sendClientsAway(): void;
   /** Multiplies `maxClientCnxns` and `maxCnxns` for new connections, while other servers' clients are here. 1 undoes it. */
   scaleConnectionLimits(factor: number): void;
 }
 
-/** Takes the place of the connections to other Rookery servers. It is for Rookery's own packages, and promises nothing to others. */
+/** Takes the place of the connections to other Rookery servers. It is for Rookery's own packages, and has no compatibility guarantee. */
 export interface OwnPeers extends PeerNetwork {
   /** Is called once, behind `start`. The tree may be read while it is not busy, and must not be changed. */
   opened(tree: () => Tree): void;
@@ -71,7 +71,7 @@ export interface OwnPeers extends PeerNetwork {
 
 /**
  * Recovers the data, listens, and serves. From now on the engine belongs to the server and is closed with it, also when this call rejects.
- * It rejects with the system's error if the port cannot be had, and with a `StorageError` if the engine's content cannot be used.
+ * It rejects with the system's error if the port is unavailable, and with a `StorageError` if the engine's content cannot be used.
  * An unknown or malformed option is a `TypeError`.
  */
 export async function startServer(
@@ -179,7 +179,7 @@ async function meshOf(
   return new PeerMesh({
     ...(security && { security }),
     ...(login && { authenticate: login.authenticate, loginDemanded: login.isDemanded }),
-    // Whoever writes the settings may let servers in, also while this one has slept through a change and knows an old list.
+    // Servers in the settings are admitted too: this one may have missed a reconfiguration and know an old membership.
     onMembers: (all) => login?.admit(hostsOf([...all, ...members])),
     sid,
     members,

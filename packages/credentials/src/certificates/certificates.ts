@@ -1,5 +1,5 @@
 /**
- * Makes certificates: an authority, the certificates that it signs, and lists of those that it has revoked. They are for trials and tests:
+ * Makes certificates: a CA, the certificates that it signs, and lists of those that it has revoked. They are for tests:
  * `rookery certs` uses this, and so do tests that need TLS. Keys are on the curve P-256. Source: RFC 5280.
  */
 import { createHash, createPublicKey, generateKeyPairSync, type KeyObject, randomBytes, sign } from "node:crypto";
@@ -21,36 +21,39 @@ export interface Validity {
   readonly to: Date;
 }
 
-export interface Wanted extends Validity {
+export interface CertificateOptions extends Validity {
   readonly commonName: string;
   readonly organization?: string;
   /** The names and addresses for which the certificate is valid, as a server's. */
   readonly hosts?: readonly string[];
 }
 
+/** @deprecated Use {@link CertificateOptions}. */
+export interface Wanted extends CertificateOptions {}
+
 const ECDSA_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
-/** The bits of a key's use, from the left. */
+/** keyUsage bits, most significant first. */
 const SIGNS_ALL = bits(Buffer.of(0b1000_0110), 1);
 const SIGNS = bits(Buffer.of(0b1000_0000), 7);
 const SERVER = oid(Purpose.server);
 const CLIENT = oid(Purpose.client);
 
 /** Makes a certificate that signs itself and others. */
-export function createAuthority(wanted: Wanted): Credential {
+export function createAuthority(options: CertificateOptions): Credential {
   const key = newKey();
-  const name = nameOf(wanted);
+  const name = nameOf(options);
   const extensions = [
     extension(Extension.constraints, sequence(der(Tag.boolean, Buffer.of(0xff))), true),
     extension(Extension.keyUsage, SIGNS_ALL, true),
     extension(Extension.subjectKey, octets(keyId(key))),
   ];
-  return { key, certificate: signed(certificate(name, name, key, wanted, extensions), key) };
+  return { key, certificate: signed(certificate(name, name, key, options, extensions), key) };
 }
 
 /** Makes a certificate for a server, a client or both. */
-export function issue(authority: Credential, wanted: Wanted): Credential {
+export function issue(authority: Credential, options: CertificateOptions): Credential {
   const key = newKey();
-  const { hosts = [] } = wanted;
+  const { hosts = [] } = options;
   const extensions = [
     extension(Extension.constraints, sequence(), true),
     extension(Extension.keyUsage, SIGNS, true),
@@ -60,10 +63,10 @@ export function issue(authority: Credential, wanted: Wanted): Credential {
   ];
   if (hosts.length > 0) extensions.push(extension(Extension.hosts, sequence(...hosts.map(hostName))));
   const issuer = subjectOf(authority.certificate);
-  return { key, certificate: signed(certificate(issuer, nameOf(wanted), key, wanted, extensions), authority.key) };
+  return { key, certificate: signed(certificate(issuer, nameOf(options), key, options, extensions), authority.key) };
 }
 
-/** The certificates that an authority has revoked, as PEM. */
+/** The certificates that a CA has revoked, as PEM. */
 export function revocationList(authority: Credential, revoked: readonly Credential[], { from, to }: Validity): string {
   const entries = revoked.map(({ certificate }) => sequence(serialOf(certificate), time(from)));
   const list = sequence(
@@ -124,7 +127,7 @@ function extension(name: string, value: Buffer, critical = false): Buffer {
   return sequence(oid(name), ...mark, octets(value));
 }
 
-function nameOf({ commonName, organization }: Wanted): Buffer {
+function nameOf({ commonName, organization }: CertificateOptions): Buffer {
   const part = (type: string, text: string) => set(sequence(oid(type), der(Tag.utf8, Buffer.from(text))));
   const parts = organization === undefined ? [] : [part("2.5.4.10", organization)];
   return sequence(...parts, part("2.5.4.3", commonName));

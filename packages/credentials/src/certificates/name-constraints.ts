@@ -1,4 +1,4 @@
-/** Whether an authority may sign the names of a certificate. Source: RFC 5280, section 4.2.1.10. */
+/** Whether a CA may sign the names of a certificate. Source: RFC 5280, section 4.2.1.10. */
 import { isIP } from "node:net";
 import { child, type DerNode, der, oidOf, readDer } from "../der.ts";
 import { addressBytes } from "./host-names.ts";
@@ -14,7 +14,7 @@ const ANY_HOST = /^[a-z\d][a-z\d-]*(\.[a-z\d][a-z\d-]*)*$/i;
 
 /**
  * A name that cannot be compared with a constraint of its form is refused.
- * @param isAnchor - Whether the authority is the path's anchor. Java ignores an anchor's constraints, so only OpenSSL's reading of common
+ * @param isAnchor - Whether the CA is the path's anchor. Java ignores an anchor's constraints, so only OpenSSL's reading of common
  * names applies to them.
  */
 export function permitsNames(

@@ -1,4 +1,4 @@
-/** Writes the question whether a certificate is revoked, and checks the answer. Source: RFC 6960. */
+/** Encodes OCSP requests and validates the responses. Source: RFC 6960. */
 import { createHash, X509Certificate } from "node:crypto";
 import { child, type DerNode, NULL, octets, oid, oidOf, readDer, sequence } from "../der.ts";
 import { hasSigned, hasWeakKey, hasWeakSignature } from "./signatures.ts";
@@ -30,13 +30,13 @@ export function responderOf({ extensions }: Certificate): string | undefined {
     .find((address) => /^https?:\/\//i.test(address));
 }
 
-/** The question has no nonce, as in Java. Many responders sign their answers ahead of time. */
+/** The request has no nonce, as in Java. Many responders sign their responses ahead of time. */
 export function ocspRequest(certificate: Certificate, issuer: Certificate): Buffer {
   const id = sequence(sequence(oid(SHA1), NULL), ...idOf(certificate, issuer));
   return sequence(sequence(sequence(sequence(id))));
 }
 
-/** Throws an `Error` for people if the answer proves neither. */
+/** Throws a readable `Error` if the answer proves neither. */
 export function readOcspAnswer(
   bytes: Buffer,
   certificate: Certificate,
@@ -71,7 +71,7 @@ function idOf({ serial, issuer: name }: Certificate, { publicKey }: Certificate)
   return [hash(name.raw), hash(child(publicKey, 1).body.subarray(1)), serial.raw];
 }
 
-/** The authority signs by itself, or has given the responder a certificate for just that purpose. */
+/** The CA signs by itself, or has given the responder a certificate for just that purpose. */
 function isSignedFor(issuer: Certificate, basic: DerNode, nowMs: number): boolean {
   const signed = { content: child(basic, 0).raw, algorithm: child(basic, 1), signature: child(basic, 2) };
   if (hasSigned(issuer, signed)) return true;

@@ -3,7 +3,7 @@
  * It shows a copy of the path (`path-copy.ts`) in a handshake that stays in memory.
  *
  * The real handshake cannot give that verdict. It reports only its last error, which may hide another behind an expired anchor, and it
- * tries only the first authority of a name.
+ * tries only the first CA of a name.
  */
 import { generateKeyPairSync } from "node:crypto";
 import { duplexPair } from "node:stream";

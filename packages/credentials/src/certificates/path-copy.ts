@@ -7,7 +7,7 @@
  *
  * - Any certificate of the trust store is an anchor, also an intermediate or a pinned leaf. Its copy is self-signed.
  * - An anchor signs beyond its expiry. Every copy is valid forever.
- * - Only the signature tells apart authorities of one name. The copies are linked by key identifiers.
+ * - Only the signature tells apart CAs of one name. The copies are linked by key identifiers.
  * - `anyExtendedKeyUsage` allows TLS. The copy has no extended key usage then.
  */
 import { createHash, createPublicKey, type KeyObject, sign } from "node:crypto";
@@ -42,7 +42,7 @@ export function copyOfPath(path: Path, key: KeyObject): readonly string[] {
         3,
         sequence(
           ...keptExtensions(certificate),
-          // Version 1 has no extensions, so an old root cannot say that it is an authority.
+          // Version 1 has no extensions, so an old root cannot say that it is a CA.
           ...(isAnchor && at > 0 && certificate.isVersion1 ? [IS_AUTHORITY] : []),
           extension(Extension.subjectKey, octets(Buffer.of(at))),
           extension(Extension.issuerKey, sequence(der(0x80, Buffer.of(isAnchor ? at : at + 1)))),
@@ -55,7 +55,7 @@ export function copyOfPath(path: Path, key: KeyObject): readonly string[] {
 
 /**
  * Equal for paths on which OpenSSL's verdict is the same. Without name constraints a leaf's names do not count, so the thousand clients of
- * one authority share a verdict.
+ * one CA share a verdict.
  */
 export function shapeOfPath([leaf, ...authorities]: Path): string {
   const ids = authorities.map(({ id }) => id).join(" ");

@@ -37,7 +37,7 @@ export function called({ name }: Certificate, at: number): string {
   return at === 0 ? "its certificate" : `its CA certificate (${name})`;
 }
 
-/** A reason for people, or undefined if there is no objection. */
+/** A readable reason, or undefined if there is no objection. */
 export function objectionTo(path: Path, occasion: Occasion): string | undefined {
   for (const [at, one] of path.entries()) {
     const isAnchor = at === path.length - 1;
@@ -55,7 +55,7 @@ export function objectionTo(path: Path, occasion: Occasion): string | undefined 
 }
 
 function flawOfSigner(signer: Certificate, below: readonly Certificate[], isAnchor: boolean): string | undefined {
-  // A root of version 1 has no extensions, so it cannot say that it is an authority.
+  // A root of version 1 has no extensions, so it cannot say that it is a CA.
   const isOldRoot = isAnchor && signer.isSelfIssued && signer.isVersion1;
   const max = signer.authoritiesBelowMax ?? (isOldRoot ? Number.POSITIVE_INFINITY : -1);
   if (max < 0) return "is not a CA: its basic constraints must have CA:TRUE";

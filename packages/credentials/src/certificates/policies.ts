@@ -8,7 +8,7 @@ import { type Certificate, Extension, type Path, partOf } from "./x509.ts";
 const ANY = "2.5.29.32.0";
 const Constraint = { requireExplicit: 0x80, inhibitMapping: 0x81 } as const;
 
-/** Whether the path has a policy wherever one of its authorities demands it. The anchor's own policies do not count. */
+/** Whether the path has a policy wherever one of its CAs demands it. The anchor's own policies do not count. */
 export function satisfiesPolicies(path: Path): boolean {
   let expected: ReadonlySet<string> = new Set([ANY]);
   // How many more certificates may lack a policy, map policies, or stand for any policy.

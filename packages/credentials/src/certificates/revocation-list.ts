@@ -1,10 +1,10 @@
-/** Reads lists of revoked certificates. `revocation.ts` decides which of them count. Source: RFC 5280, section 5. */
+/** Reads CRLs. `revocation.ts` decides which of them count. Source: RFC 5280, section 5. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type DerNode, readDer, StoreError, Tag, valuesIn } from "../der.ts";
 import { hasSigned, type Signed } from "./signatures.ts";
 import { type Certificate, comparable, Extension, Extensions, isTrue, momentOf, partOf, Usage } from "./x509.ts";
 
-const ENTRIES_A_TURN = 1000;
+const ENTRIES_PER_SLICE = 1000;
 const SIGNERS_MAX = 64;
 /** The reason by which a list takes a revocation back. */
 const REMOVED = 8;
@@ -18,30 +18,30 @@ export async function readRevocationLists(bytes: Buffer): Promise<readonly Revoc
   const encoded = blocks.map((block) => Buffer.from(block.split("-", 1)[0] ?? "", "base64"));
   const lists: RevocationList[] = [];
   for (const one of blocks.length === 0 ? [bytes] : encoded) {
-    if (one.length === 0) throw damaged();
+    if (one.length === 0) throw corrupt();
     for (const value of valuesIn(one)) lists.push(await RevocationList.read(value));
   }
   return lists;
 }
 
 export class RevocationList {
-  /** The `comparable` name of the authority. */
+  /** The `comparable` name of the CA. */
   readonly issuer: string;
   readonly fromMs: number;
   readonly toMs: number;
   /** Lists of one signer that have the same text here are editions of one list. */
   readonly series: string;
-  /** Whether the list says which key of its authority has signed it. */
+  /** Whether the list says which key of its CA has signed it. */
   readonly hasKeyId: boolean;
   private readonly signed: Signed;
   private readonly scope: DerNode | undefined;
   /** Whether the list has all that is revoked in its scope. A delta has not, for example. */
-  private readonly isWhole: boolean;
+  private readonly isComplete: boolean;
   private readonly serials = new Set<string>();
   private readonly signers = new Map<string, boolean>();
 
   private constructor(signed: Signed, [, issuer, from, ...rest]: readonly DerNode[]) {
-    if (issuer === undefined || from === undefined) throw damaged();
+    if (issuer === undefined || from === undefined) throw corrupt();
     const to = rest.find(({ tag }) => tag === Tag.utcTime || tag === Tag.generalizedTime);
     const more = rest.find(({ tag }) => tag === 0xa0);
     this.fromMs = momentOf(from);
@@ -51,28 +51,28 @@ export class RevocationList {
     this.issuer = comparable(readDer(issuer.raw));
     this.hasKeyId = extensions.find(Extension.issuerKey) !== undefined;
     this.scope = extensions.find(Extension.listScope);
-    this.isWhole =
+    this.isComplete =
       extensions.find(Extension.delta) === undefined &&
       extensions.critical.every((name) => UNDERSTOOD.includes(name)) &&
       ![Scope.reasons, Scope.indirect, Scope.attributes].some((tag) => partOf(this.scope, tag));
     const marks = [this.scope, extensions.find(Extension.issuerKey)].map((mark) => mark?.raw.toString("hex"));
-    this.series = [this.issuer, this.isWhole, ...marks].join(" ");
+    this.series = [this.issuer, this.isComplete, ...marks].join(" ");
   }
 
-  /** A list may have megabytes, so its entries are read in short turns. */
+  /** A list may have megabytes, so its entries are read in time slices. */
   static async read({ body }: DerNode): Promise<RevocationList> {
     const [content, algorithm, signature] = valuesIn(body);
-    if (content === undefined || algorithm === undefined || signature === undefined) throw damaged();
+    if (content === undefined || algorithm === undefined || signature === undefined) throw corrupt();
     const fields = [...valuesIn(content.body)].filter(({ tag }) => tag !== Tag.integer);
     const list = new RevocationList({ content: content.raw, algorithm: readDer(algorithm.raw), signature }, fields);
     const entries = fields.slice(3).find(({ tag }) => tag === Tag.sequence);
     let count = 0;
     for (const entry of entries === undefined ? [] : valuesIn(entries.body)) {
       const [serial, , more] = readDer(entry.raw).children;
-      if (serial === undefined) throw damaged();
+      if (serial === undefined) throw corrupt();
       const reason = more && new Extensions(more).find(Extension.reason)?.body[0];
       if (reason !== REMOVED) list.serials.add(serial.body.toString("hex"));
-      if (++count % ENTRIES_A_TURN === 0) await nextTurn();
+      if (++count % ENTRIES_PER_SLICE === 0) await nextTurn();
     }
     return list;
   }
@@ -89,10 +89,10 @@ export class RevocationList {
     return this.serials.has(serial.body.toString("hex"));
   }
 
-  /** Whether this list would name the certificate if its authority had revoked it. */
+  /** Whether this list would name the certificate if its CA had revoked it. */
   covers({ authoritiesBelowMax = -1, extensions }: Certificate): boolean {
     const others = authoritiesBelowMax < 0 ? Scope.authorities : Scope.users;
-    if (!this.isWhole || isTrue(partOf(this.scope, others))) return false;
+    if (!this.isComplete || isTrue(partOf(this.scope, others))) return false;
     const own = placesOf(this.scope);
     const named = extensions.find(Extension.listPlaces)?.children.flatMap(placesOf) ?? [];
     return own.length === 0 || named.some((place) => own.includes(place));
@@ -103,6 +103,6 @@ function placesOf(point: DerNode | undefined): readonly string[] {
   return partOf(point, Scope.place)?.children[0]?.children.map(({ raw }) => raw.toString("hex")) ?? [];
 }
 
-function damaged(): StoreError {
+function corrupt(): StoreError {
   return new StoreError("it is truncated or corrupt");
 }

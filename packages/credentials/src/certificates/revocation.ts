@@ -1,5 +1,5 @@
 /**
- * Decides whether a certificate of a good path is revoked. Each one below the anchor needs a word of its authority, from a responder or
+ * Decides whether a certificate of a good path is revoked. Each one below the anchor needs a word of its CA, from a responder or
  * from a list. Without that word it is refused, as by ZooKeeper. An anchor needs none, but a list that names it counts.
  */
 import { called } from "./path-rules.ts";
@@ -34,8 +34,7 @@ export class Revocation {
       const covering = lists.filter((list) => list.covers(one));
       if (answer === "good" || covering.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs <= toMs)) continue;
       if (answer !== undefined) return `cannot determine whether ${who} is revoked (ocsp): ${answer.unknown}`;
-      if (covering.length === 0)
-        return `there is no CRL of the CA that signed ${who}: add one, or disable CRL checks`;
+      if (covering.length === 0) return `there is no CRL of the CA that signed ${who}: add one, or disable CRL checks`;
       return covering.some(({ toMs }) => toMs < nowMs)
         ? `the CRL has expired: renew it (${issuer.name})`
         : "the CRL is not valid yet: check this server's clock";
@@ -44,7 +43,7 @@ export class Revocation {
   }
 
   /**
-   * An authority that has renewed its key keeps its name, and revokes with the new key what the old one signed (RFC 5280, section 6.3.3).
+   * A CA that has renewed its key keeps its name, and revokes with the new key what the old one signed (RFC 5280, section 6.3.3).
    * As in Java, that takes key identifiers in both the list and the certificate.
    */
   private isListedByRenewedKey(one: Certificate, path: readonly Certificate[], nowMs: number): boolean {
@@ -56,7 +55,7 @@ export class Revocation {
     );
   }
 
-  /** The lists of the certificate's authority, without those of which a later edition is in force. */
+  /** The lists of the certificate's CA, without those of which a later edition is in force. */
   private listsFor({ issuer }: Certificate, isOwn: (list: RevocationList) => boolean, nowMs: number) {
     const name = comparable(issuer);
     const own = this.lists.filter((list) => list.issuer === name && isOwn(list));
@@ -65,7 +64,7 @@ export class Revocation {
     );
   }
 
-  /** Whether a list names the anchor, or an authority of the trust store above it. */
+  /** Whether a list names the anchor, or a CA of the trust store above it. */
   private isAnchorRevoked(anchor: Certificate, nowMs: number, seen: Set<string>): boolean {
     if (this.lists.length === 0 || seen.has(anchor.id)) return false;
     seen.add(anchor.id);

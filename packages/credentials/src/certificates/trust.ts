@@ -18,7 +18,7 @@ export class Trust {
   private readonly ids: ReadonlySet<string>;
   private readonly openssl = new OpensslValidator();
   private readonly byName = new Map<string, Certificate[]>();
-  /** The authorities in the middle of good paths. A resumed session shows none. They are judged anew each time. */
+  /** The CAs in the middle of good paths. A resumed session shows none. They are judged again each time. */
   private readonly remembered = new Map<string, Certificate>();
 
   constructor(anchors: readonly Certificate[]) {
@@ -55,7 +55,8 @@ export class Trust {
     if (leaf.isSelfIssued)
       return "its certificate is self-signed: add it to the trust store, or have a trusted CA sign it";
     const [namesake] = this.named(comparable(leaf.issuer));
-    const hint = namesake === undefined ? "" : ` (${namesake.name} in the trust store has a different key, or is not a CA)`;
+    const hint =
+      namesake === undefined ? "" : ` (${namesake.name} in the trust store has a different key, or is not a CA)`;
     return `no CA in the trust store has signed its certificate${hint}: add the issuing CA`;
   }
 

@@ -120,7 +120,7 @@ export class Certificate {
     return this.extensions.find(Extension.purposes)?.children.map(oidOf);
   }
 
-  /** How many authorities may stand below this one. It is -1 for no authority, and undefined if the certificate does not say. */
+  /** How many CAs may stand below this one. It is -1 for no CA, and undefined if the certificate does not say. */
   get authoritiesBelowMax(): number | undefined {
     const constraints = this.extensions.find(Extension.constraints);
     if (constraints === undefined) return undefined;

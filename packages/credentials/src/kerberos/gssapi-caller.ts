@@ -25,10 +25,10 @@ export interface Ticket {
 }
 
 const MUTUAL = 0x20;
-/** GSS-API puts its wishes in the place of a checksum: no channel binding, a proof of the other side, and signed messages. */
-const WISHES = { type: 0x8003, bytes: Buffer.from(`10000000${"00".repeat(16)}22000000`, "hex") };
+/** GSS-API puts its flags in the place of a checksum: no channel binding, mutual authentication, and signed messages. */
+const GSS_FLAGS = { type: 0x8003, bytes: Buffer.from(`10000000${"00".repeat(16)}22000000`, "hex") };
 
-/** A ticket with the proof that the sender has its key. */
+/** The AP-REQ: a ticket with its authenticator. */
 export function apRequest(
   ticket: Ticket,
   usage: number,
@@ -57,7 +57,7 @@ export function apRequest(
   return { bytes: makeDer(0x6e, request), micros, sequence };
 }
 
-/** One login. */
+/** One authentication exchange. */
 export class GssapiCaller {
   /** Whether the other side has proved itself, and the last token has been made. */
   isComplete = false;
@@ -75,7 +75,7 @@ export class GssapiCaller {
   }
 
   private *converse(ticket: Ticket, nowMs: number): Generator<Buffer, void, Buffer> {
-    const { bytes, micros, sequence } = apRequest(ticket, USAGE.authenticator, WISHES, nowMs);
+    const { bytes, micros, sequence } = apRequest(ticket, USAGE.authenticator, GSS_FLAGS, nowMs);
     const reply = unframed(TOKEN.reply, yield framed(TOKEN.request, bytes));
     if (reply === undefined) throw new SaslError("the peer did not complete mutual authentication");
     const sealed = sealedOf(new Fields(within(readDer(reply), 0x6f)).get(2));

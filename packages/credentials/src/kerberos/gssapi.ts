@@ -15,7 +15,7 @@ const SKEW_MS = 300_000;
 const TOKEN_BYTES_MAX = 1 << 16;
 
 /**
- * Remembers the authenticators of the last minutes. A second use of one is a replay. All logins that use the same keytab share one cache.
+ * Remembers the authenticators of the last minutes. A second use of one is a replay. All authentications that use the same keytab share one cache.
  */
 export class ReplayCache {
   private readonly seen = new Map<string, number>();
@@ -32,7 +32,8 @@ export class ReplayCache {
     }
     const once = createHash("sha256").update(authenticator).digest("base64");
     if (this.seen.has(once)) throw new SaslError("this Kerberos token has been used before");
-    if (this.seen.size >= this.max) throw new SaslError(`more than ${this.max} Kerberos authentications within ten minutes`);
+    if (this.seen.size >= this.max)
+      throw new SaslError(`more than ${this.max} Kerberos authentications within ten minutes`);
     this.seen.set(once, nowMs);
   }
 }
@@ -52,7 +53,7 @@ export interface GssapiService {
 
 type Stage = "ticket" | "agreed" | "layers" | "over";
 
-/** One login. */
+/** One authentication exchange. */
 export class GssapiServer implements SaslExchange {
   private readonly service: GssapiService;
   private stage: Stage = "ticket";
@@ -67,7 +68,7 @@ export class GssapiServer implements SaslExchange {
   step(token: Buffer): SaslStep {
     if (token.length > TOKEN_BYTES_MAX) throw new SaslError("the Kerberos token is too long");
     const { stage } = this;
-    // If anything below throws, the login is over.
+    // If anything below throws, the authentication is over.
     this.stage = "over";
     switch (stage) {
       case "ticket":
@@ -77,7 +78,8 @@ export class GssapiServer implements SaslExchange {
         return { token: this.offer() };
       case "layers": {
         const wish = unwrap(this.key as KerberosKey, "initiator", token);
-        if (wish[0] !== 1) throw new SaslError("the client requires a SASL security layer, which ZooKeeper does not support");
+        if (wish[0] !== 1)
+          throw new SaslError("the client requires a SASL security layer, which ZooKeeper does not support");
         // An identity that the client asks for follows. The ticket's identity counts instead.
         return { token: null, user: this.user };
       }
@@ -122,7 +124,8 @@ export class GssapiServer implements SaslExchange {
   private judge(granted: Fields, authenticator: Fields): void {
     const nowMs = this.service.nowMs();
     const owner = principalOf(granted, 2);
-    if (principalOf(authenticator, 1) !== owner) throw new SaslError("the Kerberos ticket belongs to another principal");
+    if (principalOf(authenticator, 1) !== owner)
+      throw new SaslError("the Kerberos ticket belongs to another principal");
     const skewMs = Math.abs(timeOf(authenticator.get(5)) - nowMs);
     if (skewMs > SKEW_MS)
       throw new SaslError(

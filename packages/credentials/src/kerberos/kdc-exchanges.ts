@@ -1,4 +1,4 @@
-/** The two conversations with a KDC: a keytab gets the first ticket, and that gets tickets for services. Source: RFC 4120, 3.1 and 3.3. */
+/** The AS and TGS exchanges: a keytab gets the TGT, and the TGT gets service tickets. Source: RFC 4120, 3.1 and 3.3. */
 import { randomInt } from "node:crypto";
 import { SaslError } from "../logins/exchange.ts";
 import { Fields, itemsOf, makeDer, makeInteger, numberOf, readDer, timeOf, within } from "./fields.ts";
@@ -30,7 +30,7 @@ export interface KdcPorts {
 const Message = { first: 10, service: 12, error: 30 } as const;
 const Proof = { ticket: 1, timestamp: 2, types: 19 } as const;
 const PROOF_NEEDED = 25;
-/** The life that is asked for. The KDC shortens it. */
+/** The requested ticket lifetime. The KDC shortens it. */
 const LIFE_MS = 86_400_000;
 const ERRORS: Readonly<Record<number, string>> = {
   6: "the client principal is unknown",
@@ -53,8 +53,8 @@ export async function firstTicket(keytab: Keytab, { ask, nowMs }: KdcPorts): Pro
   const keys = keytab.newest();
   const own = keys.map(({ type }) => type);
   // The KDC takes the first type of which it has a key. The types behind the keytab's may serve for the session.
-  const wish = wishFor(client, granterOf(client), [...new Set([...own, ...TYPES])], nowMs());
-  let answer = await ask(realmOf(client), request(Message.first, wish));
+  const kdcRequest = kdcRequestFor(client, granterOf(client), [...new Set([...own, ...TYPES])], nowMs());
+  let answer = await ask(realmOf(client), request(Message.first, kdcRequest));
   const error = errorOf(answer);
   if (error !== undefined && numberOf(error.get(6)) === PROOF_NEEDED) {
     const wanted = typesIn(error) ?? own;
@@ -68,18 +68,18 @@ export async function firstTicket(keytab: Keytab, { ask, nowMs }: KdcPorts): Pro
       USAGE.timestamp,
       makeFields({ 0: makeTime(nowMs()), 1: makeInteger(randomInt(1e6)) }),
     );
-    answer = await ask(realmOf(client), request(Message.first, wish, proof(Proof.timestamp, stamp)));
+    answer = await ask(realmOf(client), request(Message.first, kdcRequest, proof(Proof.timestamp, stamp)));
   }
-  return granted(answer, Message.first, wish, (sealed) => keytab.open(USAGE.firstReply, sealed));
+  return granted(answer, Message.first, kdcRequest, (sealed) => keytab.open(USAGE.firstReply, sealed));
 }
 
 export async function serviceTicket(first: Ticket, service: string, { ask, nowMs }: KdcPorts): Promise<Ticket> {
   const { client, session } = first;
-  const wish = wishFor(client, service, TYPES, nowMs());
-  const sum = { type: sumTypeOf(session), bytes: sign(session, USAGE.requestSum, wish.body) };
+  const kdcRequest = kdcRequestFor(client, service, TYPES, nowMs());
+  const sum = { type: sumTypeOf(session), bytes: sign(session, USAGE.requestSum, kdcRequest.body) };
   const { bytes } = apRequest(first, USAGE.kdcAuthenticator, sum, nowMs());
-  const answer = await ask(realmOf(service), request(Message.service, wish, proof(Proof.ticket, bytes)));
-  return granted(answer, Message.service, wish, (sealed) => decrypt(session, USAGE.serviceReply, sealed.bytes));
+  const answer = await ask(realmOf(service), request(Message.service, kdcRequest, proof(Proof.ticket, bytes)));
+  return granted(answer, Message.service, kdcRequest, (sealed) => decrypt(session, USAGE.serviceReply, sealed.bytes));
 }
 
 /** The code of a KDC's error; undefined for a reply. Throws for bytes that are neither. */
@@ -88,9 +88,9 @@ export function errorCodeOf(answer: Buffer): number | undefined {
   return numberOf(new Fields(within(readDer(answer), 0x60 + Message.error)).get(6));
 }
 
-type Wish = ReturnType<typeof wishFor>;
+type KdcRequest = ReturnType<typeof kdcRequestFor>;
 
-function wishFor(client: string, service: string, types: readonly number[], nowMs: number) {
+function kdcRequestFor(client: string, service: string, types: readonly number[], nowMs: number) {
   const nonce = randomInt(2 ** 31);
   const body = makeFields({
     0: makeFlags(0),
@@ -104,7 +104,7 @@ function wishFor(client: string, service: string, types: readonly number[], nowM
   return { client, service, nonce, body };
 }
 
-function request(type: number, { body }: Wish, proofs?: Buffer): Buffer {
+function request(type: number, { body }: KdcRequest, proofs?: Buffer): Buffer {
   return makeDer(0x60 + type, makeFields({ 1: makeInteger(5), 2: makeInteger(type), 3: proofs, 4: body }));
 }
 
@@ -117,7 +117,7 @@ function errorOf(answer: Buffer): Fields | undefined {
   return tag === 0x60 + Message.error ? new Fields(readDer(body)) : undefined;
 }
 
-/** The types of keys with which the KDC takes a proof. Undefined if it does not say. */
+/** The encryption types that the KDC accepts for pre-authentication. Undefined if it lists none. */
 function typesIn(error: Fields): readonly number[] | undefined {
   const listIn = (bytes: Buffer | undefined) => bytes && itemsOf(readDer(bytes)).map((item) => new Fields(item));
   const hint = listIn(error.find(12)?.body)?.find((one) => numberOf(one.get(1)) === Proof.types);
@@ -127,7 +127,7 @@ function typesIn(error: Fields): readonly number[] | undefined {
 function granted(
   answer: Buffer,
   type: number,
-  { client, service, nonce }: Wish,
+  { client, service, nonce }: KdcRequest,
   open: (sealed: Sealed) => Buffer,
 ): Ticket {
   const code = errorCodeOf(answer);

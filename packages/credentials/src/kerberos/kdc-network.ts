@@ -26,7 +26,8 @@ export class KdcNetwork {
   /** Tries all KDCs over TCP, and then over UDP. */
   async ask(conf: Krb5Conf, realm: string, message: Buffer): Promise<Buffer> {
     const kdcs = (await kdcsOf(conf, realm)).slice(0, KDCS_MAX);
-    if (kdcs.length === 0) throw new SaslError(`no KDC of ${realm} is configured: add one to krb5.conf, as kdc = HOST:88`);
+    if (kdcs.length === 0)
+      throw new SaslError(`no KDC of ${realm} is configured: add one to krb5.conf, as kdc = HOST:88`);
     const ways = Object.entries({ TCP: overTcp, UDP: overUdp })
       .flatMap(([kind, send]) => kdcs.map((kdc) => ({ kdc, send, name: `${kdc.host}:${kdc.port} over ${kind}` })))
       .sort((a, b) => Number(b.name === this.worked) - Number(a.name === this.worked));

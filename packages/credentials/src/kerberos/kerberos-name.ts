@@ -41,7 +41,7 @@ type Rule = (parts: readonly string[]) => string | undefined;
 
 const RULE = /\s*(?:(DEFAULT)|RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?)/y;
 
-/** Throws an `Error` for people. It says which rule is wrong, and what a rule looks like. */
+/** Throws a readable `Error`. It says which rule is wrong, and what a rule looks like. */
 export function kerberosNamer(naming: KerberosNaming): (principal: string) => string {
   const { authToLocal = "DEFAULT", defaultRealm, removeHost = false, removeRealm = false } = naming;
   const rules = parseRules(authToLocal, defaultRealm);
@@ -61,9 +61,7 @@ export function kerberosNamer(naming: KerberosNaming): (principal: string) => st
       if (/[/@]/.test(result)) break;
       return result;
     }
-    throw new SaslError(
-      `no rule of security.auth_to_local matches ${parts.slice(1).join("/")}@${parts[0]}`,
-    );
+    throw new SaslError(`no rule of security.auth_to_local matches ${parts.slice(1).join("/")}@${parts[0]}`);
   }
 }
 

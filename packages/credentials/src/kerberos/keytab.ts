@@ -9,7 +9,7 @@ export interface KeytabEntry extends KerberosKey {
   readonly version: number;
 }
 
-/** Throws an `Error` for people when the bytes are no keytab. */
+/** Throws a readable `Error` when the bytes are no keytab. */
 export function parseKeytab(bytes: Buffer): readonly KeytabEntry[] {
   if (bytes.length < 2 || bytes.readUInt16BE(0) !== 0x0502) throw new Error("is not a keytab of version 2");
   const entries: KeytabEntry[] = [];
@@ -68,7 +68,7 @@ export class Keytab {
   private readonly monotonicMs: () => number;
 
   /**
-   * Throws an `Error` for people when the file cannot be used, or has no key of a known type for the principal.
+   * Throws a readable `Error` when the file cannot be used, or has no key of a known type for the principal.
    * @param wanted - A principal. What is missing, the realm or all of it, comes from the first entry that fits.
    */
   constructor(path: string, wanted: string | undefined, monotonicMs: () => number = () => performance.now()) {

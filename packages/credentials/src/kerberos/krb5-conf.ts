@@ -14,21 +14,21 @@ export async function readKrb5Conf(paths: string): Promise<Krb5Conf> {
   let files = 0;
   const take = async (path: string): Promise<void> => {
     if (++files > FILES_MAX) throw new SaslError(`${paths} includes itself, or more than ${FILES_MAX} files`);
-    let place: string[] = [];
+    let keyPath: string[] = [];
     const text = await readFile(path, "utf8").catch(unlessAbsent(path, ""));
     for (const line of text
       .replace(/=\s+\{/g, "= {")
       .split("\n")
       .map((one) => one.trim())) {
-      const [, folder, included] = /^include(dir)?\s+([^=].*)$/.exec(line) ?? [];
+      const [, directory, included] = /^include(dir)?\s+([^=].*)$/.exec(line) ?? [];
       const [, section] = /^\[(.+?)\]/.exec(line) ?? [];
       const [, key, value = ""] = /^([^#;=\s]+?)\*?\s*=\s*(.*)$/.exec(line) ?? [];
-      if (included !== undefined) for (const one of folder ? await filesIn(included) : [included]) await take(one);
-      else if (section !== undefined) place = [section];
-      else if (line.startsWith("}")) place.pop();
-      else if (key !== undefined && value.startsWith("{")) place.push(key);
+      if (included !== undefined) for (const one of directory ? await filesIn(included) : [included]) await take(one);
+      else if (section !== undefined) keyPath = [section];
+      else if (line.startsWith("}")) keyPath.pop();
+      else if (key !== undefined && value.startsWith("{")) keyPath.push(key);
       else if (key !== undefined) {
-        const name = [...place, key].join(" ");
+        const name = [...keyPath, key].join(" ");
         values.set(name, [...(values.get(name) ?? []), value.replace(/\s+[#;].*/, "").replace(/^"(.*)"$/, "$1")]);
       }
     }
@@ -38,12 +38,12 @@ export async function readKrb5Conf(paths: string): Promise<Krb5Conf> {
 }
 
 /** The copies that editors and package managers leave behind do not count. */
-async function filesIn(folder: string): Promise<readonly string[]> {
-  const names = await readdir(folder).catch(unlessAbsent<string[]>(folder, []));
+async function filesIn(directory: string): Promise<readonly string[]> {
+  const names = await readdir(directory).catch(unlessAbsent<string[]>(directory, []));
   return names
     .filter((name) => /^([\w-]+|[^.].*\.conf)$/.test(name))
     .sort()
-    .map((name) => join(folder, name));
+    .map((name) => join(directory, name));
 }
 
 function unlessAbsent<T>(path: string, nothing: T): (error: NodeJS.ErrnoException) => T {

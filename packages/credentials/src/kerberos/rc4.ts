@@ -23,7 +23,8 @@ export function rc4(key: Buffer, text: Buffer): Buffer {
 }
 
 export function hmacMd5(key: Buffer, text: Buffer): Buffer {
-  if (!hasMd5()) throw new SaslError("RC4 needs MD5, which a Node in FIPS mode lacks: create AES keys for the principal");
+  if (!hasMd5())
+    throw new SaslError("RC4 needs MD5, which a Node in FIPS mode lacks: create AES keys for the principal");
   return createHmac("md5", key).update(text).digest();
 }
 

@@ -1,6 +1,6 @@
 /**
- * Gets and keeps the tickets with which a server logs in at others, in its own realm. A ticket is used as long as it is valid, so a KDC may
- * be down meanwhile. krb5.conf, the keytab and the ticket cache are read anew for each new ticket.
+ * Gets and keeps the tickets with which a server authenticates to its peers, in its own realm. A ticket is used as long as it is valid, so a KDC may
+ * be down meanwhile. krb5.conf, the keytab and the ticket cache are read again for each new ticket.
  */
 import { readFile } from "node:fs/promises";
 import { SaslError } from "../logins/exchange.ts";
@@ -54,12 +54,12 @@ export class Tickets {
     this.held.set(service, held);
     const { ticket } = held;
     if (ticket === undefined || ticket.endsMs <= this.nowMs()) return this.renew(service, held);
-    // A failure is told when the ticket has ended.
+    // A failure is reported once the ticket has expired.
     if (held.renewMs <= this.nowMs()) this.renew(service, held).catch(() => {});
     return ticket;
   }
 
-  /** A login with the ticket has failed. The service may have a new key. */
+  /** An authentication with the ticket has failed. The service may have a new key. */
   doubt(service: string): void {
     const held = this.held.get(service);
     if (held !== undefined) held.renewMs = 0;

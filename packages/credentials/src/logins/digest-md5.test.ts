@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { CLIENT_PLACE, DigestMd5Client, DigestMd5Server, directives, PEER_PLACE } from "./digest-md5.ts";
+import { CLIENT_SCOPE, DigestMd5Client, DigestMd5Server, directives, PEER_SCOPE } from "./digest-md5.ts";
 import { SaslError } from "./exchange.ts";
 
 const USERS = new Map([
@@ -9,13 +9,13 @@ const USERS = new Map([
 ]);
 const NOTHING = Buffer.alloc(0);
 
-function server(place = CLIENT_PLACE): DigestMd5Server {
+function server(place = CLIENT_SCOPE): DigestMd5Server {
   return new DigestMd5Server(place, (user) => USERS.get(user));
 }
 
 function login(user: string, password: string, change = (response: string) => response) {
   const asked = server();
-  const client = new DigestMd5Client(CLIENT_PLACE, user, password);
+  const client = new DigestMd5Client(CLIENT_SCOPE, user, password);
   const challenge = asked.step(NOTHING).token as Buffer;
   const response = change(client.answer(challenge).toString("latin1"));
   return { client, asked, last: asked.step(Buffer.from(response, "latin1")) };
@@ -50,14 +50,14 @@ describe("DIGEST-MD5", () => {
     ["half a response", () => login("bob", "bobsecret", (text) => text.slice(0, 60))],
     ["a long response", () => login("bob", "bobsecret", (text) => text + ",x=".repeat(2000))],
     ["a token more", () => login("bob", "bobsecret").asked.step(NOTHING)],
-    ["the proof for another port", () => server(PEER_PLACE).step(NOTHING).token && wrongPlace()],
+    ["the proof for another port", () => server(PEER_SCOPE).step(NOTHING).token && wrongPlace()],
   ])("refuses %s", (_, attempt) => {
     expect(attempt).toThrow(SaslError);
   });
 
   function wrongPlace() {
-    const asked = server(PEER_PLACE);
-    return new DigestMd5Client(CLIENT_PLACE, "bob", "bobsecret").answer(asked.step(NOTHING).token as Buffer);
+    const asked = server(PEER_SCOPE);
+    return new DigestMd5Client(CLIENT_SCOPE, "bob", "bobsecret").answer(asked.step(NOTHING).token as Buffer);
   }
 
   it("tells an unknown user and a wrong password alike, and never the password", () => {

@@ -7,14 +7,14 @@ import { SaslError, type SaslExchange, type SaslStep } from "./exchange.ts";
 
 const RESPONSE_BYTES_MAX = 4096;
 
-/** The service and realm of a login: `zookeeper/zk-sasl-md5` for clients, `zookeeper-quorum/zk-quorum-sasl-md5` among servers. */
-export interface DigestPlace {
+/** The service and realm of an authentication: `zookeeper/zk-sasl-md5` for clients, `zookeeper-quorum/zk-quorum-sasl-md5` among servers. */
+export interface DigestScope {
   readonly service: string;
   readonly realm: string;
 }
 
-export const CLIENT_PLACE: DigestPlace = { service: "zookeeper", realm: "zk-sasl-md5" };
-export const PEER_PLACE: DigestPlace = { service: "zookeeper-quorum", realm: "zk-quorum-sasl-md5" };
+export const CLIENT_SCOPE: DigestScope = { service: "zookeeper", realm: "zk-sasl-md5" };
+export const PEER_SCOPE: DigestScope = { service: "zookeeper-quorum", realm: "zk-quorum-sasl-md5" };
 
 /** Whether there is MD5. It is absent where OpenSSL runs in FIPS mode. */
 export function hasMd5(): boolean {
@@ -71,15 +71,15 @@ function proofOf({ user, password, realm, nonce, cnonce, uri, wish }: Proof, kin
   return md5(first, ":", nonce, ":00000001:", cnonce, ":auth:", md5(kind, uri).toString("hex")).toString("hex");
 }
 
-/** The side to which the other logs in, for one login. */
+/** The side to which the other authenticates, for one authentication. */
 export class DigestMd5Server implements SaslExchange {
   private readonly nonce = randomBytes(30).toString("base64");
-  private readonly place: DigestPlace;
+  private readonly scope: DigestScope;
   private readonly passwordOf: (user: string) => string | undefined;
   private stage: "begin" | "asked" | "over" = "begin";
 
-  constructor(place: DigestPlace, passwordOf: (user: string) => string | undefined) {
-    this.place = place;
+  constructor(scope: DigestScope, passwordOf: (user: string) => string | undefined) {
+    this.scope = scope;
     this.passwordOf = passwordOf;
   }
 
@@ -88,7 +88,7 @@ export class DigestMd5Server implements SaslExchange {
     if (this.stage === "over") throw new SaslError("the DIGEST-MD5 exchange has already ended");
     if (this.stage === "begin") {
       this.stage = "asked";
-      const challenge = `realm="${this.place.realm}",nonce="${this.nonce}",charset=utf-8,algorithm=md5-sess`;
+      const challenge = `realm="${this.scope.realm}",nonce="${this.nonce}",charset=utf-8,algorithm=md5-sess`;
       return { token: Buffer.from(challenge) };
     }
     this.stage = "over";
@@ -96,25 +96,25 @@ export class DigestMd5Server implements SaslExchange {
     return this.judge(directives(token.toString("latin1")));
   }
 
-  private judge(said: ReadonlyMap<string, string>): SaslStep {
-    const { service, realm } = this.place;
+  private judge(directive: ReadonlyMap<string, string>): SaslStep {
+    const { service, realm } = this.scope;
     const bytes = (name: string): Buffer => {
-      const value = said.get(name);
+      const value = directive.get(name);
       if (value === undefined) throw new SaslError(`the DIGEST-MD5 response has no ${name}`);
       return Buffer.from(value, "latin1");
     };
-    const fresh = said.get("nonce") === this.nonce && said.get("nc") === "00000001";
-    if (!fresh || (said.get("qop") ?? "auth") !== "auth" || (said.get("realm") ?? "") !== realm)
+    const fresh = directive.get("nonce") === this.nonce && directive.get("nc") === "00000001";
+    if (!fresh || (directive.get("qop") ?? "auth") !== "auth" || (directive.get("realm") ?? "") !== realm)
       throw new SaslError("the DIGEST-MD5 response does not answer this server's challenge");
     const uri = bytes("digest-uri");
     if (uri.toString("latin1") !== `${service}/${realm}`)
       throw new SaslError(`the DIGEST-MD5 response is for another service than ${service}/${realm}`);
-    const user = bytes("username").toString(said.get("charset") === "utf-8" ? "utf8" : "latin1");
+    const user = bytes("username").toString(directive.get("charset") === "utf-8" ? "utf8" : "latin1");
     const known = this.passwordOf(user);
     // An unknown user must cost as much time as a wrong password.
     const password = known ?? randomBytes(16).toString("hex");
     const [nonce, cnonce] = [bytes("nonce"), bytes("cnonce")];
-    const wish = said.has("authzid") ? bytes("authzid") : undefined;
+    const wish = directive.has("authzid") ? bytes("authzid") : undefined;
     const proof: Proof = { user, password, realm, nonce, cnonce, uri, wish };
     const right = Buffer.from(proofOf(proof, "AUTHENTICATE:"));
     const response = bytes("response");
@@ -124,25 +124,25 @@ export class DigestMd5Server implements SaslExchange {
   }
 }
 
-/** The side that logs in. The other side proves that it knows the password, too. */
+/** The side that authenticates. The other side proves that it knows the password, too. */
 export class DigestMd5Client {
   private readonly cnonce = randomBytes(16).toString("hex");
-  private readonly place: DigestPlace;
+  private readonly scope: DigestScope;
   private readonly user: string;
   private readonly password: string;
   private proof: Proof | undefined;
 
-  constructor(place: DigestPlace, user: string, password: string) {
-    this.place = place;
+  constructor(scope: DigestScope, user: string, password: string) {
+    this.scope = scope;
     this.user = user;
     this.password = password;
   }
 
   answer(challenge: Buffer): Buffer {
-    const { service, realm } = this.place;
-    const said = directives(challenge.toString("latin1"));
-    const nonce = said.get("nonce");
-    if (nonce === undefined || said.get("realm") !== realm) throw new SaslError("not a DIGEST-MD5 challenge");
+    const { service, realm } = this.scope;
+    const directive = directives(challenge.toString("latin1"));
+    const nonce = directive.get("nonce");
+    if (nonce === undefined || directive.get("realm") !== realm) throw new SaslError("not a DIGEST-MD5 challenge");
     const uri = `${service}/${realm}`;
     const [user, password] = [this.user, this.password];
     const bytes = (text: string) => Buffer.from(text, "latin1");

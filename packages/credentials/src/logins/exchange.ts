@@ -1,6 +1,6 @@
-/** What the mechanisms of SASL have in common, from the view of the side to which the other logs in. */
+/** What the mechanisms of SASL have in common, from the view of the side to which the other authenticates. */
 
-/** A login that is refused. The message is for the log. It may name the user, but never a secret. */
+/** An authentication that is refused. The message is for the log. It may name the user, but never a secret. */
 export class SaslError extends Error {
   override readonly name = "SaslError";
 }
@@ -12,7 +12,7 @@ export interface SaslStep {
   readonly user?: string;
 }
 
-/** One login, from the first token to the last. It throws {@link SaslError}, and is of no more use after that. */
+/** One authentication exchange, from the first token to the last. It throws {@link SaslError}, and is of no more use after that. */
 export interface SaslExchange {
   step(token: Buffer): SaslStep;
 }

@@ -1,16 +1,16 @@
 /**
- * Reads the login files of Java's JAAS, in which ZooKeeper names its users, passwords and keytabs:
+ * Reads the JAAS files of Java's JAAS, in which ZooKeeper names its users, passwords and keytabs:
  * `Section { module flag name=value …; … };`. What Java refuses is refused here, too, except numbers without quotes.
  */
 
-/** One login module of a section. */
+/** One authentication exchange module of a section. */
 export interface JaasModule {
   readonly module: string;
   readonly flag: string;
   readonly options: ReadonlyMap<string, string>;
 }
 
-/** Says what is wrong with a login file, and in which line. The message never contains values, because they may be passwords. */
+/** Says what is wrong with a JAAS file, and in which line. The message never contains values, because they may be passwords. */
 export class JaasError extends Error {
   override readonly name = "JaasError";
   readonly line: number;
@@ -79,7 +79,7 @@ export function readJaas(
     const options = new Map<string, string>();
     while (next().text !== undefined) {
       const name = word("the name of an option");
-      // A password with blanks and without quotes reads as if its second word were the next option, which is not told then.
+      // A password with blanks and without quotes reads as if its second word were the next option, so that name must not be reported.
       const isSafe = options.size === 0 || tokens[at - 2]?.quoted === true;
       sign("=", isSafe ? `after ${name}` : "after the name of an option, or quotes around a value with spaces");
       options.set(name, value(name));

@@ -50,12 +50,13 @@ export class Audit {
       user,
       ip: client?.transport.address,
     };
-    const tell = (event: Omit<AuditEvent, "user" | "session" | "ip">) => this.log.write(present({ ...who, ...event }));
+    const writeEvent = (event: Omit<AuditEvent, "user" | "session" | "ip">) =>
+      this.log.write(present({ ...who, ...event }));
     const failed = change.type === "failure" || (change.type === "multi" && change.operations.some(isFailure));
     if (failed || change.type !== "multi") {
       // A sequential znode is logged under the name that it got.
       const name = change.type === "create" ? change.path : znode;
-      tell({ operation, znode: name, znodeType, acl, result: failed ? "failure" : "success" } as AuditEvent);
+      writeEvent({ operation, znode: name, znodeType, acl, result: failed ? "failure" : "success" } as AuditEvent);
       return;
     }
     let at = 0;
@@ -64,7 +65,8 @@ export class Audit {
       // The deletes of a recursive remove end with a check.
       if (isRecursive !== true || made.type === "check") at++;
       // ZooKeeper, too, logs neither the checks nor the ACL changes of a multi.
-      if ("path" in made && made.type !== "setAcl") tell({ ...one, znode: made.path, result: "success" } as AuditEvent);
+      if ("path" in made && made.type !== "setAcl")
+        writeEvent({ ...one, znode: made.path, result: "success" } as AuditEvent);
     }
   }
 
@@ -82,7 +84,7 @@ export class Audit {
   sessionEnds(id: bigint, paths: Iterable<string>): void {
     const all = [...paths];
     const session = `0x${BigInt.asUintN(64, id).toString(16)}`;
-    const tell = (from: number) => {
+    const writeEvent = (from: number) => {
       for (const znode of all.slice(from, from + AT_ONCE))
         this.log.write({
           session,
@@ -92,16 +94,16 @@ export class Audit {
           result: "success",
         });
     };
-    tell(0);
+    writeEvent(0);
     if (all.length <= AT_ONCE) return;
-    this.longWork.start("keep", rest(all.length, tell), () => {});
+    this.longWork.start("keep", rest(all.length, writeEvent), () => {});
   }
 }
 
-function* rest(length: number, tell: (from: number) => void): Generator<undefined, void> {
+function* rest(length: number, writeEvent: (from: number) => void): Generator<undefined, void> {
   for (let from = AT_ONCE; from < length; from += AT_ONCE) {
     yield;
-    tell(from);
+    writeEvent(from);
   }
 }
 

@@ -7,7 +7,7 @@ import { type FileHandle, mkdir, open, rename, rm, stat } from "node:fs/promises
 import { dirname } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
-/** How long the program that has moved the file may take to make the next one, in milliseconds. logrotate puts aside one that it finds. */
+/** How long the program that has moved the file may take to make the next one, in milliseconds. logrotate renames one that already exists. */
 const MOVING_MS = 250;
 /** How long that program may take to remove a file that it has read to its end, in milliseconds. */
 const COMPRESSING_MS = 750;

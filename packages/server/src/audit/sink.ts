@@ -51,10 +51,10 @@ export function streamSink(
         losses.add();
         return;
       }
-      losses.tell();
+      losses.report();
       stream.write(line(event, new Date()));
     },
-    close: async () => losses.tell(),
+    close: async () => losses.report(),
   };
 }
 
@@ -78,7 +78,7 @@ class Losses {
       );
   }
 
-  tell(): void {
+  report(): void {
     if (this.lost === 0) return;
     this.logger.error(
       { code: "AUDIT_LINES_DROPPED", file: this.file, lost: this.lost },
@@ -111,7 +111,7 @@ class FileSink implements AuditSink {
       this.losses.add();
       return;
     }
-    this.losses.tell();
+    this.losses.report();
     this.waiting += this.line(event, new Date());
     this.writing ??= this.writeAll();
   }
@@ -142,6 +142,6 @@ class FileSink implements AuditSink {
     await Promise.race([this.file.close().catch(() => {}), late]);
     patience.abort();
     this.losses.add(`${this.batch}${this.waiting}`.split("\n").length - 1);
-    this.losses.tell();
+    this.losses.report();
   }
 }

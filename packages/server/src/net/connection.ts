@@ -151,7 +151,7 @@ export class Connection implements Transport {
       return step();
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.tellRefused(error);
+      this.reportRefused(error);
       this.member.connections.closed(this.client);
       this.destroy();
       return false;
@@ -159,13 +159,13 @@ export class Connection implements Transport {
   }
 
   /** A request above the limit concerns the operator, so it is a warning. Other malformed frames concern only the client. */
-  private tellRefused({ code, value = 0, message }: ProtocolError): void {
+  private reportRefused({ code, value = 0, message }: ProtocolError): void {
     const { address } = this;
     const { frameBytesMax } = this.member.base.options;
     if (code === "BAD_FRAME_LENGTH" && value > frameBytesMax && this.client.state === "open") {
       this.member.replies.refusing.sentTooMuch(this.client);
       const fields = { ...whoIs(this.client), bytes: value, limit: frameBytesMax };
-      this.refusals.tell(
+      this.refusals.record(
         "jute.maxbuffer",
         { code: "REQUEST_TOO_LARGE", ...fields },
         "a request is longer than jute.maxbuffer: its connection was closed",

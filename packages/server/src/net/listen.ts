@@ -6,7 +6,7 @@ import type { Server } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Logger } from "../logger.ts";
 
-export interface ListenPlace {
+export interface ListenAddress {
   /** A name, an address, or an address that stands for all (see {@link isEveryAddress}). */
   readonly host: string;
   /** 0 lets the system choose. */
@@ -16,7 +16,7 @@ export interface ListenPlace {
 }
 
 export interface Patience {
-  /** How often to try when a name is not known or a port is taken; 0 means without end. */
+  /** How often to try when a name is not known or a port is taken; 0 means no limit. */
   readonly attempts: number;
   /** The pause between two attempts, in milliseconds. The default is ZooKeeper's. */
   readonly pauseMs?: number;
@@ -49,15 +49,19 @@ export function isEveryAddress(host: string): boolean {
 
 /**
  * Resolves when the server listens. Rejects with the system's error, to which the `address` and `port` that were tried are added. Each
- * attempt looks the name up anew.
+ * attempt looks the name up again.
  */
-export async function listen(server: Server, place: ListenPlace, patience: Patience): Promise<void> {
+export async function listen(server: Server, endpoint: ListenAddress, patience: Patience): Promise<void> {
   const { attempts, pauseMs = PAUSE_MS, wanted = () => true, logger } = patience;
   for (let attempt = 1; ; attempt++) {
     try {
-      return await listenOnce(server, isEveryAddress(place.host) ? { ...place, host: "*" } : place, patience.find);
+      return await listenOnce(
+        server,
+        isEveryAddress(endpoint.host) ? { ...endpoint, host: "*" } : endpoint,
+        patience.find,
+      );
     } catch (error) {
-      const { host: address, port } = place;
+      const { host: address, port } = endpoint;
       const reason = PASSING[(error as NodeJS.ErrnoException).code ?? ""];
       if (reason === undefined || attempt === attempts) throw Object.assign(error as Error, { address, port });
       if (attempt % ATTEMPTS_PER_WARNING === 1) {
@@ -79,7 +83,7 @@ export async function listen(server: Server, place: ListenPlace, patience: Patie
  */
 export async function listenOnce(
   server: Server,
-  { host, port, backlog }: ListenPlace,
+  { host, port, backlog }: ListenAddress,
   find = (name: string) => lookup(name, { all: true }),
 ): Promise<void> {
   // Without a host, Node listens on IPv6's any-address, which takes IPv4 as well. Where there is no IPv6, it listens on IPv4's.

@@ -13,7 +13,7 @@ import { type AnswerWord, Connection, plainAddress } from "./connection.ts";
 import { DescriptorBudget } from "./descriptor-budget.ts";
 import { canOpenFile, nextDescriptor } from "./descriptors.ts";
 import type { LargeFrames } from "./large-frames.ts";
-import { isEveryAddress, type ListenPlace, listen } from "./listen.ts";
+import { isEveryAddress, type ListenAddress, listen } from "./listen.ts";
 import { MovedPort } from "./moved-port.ts";
 
 /** Where clients connect. A field is undefined where there is no such port. */
@@ -37,7 +37,7 @@ export class Listener {
   /** The ports that a `reconfig` has given this server, without TLS and with it. */
   private readonly moved: { readonly plain: MovedPort; readonly secure: MovedPort };
   private readonly descriptors = new DescriptorBudget();
-  /** The limits of connections count so many times. */
+  /** Multiplies the connection limits. */
   limitFactor = 1;
 
   /** @param identity - The identity for TLS; undefined where no port uses TLS. */
@@ -55,11 +55,11 @@ export class Listener {
     this.answerWord = answerWord;
     this.tls = identity && this.acceptorFor(identity, runtime);
     const movedPort = (onAccepted: (socket: Socket) => void) =>
-      new MovedPort({ whom: "clients", logger, open: (place) => this.openServer(place, 1, onAccepted) });
+      new MovedPort({ whom: "clients", logger, open: (endpoint) => this.openServer(endpoint, 1, onAccepted) });
     this.moved = { plain: movedPort(this.onPlain), secure: movedPort(this.onSecure) };
     const { sessionlessTimeoutMs } = member.base.options;
     this.reaper = runtime.every(Math.max(50, Math.min(1000, sessionlessTimeoutMs / 4)), () => {
-      if (!canOpenFile()) this.tellNoDescriptors();
+      if (!canOpenFile()) this.reportNoDescriptors();
       const before = runtime.monotonicMs() - sessionlessTimeoutMs;
       for (const { client } of this.connections) {
         if (client.state !== "new" || client.acceptedMs > before) continue;
@@ -75,7 +75,7 @@ export class Listener {
    * Resolves with the addresses in use. Rejects with the system's error when it cannot listen on one of them, and with EMFILE when no client
    * could connect.
    *
-   * @param attempts - How often to try when a port is taken or a name is not known yet; 0 means without end.
+   * @param attempts - How often to try when a port is taken or a name is not known yet; 0 means no limit.
    */
   async listen(attempts: number): Promise<ClientAddresses> {
     const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress } = this.member.base.options;
@@ -116,9 +116,9 @@ export class Listener {
     for (const { moved, secure, own } of kinds) {
       // A server whose settings have no port of this kind opens none.
       if (own.port === undefined || own.port === NO_PORT) continue;
-      const place = placeIn(line, secure, own.host);
-      const isOpen = place?.port === own.port && (place.host === own.host || isEveryAddress(own.host));
-      await moved.moveTo(isOpen || isSame(place, placeIn(given, secure, own.host)) ? undefined : place);
+      const endpoint = addressIn(line, secure, own.host);
+      const isOpen = endpoint?.port === own.port && (endpoint.host === own.host || isEveryAddress(own.host));
+      await moved.moveTo(isOpen || isSame(endpoint, addressIn(given, secure, own.host)) ? undefined : endpoint);
     }
   }
 
@@ -144,18 +144,18 @@ export class Listener {
   }
 
   private async openServer(
-    { host, port }: ListenPlace,
+    { host, port }: ListenAddress,
     attempts: number,
     onAccepted: (socket: Socket) => void,
   ): Promise<Server> {
     const { logger } = this;
     const server = createServer({ noDelay: true }, (socket) => {
-      if (this.leavesFiles(socket) && this.hasPlace(socket)) onAccepted(socket);
+      if (this.leavesFiles(socket) && this.reserveConnection(socket)) onAccepted(socket);
     });
     const { clientPortListenBacklog = this.tls && TLS_BACKLOG } = this.member.base.options;
     await listen(server, { host, port, backlog: clientPortListenBacklog }, { attempts, logger });
     server.on("error", (error) => {
-      if ((error as NodeJS.ErrnoException).code === "EMFILE") this.tellNoDescriptors();
+      if ((error as NodeJS.ErrnoException).code === "EMFILE") this.reportNoDescriptors();
       else
         logger.error(
           { code: "CLIENT_ACCEPT_FAILED", error: error.message },
@@ -178,11 +178,11 @@ export class Listener {
     return this.tls?.outstanding ?? 0;
   }
 
-  /** When no descriptor is left at all, the system closes new connections and tells nobody. So this server looks by itself. */
-  private tellNoDescriptors(): void {
+  /** When no descriptor is left at all, the system closes new connections silently, so this server polls for that condition. */
+  private reportNoDescriptors(): void {
     const fields = { connections: this.connections.size, limit: this.descriptors.limit };
     const remedy = "raise the limit: ulimit -n, or LimitNOFILE= of the systemd unit";
-    this.refusals.tell(
+    this.refusals.record(
       "ulimit -n",
       { code: "FILE_DESCRIPTORS_EXHAUSTED", ...fields },
       `out of file descriptors; closing new client connections; ${remedy}`,
@@ -193,12 +193,12 @@ export class Listener {
   private leavesFiles(socket: Socket): boolean {
     if (this.descriptors.admits("client", socket)) return true;
     this.member.base.stats.metrics.connection_rejected++;
-    this.tellNoDescriptors();
+    this.reportNoDescriptors();
     socket.destroy();
     return false;
   }
 
-  /** The setting that leaves no room for another connection, with its value; undefined when there is room. */
+  /** The setting that leaves no capacity for another connection, with its value; undefined when there is capacity. */
   private limitFor(held: number): readonly [setting: string, limit: number] | undefined {
     const { maxClientConnections, maxConnections } = this.member.base.options;
     if (maxClientConnections > 0 && held >= maxClientConnections * this.limitFactor)
@@ -207,15 +207,15 @@ export class Listener {
     return undefined;
   }
 
-  /** Counts a connection until it closes. Returns false when there is no room for it; the connection has then been closed. */
-  private hasPlace(socket: Socket): boolean {
+  /** Counts a connection until it closes. Returns false when there is no capacity for it; the connection has then been closed. */
+  private reserveConnection(socket: Socket): boolean {
     const address = plainAddress(socket.remoteAddress ?? "");
     const held = this.byAddress.get(address) ?? 0;
     const reached = this.limitFor(held);
     if (reached !== undefined) {
       const [setting, limit] = reached;
       this.member.base.stats.metrics.connection_rejected++;
-      this.refusals.tell(
+      this.refusals.record(
         setting,
         { code: "CONNECTION_LIMIT_REACHED", address, held, limit },
         `connection refused: ${setting} is reached`,
@@ -249,7 +249,7 @@ export class Listener {
   private onRefused(address: string, reason: string): void {
     this.member.base.stats.metrics.unsuccessful_handshake++;
     const kind = reason.replace(/;.*| \(.*/, "");
-    this.refusals.tell(
+    this.refusals.record(
       `TLS: ${kind}`,
       { code: "CLIENT_TLS_REJECTED", address, reason },
       "rejected a client's TLS connection",
@@ -287,13 +287,13 @@ export class Listener {
 }
 
 /** Where a line sends clients that use TLS, or those that do not. */
-function placeIn(line: EnsembleMember | undefined, secure: boolean, anywhere: string): ListenPlace | undefined {
+function addressIn(line: EnsembleMember | undefined, secure: boolean, anywhere: string): ListenAddress | undefined {
   const port = secure ? line?.secureClientPort : line?.clientPort;
   const host = secure ? line?.secureClientHost : line?.clientHost;
   return port === undefined ? undefined : { host: host ?? anywhere, port };
 }
 
-function isSame(a: ListenPlace | undefined, b: ListenPlace | undefined): boolean {
+function isSame(a: ListenAddress | undefined, b: ListenAddress | undefined): boolean {
   return a?.host === b?.host && a?.port === b?.port;
 }
 

@@ -4,19 +4,19 @@
  */
 import type { Server } from "node:net";
 import type { Logger } from "../logger.ts";
-import type { ListenPlace } from "./listen.ts";
+import type { ListenAddress } from "./listen.ts";
 
 export interface MovedPortHost {
   /** Who comes there: clients, or other servers. */
   readonly whom: string;
   readonly logger: Logger;
   /** Resolves with a server that listens there; rejects with the system's error. */
-  open(place: ListenPlace): Promise<Server>;
+  open(endpoint: ListenAddress): Promise<Server>;
 }
 
 export class MovedPort {
   private readonly host: MovedPortHost;
-  private wanted: ListenPlace | undefined;
+  private wanted: ListenAddress | undefined;
   private server: Server | undefined;
   private moving: Promise<void> = Promise.resolve();
   private closed = false;
@@ -26,25 +26,25 @@ export class MovedPort {
   }
 
   /** Resolves when the port is open there, or the log says why not. Undefined: the port of the settings is the only one. */
-  moveTo(place: ListenPlace | undefined): Promise<void> {
-    if (place?.host !== this.wanted?.host || place?.port !== this.wanted?.port) {
-      this.wanted = place;
-      this.moving = this.moving.then(() => this.move(place));
+  moveTo(endpoint: ListenAddress | undefined): Promise<void> {
+    if (endpoint?.host !== this.wanted?.host || endpoint?.port !== this.wanted?.port) {
+      this.wanted = endpoint;
+      this.moving = this.moving.then(() => this.move(endpoint));
     }
     return this.moving;
   }
 
-  private async move(place: ListenPlace | undefined): Promise<void> {
+  private async move(endpoint: ListenAddress | undefined): Promise<void> {
     const { whom, logger } = this.host;
-    // A newer place may have come meanwhile.
-    if (this.closed || place !== this.wanted) return;
+    // A newer address may have been requested meanwhile.
+    if (this.closed || endpoint !== this.wanted) return;
     const before = this.server;
     this.server = undefined;
     before?.close();
-    if (place === undefined) return;
-    const { host: address, port } = place;
+    if (endpoint === undefined) return;
+    const { host: address, port } = endpoint;
     try {
-      const server = await this.host.open(place);
+      const server = await this.host.open(endpoint);
       if (this.closed) server.close();
       else this.server = server;
       logger.info(

@@ -38,7 +38,7 @@ import {
 } from "../member/base/peers.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
 import { DescriptorBudget } from "../net/descriptor-budget.ts";
-import { type ListenPlace, listen } from "../net/listen.ts";
+import { type ListenAddress, listen } from "../net/listen.ts";
 import { MovedPort } from "../net/moved-port.ts";
 import { OtherPorts } from "../net/other-ports.ts";
 import type { EnsembleMember } from "../options.ts";
@@ -153,8 +153,8 @@ export class PeerMesh implements PeerNetwork {
   /** Servers that are not in the configuration are let in. This server may have slept through a change, and not know who belongs now. */
   private isOpen: boolean;
   /** Where the ensemble says that this server listens, and where it has listened since its start. */
-  private place: ListenPlace;
-  private home: ListenPlace | undefined;
+  private place: ListenAddress;
+  private home: ListenAddress | undefined;
   /** All connections that have a socket, whatever their state. */
   private readonly connections = new Set<PeerConnection>();
   private readonly tellings = new Map<number, { readonly reason: string; readonly atMs: number }>();
@@ -259,7 +259,7 @@ export class PeerMesh implements PeerNetwork {
   }
 
   /** Where this server listens, if it has several addresses. */
-  private get severalPlaces(): readonly ListenPlace[] {
+  private get severalPlaces(): readonly ListenAddress[] {
     const { sid, listenHost } = this.options;
     const self = this.peers.members.find((member) => member.sid === sid);
     if (self === undefined || !hasSeveralAddresses(self)) return [];

@@ -20,13 +20,13 @@ export function aclSchemes(options: ServerOptions, refusals: Refusals): Readonly
   for (const provider of authenticationProviders)
     schemes.set(
       provider.scheme,
-      schemeOf(provider, (reason) => tellOfProvider(refusals, provider.scheme, reason)),
+      schemeOf(provider, (reason) => reportProviderFailure(refusals, provider.scheme, reason)),
     );
   return schemes;
 }
 
-export function tellOfProvider(refusals: Refusals, scheme: string, reason: string, address?: string): void {
-  refusals.tell(
+export function reportProviderFailure(refusals: Refusals, scheme: string, reason: string, address?: string): void {
+  refusals.record(
     `authProvider ${scheme}`,
     { code: "AUTH_PROVIDER_FAILED", scheme, reason, address },
     "an authentication provider failed",

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { KerberosPackage } from "@rookery/protocol/client";
 
-/** Where the package is, as seen from the folder in which the server was started. */
+/** Where the package is, as seen from the directory in which the server was started. */
 function besideWork(name: string): string {
   return pathToFileURL(createRequire(join(process.cwd(), "package.json")).resolve(name)).href;
 }

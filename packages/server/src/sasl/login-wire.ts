@@ -1,5 +1,5 @@
 /**
- * The bytes by which members log in to each other. The member that calls begins with {@link MAGIC}, with which no message begins. Then the
+ * The bytes by which members authenticate to each other. The member that calls begins with {@link MAGIC}, with which no message begins. Then the
  * two sides send tokens in turn. A byte for its kind and its length (u32, big-endian) precede each token.
  */
 import type { Socket } from "node:net";
@@ -31,8 +31,8 @@ export function frameOf(kind: number, token: Uint8Array): Buffer {
   return frame;
 }
 
-/** A socket during a login. **Invariant**: it holds no more than one token and the bytes that arrived with the token's end. */
-export class LoginWire {
+/** A socket during an authentication. **Invariant**: it holds no more than one token and the bytes that arrived with the token's end. */
+export class SaslWire {
   private readonly socket: Socket;
   private held: Buffer = Buffer.alloc(0);
   private wanted = 0;
@@ -48,7 +48,7 @@ export class LoginWire {
     socket.on("close", this.onClose);
   }
 
-  /** Leaves the socket as it was, and paused. What has arrived behind the login is still to be read. */
+  /** Leaves the socket as it was, and paused. What has arrived behind the authentication is still to be read. */
   release(): void {
     const { socket, held } = this;
     socket.off("data", this.onData);
@@ -93,7 +93,7 @@ export class LoginWire {
     this.socket.write(MAGIC);
   }
 
-  /** Whether the other side begins a login. If not, its bytes stay unread. */
+  /** Whether the other side begins an authentication. If not, its bytes stay unread. */
   async begins(): Promise<boolean> {
     await this.has(MAGIC.length);
     if (!this.held.subarray(0, MAGIC.length).equals(MAGIC)) return false;

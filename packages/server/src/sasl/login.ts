@@ -2,9 +2,9 @@
 
 import { type KerberosNaming, kerberosNamer, SaslError } from "@rookery/credentials";
 import {
-  CLIENT_PLACE,
+  CLIENT_SCOPE,
   DigestMd5Server,
-  type DigestPlace,
+  type DigestScope,
   GssapiServer,
   type GssapiService,
   hasMd5,
@@ -16,7 +16,7 @@ import {
 } from "@rookery/credentials/internal";
 import type { Logger } from "../logger.ts";
 
-/** The passwords and keys with which logins are checked. */
+/** The passwords and keys with which authentications are checked. */
 export interface SaslSecrets {
   /** The passwords by user, for DIGEST-MD5. */
   readonly users?: ReadonlyMap<string, string>;
@@ -24,13 +24,13 @@ export interface SaslSecrets {
   readonly kerberos?: { readonly principal: string; readonly keytab: string };
 }
 
-/** SASL for clients. Without users and keytab, ACLs can name the scheme `sasl`, but nobody can log in. */
+/** SASL for clients. Without users and keytab, ACLs can name the scheme `sasl`, but nobody can authenticate. */
 export interface SaslOptions extends SaslSecrets {
   /** The users who may do everything. zookeeper.superUser, zookeeper.superUser.* */
   readonly superUsers?: readonly string[];
-  /** An id that stands for everybody who has logged in. zookeeper.letAnySaslUserDoX */
+  /** An id that stands for everybody who has authenticated. zookeeper.letAnySaslUserDoX */
   readonly anyUserId?: string;
-  /** Whether a client whose login failed may go on without one. zookeeper.allowSaslFailedClients */
+  /** Whether a client whose authentication failed may go on without one. zookeeper.allowSaslFailedClients */
   readonly admitFailed?: boolean;
   /** How Kerberos principals become ids. */
   readonly naming?: KerberosNaming;
@@ -43,29 +43,29 @@ export class SaslSetupError extends Error {
 }
 
 /**
- * Returns a function that makes an exchange for each login; undefined if there is nothing with which to check a login. Throws
+ * Returns a function that makes an exchange for each authentication; undefined if there is nothing with which to check an authentication. Throws
  * {@link SaslSetupError}.
  */
 export function exchanges(
   { users, kerberos }: SaslSecrets,
   logger: Logger,
-  place: DigestPlace = CLIENT_PLACE,
+  scope: DigestScope = CLIENT_SCOPE,
   mutual = false,
 ): (() => SaslExchange) | undefined {
-  const digest = users === undefined || users.size === 0 ? undefined : digestOf(users, place);
+  const digest = users === undefined || users.size === 0 ? undefined : digestOf(users, scope);
   const gssapi = kerberos === undefined ? undefined : gssapiOf(serviceOf(kerberos, mutual, logger));
   if (digest === undefined || gssapi === undefined) return digest ?? gssapi;
   return () => new EitherExchange(digest, gssapi);
 }
 
-function digestOf(users: ReadonlyMap<string, string>, place: DigestPlace): () => SaslExchange {
+function digestOf(users: ReadonlyMap<string, string>, scope: DigestScope): () => SaslExchange {
   if (!hasMd5()) {
     throw new SaslSetupError(
       "this Node's OpenSSL runs in FIPS mode and has no MD5, which SASL's DIGEST-MD5 needs: authenticate clients with Kerberos or " +
         "certificates, and remove the users from the JAAS file, or run Node without FIPS mode",
     );
   }
-  return () => new DigestMd5Server(place, (user) => users.get(user));
+  return () => new DigestMd5Server(scope, (user) => users.get(user));
 }
 
 function gssapiOf(service: GssapiService): () => SaslExchange {
@@ -82,20 +82,20 @@ function serviceOf(
   return { keytab, principal: keytab.principal, replays: new ReplayCache(), nowMs: Date.now, mutual, onWeak };
 }
 
-/** Warns once: now if the keytab has nothing better, or else when the returned function hears of a login with RC4. */
+/** Warns once: now if the keytab has nothing better, or else when the returned function hears of an authentication with RC4. */
 export function watchForRc4(keytab: Keytab, logger: Logger): (user?: string) => void {
-  let told = false;
-  const tell = (user?: string) => {
+  let hasWarned = false;
+  const warnOnce = (user?: string) => {
     const fields = { keytab: keytab.path, principal: keytab.principal, user };
-    if (!told)
+    if (!hasWarned)
       logger.warn(
         { code: "KERBEROS_RC4", ...fields },
         "Kerberos uses RC4, which is weak; create AES keys for the principal",
       );
-    told = true;
+    hasWarned = true;
   };
-  if (keytab.newest().every(({ type }) => type === RC4)) tell();
-  return tell;
+  if (keytab.newest().every(({ type }) => type === RC4)) warnOnce();
+  return warnOnce;
 }
 
 /** Throws {@link SaslSetupError}. */
@@ -151,7 +151,7 @@ export class SaslLogin {
     }
   }
 
-  /** The identities of a client that has logged in as `user`. */
+  /** The identities of a client that has authenticated as `user`. */
   identitiesOf(user: string): readonly { readonly scheme: string; readonly id: string }[] {
     const id = this.nameOf(user);
     if (id === "") throw new SaslError("a user without a name");

@@ -47,7 +47,9 @@ describe("members that log in", () => {
   it("refuse who does not log in, and both say why", async () => {
     const { caller, called } = await two(undefined, ALL);
     await caller.hears(/^refused 2: this server talks only to those who log in/);
-    await expect.poll(() => called.logged.join()).toContain("it did not authenticate, which quorum.auth.serverRequireSasl");
+    await expect
+      .poll(() => called.logged.join())
+      .toContain("it did not authenticate, which quorum.auth.serverRequireSasl");
     expect(caller.count("up 2")).toBe(0);
   });
 

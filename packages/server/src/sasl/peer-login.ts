@@ -1,6 +1,6 @@
 /**
- * Logins among members. The member that calls proves who it is before the first message, and the other member proves it, too. Where there
- * is TLS, the login goes over TLS.
+ * Authentication between members. The member that calls proves who it is before the first message, and the other member proves it, too. Where there
+ * is TLS, the authentication goes over TLS.
  */
 import type { Socket } from "node:net";
 import { SaslError } from "@rookery/credentials";
@@ -8,7 +8,7 @@ import {
   DigestMd5Client,
   fromKdc,
   GssapiCaller,
-  PEER_PLACE,
+  PEER_SCOPE,
   parseKerberosName,
   type SaslExchange,
   Tickets,
@@ -18,9 +18,9 @@ import { encodePeerMessage } from "@rookery/protocol/peer";
 import { type Logger, SILENT } from "../logger.ts";
 import { loadKerberos } from "./kerberos-package.ts";
 import { exchanges, openKeytab, type SaslSecrets, SaslSetupError, watchForRc4 } from "./login.ts";
-import { frameOf, KIND, LoginWire } from "./login-wire.ts";
+import { frameOf, KIND, SaslWire } from "./login-wire.ts";
 
-/** How this server logs in where it calls: with a password or with tickets. */
+/** How this server authenticates where it calls: with a password or with tickets. */
 export type PeerCredentials =
   | { readonly user: string; readonly password: string }
   | {
@@ -37,18 +37,18 @@ export type PeerCredentials =
     };
 
 export interface PeerSaslOptions {
-  /** The secrets with which the logins of callers are checked. */
+  /** The secrets with which the authentications of callers are checked. */
   readonly server: SaslSecrets;
-  /** How this server logs in where it calls. If it is undefined, this server does not log in. quorum.auth.learnerRequireSasl */
+  /** How this server authenticates where it calls. If it is undefined, this server does not authenticate. quorum.auth.learnerRequireSasl */
   readonly learner?: PeerCredentials | undefined;
-  /** Whether callers must log in. quorum.auth.serverRequireSasl */
+  /** Whether callers must authenticate. quorum.auth.serverRequireSasl */
   readonly demanded: boolean;
 }
 
 const STEPS_MAX = 8;
 const REFUSED_HERE = "authentication failed: ";
 
-/** Begins logins with tickets at services, which are named as `service/host`. */
+/** Begins authentications with tickets at services, which are named as `service/host`. */
 export interface Kerberos {
   begin(service: string): Promise<GssapiCaller | GssapiClient>;
   onFailed?(service: string): void;
@@ -68,7 +68,7 @@ export class PeerLogin {
   ) {
     this.options = options;
     this.admit(hosts);
-    this.begin = exchanges(options.server, logger, PEER_PLACE, true);
+    this.begin = exchanges(options.server, logger, PEER_SCOPE, true);
     this.kerberos = kerberos;
   }
 
@@ -98,11 +98,11 @@ export class PeerLogin {
     return this.options.demanded;
   }
 
-  /** Rejects with a reason for people. The other side has been told that reason. */
+  /** Rejects with a readable reason. The other side has been told that reason. */
   readonly authenticate = async (socket: Socket, dialled: { readonly host: string } | undefined): Promise<void> => {
     const { learner } = this.options;
     if (dialled !== undefined && learner === undefined) return;
-    const wire = new LoginWire(socket, dialled !== undefined);
+    const wire = new SaslWire(socket, dialled !== undefined);
     try {
       if (dialled === undefined) await this.accept(wire);
       else if (learner !== undefined) await this.logIn(wire, dialled.host, learner);
@@ -113,7 +113,7 @@ export class PeerLogin {
 
   // ── The side that is called ────────────────────────────────────────────────────────────────────────────────
 
-  private async accept(wire: LoginWire): Promise<void> {
+  private async accept(wire: SaslWire): Promise<void> {
     if (!(await wire.begins())) {
       if (!this.options.demanded) return;
       const reason =
@@ -131,7 +131,7 @@ export class PeerLogin {
     }
   }
 
-  private async converse(wire: LoginWire): Promise<void> {
+  private async converse(wire: SaslWire): Promise<void> {
     const exchange = (this.begin as () => SaslExchange)();
     for (let steps = 0; steps < STEPS_MAX; steps++) {
       const { token } = await wire.read();
@@ -162,14 +162,14 @@ export class PeerLogin {
 
   // ── The side that calls ────────────────────────────────────────────────────────────────────────────────────
 
-  private async logIn(wire: LoginWire, host: string, credentials: PeerCredentials): Promise<void> {
+  private async logIn(wire: SaslWire, host: string, credentials: PeerCredentials): Promise<void> {
     wire.begin();
     if ("password" in credentials) await this.logInByPassword(wire, credentials.user, credentials.password);
     else await this.logInByTicket(wire, host, credentials.service);
   }
 
-  private async logInByPassword(wire: LoginWire, user: string, password: string): Promise<void> {
-    const client = new DigestMd5Client(PEER_PLACE, user, password);
+  private async logInByPassword(wire: SaslWire, user: string, password: string): Promise<void> {
+    const client = new DigestMd5Client(PEER_SCOPE, user, password);
     wire.say(KIND.token, Buffer.alloc(0));
     wire.say(KIND.token, client.answer((await wire.heard()).token));
     const { kind, token } = await wire.heard();
@@ -177,7 +177,7 @@ export class PeerLogin {
     client.verify(token);
   }
 
-  private async logInByTicket(wire: LoginWire, host: string, service: string): Promise<void> {
+  private async logInByTicket(wire: SaslWire, host: string, service: string): Promise<void> {
     const asked = serviceAt(service, host);
     try {
       const client = await (this.kerberos as Kerberos).begin(asked);

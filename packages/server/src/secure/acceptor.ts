@@ -20,10 +20,10 @@ import type { TlsIdentity } from "./tls-identity.ts";
 
 const HANDSHAKES_AT_ONCE = 4;
 /**
- * How long a handshake may hold one of these places, in milliseconds. The handshake of a client that answers slowly goes on without a
- * place.
+ * How long a handshake may hold one of these slots, in milliseconds. The handshake of a client that answers slowly goes on without a
+ * slot.
  */
-const PLACE_MS = 100;
+const SLOT_MS = 100;
 const HANDSHAKE_MS_MAX = 10_000;
 /**
  * The longest certificate name that is accepted. Requests to the leader carry the client's name, so it must be short. No real name is
@@ -62,31 +62,31 @@ export interface AcceptorPorts {
   readonly onRefused: (address: string, reason: string) => void;
   /** Whether `checkClientHostNames` concerns the address from which a connection comes. */
   readonly checksAddresses: boolean;
-  /** How many handshakes may be under way or wait; 0 means no bound. Above that, connections are closed. */
+  /** How many handshakes may be under way or wait; 0 means no limit. Above that, connections are closed. */
   readonly outstandingMax?: number;
   /** Called, before `onRefused`, when a connection is closed because of that bound. */
   readonly onExceeded?: () => void;
 }
 
-interface Guest {
+interface Incoming {
   readonly socket: Socket;
   readonly address: string;
   readonly key: string;
   readonly admit: Admit;
   readonly onRefused: (address: string, reason: string) => void;
   timer: Timer | undefined;
-  /** Whether the handshake has begun, and whether it holds one of the few places. */
+  /** Whether the handshake has begun, and whether it holds one of the few slots. */
   begun: boolean;
-  inPlace: boolean;
+  hasSlot: boolean;
 }
 
 export class TlsAcceptor {
   private readonly ports: AcceptorPorts;
   private readonly server: Server;
   /** The sockets that are not handed out yet, by the endpoints of their connection. */
-  private readonly guests = new Map<string, Guest>();
-  private waiting: Guest[] = [];
-  private places = 0;
+  private readonly incomingSockets = new Map<string, Incoming>();
+  private waiting: Incoming[] = [];
+  private slots = 0;
   private beginning = false;
 
   constructor(ports: AcceptorPorts) {
@@ -105,7 +105,7 @@ export class TlsAcceptor {
 
   /** How many handshakes are under way or wait. */
   get outstanding(): number {
-    return this.guests.size;
+    return this.incomingSockets.size;
   }
 
   /** @param plain - Whether a connection without TLS is welcome, too. */
@@ -116,7 +116,7 @@ export class TlsAcceptor {
       socket.destroy();
       return;
     }
-    const guest: Guest = {
+    const incoming: Incoming = {
       socket,
       address: plainAddress(socket.remoteAddress ?? ""),
       key,
@@ -124,68 +124,68 @@ export class TlsAcceptor {
       onRefused,
       timer: undefined,
       begun: false,
-      inPlace: false,
+      hasSlot: false,
     };
     socket.on("error", ignore);
-    if (outstandingMax > 0 && this.guests.size >= outstandingMax) {
+    if (outstandingMax > 0 && this.incomingSockets.size >= outstandingMax) {
       this.ports.onExceeded?.();
-      this.refuse(guest, `${outstandingMax} handshakes are in progress (netty.server.outstandingHandshake.limit)`);
+      this.refuse(incoming, `${outstandingMax} handshakes are in progress (netty.server.outstandingHandshake.limit)`);
       return;
     }
-    this.guests.set(key, guest);
+    this.incomingSockets.set(key, incoming);
     socket.once("close", () => {
       // Nobody else hears of a peer that resets its connection. A peer that has said nothing only checked whether the port is open.
-      const begun = guest.begun && this.guests.get(key) === guest;
-      this.forget(guest);
-      if (begun) onRefused(guest.address, LEFT);
+      const begun = incoming.begun && this.incomingSockets.get(key) === incoming;
+      this.forget(incoming);
+      if (begun) onRefused(incoming.address, LEFT);
     });
-    guest.timer = runtime.after(identity.options.detectionMs, () =>
-      this.refuse(guest, "it connected and sent nothing (ssl.handshakeDetectionTimeoutMillis)"),
+    incoming.timer = runtime.after(identity.options.detectionMs, () =>
+      this.refuse(incoming, "it connected and sent nothing (ssl.handshakeDetectionTimeoutMillis)"),
     );
     const onReadable = () => {
       const first = socket.read() as Buffer | null;
       // The end of the connection is reported as "readable", too.
       if (first === null) return;
       socket.off("readable", onReadable);
-      guest.timer?.stop();
+      incoming.timer?.stop();
       socket.unshift(first);
       if (first[0] === HANDSHAKE && (first.length === 1 || first[1] === VERSION)) {
-        this.waiting.push(guest);
+        this.waiting.push(incoming);
         this.begin();
       } else if (plain) {
-        this.handOut(guest, socket, PLAIN);
+        this.handOut(incoming, socket, PLAIN);
       } else {
-        this.refuse(guest, "it does not speak TLS, which this port requires");
+        this.refuse(incoming, "it does not speak TLS, which this port requires");
       }
     };
     socket.on("readable", onReadable);
   }
 
   close(): void {
-    for (const { socket } of this.guests.values()) socket.destroy();
+    for (const { socket } of this.incomingSockets.values()) socket.destroy();
   }
 
   private begin(): void {
     this.beginning = false;
-    for (let at = 0; at < this.waiting.length && this.places < HANDSHAKES_AT_ONCE; ) {
-      const guest = this.waiting[at] as Guest;
+    for (let at = 0; at < this.waiting.length && this.slots < HANDSHAKES_AT_ONCE; ) {
+      const incoming = this.waiting[at] as Incoming;
       this.waiting.splice(at, 1);
-      if (guest.socket.destroyed) continue;
-      guest.begun = true;
-      guest.inPlace = true;
-      this.places++;
-      guest.timer = this.ports.runtime.after(PLACE_MS, () => this.leavePlace(guest));
+      if (incoming.socket.destroyed) continue;
+      incoming.begun = true;
+      incoming.hasSlot = true;
+      this.slots++;
+      incoming.timer = this.ports.runtime.after(SLOT_MS, () => this.releaseSlot(incoming));
       // An HTTP server's sockets allow it, and a caller that has left would then hold its descriptor until the handshake times out.
-      guest.socket.allowHalfOpen = false;
-      this.server.emit("connection", guest.socket);
+      incoming.socket.allowHalfOpen = false;
+      this.server.emit("connection", incoming.socket);
     }
   }
 
-  private leavePlace(guest: Guest): void {
-    if (!guest.inPlace) return;
-    guest.inPlace = false;
-    guest.timer?.stop();
-    this.places--;
+  private releaseSlot(incoming: Incoming): void {
+    if (!incoming.hasSlot) return;
+    incoming.hasSlot = false;
+    incoming.timer?.stop();
+    this.slots--;
     if (this.waiting.length === 0 || this.beginning) return;
     this.beginning = true;
     // The next handshake begins after everything else that is to be read in this turn.
@@ -193,8 +193,8 @@ export class TlsAcceptor {
   }
 
   private onSecure(socket: TLSSocket): void {
-    const guest = this.guests.get(endpoints(socket) ?? "");
-    if (guest === undefined) {
+    const incoming = this.incomingSockets.get(endpoints(socket) ?? "");
+    if (incoming === undefined) {
       // The connection is gone already, so it has no endpoints any more.
       socket.destroy();
       return;
@@ -204,19 +204,19 @@ export class TlsAcceptor {
     const shown = clientAuth === "none" ? undefined : peerChainOf(socket);
     const certificate = shown?.leaf;
     const subject = certificate && readableName(certificate);
-    void this.objectionTo(guest, socket, shown, subject).then((objection) => {
+    void this.objectionTo(incoming, socket, shown, subject).then((objection) => {
       // The connection may have ended while a responder was asked.
-      if (this.guests.get(guest.key) !== guest) return;
+      if (this.incomingSockets.get(incoming.key) !== incoming) return;
       // Whoever gets the socket may ask it, as with any server of Node's.
       if (certificate !== undefined && objection === undefined)
         Object.assign(socket, { authorized: true, authorizationError: null });
-      if (socket.destroyed || guest.socket.destroyed) this.refuse(guest, LEFT);
-      else this.handOut(guest, socket, { secure: true, certificate, subject, objection });
+      if (socket.destroyed || incoming.socket.destroyed) this.refuse(incoming, LEFT);
+      else this.handOut(incoming, socket, { secure: true, certificate, subject, objection });
     });
   }
 
   private async objectionTo(
-    { address }: Guest,
+    { address }: Incoming,
     socket: TLSSocket,
     shown: PeerChain | undefined,
     subject: string | undefined,
@@ -236,28 +236,28 @@ export class TlsAcceptor {
   }
 
   private onFailed(error: Error, socket: TLSSocket): void {
-    const guest = this.guests.get(endpoints(socket) ?? "");
+    const incoming = this.incomingSockets.get(endpoints(socket) ?? "");
     socket.on("error", ignore);
-    if (guest !== undefined) this.refuse(guest, handshakeObjection(error));
+    if (incoming !== undefined) this.refuse(incoming, handshakeObjection(error));
     socket.destroy();
   }
 
-  private handOut(guest: Guest, socket: Socket, proof: Proof): void {
-    this.forget(guest);
-    guest.admit(socket, proof);
+  private handOut(incoming: Incoming, socket: Socket, proof: Proof): void {
+    this.forget(incoming);
+    incoming.admit(socket, proof);
   }
 
-  private refuse(guest: Guest, reason: string): void {
-    this.forget(guest);
-    guest.socket.destroy();
-    guest.onRefused(guest.address, reason);
+  private refuse(incoming: Incoming, reason: string): void {
+    this.forget(incoming);
+    incoming.socket.destroy();
+    incoming.onRefused(incoming.address, reason);
   }
 
-  private forget(guest: Guest): void {
-    if (this.guests.get(guest.key) !== guest) return;
-    this.guests.delete(guest.key);
-    guest.timer?.stop();
-    this.leavePlace(guest);
+  private forget(incoming: Incoming): void {
+    if (this.incomingSockets.get(incoming.key) !== incoming) return;
+    this.incomingSockets.delete(incoming.key);
+    incoming.timer?.stop();
+    this.releaseSlot(incoming);
   }
 }
 

@@ -119,9 +119,7 @@ describe("TLS for clients", () => {
     expect(await ask(wants.port, undefined)).toBe("imok");
     expect(await ask(wants.port, stranger)).toBe("");
     expect(await ask(wants.port, createAuthority({ commonName: "self", ...validity(-1, 9) }))).toBe("");
-    expect(wants.warnings.join("\n")).toMatch(
-      /no CA in the trust store.*self-signed: add it to the trust store/s,
-    );
+    expect(wants.warnings.join("\n")).toMatch(/no CA in the trust store.*self-signed: add it to the trust store/s);
     await using asksNobody = await serve({ clientAuth: "none" });
     expect(await ask(asksNobody.port, stranger)).toBe("imok");
   });
@@ -143,11 +141,7 @@ describe("TLS for clients", () => {
       certificates.issue({ commonName: "new", ...validity(1, 2) }),
       /not valid yet: check both clocks/,
     ],
-    [
-      "one of another authority",
-      certificates.issue({ commonName: "x" }, selfSigned),
-      /no CA in the trust store/,
-    ],
+    ["one of another authority", certificates.issue({ commonName: "x" }, selfSigned), /no CA in the trust store/],
     ["a revoked one", revoked, /has been revoked/],
     ["one for another address", elsewhere, /not for its address 127.0.0.1/],
   ])("refuses a client with %s, and the log says why", async (_, by, reason) => {

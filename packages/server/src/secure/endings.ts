@@ -1,4 +1,4 @@
-/** Warns of certificates and lists that end soon. Each kind gets one line, since a trust store may hold hundreds. */
+/** Warns of certificates and CRLs that expire soon. Each kind gets one line, since a trust store may hold hundreds. */
 
 import { comparable } from "@rookery/credentials/internal";
 import type { Logger } from "../logger.ts";
@@ -6,10 +6,10 @@ import type { Material } from "./material.ts";
 
 const DAY_MS = 86_400_000;
 const ENDING_DAYS = 14;
-/** A new authority must reach every client, which takes longer. */
+/** A new CA must reach every client, which takes longer. */
 const AUTHORITY_ENDING_DAYS = 28;
 
-export function warnOfEnds({ chains, trust, lists }: Material, name: string, nowMs: number, logger: Logger): void {
+export function warnOfExpiry({ chains, trust, lists }: Material, name: string, nowMs: number, logger: Logger): void {
   const leaves = chains.flatMap((chain) => chain.slice(0, 1));
   const own = mostUrgent(leaves, ENDING_DAYS, nowMs);
   if (own !== undefined) {
@@ -50,7 +50,7 @@ export function warnOfEnds({ chains, trust, lists }: Material, name: string, now
   }
 }
 
-/** The next one to end, or else the last one that has ended. So an end of long ago hides none that is to come. */
+/** The next one to expire, or else the last one that expired, so that an old expiry does not hide an upcoming one. */
 function mostUrgent<T extends { readonly toMs: number }>(all: readonly T[], withinDays: number, nowMs: number) {
   const ending = all.filter(({ toMs }) => toMs - nowMs < withinDays * DAY_MS).sort((a, b) => a.toMs - b.toMs);
   const one = ending.find(({ toMs }) => toMs >= nowMs) ?? ending.at(-1);

@@ -239,12 +239,7 @@ const BAD: readonly [what: string, tls: TlsOptions, chain: Chain, reason: string
     [bob],
     "there is no CRL",
   ],
-  [
-    "a certificate whose list has ended",
-    trusting([root], listOf(root, [], PAST.days)),
-    [bob],
-    "CRL has expired",
-  ],
+  ["a certificate whose list has ended", trusting([root], listOf(root, [], PAST.days)), [bob], "CRL has expired"],
 ];
 
 /** A responder that answers as told, and the extension that names it. */
@@ -453,9 +448,7 @@ describe("a server with TLS", () => {
 
   it("warns weeks before an authority or a list ends", async () => {
     expect(await warningsOf(trusting([oldRoot, ending]))).toMatch(/^a CA .* within 21 days.*CN=root.*"count":2}$/);
-    expect(await warningsOf(trusting([root], listOf(root, [], [-1, 12.5])))).toMatch(
-      /^a CRL .* within 13 days.*\.crl/,
-    );
+    expect(await warningsOf(trusting([root], listOf(root, [], [-1, 12.5])))).toMatch(/^a CRL .* within 13 days.*\.crl/);
   });
 
   it("is quiet about what has been renewed", async () => {

@@ -23,7 +23,7 @@ export class Examiner {
     this.responders = ocsp ? new Responders(ocspResponder, runtime) : undefined;
   }
 
-  /** Resolves in bounded time with a reason for people, or with undefined if the certificate is good. It never rejects. */
+  /** Resolves in bounded time with a readable reason, or with undefined if the certificate is good. It never rejects. */
   async objectionTo(socket: TLSSocket, shown: PeerChain, side: Occasion["side"]): Promise<string | undefined> {
     const material = this.material();
     const { revocation } = material;

@@ -48,12 +48,9 @@ export function checkTlsSettings(
   options: SettledTlsOptions,
 ): asserts options is SettledTlsOptions & { readonly keyStore: string } {
   const { keyStore, revocationLists, checkRevocation, ocsp, ocspResponder } = options;
-  if (keyStore === undefined)
-    throw new StoreError("TLS needs a key and a certificate: configure a key store");
+  if (keyStore === undefined) throw new StoreError("TLS needs a key and a certificate: configure a key store");
   if (checkRevocation && revocationLists.length === 0 && !ocsp) {
-    throw new StoreError(
-      "revocation checks (crl) need CRL files (crlFiles): Node does not download CRLs",
-    );
+    throw new StoreError("revocation checks (crl) need CRL files (crlFiles): Node does not download CRLs");
   }
   if (ocspResponder !== undefined && !(ocsp && /^https?:\/\//i.test(ocspResponder) && URL.canParse(ocspResponder)))
     throw new StoreError("ocspResponder must be a URL with http:// or https://, and needs ocsp=true");
@@ -75,14 +72,14 @@ export async function loadMaterial(options: SettledTlsOptions): Promise<Material
     throw new StoreError(`${trustStore} has no certificate to trust`);
   const lists = await listsOf(options);
   const trust = new Trust(certificatesOf(others, trustStore));
-  // A certificate that stands alone in the key store is shown with its authorities from the trust store.
+  // A certificate that stands alone in the key store is shown with its CAs from the trust store.
   const latestFirst = [...trust.anchors].sort((a, b) => b.toMs - a.toMs).map(({ x509 }) => x509.raw);
   const entries = chosenEntries(own).map((entry) =>
     entry.chain.length > 1 ? entry : { ...entry, chain: chainOf(entry.chain[0], latestFirst) },
   );
   const context: SecureContextOptions = {
     ...identityOptions({ ...own, entries }),
-    // This must not be absent, or Node would load every public authority.
+    // This must not be absent, or Node would load every public CA.
     ca: announced(trust.anchors),
     ...spoken(options.protocols, usableSuites(options.cipherSuites).usable),
   };

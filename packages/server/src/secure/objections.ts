@@ -1,4 +1,4 @@
-/** Says why a connection over TLS was refused, in words that say what to do. */
+/** Translates TLS handshake errors into a cause and a remedy. */
 
 /** Explains the error that ended a handshake. */
 export function handshakeObjection({ code = "", message }: NodeJS.ErrnoException): string {

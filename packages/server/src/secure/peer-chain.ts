@@ -38,11 +38,11 @@ export class UnorderedChains {
    * each time, because the trust store or the time may have changed.
    */
   private readonly refused = new Map<string, readonly Certificate[]>();
-  /** The chains that gave a valid path. Other leaves of the same authorities then cost nothing. */
+  /** The chains that gave a valid path. Other leaves of the same CAs then cost nothing. */
   private readonly useful: (readonly Certificate[])[] = [];
   private leakedBytes = 0;
 
-  /** A valid path, or undefined if no chain that can be had gives one. */
+  /** A valid path, or undefined if no available chain gives one. */
   async pathOf(
     socket: TLSSocket,
     leaf: Certificate,

@@ -42,12 +42,15 @@ export class Responders {
     const awaited = this.awaited.get(id);
     if (awaited !== undefined) return awaited;
     const address = this.fixed ?? responderOf(certificate);
-    if (address === undefined) return { unknown: "it has no OCSP responder URL: set ocspResponder, or configure CRLs (crlFiles)" };
+    if (address === undefined)
+      return { unknown: "it has no OCSP responder URL: set ocspResponder, or configure CRLs (crlFiles)" };
     if (this.awaited.size >= QUESTIONS_MAX) return { unknown: `${QUESTIONS_MAX} OCSP requests are already pending` };
     const { origin } = new URL(address);
     const asked = this.post(address, ocspRequest(certificate, issuer))
       .then((answer) => readOcspAnswer(answer, certificate, issuer, this.runtime.wallMs()))
-      .catch(({ message, code }: NodeJS.ErrnoException) => ({ unknown: `the request to ${origin} failed: ${message || code}` }))
+      .catch(({ message, code }: NodeJS.ErrnoException) => ({
+        unknown: `the request to ${origin} failed: ${message || code}`,
+      }))
       .then((standing) => this.keep(id, standing));
     this.awaited.set(id, asked);
     return asked;

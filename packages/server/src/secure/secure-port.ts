@@ -27,7 +27,7 @@ export interface SecurePort {
   close(): void;
 }
 
-/** Rejects with a reason for people if the files cannot be used, or if nobody could connect. */
+/** Rejects with a readable reason if the files cannot be used, or if nobody could connect. */
 export async function openSecurePort({ name, tls, plain }: SecurePortOptions, logger: Logger): Promise<SecurePort> {
   const identity = await TlsIdentity.open(name, tls, RUNTIME, logger);
   if (identity.options.clientAuth === "need" && identity.material.trusted === 0) {
@@ -36,7 +36,7 @@ export async function openSecurePort({ name, tls, plain }: SecurePortOptions, lo
   }
   const refusals = new Refusals(logger, RUNTIME);
   const onRefused = (address: string, reason: string) =>
-    refusals.tell(
+    refusals.record(
       name,
       { code: "HTTP_TLS_REJECTED", address, reason },
       "rejected a TLS connection to the admin or metrics port",

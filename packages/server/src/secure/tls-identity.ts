@@ -7,12 +7,12 @@ import { stat } from "node:fs/promises";
 import { usableSuites } from "@rookery/credentials";
 import type { Logger } from "../logger.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
-import { warnOfEnds } from "./endings.ts";
+import { warnOfExpiry } from "./endings.ts";
 import { Examiner } from "./examiner.ts";
 import { filesOf, loadMaterial, type Material } from "./material.ts";
 import { type SettledTlsOptions, TLS_DEFAULTS, type TlsOptions } from "./tls-options.ts";
 
-const LOOK_MS = 1000;
+const POLL_MS = 1000;
 const HOUR_MS = 3_600_000;
 
 export class TlsIdentity {
@@ -50,9 +50,9 @@ export class TlsIdentity {
         { code: "CIPHER_SUITES_UNSUPPORTED", for: name, suites: lacking },
         "ignoring cipher suites that Node's OpenSSL does not support",
       );
-    this.warnOfEnd();
-    this.timers.push(runtime.every(12 * HOUR_MS, () => this.warnOfEnd()));
-    if (options.reload) this.timers.push(runtime.every(LOOK_MS, () => void this.look()));
+    this.checkExpiry();
+    this.timers.push(runtime.every(12 * HOUR_MS, () => this.checkExpiry()));
+    if (options.reload) this.timers.push(runtime.every(POLL_MS, () => void this.look()));
   }
 
   /**
@@ -91,7 +91,7 @@ export class TlsIdentity {
         { code: "CERTIFICATES_RELOADED", for: this.name, subject, validTo },
         "reloaded the certificates; new connections use them",
       );
-      this.warnOfEnd();
+      this.checkExpiry();
     } catch (error) {
       const reason = (error as Error).message;
       this.logger.warn(
@@ -103,8 +103,8 @@ export class TlsIdentity {
     }
   }
 
-  private warnOfEnd(): void {
-    warnOfEnds(this.material, this.name, this.runtime.wallMs(), this.logger);
+  private checkExpiry(): void {
+    warnOfExpiry(this.material, this.name, this.runtime.wallMs(), this.logger);
   }
 }
 

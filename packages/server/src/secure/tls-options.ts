@@ -23,7 +23,7 @@ export interface TlsOptions {
   readonly cipherSuites?: readonly string[];
   /** Whether revoked certificates are refused. Undefined means that they are if there are lists of them. ssl.crl */
   readonly checkRevocation?: boolean | undefined;
-  /** Files with lists of revoked certificates, in PEM or DER. There must be one list for each authority that signs. ssl.crlFiles */
+  /** Files with CRLs, in PEM or DER. There must be one list for each CA that signs. ssl.crlFiles */
   readonly revocationLists?: readonly string[];
   /** Whether an OCSP responder must say that a certificate is not revoked. Lists stand in where it says nothing. ssl.ocsp */
   readonly ocsp?: boolean;

@@ -47,7 +47,7 @@ export class Gate implements RelayOwner {
     this.server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => this.onConnection(socket));
   }
 
-  /** Rejects with the system's error if the port cannot be had. */
+  /** Rejects with the system's error if the port is unavailable. */
   listen(port: number): Promise<void> {
     return new Promise((resolve, reject) => {
       this.server.once("error", reject);

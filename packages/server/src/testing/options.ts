@@ -41,7 +41,7 @@ export interface TestServerOptions
   readonly openEngine?: OpenTestEngine;
 }
 
-/** @param options - What an engine package gets, with `sid` where a data folder would be: one server of an ensemble has one `sid`. */
+/** @param options - What an engine package gets, with `sid` where a data directory would be: one server of an ensemble has one `sid`. */
 export type OpenTestEngine = (options: {
   readonly tables: readonly string[];
   readonly sid: number;

@@ -1,5 +1,5 @@
 /**
- * The time of a test ensemble. Its servers share a process, so they all stand still while it does: at a breakpoint, in a long synchronous
+ * The time of a test ensemble. Its servers share a process, so they all pause while it does: at a breakpoint, in a long synchronous
  * test, or on a busy machine. On the real clock each would then blame the others, elect a new leader and drop its clients.
  */
 import type { Runtime } from "../member/base/ports.ts";

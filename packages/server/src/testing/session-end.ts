@@ -34,7 +34,8 @@ export async function endSession(port: () => number | undefined, id: bigint, dig
   const giveUpMs = performance.now() + PATIENCE_MS;
   for (let tries = 0; ; tries++) {
     const at = port();
-    if (at === undefined) throw new Error(`session ${formatSessionId(id)} cannot be expired: the server is not running`);
+    if (at === undefined)
+      throw new Error(`session ${formatSessionId(id)} cannot be expired: the server is not running`);
     const outcome = await tryToEnd(at, id, digests);
     if (outcome === "ended") return;
     if (outcome === "unknown") {

@@ -30,7 +30,7 @@ const SERVERS = 3;
 const SERVERS_MAX = 7;
 const HOST = "127.0.0.1";
 /**
- * How long a leader may be silent before it is taken for dead, in milliseconds. Usually the others notice earlier, because its connections
+ * How long a leader may be silent before it is considered dead, in milliseconds. Usually the others notice earlier, because its connections
  * end.
  */
 const ELECTION_TIMEOUT_MS = 400;
@@ -56,7 +56,7 @@ class LocalEnsemble implements TestEnsemble {
   private members: readonly EnsembleMember[] = [];
   /** A port stays free while its server is down. */
   private peerPorts: ReservedPorts | undefined;
-  /** Called when a server has logged something, because its part in the ensemble may have changed. */
+  /** Called when a server has logged something, because its role may have changed. */
   private listeners: (() => void)[] = [];
 
   constructor(checked: CheckedOptions, count: number) {
@@ -147,7 +147,7 @@ class LocalEnsemble implements TestEnsemble {
     for (const listener of this.listeners.splice(0)) listener();
   }
 
-  /** Passes on what the servers log, and wakes callers that wait for a leader. A server logs every change of its part. */
+  /** Passes on what the servers log, and wakes callers that wait for a leader. A server logs every role change. */
   private heard(logger: Logger): Logger {
     return {
       debug: (fields, message) => logger.debug(fields, message),

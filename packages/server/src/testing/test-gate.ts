@@ -63,7 +63,7 @@ export interface TestGateOptions {
 
 /**
  * Puts a gate in front of a server that does not belong to this process, such as an Apache ZooKeeper or another Rookery.
- * @throws RangeError for an invalid port; the system's error if `port` cannot be had.
+ * @throws RangeError for an invalid port; the system's error if `port` is unavailable.
  */
 export async function startTestGate({ server, port = 0 }: TestGateOptions): Promise<TestGate> {
   checkCount("startTestGate", "server", server, 1, 65_535);

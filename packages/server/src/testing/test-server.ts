@@ -14,7 +14,7 @@ import { type CheckedOptions, checkOptions, type OpenTestEngine, type TestServer
 import { Gated, type TestGate } from "./test-gate.ts";
 
 export interface TestServer extends TestGate {
-  /** Stops the server in good order, and starts it again with the same data on the same port. Sessions live on, with their full timeout. */
+  /** Stops the server gracefully, and starts it again with the same data on the same port. Sessions live on, with their full timeout. */
   restart(): Promise<void>;
   /** Stops the server like a process that is killed: connections close, and nothing is finished. The data and the port are kept. */
   kill(): Promise<void>;
@@ -25,7 +25,7 @@ export interface TestServer extends TestGate {
 }
 
 /**
- * Starts a server that stands alone, in some milliseconds. The first start takes longer.
+ * Starts a standalone server, in some milliseconds. The first start takes longer.
  * @throws TypeError or RangeError for an unknown option or an invalid value; the system's error if the port that was asked for cannot be
  *   had.
  */
@@ -41,7 +41,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   return server;
 }
 
-/** What a member of an ensemble has in addition to a server that stands alone. */
+/** What a member of an ensemble has in addition to a standalone server. */
 export interface Membership {
   readonly sid: number;
   readonly runtime: Runtime;

@@ -1,5 +1,5 @@
 /** What a quorum port may ask for before its first packet: TLS (`sslQuorum`), and a login (`quorum.auth.*`). */
-import { DigestMd5Client, PEER_PLACE } from "@rookery/credentials/internal";
+import { DigestMd5Client, PEER_SCOPE } from "@rookery/credentials/internal";
 import type { EnsembleOptions, Logger, PeerCredentials } from "@rookery/server";
 import { kerberosOf, peerTls, serviceAt } from "@rookery/server/internal";
 import { messageOf } from "../takeover-error.ts";
@@ -56,7 +56,7 @@ async function loginOf(credentials: PeerCredentials, logger: Logger): Promise<(l
 }
 
 async function byPassword(link: Link, user: string, password: string): Promise<void> {
-  const client = new DigestMd5Client(PEER_PLACE, user, password);
+  const client = new DigestMd5Client(PEER_SCOPE, user, password);
   const challenge = await step(link, Buffer.alloc(0));
   const { token, isDone } = await step(link, client.answer(challenge.token));
   if (!isDone) throw new Error("it does not end the login");

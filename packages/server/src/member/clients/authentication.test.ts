@@ -1,4 +1,4 @@
-import { CLIENT_PLACE, DigestMd5Client } from "@rookery/credentials/internal";
+import { CLIENT_SCOPE, DigestMd5Client } from "@rookery/credentials/internal";
 import { OpCode } from "@rookery/protocol/client";
 import { describe, expect, it, vi } from "vitest";
 import { ask, frame, type HandTransport, type Rig, request, rig } from "../../../test/harness.ts";
@@ -27,7 +27,7 @@ async function login({ send, runtime }: Rig, client: HandTransport, user: string
     return write.call(client, bytes);
   };
   send(client, saslFrame(1, Buffer.alloc(0)));
-  const one = new DigestMd5Client(CLIENT_PLACE, user, password);
+  const one = new DigestMd5Client(CLIENT_SCOPE, user, password);
   if (last.readInt32BE(20) >= 0) send(client, saslFrame(2, one.answer(last.subarray(24))));
   await runtime.settle();
   return client.take();

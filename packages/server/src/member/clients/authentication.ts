@@ -4,7 +4,7 @@ import { SaslError } from "@rookery/credentials";
 import type { SaslExchange } from "@rookery/credentials/internal";
 import { ErrorCode, JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import { addIdentities, authenticate, type Identity } from "@rookery/tree";
-import { tellOfProvider } from "../../sasl/acl-schemes.ts";
+import { reportProviderFailure } from "../../sasl/acl-schemes.ts";
 import { SaslLogin } from "../../sasl/login.ts";
 import type { AuthenticationProvider } from "../../sasl/provider.ts";
 import type { Base } from "../base/base.ts";
@@ -85,7 +85,7 @@ export class Authentication {
       stats.metrics.ensemble_auth_fail++;
       const { address } = client.transport;
       const fields = { address, meant: name.slice(0, NAME_LENGTH_SHOWN), names };
-      this.base.refusals.tell(
+      this.base.refusals.record(
         "ensembleAuthName",
         { code: "CLIENT_WRONG_ENSEMBLE", ...fields },
         "connection closed: the client expects another ensemble name",
@@ -177,7 +177,7 @@ export class Authentication {
     const text = error instanceof Error ? error.message : String(error);
     const secret = credentials.toString("utf8");
     const reason = secret === "" ? text : text.replaceAll(secret, "(hidden)");
-    tellOfProvider(this.base.refusals, scheme, reason, client.transport.address);
+    reportProviderFailure(this.base.refusals, scheme, reason, client.transport.address);
   }
 
   // ── SASL ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -241,7 +241,7 @@ export class Authentication {
     const isRequired = options.enforceAuthSchemes?.includes("sasl") ?? false;
     stats.metrics.auth_failed_count++;
     logger.debug({ address, reason }, "SASL authentication failed");
-    this.base.refusals.tell("sasl", { code: "SASL_FAILED", address, reason }, "SASL authentication failed");
+    this.base.refusals.record("sasl", { code: "SASL_FAILED", address, reason }, "SASL authentication failed");
     if (this.login?.admitFailed === true && !isRequired) return ErrorCode.OK;
     return isRequired ? ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH : ErrorCode.AUTHFAILED;
   }

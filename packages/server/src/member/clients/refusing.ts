@@ -74,7 +74,11 @@ export function reportAclTooLarge(base: Base, identities: readonly Identity[]): 
 }
 
 function reportLimit(base: Base, setting: string, fields: object): void {
-  base.refusals.tell(setting, { code: "CLIENT_LIMIT_REACHED", ...fields }, `a client has reached a limit: ${setting}`);
+  base.refusals.record(
+    setting,
+    { code: "CLIENT_LIMIT_REACHED", ...fields },
+    `a client has reached a limit: ${setting}`,
+  );
 }
 
 /** The fields of a log line by which an operator finds a client. */

@@ -46,7 +46,7 @@ export class Unread {
 
   private report(setting: string, client: Client, limit: number, what: string): void {
     const fields = { ...whoIs(client), unreadBytes: client.unreadBytes, limit };
-    this.base.refusals.tell(
+    this.base.refusals.record(
       setting,
       { code: "SLOW_CLIENT_CLOSED", ...fields },
       `connection closed: ${what} (${setting})`,

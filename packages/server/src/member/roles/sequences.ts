@@ -34,7 +34,7 @@ export class Sequences {
       this.warn(parent, counter);
       return;
     }
-    this.base.refusals.tell(
+    this.base.refusals.record(
       "sequenceNumbers",
       { code: "SEQUENCE_EXHAUSTED", path: parent, session: sessionIdOf(who).toString(16) },
       "sequential create rejected: the parent has no sequence numbers left; delete and recreate it",
