@@ -147,7 +147,7 @@ server.3=zk3:2888:3888;2181`;
     const server = (module: string) => ({ "/jaas": `Server { ${module}; };` });
     expect(refused(input)).toEqual([`${place} cannot be read: it does not exist`]);
     expect(refused(input, { "/jaas": 'Server { x required user_a="hunter2" }' })).toEqual([
-      `${place} is not a valid JAAS file: line 1: expected ; behind the last option of a login module, found }`,
+      `${place} is not a valid JAAS file: line 1: expected ; after the last option of a login module, found }`,
     ]);
     expect(refused(input, server(`${KERBEROS} required principal="zookeeper/h@R"`))).toEqual([
       `${place} Server: a server needs a keytab to accept tickets: set useKeyTab=true and keyTab="FILE"`,

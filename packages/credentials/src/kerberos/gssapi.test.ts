@@ -76,7 +76,7 @@ describe("a login by Kerberos", () => {
     expect(reply[0]).toBe(0x60);
     expect(server.step(Buffer.alloc(0)).token?.subarray(16, 20)).toEqual(Buffer.from([1, 0, 0, 0]));
     expect(server.step(client.wish()).user).toBe(BOB);
-    expect(() => server.step(client.wish())).toThrow("over");
+    expect(() => server.step(client.wish())).toThrow("already ended");
     expect(() => login(true).step(clientWith(asked).token)).toThrow("did not request mutual");
   });
 
@@ -90,7 +90,7 @@ describe("a login by Kerberos", () => {
     ["a key that somebody made up", { key: newKey(18) }, "a different key"],
     ["a ticket that has ended", { endsMs: NOW - 400_000 }, "not valid now"],
     ["a client whose clock is wrong", { sentMs: NOW + 400_000 }, "are 400 s apart"],
-    ["somebody else's ticket", { bearer: "eve@EXAMPLE.COM" }, "another's"],
+    ["somebody else's ticket", { bearer: "eve@EXAMPLE.COM" }, "another principal"],
     ["a ticket through realms that nobody checked", { through: "EVIL.ORG" }, "other realms"],
   ])("refuses %s, and says why", (_, change, reason) => {
     const { asked, login } = newService();
@@ -109,7 +109,7 @@ describe("a login by Kerberos", () => {
   it("takes no more logins than it can remember", () => {
     const replays = new ReplayCache(2);
     for (const token of ["a", "b"]) replays.check(Buffer.from(token), 0);
-    expect(() => replays.check(Buffer.from("c"), 1000)).toThrow("more than 2 Kerberos logins");
+    expect(() => replays.check(Buffer.from("c"), 1000)).toThrow("more than 2 Kerberos authentications");
     replays.check(Buffer.from("c"), 700_000);
   });
 
@@ -179,6 +179,6 @@ describe("a keytab", () => {
     expect(() => parseKeytab(Buffer.from("[libdefaults]"))).toThrow("is not a keytab");
     expect(() => parseKeytab(whole.subarray(0, 40))).toThrow("is truncated");
     whole[8] = 0xff;
-    expect(() => parseKeytab(whole)).toThrow("damaged");
+    expect(() => parseKeytab(whole)).toThrow("corrupt");
   });
 });

@@ -42,7 +42,7 @@ describe("what a principal is called in ACLs", () => {
     ["RULE:[1:$1]s/a/b", "invalid rule at"],
     ["RULE:[1:$2]", "may only refer to $0 (the realm) and $1 to $1"],
     ["DEFAULT RULE:[1:$1](*)", "a regular expression that is invalid in JavaScript"],
-    ["default", 'no rule begins with "default"'],
+    ["default", 'invalid rule at "default"'],
   ])("cannot be decided by the rule %s", (authToLocal, message) => {
     expect(() => kerberosNamer({ authToLocal })).toThrow(message);
   });

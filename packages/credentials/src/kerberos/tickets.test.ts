@@ -73,7 +73,7 @@ describe("a caller with a ticket", () => {
     const second = new GssapiCaller(ticket, NOW + 1000);
     second.answer(NOTHING);
     expect(() => second.answer(server.step(token).token as Buffer)).toThrow("another authentication exchange");
-    expect(() => second.answer(NOTHING)).toThrow("over");
+    expect(() => second.answer(NOTHING)).toThrow("already ended");
   });
 
   it.each(TYPES)("of type %i takes no message that is its own, changed or cut off", (type) => {
@@ -132,7 +132,7 @@ describe("the answer of a KDC", () => {
     onTestFinished(() => void [tcp.close(), udp.close()]);
     const network = new KdcNetwork();
     const ask = () => network.ask(new Map([["realms R.TEST kdc", [`127.0.0.1:${port}`]]]), "R.TEST", Buffer.of(1));
-    await expect(ask()).rejects.toThrow(/over TCP: its answer is too long.*over UDP/);
+    await expect(ask()).rejects.toThrow(/over TCP: the reply is too long.*over UDP/);
     await once(udp.bind(port, "127.0.0.1"), "listening");
     expect([await ask(), await ask()]).toEqual([errorOf(6), errorOf(6)]);
     expect(onCall).toHaveBeenCalledTimes(2);
@@ -165,7 +165,7 @@ describe("tickets", () => {
   });
 
   it.each([
-    [{ keytab }, "no KDC of R.TEST is known"],
+    [{ keytab }, "no KDC of R.TEST is configured"],
     [{ ticketCache: "KCM:0" }, "is not a file"],
     [{ ticketCache: join(folder, "none") }, "run kinit"],
     [{ ticketCache: file("half", Buffer.from("0504000000000001ffffffff00000000", "hex")) }, "truncated"],

@@ -60,13 +60,13 @@ describe("a login file", () => {
     ],
     [
       'Server {\n m required user_a="hunter2";\n}\n',
-      "line 3: expected ; behind the } of Server, found the end of the file",
+      "line 3: expected ; after the } of Server, found the end of the file",
     ],
     ["# note\n", "line 1: a comment begins with // here, not with #"],
     ["Server {\n m required user_a=p@ss;\n};", 'line 2: "@" must be in double quotes'],
     ['Server {\n m required user_a="hunter2;\n};', "line 2: unterminated string"],
     ['Server { m user_a="hunter2"; };', "line 1: expected one of required, requisite, sufficient, optional"],
-    ['Server { m required user_a "hunter2"; };', "line 1: expected = behind user_a, found a word"],
+    ['Server { m required user_a "hunter2"; };', "line 1: expected = after user_a, found a word"],
     [
       "Server { m required password=my hunter2; };",
       "line 1: expected = after the name of an option, or quotes around a value with spaces, found ;",

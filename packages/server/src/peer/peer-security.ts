@@ -87,7 +87,7 @@ export class PeerSecurity {
         const objection = shown && (await examiner.objectionTo(secured, shown, "server"));
         // The listener for errors stays, because an error may come before the connection's owner listens.
         secured.off("close", onClose);
-        if (certificate === undefined) refuse("it shows no certificate");
+        if (certificate === undefined) refuse("it presented no certificate");
         else if (objection !== undefined) refuse(objection);
         else if (secured.destroyed) refuse(LEFT);
         else if (options.checkHostNames && !isFor(certificate, host))

@@ -46,7 +46,7 @@ describe("members that log in", () => {
 
   it("refuse who does not log in, and both say why", async () => {
     const { caller, called } = await two(undefined, ALL);
-    await caller.hears(/^refused 2: this server talks only to those who log in/);
+    await caller.hears(/^refused 2: this server requires SASL authentication/);
     await expect
       .poll(() => called.logged.join())
       .toContain("it did not authenticate, which quorum.auth.serverRequireSasl");
@@ -56,13 +56,15 @@ describe("members that log in", () => {
   it("refuse a wrong password, and both say why without it", async () => {
     const { caller, called } = await two({ ...ALL, learner: { user: "rookery", password: "hunter2" } }, ALL);
     await caller.hears(/^refused 2: the peer rejected this server's credentials: user "rookery" is not known/);
-    await expect.poll(() => called.logged.join()).toContain('a login failed: user \\"rookery\\"');
+    await expect.poll(() => called.logged.join()).toContain('authentication failed: user \\"rookery\\"');
     expect([...caller.logged, ...called.logged].join()).not.toMatch(/hunter2|peersecret/);
   });
 
   it("do not talk to who cannot prove that it knows the password", async () => {
     const { caller } = await two(ALL, undefined);
-    await caller.hears(/^refused 2: it closed the connection within the login: perhaps quorum.auth.enableSasl/);
+    await caller.hears(
+      /^refused 2: it closed the connection during SASL authentication: perhaps quorum.auth.enableSasl/,
+    );
   });
 
   it("are known by a host of the ensemble, in the realm of its servers", async () => {

@@ -143,7 +143,7 @@ describe("TLS for clients", () => {
     ],
     ["one of another authority", certificates.issue({ commonName: "x" }, selfSigned), /no CA in the trust store/],
     ["a revoked one", revoked, /has been revoked/],
-    ["one for another address", elsewhere, /not for its address 127.0.0.1/],
+    ["one for another address", elsewhere, /does not match its address 127.0.0.1/],
   ])("refuses a client with %s, and the log says why", async (_, by, reason) => {
     await using strict = await serve({ revocationLists: [crl], checkClientHostNames: true });
     expect(await ask(strict.port, here)).toBe("imok");

@@ -457,7 +457,7 @@ describe("a server with TLS", () => {
 
   it("does not start with a file whose last list is cut off", async () => {
     await expect(warningsOf(trusting([root], listOf(root) + listOf(twin).slice(0, 99)))).rejects.toThrow(
-      /crl is no list/,
+      /crl is not a CRL/,
     );
   });
 

@@ -50,7 +50,7 @@ async function loginOf(credentials: PeerCredentials, logger: Logger): Promise<(l
       throw new Error("the login has no end");
     } catch (cause) {
       kerberos.onFailed?.(service);
-      throw new Error(`no login at ${service}: ${messageOf(cause)}`, { cause });
+      throw new Error(`cannot authenticate to ${service}: ${messageOf(cause)}`, { cause });
     }
   };
 }
