@@ -67,7 +67,7 @@ describe("a backup", { timeout: 120_000 }, () => {
     await expect(restore(openEngine(), [full, two])).rejects.toThrow(
       /two begins after .*Specify every incremental backup/,
     );
-    await expect(restore(openEngine(), [one])).rejects.toThrow(/one is an increment/);
+    await expect(restore(openEngine(), [one])).rejects.toThrow(/one is an incremental backup/);
     await expect(restore(openEngine(), [full], { zxid: 1n })).rejects.toThrow(
       `full holds the state at ${zxidText(first)}, which is after the requested zxid`,
     );

@@ -154,7 +154,7 @@ describe("cp", () => {
     };
     expect(await refused(text.split("\n").slice(0, 4).join("\n"))).toContain("is truncated after line");
     expect(await refused(text.replace('"data":""', '"data":5'))).toMatch(/line 3: data must be text/);
-    expect(await refused(text.replace('"count":10', '"count":8'))).toContain("it is damaged");
+    expect(await refused(text.replace('"count":10', '"count":8'))).toContain("is corrupt: it declares 8 znodes");
     expect(await refused("[1, 2]")).toContain('no list "znodes"');
     expect(await refused(text.replace('"data":""', '"acls":[]'))).toMatch(/line 3: acls is not .* Did you mean acl\?/);
     expect(await refused(text.replace('"root"', '"acl":[],"root"'))).toContain("acl is not a key of a tree file");

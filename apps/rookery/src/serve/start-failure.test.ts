@@ -43,18 +43,16 @@ describe("why a server did not start", () => {
       expect(whyOf(error("EADDRINUSE"), 2888)).toEqual({
         code: 1,
         message:
-          "Port 2888 on 10.0.0.2, is already in use.\n" +
-          "Stop that process, or change the first port in server.2, on every server of the ensemble.",
+          "Peer port 2888 on 10.0.0.2 is already in use.\n" +
+          "Stop that process, or change the first port in server.2 on every server of the ensemble.",
       });
-      expect(whyOf(error("EADDRNOTAVAIL"), 2888).message).toContain(
-        "so server.2 cannot bind its peer port.\nCheck myid. To wait for a",
-      );
+      expect(whyOf(error("EADDRNOTAVAIL"), 2888).message).toContain("so server.2 cannot bind its peer port.");
       expect(whyOf(error("ENOTFOUND"), 2888).message).toContain(
         "a name that DNS publishes later, use --election-port-bind-retry=0",
       );
       expect(
         whyNotStarted(error("ENOTFOUND"), { ...attempt, host: "a", own: { ...own, clientHost: "a" } }).message,
-      ).toContain("Choose another behind the semicolon of server.2");
+      ).toContain("Change the address after the semicolon of server.2");
       expect(whyOf(error("EACCES"), 2888).message).toContain("may not listen on port 2888");
     });
 
