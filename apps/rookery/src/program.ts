@@ -123,7 +123,7 @@ function addDev(program: Command, done: (code: number) => void): void {
         .argParser(numberBetween(1, CLIENT_PORT_MAX)),
     )
     .addOption(
-      new Option("-d, --data-dir <folder>", "parent directory of the servers' data directories").default(
+      new Option("-d, --data-dir <dir>", "parent directory of the servers' data directories").default(
         "./rookery-dev",
       ),
     )
@@ -139,7 +139,7 @@ function addCerts(program: Command, done: (code: number) => void): void {
   program
     .command("certs")
     .description("generate a test CA and certificates")
-    .addOption(new Option("-d, --dir <folder>", "output directory").default("./rookery-certs"))
+    .addOption(new Option("-d, --dir <dir>", "output directory").default("./rookery-certs"))
     .addOption(
       new Option(
         "--host <name>",

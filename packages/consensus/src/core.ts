@@ -327,7 +327,7 @@ export class Core {
   setFit(now: number, fit: boolean): void {
     if (!this.at(now) || fit === this.context.fit) return;
     this.context.fit = fit;
-    this.context.trace(fit ? "is fit" : "is unfit", {});
+    this.context.trace(fit ? "is healthy" : "is unhealthy", {});
     this.election.fitnessChanged();
     this.follower?.fitnessChanged();
   }

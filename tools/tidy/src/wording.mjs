@@ -26,8 +26,8 @@ const COMPATIBLE = /no room on the disk for the leader's snapshot/g;
 const VERBATIM = /^ *```[\s\S]*?^ *```|^ {4}\S.*|`[^`\n]+`|\]\([^)\s]*\)|"[^"\n]+"/gm;
 /** Names in a message or a script: quoted code, flags, paths, keys and shell variables. */
 const NAMES = /`[^`\n]+`|(?:--|[$./{])[\w-]+/g;
-/** A string that is one name, such as a JSON key. An upper-case placeholder in a usage line is text. */
-const ONE_NAME = /^["'`][a-z][\w.-]*["'`]$/;
+/** A string that is one name, such as a JSON key or an error code. The placeholder of a usage line is text. */
+const ONE_NAME = /^["'`](?!FOLDER)(?:[a-z][\w.-]*|[A-Z_]+)["'`]$/;
 
 /** @param {string} path from the root @returns {boolean} whether users read the file, or its string literals */
 export function isReadByUsers(path) {

@@ -31,7 +31,7 @@ describe("the wording of a source", () => {
   it("is free in names, comments, keys, flags and import paths", () => {
     const source = [
       'import { folder } from "./folder.ts"; // a folder',
-      'get("folder", "give --log-folder or `folder`");',
+      'get("folder", "DAMAGED", "give --log-folder or `folder`");',
     ];
     expect(lines("a.ts", ...source)).toEqual([]);
   });

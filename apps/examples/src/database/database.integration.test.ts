@@ -246,7 +246,7 @@ describe("a primary that has been deposed", () => {
 
       const again = startAgent("a", a.port, "postgres");
       await again.agent.said(/a: follows b, epoch 2/);
-      expect(again.agent.output, "not copied anew").not.toMatch(/pg_rewind:|copied anew/);
+      expect(again.agent.output, "not copied again").not.toMatch(/pg_rewind:|copied again/);
       await vi.waitFor(async () => expect(await postgresql.has(a.port, "after")).toBe(true), WAIT);
       expect([await postgresql.has(a.port, "kept"), await postgresql.has(a.port, "split")]).toEqual([true, false]);
     },

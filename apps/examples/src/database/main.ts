@@ -12,7 +12,7 @@ import { StoreDatabase } from "./store-database.ts";
 const CALL_MS = 10_000;
 
 await runProgram({
-  usage: `Usage: node dist/database/main.js agent NAME --port PORT [--folder FOLDER] [--database postgres|store] [--root PATH]
+  usage: `Usage: node dist/database/main.js agent NAME --port PORT [--folder DIR] [--database postgres|store] [--root PATH]
        node dist/database/main.js primary [--root PATH]
        node dist/database/main.js set KEY VALUE [--root PATH]
        node dist/database/main.js get KEY [--root PATH]

@@ -84,7 +84,7 @@ export class Postgres implements Database {
     if (!isNew && (existsSync(this.standbySignal) || (await this.rewind(primary)))) {
       await this.startAsReplica();
       if (await this.streams(signal)) return;
-      this.options.out(`${this.options.id}: its past is not the primary's: it is copied anew`);
+      this.options.out(`${this.options.id}: its past is not the primary's: it is copied again`);
       await this.stop();
     }
     rmSync(this.data, { recursive: true, force: true });
@@ -137,7 +137,7 @@ export class Postgres implements Database {
     return join(this.data, "standby.signal");
   }
 
-  /** False if it must be copied anew. */
+  /** False if it must be copied again. */
   private async rewind({ host, port }: Address): Promise<boolean> {
     const source = `host=${host} port=${port} user=postgres dbname=postgres`;
     try {

@@ -91,7 +91,7 @@ function addCopying(program: Command, done: (code: number) => void): void {
   placed(program.command("import"))
     .description("convert the data of a stopped ZooKeeper server into a new data directory")
     .argument("<dataDir>", "ZooKeeper's data directory, which contains version-2, or a single snapshot")
-    .addOption(new Option("--log-dir <folder>", "its dataLogDir, if it has one"))
+    .addOption(new Option("--log-dir <dir>", "its dataLogDir, if it has one"))
     .addOption(
       new Option("--myid <id>", "the server id to write to myid (default: the existing myid)").argParser(count),
     )
@@ -111,7 +111,7 @@ function addCopying(program: Command, done: (code: number) => void): void {
   placed(program.command("export"))
     .description("convert the data of a running or stopped server into a ZooKeeper data directory")
     .argument("<target>", "a new directory, which becomes ZooKeeper's dataDir")
-    .addOption(new Option("--log-dir <folder>", "ZooKeeper's dataLogDir, if the source is a ZooKeeper data directory"))
+    .addOption(new Option("--log-dir <dir>", "ZooKeeper's dataLogDir, if the source is a ZooKeeper data directory"))
     .addHelpText("after", EXPORT_NOTES)
     .action(async (target: string, options: ServerFlags & { logDir?: string }) => {
       const { exportData } = await import("./export.ts");
@@ -127,7 +127,7 @@ function addCopying(program: Command, done: (code: number) => void): void {
     .description("verify the checksums of a backup, a backup directory, or a stopped server's data directory")
     .argument("<path...>", "the file or directory to verify")
     .addOption(identityOption())
-    .addOption(new Option("--log-dir <folder>", "the dataLogDir of a ZooKeeper data directory"))
+    .addOption(new Option("--log-dir <dir>", "the dataLogDir of a ZooKeeper data directory"))
     .addHelpText("after", VERIFY_NOTES)
     .action(async (paths: string[], { logDir, ...keys }: { identity?: string; logDir?: string }) => {
       const { verify } = await import("./restore.ts");
@@ -231,7 +231,7 @@ function engineOption(): Option {
 /** Adds the flags that say where a server's data is. */
 function placed(command: Command): Command {
   return command
-    .addOption(new Option("-d, --data-dir <folder>", `the server's data directory [dataDir: ./${DEFAULT_DATA_DIR}]`))
+    .addOption(new Option("-d, --data-dir <dir>", `the server's data directory [dataDir: ./${DEFAULT_DATA_DIR}]`))
     .addOption(new Option("-c, --config <file>", "the server's settings, in the format of zoo.cfg"));
 }
 

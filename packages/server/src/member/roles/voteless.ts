@@ -32,7 +32,7 @@ export class Voteless {
     if (members === undefined || !quorumSystemOf(members).voters.includes(sid)) return undefined;
     return (
       "This server's new disk has no vote yet, so stop no other server. While an upgrade can be taken back, the vote does not come by itself: " +
-      "send finish_upgrade to the leader, or restart this server with an empty file initialize in its data folder."
+      "send finish_upgrade to the leader, or restart this server with an empty file initialize in its data directory."
     );
   }
 
