@@ -39,7 +39,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full: it refuses writes, but for deletes"
-          action: "Make room on the disk. The log names the znodes that hold the most."
+          action: "Free some disk space. The log names the znodes that hold the most."
 
       # The log grows up to its limit and gives way when the disk fills, so its space counts as free.
       - alert: RookeryDiskFilling
@@ -110,7 +110,7 @@ groups:
         expr: increase(jvm_pause_time_ms_sum{job="rookery"}[5m]) > 3000
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} stood still for {{ $value | humanize }} ms within five minutes"
+          summary: "{{ $labels.instance }} was paused for {{ $value | humanize }} ms within five minutes"
           action: "Look for swapping, a paused machine, or too little CPU time."
 
       - alert: RookeryManyElections
@@ -118,7 +118,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has sought a leader {{ $value | humanize }} times in a quarter of an hour"
-          action: "Look at the network between the servers, and for servers that stood still."
+          action: "Look at the network between the servers, and for servers that were paused."
 
       - alert: RookeryConnectionsRefused
         expr: increase(connection_rejected{job="rookery"}[5m]) > 0

@@ -30,7 +30,7 @@ export interface AdminOptions {
   readonly jmxNames?: "off" | "lowercase" | "original";
   /** When the server was last backed up, in seconds since 1970; 0 for never. Without it, `/metrics` has no such metric. */
   readonly lastBackupSeconds?: () => number;
-  /** The folder of the console's built page; undefined if there is none. */
+  /** The directory of the console's built page; undefined if there is none. */
   readonly consoleFolder: URL | undefined;
   /** The settings that the server started with, as text without secrets. */
   readonly initialConfiguration: string;

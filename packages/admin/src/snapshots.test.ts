@@ -26,7 +26,7 @@ it("gives the whole state away to who may do everything, once in a while", async
     expect({ status, text }).toEqual({ status: 200, text: "ZKSN…" });
     expect(headers).toMatchObject({ last_zxid: "0x5", snapshot_size: "7", "content-type": "application/octet-stream" });
     expect(await ask("/commands/snap", { headers: root })).toMatchObject({ status: 429 });
-    admin.attach(server.admin, async () => Promise.reject(new Error("no room")));
+    admin.attach(server.admin, async () => Promise.reject(new Error("no space")));
     nowMs += 300;
     expect(await ask("/commands/snap", { headers: root })).toMatchObject({ status: 500 });
     expect(await command("monitor")).toMatchObject({ snapshot_error_count: 1, snapshot_rate_limited_count: 1 });
@@ -45,13 +45,13 @@ describe("a restore", () => {
     admin.attach(server.admin, undefined, async (bytes) => {
       sent = "";
       for await (const piece of bytes) sent += Buffer.from(piece).toString();
-      if (sent !== "whole") throw new BadSnapshotError("the snapshot is damaged at byte 5");
+      if (sent !== "whole") throw new BadSnapshotError("the snapshot is corrupt at byte 5");
       return 0x1_0000_0000n;
     });
     expect(await ask("/commands/restore", { method: "POST", body: "whole" })).toMatchObject({ status: 401 });
     expect([sent, (await ask("/commands/restore", { headers: root })).status]).toEqual(["", 405]);
     const damaged = await ask("/commands/restore", post("cut"));
-    expect([damaged.status, damaged.text]).toEqual([400, expect.stringContaining("damaged at byte 5")]);
+    expect([damaged.status, damaged.text]).toEqual([400, expect.stringContaining("corrupt at byte 5")]);
     const { status, text } = await ask("/commands/rest", post("whole"));
     expect([status, text]).toEqual([
       200,

@@ -14,8 +14,8 @@ import { textOf } from "./turns.ts";
 
 const ENSEMBLE =
   "The servers of an ensemble hold the same log, so the data of one cannot be replaced while the others run. Stop all of them. Make a new " +
-  "data folder for server 1: rookery restore BACKUP --data-dir NEW --myid 1, or rookery import for a snapshot of ZooKeeper's. Give each " +
-  "other server a new folder with its myid and an empty file named initialize. Then start all of them";
+  "data directory for server 1: rookery restore BACKUP --data-dir NEW --myid 1, or rookery import for a snapshot of ZooKeeper's. Give each " +
+  "other server a new directory with its myid and an empty file named initialize. Then start all of them";
 
 /**
  * @param permit - Whether the caller may do everything at the root.
@@ -80,7 +80,7 @@ export function addSnapshots(
       const body = context.env.incoming.iterator({ destroyOnReturn: false });
       const zxid = await restoreSnapshot(body as AsyncIterable<Uint8Array>);
       restoredMs = nowMs();
-      // The server has started again, and counts anew.
+      // The server has started again, and counts again.
       attached.port?.countRestore(restoredMs - begunMs);
       return answer(200, "restore", null, {}, { last_zxid: zxid });
     } catch (error) {

@@ -52,7 +52,7 @@ describe("kill -9 under load", () => {
         const [what, index, value] = line.split(" ") as [string, string, string];
         expect(["open", "ack", "commit"], `${where}: ${line}`).toContain(what);
         if (what === "open") {
-          // In every other round the next writer recovers the folder itself, with no orderly close in between.
+          // In every other round the next writer recovers the directory itself, with no orderly close in between.
           expect(Number(index), where).toBeGreaterThanOrEqual(acked);
           expect(Number(value), where).toBeGreaterThanOrEqual(committed);
         } else if (what === "ack") {
@@ -169,7 +169,9 @@ describe("a second process", () => {
     await (await openLmdbEngine({ folder, tables: ["t"] })).close();
   });
 
-  it("is refused through another path to the folder too, and one of many gets in", { timeout: 120_000 }, async () => {
+  it("is refused through another path to the directory too, and one of many gets in", {
+    timeout: 120_000,
+  }, async () => {
     const attempts = await Promise.allSettled(
       Array.from({ length: 6 }, (_, n) =>
         openLmdbEngine({

@@ -105,7 +105,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     while ((await cutTo(passes - 1)) === "passes") passes--;
     for (const pages of [passes - 1, passes - 2, passes >> 1, 20, 4, 3, 2]) {
       const refusal = await cutTo(pages);
-      expect(refusal).toContain(`CORRUPT ${path} is damaged`);
+      expect(refusal).toContain(`CORRUPT ${path} is corrupt`);
       expect(refusal).toContain("the file was cut");
     }
     expect(total - passes).toBeLessThan(200);
@@ -118,7 +118,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     const engine = await openData();
     const value = Buffer.alloc(1_000_000, 1);
     value.write("THE END!", value.length - 8);
-    // Later commits find free room in front of the large value. The roots of the trees move there, and the value's end is the last
+    // Later commits find free space in front of the large value. The roots of the trees move there, and the value's end is the last
     // page in use.
     const passing = Array.from({ length: 3000 }, (_, n) => put(2, n, 60));
     await engine.state.commit(passing, GENESIS);
@@ -179,7 +179,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     }
   });
 
-  it("that is cut is not given to LMDB: the state is made anew from the log, which holds everything", async () => {
+  it("that is cut is not given to LMDB: the state is rebuilt from the log, which holds everything", async () => {
     await fill();
     await truncate(path, 30 * PAGE);
     await using engine = await openData();
@@ -189,7 +189,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     expect(engine.state.get(0, (ROWS[0] as StateChange).key)).toHaveLength(60);
   });
 
-  it("whose inner pages were damaged is found when the last run did not end in order", async () => {
+  it("whose inner pages were corrupt is found when the last run did not end in order", async () => {
     await fill();
     const whole = await readFile(path);
     const newest = whole.readBigUInt64LE(PAGE + 152) > whole.readBigUInt64LE(152) ? PAGE : 0;
@@ -199,7 +199,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     await expect(checkDataFile(realFiles, join(data, "state"), true)).rejects.toMatchObject({ code: "CORRUPT" });
   });
 
-  it("whose leaves were damaged is not given to LMDB, also when the last run ended in order", async () => {
+  it("whose leaves were corrupt is not given to LMDB, also when the last run ended in order", async () => {
     await fill();
     const whole = await readFile(path);
     const damages: ((page: Buffer) => void)[] = [

@@ -213,5 +213,5 @@ function nodes(walk: Walk, content: Buffer, page: number): number[] {
 }
 
 function damaged(path: string, what: string): StorageError {
-  return new StorageError("CORRUPT", `${path} is damaged: ${what}`);
+  return new StorageError("CORRUPT", `${path} is corrupt: ${what}`);
 }

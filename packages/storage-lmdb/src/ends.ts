@@ -40,9 +40,9 @@ export type End =
  *
  * | End       | Found                                   | Recovery                                                |
  * | --------- | --------------------------------------- | ------------------------------------------------------- |
- * | damaged   | the segments end before a proven entry  | refuses the folder, and changes nothing                 |
- * | damaged   | the log ends before the state           | the same                                                |
- * | damaged   | a witness lies behind the bad record    | the same                                                |
+ * | corrupt   | the segments end before a proven entry  | refuses the directory, and changes nothing                 |
+ * | corrupt   | the log ends before the state           | the same                                                |
+ * | corrupt   | a witness lies behind the bad record    | the same                                                |
  * | continued | side files hold the next entries        | takes them, and goes on as for a torn end               |
  * | torn      | other bytes, or half a segment header   | cuts them, and goes on as for a whole end               |
  * | closed    | zeros, and the mark of an orderly close | goes on in the same segment                             |

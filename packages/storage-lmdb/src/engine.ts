@@ -1,4 +1,4 @@
-/** Opens a data folder: finds out what the last run left, makes it whole, and puts the engine in front of it. */
+/** Opens a data directory: finds out what the last run left, makes it whole, and puts the engine in front of it. */
 import { randomBytes } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -6,30 +6,30 @@ import { getSystemErrorName } from "node:util";
 import { GENESIS, type Meta, type Recovery, type StorageEngine, StorageError } from "@rookery/storage";
 import { checkIdentity, EngineOn, invariant, newMeta } from "@rookery/storage/internal";
 import { checkDataFile } from "./data-file.ts";
-import { NEW_FOLDER_BYTES_MIN } from "./disk-room.ts";
+import { NEW_DIRECTORY_BYTES_MIN } from "./disk-space.ts";
 import { type Files, realFiles, withoutLogFlushes } from "./files.ts";
 import { type Lock, lockFolder, lockForReading } from "./lock.ts";
-import { asideOf, onTwoDisks, placeLog } from "./log-place.ts";
+import { asideOf, onTwoDisks, placeLog } from "./log-directory.ts";
 import type { Logger } from "./logger.ts";
 import { DISCARDED, LmdbMedium } from "./medium.ts";
 import { FORMAT_WITH_SIDES, FORMAT_WITH_SUMS, MetaFile } from "./meta.ts";
 import { type Recovered, recoverLog } from "./recovery.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
-import { NO_STATE, stateFolder, statesBeside } from "./state-folders.ts";
+import { NO_STATE, stateDirectory, statesBeside } from "./state-directories.ts";
 import { type State, StateInMemory } from "./state-in-memory.ts";
 import { UnwrittenFiles } from "./unwritten-files.ts";
 
 export interface LmdbEngineOptions {
-  /** The data folder. The engine creates it if it does not exist. */
+  /** The data directory. The engine creates it if it does not exist. */
   readonly folder: string;
   /**
-   * Folder for the log, if the log should be on a disk of its own. The engine moves a log that is elsewhere. A log that cannot be
+   * Directory for the log, if the log should be on a disk of its own. The engine moves a log that is elsewhere. A log that cannot be
    * moved stays where it is, and the engine logs a warning. Without this option the log stays where it is.
    */
   readonly logFolder?: string;
   /** Names of the tables. Changes refer to a table by its index in this list. */
   readonly tables: readonly string[];
-  /** Id of this member. If it is given, the engine refuses another member's folder. Default: the id that the folder stores, or 1. */
+  /** Id of this member. If it is given, the engine refuses another member's directory. Default: the id that the directory stores, or 1. */
   readonly sid?: number;
   /** Id of the ensemble, checked like `sid`: 16 lower-case hex digits. Sixteen zeros mean "not known yet" and match every ensemble. */
   readonly clusterId?: string;
@@ -55,10 +55,10 @@ export interface LmdbEngineOptions {
    * budget's other thresholds.
    */
   readonly lowBytes?: number;
-  /** How often to look at the free room, in milliseconds. Default 1000. With 0 the engine looks only when room is taken. */
+  /** How often to look at the free space, in milliseconds. Default 1000. With 0 the engine looks only when space is taken. */
   readonly spaceIntervalMs?: number;
   /**
-   * Whether other members have the state, too. If so, a folder opens even if its state is damaged and the log cannot restore it.
+   * Whether other members have the state, too. If so, a directory opens even if its state is corrupt and the log cannot restore it.
    * `recovery.stateLost` then says so.
    */
   readonly stateElsewhere?: boolean;
@@ -80,9 +80,9 @@ export async function openLmdbEngine(options: LmdbEngineOptions): Promise<Storag
   const began = performance.now();
   const { folder, files = realFiles } = options;
   await usable(folder, () => files.makeFolder(folder));
-  await usable(folder, () => mustBeFolder(folder));
+  await usable(folder, () => mustBeDirectory(folder));
   const metaPath = join(folder, "meta");
-  // Read the record before anything is written, the lock included: the folder of a newer program must stay as it is.
+  // Read the record before anything is written, the lock included: the directory of a newer program must stay as it is.
   await (await usable(folder, () => MetaFile.read(files, metaPath)))?.close();
   const lock = await usable(folder, () => lockFolder(folder));
   try {
@@ -98,14 +98,14 @@ export async function openLmdbEngine(options: LmdbEngineOptions): Promise<Storag
   }
 }
 
-/** The least size of a segment. A log that is only read needs no room for more. */
+/** The least size of a segment. A log that is only read needs no space for more. */
 const SEGMENT_BYTES_MIN = 16_384;
 
 /**
- * Opens the folder of a server that is stopped, and writes nothing there. The engine shows what a start would find: a torn tail is cut, and a
- * damaged state is made anew, both in memory. What is committed to the state stays in memory, too. The log takes no entries.
+ * Opens the directory of a server that is stopped, and writes nothing there. The engine shows what a start would find: a torn tail is cut, and a
+ * corrupt state is rebuilt, both in memory. What is committed to the state stays in memory, too. The log takes no entries.
  *
- * @throws {@link StorageError} like {@link openLmdbEngine}, and `UNUSABLE` when the folder has no data.
+ * @throws {@link StorageError} like {@link openLmdbEngine}, and `UNUSABLE` when the directory has no data.
  */
 export async function readLmdbEngine({
   folder,
@@ -116,7 +116,7 @@ export async function readLmdbEngine({
   return usable(folder, async () => {
     const files = new UnwrittenFiles(realFiles, await asideOf(folder));
     const found = await MetaFile.read(files, metaPath);
-    if (found === undefined) throw new StorageError("UNUSABLE", `${folder} is not the data folder of a server.`);
+    if (found === undefined) throw new StorageError("UNUSABLE", `${folder} is not the data directory of a server.`);
     await found.close();
     const lock = await lockForReading(folder);
     try {
@@ -130,7 +130,7 @@ export async function readLmdbEngine({
 }
 
 type OpenState = (options: StateOptions, isNew: boolean) => State;
-const inFolder: OpenState = (options) => new LmdbState(options);
+const inDirectory: OpenState = (options) => new LmdbState(options);
 const inMemory: OpenState = (options, isNew) => new StateInMemory(options, isNew);
 
 /** Moves the log to where it should be. The file systems that tests pass know one disk only, so their log is not moved. */
@@ -147,7 +147,7 @@ async function openLocked(
   metaPath: string,
   lock: Lock,
   began: number,
-  openState = inFolder,
+  openState = inDirectory,
 ): Promise<StorageEngine> {
   const { folder, tables, segmentBytes = 64 * 1024 * 1024, logBytesMax = 512 * 1024 * 1024, logger } = options;
   invariant(segmentBytes % 4096 === 0 && segmentBytes >= SEGMENT_BYTES_MIN, () => `segments of ${segmentBytes} bytes`);
@@ -159,22 +159,22 @@ async function openLocked(
   let medium: LmdbMedium | undefined;
   try {
     let number = found?.state ?? 0;
-    const statePath = stateFolder(folder, number);
+    const statePath = stateDirectory(folder, number);
     const identity = identify(found?.meta, options);
-    if (found === undefined && (await files.freeBytes(folder)) < NEW_FOLDER_BYTES_MIN) {
+    if (found === undefined && (await files.freeBytes(folder)) < NEW_DIRECTORY_BYTES_MIN) {
       // LMDB maps its file into memory. On a full disk, a write to that memory would end the process.
       throw new StorageError(
         "FULL",
-        `no room in ${folder} for a new data folder. Make room on that disk and start again.`,
+        `no disk space in ${folder} for a new data directory. Free some disk space and start again.`,
       );
     }
-    /** Folders of installations that did not finish, and of states that a finished installation replaced. */
+    /** Directories of installations that did not finish, and of states that a finished installation replaced. */
     const otherStates = await statesBeside(files, folder, statePath);
     if (found === undefined && otherStates.length > 0) {
       throw new StorageError(
         "CORRUPT",
         `${folder} holds ${otherStates.join(", ")} but no meta record, so nothing in it can be trusted; nothing was changed. ` +
-          "Restore the whole folder, not parts of it, or choose an empty one.",
+          "Restore the whole directory, not parts of it, or choose an empty one.",
       );
     }
     await files.makeFolder(logFolder);
@@ -197,21 +197,24 @@ async function openLocked(
       freeBytes: async () => (await files.freeBytes(folder)) - (medium?.log.claimedBytes ?? 0),
       copiesOnWrite: (await files.copiesOnWrite?.(folder)) ?? false,
       hasSums: () => (metaFile?.format ?? FORMAT_WITH_SUMS) >= FORMAT_WITH_SUMS,
-      onDamage: (error: StorageError) => medium?.damaged(error),
+      onCorruption: (error: StorageError) => medium?.damaged(error),
       onShortage: () => medium?.readers.expireAll(),
     };
-    // Do not give LMDB a damaged file: it would crash.
+    // Do not give LMDB a corrupt file: it would crash.
     let opened = broken === undefined ? openState({ ...stateOptions, path: statePath }, false) : undefined;
     state = opened;
     let check = opened?.checking();
     const damage =
-      found?.damage ?? broken ?? damageIn(() => opened?.finishCommit()) ?? damageWithin(CHECK_MS, check as Check);
+      found?.damage ??
+      broken ??
+      corruptionIn(() => opened?.finishCommit()) ??
+      corruptionWithin(CHECK_MS, check as Check);
     const applied = damage === undefined && opened !== undefined ? opened.applied : GENESIS;
     if (found === undefined && applied.index > 0) {
       throw new StorageError(
         "CORRUPT",
         `${folder} holds a state up to entry ${applied.index} but no meta record, so its log cannot be trusted either; ` +
-          "nothing was changed. Restore the whole folder, not parts of it, or choose an empty one.",
+          "nothing was changed. Restore the whole directory, not parts of it, or choose an empty one.",
       );
     }
     // Recovery removes everything that only the older slot of the record names. An installation may have ended before both slots
@@ -239,13 +242,13 @@ async function openLocked(
     });
     if (damage !== undefined || opened === undefined) {
       // If the log holds every entry since the first, an empty state is enough, since the entries are replayed into it. If not, the
-      // damaged state stays until an installation replaces it.
+      // corrupt state stays until an installation replaces it.
       const what = stateLost === undefined ? "rebuilding it from the log" : "it must be fetched from another server";
       if (damage !== DISCARDED)
         logger?.warn({ code: "STATE_CORRUPT", folder, damage }, `the state is corrupt: ${what}`);
       await opened?.close();
       check = undefined;
-      const path = stateLost === undefined ? stateFolder(folder, ++number) : join(folder, NO_STATE);
+      const path = stateLost === undefined ? stateDirectory(folder, ++number) : join(folder, NO_STATE);
       await files.removeFolder(path);
       await files.makeFolder(path);
       opened = openState({ ...stateOptions, path }, true);
@@ -255,12 +258,12 @@ async function openLocked(
     }
     if (metaFile === undefined) {
       await files.syncFolder(statePath);
-      // Create the record last: a folder counts as created once its record is there.
+      // Create the record last: a directory counts as created once its record is there.
       metaFile = await MetaFile.create(files, folder, metaPath, identity);
     } else {
       await renewRecord(metaFile, identity, number, stateLost);
     }
-    for (const name of await statesBeside(files, folder, stateFolder(folder, number))) {
+    for (const name of await statesBeside(files, folder, stateDirectory(folder, number))) {
       await files.removeFolder(join(folder, name));
     }
     const { last, tornBytes, tornAt, commitHint } = recovered;
@@ -283,8 +286,8 @@ async function openLocked(
     const engine = new EngineOn(medium, { tables, drawNonce: newNonce, every }, room);
     medium.engine = engine;
     await room.begin();
-    if (metaFile.format >= FORMAT_WITH_SIDES && openState === inFolder) await medium.log.allowSides();
-    if (stateLost === undefined && openState === inFolder) void medium.tend(check ?? opened.checking());
+    if (metaFile.format >= FORMAT_WITH_SIDES && openState === inDirectory) await medium.log.allowSides();
+    if (stateLost === undefined && openState === inDirectory) void medium.tend(check ?? opened.checking());
     return engine;
   } catch (error) {
     await recovered?.active.close();
@@ -294,29 +297,29 @@ async function openLocked(
   }
 }
 
-/** Updates the meta record to what recovery made of the folder. */
+/** Updates the meta record to what recovery made of the directory. */
 async function renewRecord(file: MetaFile, identity: Meta, state: number, damage: string | undefined): Promise<void> {
   const { meta, start, clean } = file;
   const isSame = meta.nonce === identity.nonce && start?.begun !== false && file.state === state;
   // The mark of an orderly close must go before the log is written to. A new nonce must be stored, so that no second one is drawn.
   if (!clean && isSame && file.damage === damage) return;
   const renewed = { meta: identity, state, start: start && { ...start, begun: true }, damage };
-  // Write both slots. If one of them is damaged later, the other must not name an old state, or an old end of the log.
+  // Write both slots. If one of them is corrupt later, the other must not name an old state, or an old end of the log.
   // mutation: renew-both-slots
   await file.write(renewed);
   await file.write(renewed);
 }
 
-/** Checks records of the state for `ms` milliseconds. Returns what is wrong with a record, if it finds a damaged one. */
-function damageWithin(ms: number, check: Check): string | undefined {
+/** Checks records of the state for `ms` milliseconds. Returns what is wrong with a record, if it finds a corrupt one. */
+function corruptionWithin(ms: number, check: Check): string | undefined {
   const until = performance.now() + ms;
-  return damageIn(() => {
+  return corruptionIn(() => {
     while (performance.now() < until && check.next().done !== true);
   });
 }
 
-/** Runs a check of the state. Returns its message if it reports damage. */
-function damageIn(look: () => void): string | undefined {
+/** Runs a check of the state. Returns its message if it reports corruption. */
+function corruptionIn(look: () => void): string | undefined {
   try {
     look();
   } catch (error) {
@@ -334,9 +337,9 @@ function beyondRepair(folder: string, damage: string, cause: Error): Error {
   if (!isCorrupt(cause)) return cause;
   return new StorageError(
     "CORRUPT",
-    `the state in ${folder} is damaged, and its log does not hold everything, so that it cannot be made anew from that. ` +
-      "In an ensemble the other members have the data: check the disk, and start this member with an empty folder, as after a " +
-      `change of disks. A member that is alone needs a backup of the whole folder. Nothing was changed. (${damage})`,
+    `the state in ${folder} is corrupt, and its log does not hold everything, so that it cannot be rebuilt from that. ` +
+      "In an ensemble the other members have the data: check the disk, and start this member with an empty directory, as after a " +
+      `change of disks. A member that is alone needs a backup of the whole directory. Nothing was changed. (${damage})`,
     { cause },
   );
 }
@@ -364,12 +367,12 @@ async function isOneDisk(...folders: readonly string[]): Promise<boolean> {
   return first === undefined || second === undefined || first.dev === second.dev;
 }
 
-async function mustBeFolder(folder: string): Promise<void> {
+async function mustBeDirectory(folder: string): Promise<void> {
   if ((await stat(folder)).isDirectory()) return;
-  throw Object.assign(new Error("not a folder"), { code: "ENOTDIR" });
+  throw Object.assign(new Error("not a directory"), { code: "ENOTDIR" });
 }
 
-/** Creates and removes a file in `folder`, so that a folder without write access is found at the start and not later. */
+/** Creates and removes a file in `folder`, so that a directory without write access is found at the start and not later. */
 async function tryToWrite(files: Files, folder: string): Promise<void> {
   const path = join(folder, "probe.tmp");
   await files.remove(path);
@@ -385,7 +388,7 @@ async function tryToOpen(files: Files, path: string): Promise<void> {
   }
 }
 
-/** Turns a system error about an unusable folder into an error that says what to do. */
+/** Turns a system error about an unusable directory into an error that says what to do. */
 async function usable<T>(folder: string, act: () => Promise<T>): Promise<T> {
   try {
     return await act();
@@ -395,7 +398,7 @@ async function usable<T>(folder: string, act: () => Promise<T>): Promise<T> {
     // LMDB reports the number of a system error, and Node its name.
     const name = typeof code === "number" && code > 0 ? getSystemErrorName(-code) : String(code);
     if (name === "ENOSPC" || name === "EDQUOT") {
-      const text = `no room in ${folder} (${message}). Make room on that disk and start again.`;
+      const text = `no disk space in ${folder} (${message}). Free some disk space and start again.`;
       throw new StorageError("FULL", text, { cause: error });
     }
     const advice = ADVICE[name];
@@ -405,13 +408,13 @@ async function usable<T>(folder: string, act: () => Promise<T>): Promise<T> {
 }
 
 const ADVICE: { readonly [code: string]: string } = {
-  EACCES: "Give the user this process runs as the right to read and write it, and to enter the folders above it.",
+  EACCES: "Give the user this process runs as the right to read and write it, and to enter the directories above it.",
   EPERM: "Give the user this process runs as the right to read and write it.",
-  EROFS: "It is on a medium mounted read-only: mount it writable or choose another folder.",
-  ENOTDIR: "A file is in the way: choose another folder or move the file.",
-  EEXIST: "A file is in the way: choose another folder or move the file.",
-  ENOENT: "It cannot be made: choose a folder that can.",
-  EISDIR: "A folder is where a file should be: move it away.",
+  EROFS: "It is on a medium mounted read-only: mount it writable or choose another directory.",
+  ENOTDIR: "A file is in the way: choose another directory or move the file.",
+  EEXIST: "A file is in the way: choose another directory or move the file.",
+  ENOENT: "It cannot be made: choose a directory that can.",
+  EISDIR: "A directory is where a file should be: move it away.",
 };
 
 function report(

@@ -18,7 +18,7 @@ export type Table = Database<Buffer, Buffer> & {
 const CONTROL_TABLE = "@engine";
 export const APPLIED_KEY = Buffer.from("applied");
 export const PLACE_KEY = Buffer.from("place");
-/** Holds which records have a checksum. Missing in folders from before there were checksums. */
+/** Holds which records have a checksum. Missing in directories from before there were checksums. */
 export const SUMS_KEY = Buffer.from("sums");
 
 export interface Environment {
@@ -59,7 +59,7 @@ export function openEnvironment(path: string, names: readonly string[], durable:
 const EMPTY = { get: () => undefined, getBinaryFast: () => undefined, getRange: () => [], getKeys: () => [] };
 
 /**
- * Opens a state for reading, and writes nothing to its folder. LMDB needs a lock table even so, which lies in a folder of its own for that
+ * Opens a state for reading, and writes nothing to its directory. LMDB needs a lock table even so, which lies in a directory of its own for that
  * moment. Undefined when there is no state yet.
  */
 export function readEnvironment(path: string, names: readonly string[]): Environment | undefined {

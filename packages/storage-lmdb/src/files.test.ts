@@ -8,7 +8,7 @@ import { durableFlag, freeBytesOf, realFiles } from "./files.ts";
 const FUSE = 0x65735546;
 const EXT4 = 0xef53;
 
-describe("free room", () => {
+describe("free space", () => {
   it("is counted in fragments where the system tells their size", () => {
     expect(freeBytesOf({ type: FUSE, bavail: 10, bsize: 1_048_576, frsize: 512 })).toBe(5120);
   });
@@ -31,7 +31,7 @@ describe("a write", () => {
   });
 });
 
-describe("a folder", () => {
+describe("a directory", () => {
   it("is made with those above it, and made again without harm", async () => {
     const base = testDirectory();
     const path = join(base, "a", "b", "c");

@@ -27,17 +27,17 @@ export interface Files {
   makeFolder(path: string): Promise<void>;
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
-  /** Removes a folder with its contents. Does nothing if the folder does not exist. */
+  /** Removes a directory with its contents. Does nothing if the directory does not exist. */
   removeFolder(path: string): Promise<void>;
   /** Makes durable what others, such as LMDB, have written to a file. */
   syncFile(path: string): Promise<void>;
-  /** Makes the names in a folder durable. */
+  /** Makes the names in a directory durable. */
   syncFolder(path: string): Promise<void>;
   /** Bytes that may still be written on the medium that holds `path`. */
   freeBytes(path: string): Promise<number>;
   /**
-   * Whether overwriting a file's bytes takes new room, as on btrfs and ZFS. On such a file system, a file that was written in
-   * advance keeps no room free. Without this function, the answer is no.
+   * Whether overwriting a file's bytes takes new space, as on btrfs and ZFS. On such a file system, a file that was written in
+   * advance keeps no space free. Without this function, the answer is no.
    */
   copiesOnWrite?(path: string): Promise<boolean>;
 }
@@ -73,7 +73,7 @@ export function freeBytesOf({ type, bavail, bsize, frsize }: MediumStatus): numb
   return bavail * (frsize || (type === FUSE ? Math.min(bsize, USUAL_UNIT_BYTES) : bsize));
 }
 
-/** Whether overwriting a file's bytes takes new room. */
+/** Whether overwriting a file's bytes takes new space. */
 export function copiesOnWrite({ type }: Pick<MediumStatus, "type">): boolean {
   return COPYING.includes(type);
 }

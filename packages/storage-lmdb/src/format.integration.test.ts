@@ -49,7 +49,7 @@ async function valuesOfOld(): Promise<string[]> {
   return [...new Set(values)];
 }
 
-/** Makes the folder one of the first release: it is of format 1, and nothing in its state has a checksum. */
+/** Makes the directory one of the first release: it is of format 1, and nothing in its state has a checksum. */
 async function age(): Promise<void> {
   await (await openHere()).close();
   const meta = await readFile(join(folder, "meta"));
@@ -62,7 +62,7 @@ async function age(): Promise<void> {
   await writeFile(join(folder, "meta"), meta);
 }
 
-describe("a folder", () => {
+describe("a directory", () => {
   it("of the first release stays readable for it, until a later format is allowed", { timeout: 60_000 }, async () => {
     await age();
     for (const value of ["one", "two"]) {
@@ -106,7 +106,7 @@ describe("a folder", () => {
     expect([again.format, overlaps(again)]).toEqual([4, true]);
   });
 
-  it("of an installed state is that of the folder", async () => {
+  it("of an installed state is that of the directory", async () => {
     await age();
     {
       await using engine = await openHere();

@@ -1,9 +1,9 @@
-/** Reads and cuts the log of a folder that no engine has open. This also works on a log that an engine refuses because of damage. */
+/** Reads and cuts the log of a directory that no engine has open. This also works on a log that an engine refuses because of corruption. */
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type LogPosition, StorageError } from "@rookery/storage";
 import { continuation } from "./ends.ts";
 import { type Files, realFiles } from "./files.ts";
-import { asideOf } from "./log-place.ts";
+import { asideOf } from "./log-directory.ts";
 import { MetaFile } from "./meta.ts";
 import { SEGMENT_HEADER_BYTES } from "./record.ts";
 import { liveSegments } from "./recovery.ts";
@@ -19,7 +19,7 @@ interface Visited {
 
 /**
  * Yields every entry of the log in order, and checks each one. Changes nothing.
- * @throws {@link StorageError} `CORRUPT` where the log is damaged, after it has yielded all whole entries before the damage.
+ * @throws {@link StorageError} `CORRUPT` where the log is corrupt, after it has yielded all whole entries before the corruption.
  */
 export async function* readStoredLog(folder: string): AsyncGenerator<LogEntry, void> {
   const files = new UnwrittenFiles(realFiles, await asideOf(folder));
@@ -46,7 +46,7 @@ export async function* readStoredLog(folder: string): AsyncGenerator<LogEntry, v
           const sides = await readSides(files, join(folder, "log"), segment.header);
           for (const { entry } of continuation(last, segment.header.generation, sides)) yield entry;
         }
-        // In the last segment, a bad record may also be a write that a power loss cut short. Only an engine can tell that from damage.
+        // In the last segment, a bad record may also be a write that a power loss cut short. Only an engine can tell that from corruption.
         if (stop.why === "bad" || (!isLast && stop.why !== "reached")) {
           throw corrupt(segment.path, stop.offset, last.index + 1, "the record is not what was written");
         }
@@ -61,8 +61,8 @@ export async function* readStoredLog(folder: string): AsyncGenerator<LogEntry, v
 const ENTRIES_AT_ONCE = 1024;
 
 /**
- * Removes every entry above `index`, whole or damaged. This cannot be undone, so keep a copy of `log` and `meta` first. If the state
- * holds entries above `index`, the next engine refuses the folder.
+ * Removes every entry above `index`, whole or corrupt. This cannot be undone, so keep a copy of `log` and `meta` first. If the state
+ * holds entries above `index`, the next engine refuses the directory.
  */
 export async function cutStoredLog(folder: string, index: number): Promise<void> {
   const segments = await segmentsOf(realFiles, folder);
@@ -101,7 +101,7 @@ const ZEROS = Buffer.alloc(1024 * 1024);
 
 async function segmentsOf(files: Files, folder: string): Promise<Segment[]> {
   const found = await MetaFile.read(files, join(folder, "meta"));
-  if (found === undefined) throw new StorageError("UNUSABLE", `${folder} is not the data folder of a server.`);
+  if (found === undefined) throw new StorageError("UNUSABLE", `${folder} is not the data directory of a server.`);
   const { meta, start } = found;
   await found.close();
   return liveSegments(files, join(folder, "log"), meta, start);

@@ -85,7 +85,7 @@ function isRecord(path: string): boolean {
   return /^meta(\.tmp)?$/.test(basename(path));
 }
 
-/** Copies the folder as a crash at this moment leaves it, without the sockets. */
+/** Copies the directory as a crash at this moment leaves it, without the sockets. */
 async function copyTo(to: string): Promise<void> {
   await mkdir(to, { recursive: true });
   for (const name of await readdir(data)) {
@@ -99,7 +99,7 @@ interface Crash {
   readonly step: string;
 }
 
-/** Runs `act`. Copies the folder before each change, and also with each write of the record torn and each folder half removed. */
+/** Runs `act`. Copies the directory before each change, and also with each write of the record torn and each directory half removed. */
 async function crashesOf(act: () => Promise<void>): Promise<Crash[]> {
   const crashes: Crash[] = [];
   const keep = async ({ what, path, bytes, position }: Step): Promise<void> => {
@@ -196,7 +196,7 @@ describe("a crash during an installation", () => {
     expect(during.length).toBeGreaterThan(8);
     for (const { at, step } of during) {
       if (step.startsWith("before")) {
-        // Even if the slot in force is damaged as well, everything that the other slot names is still there.
+        // Even if the slot in force is corrupt as well, everything that the other slot names is still there.
         const other = `${at}-other`;
         await cp(at, other, { recursive: true });
         const record = await readFile(join(other, "meta"));
@@ -213,7 +213,7 @@ describe("a crash during an installation", () => {
     }
   });
 
-  it("costs nothing when one slot of the record is damaged, once what it replaced begins to go", async () => {
+  it("costs nothing when one slot of the record is corrupt, once what it replaced begins to go", async () => {
     const engine = await lagging();
     const crashes = await crashesOf(() => install(engine));
     await engine.close();
@@ -229,7 +229,7 @@ describe("a crash during an installation", () => {
     }
   });
 
-  it("is damage when the segment that it begun the log with is gone later", async () => {
+  it("is corruption when the segment that it begun the log with is gone later", async () => {
     const engine = await lagging();
     await install(engine);
     await engine.close();
@@ -267,7 +267,7 @@ describe("an installation", () => {
     }
   });
 
-  it("makes a folder of the next number each time, and leaves one", async () => {
+  it("makes a directory of the next number each time, and leaves one", async () => {
     const engine = await lagging();
     for (const index of [100, 200, 300]) await install(engine, { ...target, index });
     const aborted = await engine.install(target);
@@ -281,7 +281,7 @@ describe("an installation", () => {
     expect(await readdir(data)).toEqual(["log", "meta", "state.4"]);
   });
 
-  it("keeps a folder whose state has open snapshots until they are closed", async () => {
+  it("keeps a directory whose state has open snapshots until they are closed", async () => {
     const engine = await lagging();
     const snapshot = engine.state.snapshot();
     await install(engine);

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { withLockTable } from "./lock-table.ts";
 
 it.skipIf(!existsSync("/dev/shm"))(
-  "LMDB's lock table is in memory where writes take new room, and nowhere else",
+  "LMDB's lock table is in memory where writes take new space, and nowhere else",
   async () => {
     const folder = testDirectory();
     const file = join(folder, "lock.mdb");

@@ -1,15 +1,15 @@
 /**
  * Keeps LMDB's `lock.mdb` in memory where writing to it could end the process. LMDB maps that file and writes to the mapping. On a file
- * system that copies on write, such a write needs new room. If there is none, the system sends the process a signal.
+ * system that copies on write, such a write needs new space. If there is none, the system sends the process a signal.
  *
- * The file has nothing that must outlast the process, and the folder's own lock keeps other processes out. So its name may be a link to a
+ * The file has nothing that must outlast the process, and the directory's own lock keeps other processes out. So its name may be a link to a
  * file in memory, which is removed as soon as LMDB has opened it.
  */
 import { lstatSync, readlinkSync, renameSync, rmSync, statfsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { copiesOnWrite } from "./files.ts";
 
-/** Linux keeps the files of this folder in memory. */
+/** Linux keeps the files of this directory in memory. */
 const MEMORY = "/dev/shm";
 
 /** Calls `open`, which must open LMDB in `folder`. */
@@ -24,7 +24,7 @@ export function withLockTable<T>(folder: string, open: () => T, inMemory = copie
   return opened;
 }
 
-/** Without such a folder, or without any room, the file stays where it is. */
+/** Without such a directory, or without any space, the file stays where it is. */
 function link(file: string): void {
   const draft = `${file}.link`;
   try {

@@ -1,11 +1,11 @@
 /**
- * Makes sure that only one process has a data folder open. Node has no flock(2), so the lock is a listening socket. The kernel gives
+ * Makes sure that only one process has a data directory open. Node has no flock(2), so the lock is a listening socket. The kernel gives
  * the socket's name to one holder, and takes it back however that holder ends. So an operator never has to remove a stale lock.
  *
- * - Linux: a socket in the abstract namespace. Its name contains the folder's device and inode, so that two paths to one folder are
+ * - Linux: a socket in the abstract namespace. Its name contains the directory's device and inode, so that two paths to one directory are
  *   one lock. This lock is exact within a network namespace. Node 20 pads such a name with zeros to the length of the address, and
  *   later versions do not. The kernel takes the two forms for different names, so a process holds both.
- * - Linux, in addition: a socket file `lock` in the folder. Containers that share the folder but not the network see each other by
+ * - Linux, in addition: a socket file `lock` in the directory. Containers that share the directory but not the network see each other by
  *   this file.
  * - Windows: a named pipe.
  * - Elsewhere: the socket file alone.
@@ -28,14 +28,14 @@ export interface Lock {
   release(): Promise<void>;
 }
 
-/** @throws {@link StorageError} `LOCKED` while another process, or this one, has the folder open. */
+/** @throws {@link StorageError} `LOCKED` while another process, or this one, has the directory open. */
 export async function lockFolder(folder: string): Promise<Lock> {
   const { dev, ino } = await fs.stat(folder, { bigint: true });
   const name = `rookery-${dev}-${ino}`;
   if (process.platform === "win32") return holding(await take(`\\\\.\\pipe\\${name}`, folder));
   if (process.platform !== "linux") return lockFile(folder, `${folder}/`);
   const servers = await takeAbstract(name, folder);
-  // A socket's path has room for 107 bytes. The folder's path may be longer, but the path of its open descriptor is always short.
+  // A socket's path has space for 107 bytes. The directory's path may be longer, but the path of its open descriptor is always short.
   const handle = await fs.open(folder, constants.O_RDONLY | constants.O_DIRECTORY);
   try {
     const file = await lockFile(folder, `/proc/self/fd/${handle.fd}/`);
@@ -54,7 +54,7 @@ export async function lockFolder(folder: string): Promise<Lock> {
 }
 
 /**
- * Like {@link lockFolder}, without a file in the folder. Containers that share the folder but not the network do not see this lock. A process
+ * Like {@link lockFolder}, without a file in the directory. Containers that share the directory but not the network do not see this lock. A process
  * that writes there is found in any case.
  */
 export async function lockForReading(folder: string): Promise<Lock> {
@@ -208,7 +208,7 @@ function ask(name: string): Promise<string | undefined> {
 function lockedBy(pid: string, folder: string): StorageError {
   return new StorageError(
     "LOCKED",
-    `process ${pid} has ${folder} open. Two at once would destroy it: stop that process, or use another folder.`,
+    `process ${pid} has ${folder} open. Two at once would destroy it: stop that process, or use another directory.`,
   );
 }
 

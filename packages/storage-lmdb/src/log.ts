@@ -13,9 +13,9 @@ import { recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.
 import {
   createZeroed,
   isFull,
+  type LogOffset,
   newSalt,
   type Pace,
-  type Place,
   positionOf,
   type Recovered,
   type Spare,
@@ -47,7 +47,7 @@ export interface LogOptions {
   /** The size that a new segment may have now, or 0 if there is no space for one. An essential one may use the reserve. */
   readonly nextSegmentBytes: (isEssential: boolean) => number;
   /** Called when the log has freed `bytes`, or begins to take them (negative). */
-  readonly onRoom: (bytes: number) => void;
+  readonly onSpaceChanged: (bytes: number) => void;
   /** Called when a file could not be written, made or removed. */
   readonly onFailure: (error: Error) => void;
 }
@@ -58,9 +58,9 @@ const SPARE_PAUSE_MS = 5;
 const SPARE_LEAD = 1.25;
 
 export class LogFiles {
-  /** True while the medium is short of room. Every entry that the state holds is surplus then. */
+  /** True while the medium is short of space. Every entry that the state holds is surplus then. */
   short = false;
-  /** Bytes of records that were promised room and are not written yet. */
+  /** Bytes of records that were promised space and are not written yet. */
   promisedBytes = 0;
   readonly #options: LogOptions;
   readonly #segments: Segment[];
@@ -94,7 +94,7 @@ export class LogFiles {
   #closed = false;
   /** Bytes of files that are being removed. */
   #leavingBytes = 0;
-  /** True when there was no room for the last spare. A quota may cause that although the medium reports free room. */
+  /** True when there was no space for the last spare. A quota may cause that although the medium reports free space. */
   #refused = false;
   /** Removals of files run one after the other. */
   #removals: Promise<void> = Promise.resolve();
@@ -130,7 +130,7 @@ export class LogFiles {
 
   /** Disk space that the log is about to take: for files that are being made, and for promised records that no file has space for. */
   get claimedBytes(): number {
-    return Math.max(this.#unwrittenBytes, -this.sureRoom);
+    return Math.max(this.#unwrittenBytes, -this.sureBytes);
   }
 
   /** Whether there is a spare, or one is being made. */
@@ -173,7 +173,7 @@ export class LogFiles {
    * `keptBytes` beyond what was promised.
    */
   async release(bytes: number, keptBytes: number): Promise<void> {
-    const { files, onRoom } = this.#options;
+    const { files, onSpaceChanged } = this.#options;
     let wanted = Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
     for (const { file, bytes: unused } of this.#unused(keptBytes)) {
       const freed = Math.min(wanted, unused);
@@ -186,7 +186,7 @@ export class LogFiles {
         .then(async () => {
           const open = await files.open(path, "existing");
           await open.shorten(size).finally(() => open.close());
-          onRoom(freed);
+          onSpaceChanged(freed);
         })
         // A truncation may have removed the file meanwhile.
         .catch((error) => (error.code === "ENOENT" ? undefined : this.#fail(error)));
@@ -215,7 +215,7 @@ export class LogFiles {
   }
 
   /** Bytes of records that certainly still fit, whatever the disk reports. */
-  get sureRoom(): number {
+  get sureBytes(): number {
     const spare = this.#spare ? this.#spare.size - SEGMENT_HEADER_BYTES : 0;
     return Math.max(this.#activeSegment.size - this.#offset, spare) - this.promisedBytes;
   }
@@ -246,7 +246,7 @@ export class LogFiles {
     return this.#sides !== undefined && (!this.#isFlushing || this.#fitsSide(entries));
   }
 
-  /** Lets appends go to side files from now on. The folder must have a format that programs refuse which do not read them. */
+  /** Lets appends go to side files from now on. The directory must have a format that programs refuse which do not read them. */
   async allowSides(): Promise<void> {
     this.#sidesAllowed = true;
     this.#openingSides ??= this.#openSides();
@@ -280,7 +280,7 @@ export class LogFiles {
         bytes += entry.payload.length;
         return bytes < bytesMax;
       });
-      if (stop.why !== "reached") throw this.#damaged(segment, stop.offset, stop.last);
+      if (stop.why !== "reached") throw this.#corrupt(segment, stop.offset, stop.last);
       return entries;
     } finally {
       await file.close();
@@ -296,7 +296,7 @@ export class LogFiles {
     const file = this.#options.files.openSync(segment.path);
     try {
       const stop = walkSync(file, segment, markFor(segment, index), index, () => true);
-      if (stop.last.index !== index) throw this.#damaged(segment, stop.offset, stop.last);
+      if (stop.last.index !== index) throw this.#corrupt(segment, stop.offset, stop.last);
       return stop.last;
     } finally {
       void file.close();
@@ -342,7 +342,7 @@ export class LogFiles {
     if (this.#failure) throw this.#failure;
   }
 
-  /** Plans an empty log that begins at `position`, for {@link restart}. Undefined when there is no room for its first segment. */
+  /** Plans an empty log that begins at `position`, for {@link restart}. Undefined when there is no space for its first segment. */
   async planRestart(position: LogPosition): Promise<LogStart | undefined> {
     await this.#settle();
     this.#hurry = true;
@@ -375,12 +375,12 @@ export class LogFiles {
   }
 
   /** A place at or before the record after `index`. The next recovery may begin to read there. `index` must be durable. */
-  placeAfter(index: number): Place {
+  placeAfter(index: number): LogOffset {
     const segment = this.#segmentOf(index + 1);
     return { sequence: segment.header.sequence, ...markFor(segment, index + 1) };
   }
 
-  /** Makes sure that a spare exists, if there is room. Never rejects. If there is no spare, `space` reports the lack of room. */
+  /** Makes sure that a spare exists, if there is space. Never rejects. If there is no spare, `space` reports the lack of space. */
   prepare(isEssential = false): Promise<void> {
     this.#preparing ??= this.#prepare(isEssential).finally(() => {
       this.#preparing = undefined;
@@ -440,7 +440,7 @@ export class LogFiles {
         this.#buffer = Buffer.allocUnsafeSlow(Math.max(bytes, Math.min(2 * bytes, BATCH_BYTES_MAX)));
       ahead.encode(this.#buffer, count, { generation, salt }, this.#nextBatch());
       if (this.#offset + bytes > this.#activeSegment.size) {
-        // Go on in the next segment. Its header is on the medium before any of its records. Recovery tells torn writes from damage by that
+        // Go on in the next segment. Its header is on the medium before any of its records. Recovery tells torn writes from corruption by that
         // (§13.2).
         await this.#begin(bytes, { generation, salt, previous: this.#written, ackedThrough: this.#written.index });
         if (this.#failure) throw this.#failure;
@@ -504,7 +504,7 @@ export class LogFiles {
     if (this.#failure) throw this.#failure;
   }
 
-  /** Never rejects. Without room for the files, appends wait for each other until the next spare is made. */
+  /** Never rejects. Without space for the files, appends wait for each other until the next spare is made. */
   async #openSides(): Promise<void> {
     const { files, folder } = this.#options;
     try {
@@ -559,7 +559,7 @@ export class LogFiles {
     } catch (error) {
       // A full disk is not a failure here: nothing depends on the spare yet, and `space` reports it.
       if (!isFull(error)) this.#fail(error as Error);
-      // Leave the next attempt to the engine's next look at the room. An attempt now would fail in the same way.
+      // Leave the next attempt to the engine's next look at the space. An attempt now would fail in the same way.
       this.#refused = true;
     }
     this.#comingBytes = 0;
@@ -571,7 +571,7 @@ export class LogFiles {
     isPaced = false,
     path = segmentPath(this.#options.folder, this.#nextNumber++),
   ): Promise<Spare> {
-    const { files, folder, onRoom } = this.#options;
+    const { files, folder, onSpaceChanged } = this.#options;
     let unwritten = size;
     const isHurried = () => !isPaced || this.#hurry;
     // The spare must be complete before the active segment is full, or every append would wait for the rest of it.
@@ -587,7 +587,7 @@ export class LogFiles {
       },
     };
     this.#unwrittenBytes += size;
-    onRoom(-size);
+    onSpaceChanged(-size);
     try {
       const file = await createZeroed(files, `${path}.tmp`, size, pace);
       await file.close();
@@ -605,7 +605,7 @@ export class LogFiles {
   /** Removes the files of segments, after those of earlier calls. */
   #remove(gone: readonly Segment[]): void {
     if (gone.length === 0) return;
-    const { files, folder, onRoom } = this.#options;
+    const { files, folder, onSpaceChanged } = this.#options;
     let bytes = 0;
     for (const { size } of gone) bytes += size;
     this.#leavingBytes += bytes;
@@ -614,7 +614,7 @@ export class LogFiles {
         for (const { path } of gone) await files.remove(path);
         await files.syncFolder(folder);
         this.#leavingBytes -= bytes;
-        onRoom(bytes);
+        onSpaceChanged(bytes);
       })
       .catch((error) => this.#fail(error));
   }
@@ -625,7 +625,7 @@ export class LogFiles {
     return this.#segments[at] as Segment;
   }
 
-  #damaged({ path }: Segment, offset: number, last: LogPosition): Error {
+  #corrupt({ path }: Segment, offset: number, last: LogPosition): Error {
     return corrupt(path, offset, last.index + 1, "found while reading it back");
   }
 

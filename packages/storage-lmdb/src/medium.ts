@@ -1,5 +1,5 @@
 /**
- * What `engineOn` stands on here: a log in segments, a state in LMDB and a meta record, in one folder. `@rookery/storage` has the rules of
+ * What `engineOn` stands on here: a log in segments, a state in LMDB and a meta record, in one directory. `@rookery/storage` has the rules of
  * order and of failures.
  */
 import { join } from "node:path";
@@ -18,7 +18,7 @@ import {
 } from "@rookery/storage";
 import { type EngineMedium, type EngineOn, type EngineWrite, invariant } from "@rookery/storage/internal";
 import { Compactor } from "./compactor.ts";
-import { DiskRoom, type Judged, type RoomOptions } from "./disk-room.ts";
+import { DiskSpace, type Judged, type SpaceOptions } from "./disk-space.ts";
 import type { Files } from "./files.ts";
 import type { Lock } from "./lock.ts";
 import { LogFiles } from "./log.ts";
@@ -27,8 +27,8 @@ import { FORMAT_WITH_SIDES, FORMAT_WITH_SUMS, type LogStart, type MetaFile } fro
 import { Readers } from "./readers.ts";
 import type { Recovered } from "./recovery.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
+import { NO_STATE, stateDirectory } from "./state-directories.ts";
 import { StateDraft } from "./state-draft.ts";
-import { NO_STATE, stateFolder } from "./state-folders.ts";
 import type { State } from "./state-in-memory.ts";
 import { warm, warmBytesMax } from "./warm.ts";
 
@@ -44,7 +44,7 @@ export const DISCARDED = "the state was discarded to make space for that of anot
 const NO_CHECK = (function* (): Generator<void, void> {})();
 
 /** What a start has found and made ready. */
-export interface MediumParts extends RoomOptions {
+export interface MediumParts extends SpaceOptions {
   readonly folder: string;
   readonly files: Files;
   readonly lock: Lock;
@@ -65,7 +65,7 @@ export class LmdbMedium implements EngineMedium, Judged {
   readonly parallel = true;
   readonly found: EngineMedium["found"];
   readonly log: LogFiles;
-  readonly room: DiskRoom;
+  readonly room: DiskSpace;
   readonly readers: Readers;
   readonly compactor: Compactor;
   readonly #parts: MediumParts;
@@ -79,10 +79,10 @@ export class LmdbMedium implements EngineMedium, Judged {
   #isInstalling = false;
   /** Where the log begins after the installation. */
   #start: LogStart | undefined;
-  /** Replaced states that still have open snapshots, or whose folders are being removed. */
+  /** Replaced states that still have open snapshots, or whose directories are being removed. */
   readonly #leaving = new Map<State, Promise<void>>();
   #tending: NodeJS.Timeout | undefined;
-  #isDamaged = false;
+  #isCorrupt = false;
   #failure: StorageError | undefined;
   #closed = false;
 
@@ -98,21 +98,21 @@ export class LmdbMedium implements EngineMedium, Judged {
         ...{ files, segmentBytes, folder: join(folder, "log"), bytesMax: logBytesMax, overlapMs: parts.overlapMs },
         identity: () => meta.meta,
         nextSegmentBytes: (isEssential) => this.room.nextSegmentBytes(isEssential),
-        onRoom: (bytes) => this.room.changed(bytes),
+        onSpaceChanged: (bytes) => this.room.changed(bytes),
         onFailure: (error) => this.engine?.fail(error),
       },
       recovered,
     );
-    this.room = new DiskRoom(this, parts);
+    this.room = new DiskSpace(this, parts);
     const copying = { ...parts, hasSpaceFor: (bytes: number) => this.room.hasSpaceForCopy(bytes) };
     this.readers = new Readers(() => this.#state, copying);
     this.compactor = new Compactor(
       {
         state: () => this.#state,
-        nextPath: () => stateFolder(folder, meta.state + 1),
+        nextPath: () => stateDirectory(folder, meta.state + 1),
         // A copy has checksums for all its records, which an early format does not allow.
         isAllowed: () =>
-          !this.#isOver && !this.#lacksState && !this.#isInstalling && !this.#isDamaged && parts.stateOptions.hasSums(),
+          !this.#isOver && !this.#lacksState && !this.#isInstalling && !this.#isCorrupt && parts.stateOptions.hasSums(),
         putInForce: () => this.#putCopyInForce(),
       },
       copying,
@@ -125,7 +125,7 @@ export class LmdbMedium implements EngineMedium, Judged {
   }
 
   get statePath(): string {
-    return join(stateFolder(this.name, this.#meta.state), "data.mdb");
+    return join(stateDirectory(this.name, this.#meta.state), "data.mdb");
   }
 
   // ── Writes ─────────────────────────────────────────────────────────────────────────────────────────────────
@@ -182,7 +182,7 @@ export class LmdbMedium implements EngineMedium, Judged {
       // Both slots must name the copy before the state is removed that the older slot named.
       await this.#meta.write({ state: number });
       await this.#meta.write({});
-      this.#switchTo(new LmdbState({ ...this.#parts.stateOptions, path: stateFolder(this.name, number) }), number);
+      this.#switchTo(new LmdbState({ ...this.#parts.stateOptions, path: stateDirectory(this.name, number) }), number);
     } catch (error) {
       this.engine?.fail(error as Error);
     }
@@ -255,7 +255,7 @@ export class LmdbMedium implements EngineMedium, Judged {
 
   /**
    * Runs in the background. Adds checksums to records from before there were any. Then checks the records that `check` has left.
-   * Damage that it finds is reported as if a read had found it.
+   * Corruption that it finds is reported as if a read had found it.
    */
   async tend(check: Generator<void, void>): Promise<void> {
     try {
@@ -266,7 +266,7 @@ export class LmdbMedium implements EngineMedium, Judged {
         await this.#pause(Math.max(TEND_PAUSE_MS.checking, 4 * (performance.now() - beganMs)));
       }
     } catch (error) {
-      if (this.#isOver || this.#isDamaged) return;
+      if (this.#isOver || this.#isCorrupt) return;
       this.#parts.logger?.warn(
         { code: "STATE_CHECK_FAILED", error },
         "the background integrity check of the state failed",
@@ -277,11 +277,11 @@ export class LmdbMedium implements EngineMedium, Judged {
 
   /**
    * Called when a record of the state is not what was written. Notes that in the meta record, since the next start might not read
-   * the damaged record and must know of it.
+   * the corrupt record and must know of it.
    */
   damaged(error: StorageError): void {
-    if (this.#isDamaged || this.#isOver) return;
-    this.#isDamaged = true;
+    if (this.#isCorrupt || this.#isOver) return;
+    this.#isCorrupt = true;
     const note = async (): Promise<void> => this.#meta.write({ damage: error.message });
     void note()
       .catch(() => {})
@@ -300,7 +300,7 @@ export class LmdbMedium implements EngineMedium, Judged {
 
   /** A lost state stays for analysis until its space is needed. */
   async removeLostState(): Promise<void> {
-    if (this.#lacksState) await this.#removeState(stateFolder(this.name, this.#meta.state));
+    if (this.#lacksState) await this.#removeState(stateDirectory(this.name, this.#meta.state));
   }
 
   async planRestart(position: LogPosition): Promise<boolean> {
@@ -330,15 +330,15 @@ export class LmdbMedium implements EngineMedium, Judged {
     const { files, stateOptions } = this.#parts;
     this.#isInstalling = true;
     await this.compactor.stop();
-    const path = stateFolder(this.name, this.#meta.state + 1);
+    const path = stateDirectory(this.name, this.#meta.state + 1);
     await files.removeFolder(path);
     await files.makeFolder(path);
     return new StateDraft(path, stateOptions.tables, stateOptions.hasSums());
   }
 
   /**
-   * Puts the draft in force. After a crash at any step, the folder opens with either the old state or the new one. Until the meta
-   * record is written, the draft is only a folder that the record does not name. From then on the log begins where the record says,
+   * Puts the draft in force. After a crash at any step, the directory opens with either the old state or the new one. Until the meta
+   * record is written, the draft is only a directory that the record does not name. From then on the log begins where the record says,
    * and recovery makes the first segment if it is missing.
    */
   async #replace(position: LogPosition, keepsLog: boolean): Promise<void> {
@@ -348,7 +348,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     await this.#draft.finish(files, position);
     this.#draft = undefined;
     await files.syncFolder(this.name);
-    const next = new LmdbState({ ...stateOptions, path: stateFolder(this.name, number) });
+    const next = new LmdbState({ ...stateOptions, path: stateDirectory(this.name, number) });
     try {
       // Write the record twice. Both of its slots must name the new state before anything is removed that the older slot named.
       if (keepsLog) {
@@ -368,12 +368,12 @@ export class LmdbMedium implements EngineMedium, Judged {
     this.#isInstalling = false;
   }
 
-  /** Waits until nothing reads from a replaced state any more. Then removes its folder. */
+  /** Waits until nothing reads from a replaced state any more. Then removes its directory. */
   async #leave(state: State, number: number): Promise<void> {
     const stoodIn = this.#lacksState;
     await state.retire();
     if (stoodIn) await this.#removeState(join(this.name, NO_STATE));
-    await this.#removeState(stateFolder(this.name, number));
+    await this.#removeState(stateDirectory(this.name, number));
     this.#leaving.delete(state);
     this.room.changed(0);
   }
@@ -382,12 +382,12 @@ export class LmdbMedium implements EngineMedium, Judged {
     if (this.#draft === undefined) return;
     await this.#draft.close();
     this.#draft = undefined;
-    await this.#removeState(stateFolder(this.name, this.#meta.state + 1));
+    await this.#removeState(stateDirectory(this.name, this.#meta.state + 1));
     this.#isInstalling = false;
   }
 
   /**
-   * Removes the folder of a state that is not in force. A failure does no harm: nothing depends on the folder, and the next start
+   * Removes the directory of a state that is not in force. A failure does no harm: nothing depends on the directory, and the next start
    * tries again.
    */
   async #removeState(path: string): Promise<void> {
@@ -426,7 +426,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     await this.room.settled();
     await this.compactor.stop();
     await this.readers.close();
-    // After a failure the draft's folder stays: nobody knows which state the record on the medium names. The next start finds out.
+    // After a failure the draft's directory stays: nobody knows which state the record on the medium names. The next start finds out.
     await this.#draft?.close();
     const end = await this.log.close();
     await this.#state.close();

@@ -2,7 +2,7 @@
  * The member's small meta record, in two slots that are written in turn. So a torn write can only damage the slot that is not in
  * force.
  * A slot has 4096 bytes: magic, format version u32, body length u32, sequence u64, checksum u32, body (JSON). The first twelve bytes
- * keep their meaning in all later versions, so that an older program can refuse a newer folder.
+ * keep their meaning in all later versions, so that an older program can refuse a newer directory.
  */
 import { type LogPosition, type Meta, StorageError } from "@rookery/storage";
 import { checksumOf, invariant } from "@rookery/storage/internal";
@@ -14,11 +14,11 @@ export const FORMAT_WITH_SIDES = 4;
 const FORMAT_VERSION = FORMAT_WITH_SIDES;
 /**
  * From this format on, records of the state have checksums, and the log has entries of any kind. Programs that know only version 2 would take
- * the checksums for data, so they have to refuse the folder. A folder of an earlier format keeps it until somebody allows the next one:
- * until then, the release that made it can open it. New folders have this format, since their ensemble may go back to that release.
+ * the checksums for data, so they have to refuse the directory. A directory of an earlier format keeps it until somebody allows the next one:
+ * until then, the release that made it can open it. New directories have this format, since their ensemble may go back to that release.
  */
 export const FORMAT_WITH_SUMS = 3;
-/** Version 2 says which folder holds the state, and where the log begins. Whoever knows version 1 knows this one, too. */
+/** Version 2 says which directory holds the state, and where the log begins. Whoever knows version 1 knows this one, too. */
 const FORMAT_WITHOUT_SUMS = 2;
 const SLOT_BYTES = 4096;
 const HEADER_BYTES = 28;
@@ -46,11 +46,11 @@ interface Body {
   /** `nonce` is 0 if the record was written before there were nonces. */
   readonly meta: Meta;
   readonly clean: CleanEnd | undefined;
-  /** Number of the state's folder. Each new state gets the next number. */
+  /** Number of the state's directory. Each new state gets the next number. */
   readonly state: number;
   /** Undefined if there was no installation. */
   readonly start: LogStart | undefined;
-  /** Says which record of the state was found to be damaged. The state must then be made anew. */
+  /** Says which record of the state was found to be corrupt. The state must then be rebuilt. */
   readonly damage?: string | undefined;
 }
 
@@ -89,12 +89,12 @@ export class MetaFile {
     return this.#body.damage;
   }
 
-  /** The format of the folder. */
+  /** The format of the directory. */
   get format(): number {
     return this.#format;
   }
 
-  /** Gives the folder a later format. Resolves when no earlier program opens it any more, whichever slot is damaged later. */
+  /** Gives the directory a later format. Resolves when no earlier program opens it any more, whichever slot is corrupt later. */
   async raise(format: number): Promise<void> {
     if (format <= this.#format) return;
     this.#format = Math.min(format, FORMAT_VERSION);
@@ -120,7 +120,7 @@ export class MetaFile {
         throw new StorageError(
           "CORRUPT",
           `${path} (${got} bytes): neither of its two slots is whole, so this member no longer knows what it promised. ` +
-            "Restore the folder from a backup; without one, what is in it is lost.",
+            "Restore the directory from a backup; without one, what is in it is lost.",
         );
       }
       return new MetaFile(file, newest.body, newest.sequence, newest.version);
@@ -168,7 +168,7 @@ function encode(body: Body, sequence: number, format: number): Buffer {
   const text = Buffer.from(JSON.stringify(body));
   invariant(
     text.length <= SLOT_BYTES - HEADER_BYTES,
-    () => `a meta record of ${text.length} bytes; there is room for ${SLOT_BYTES - HEADER_BYTES}`,
+    () => `a meta record of ${text.length} bytes; there is space for ${SLOT_BYTES - HEADER_BYTES}`,
   );
   const slot = Buffer.alloc(SLOT_BYTES);
   MAGIC.copy(slot);

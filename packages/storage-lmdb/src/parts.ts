@@ -8,7 +8,7 @@
  */
 import { type StateChange, StorageError } from "@rookery/storage";
 import type { Database, RootDatabase } from "lmdb";
-import { type Need, needOf, PAGE_BYTES, SUM_BYTES, type TreeShape } from "./room.ts";
+import { type Need, needOf, PAGE_BYTES, SUM_BYTES, type TreeShape } from "./commit-space.ts";
 import { withoutSum, withSum } from "./sums.ts";
 
 /** A commit with more changes than this goes in parts. */

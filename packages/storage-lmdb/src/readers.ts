@@ -9,7 +9,7 @@ import { type Expiry, type KeyRange, type LogPosition, type MediumSnapshot, Stor
 import { type Limits, stepOf } from "./budget.ts";
 import { LmdbState, type Pages } from "./state.ts";
 import { type CopyOptions, StateCopy } from "./state-copy.ts";
-import { readerFolder } from "./state-folders.ts";
+import { readerDirectory } from "./state-directories.ts";
 import type { State } from "./state-in-memory.ts";
 
 type Options = CopyOptions & Limits;
@@ -89,14 +89,14 @@ export class Readers {
   /** Resolves when the copy is gone again. If it cannot be made, the reader goes on with its snapshot. */
   async #serveFromCopy(reader: Reader): Promise<void> {
     const { folder, stateOptions, logger } = this.#options;
-    const copy = new StateCopy(readerFolder(folder, this.#copyCount++), this.#options);
+    const copy = new StateCopy(readerDirectory(folder, this.#copyCount++), this.#options);
     reader.hasMoved = true;
     reader.isMoving = true;
     try {
       while (await copy.step(reader));
       await copy.finish(reader.applied);
       // A corrupt record of the copy fails its reader, and says nothing about the state.
-      const state = new LmdbState({ ...stateOptions, path: copy.path, onDamage: () => {} });
+      const state = new LmdbState({ ...stateOptions, path: copy.path, onCorruption: () => {} });
       reader.moveTo(state.snapshot());
       await state.retire();
     } catch (error) {

@@ -7,7 +7,7 @@
  *  36 batch u32                   40 ackedThrough u64      48 commitHint u64
  *
  * The checksum is the CRC-32 of the segment's salt, the other words of this header, and the CRC-32 of the payload.
- * The salt is a random number, drawn for each generation, that no client ever sees. Recovery may search for records behind a damaged
+ * The salt is a random number, drawn for each generation, that no client ever sees. Recovery may search for records behind a corrupt
  * one. Without the salt, a client could write a payload that passes for a record.
  * `ackedThrough` is the index of the entry before the record's batch. A segment had that entry on the medium before this record was written.
  */
@@ -35,7 +35,7 @@ export function recordBytes(payloadBytes: number): number {
   return (RECORD_HEADER_BYTES + payloadBytes + ALIGNMENT - 1) & -ALIGNMENT;
 }
 
-/** Writes one record and returns the offset behind it. `view` and `into` are the same bytes, and have room for the record. */
+/** Writes one record and returns the offset behind it. `view` and `into` are the same bytes, and have space for the record. */
 export function encodeRecord(
   into: Uint8Array,
   view: DataView,
@@ -170,7 +170,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   return out;
 }
 
-/** Returns undefined when the block is not a header. `isZero` then tells an unused segment from a damaged one. */
+/** Returns undefined when the block is not a header. `isZero` then tells an unused segment from a corrupt one. */
 export function decodeSegmentHeader(block: Buffer): SegmentHeader | undefined {
   if (block.length < SEGMENT_HEADER_BYTES || !block.subarray(0, 8).equals(SEGMENT_MAGIC)) return undefined;
   if (block.readUInt32LE(SEGMENT_FIELDS_BYTES) !== checksumOf(block.subarray(0, SEGMENT_FIELDS_BYTES)))

@@ -76,14 +76,14 @@ describe("a torn tail", () => {
     expect(again.entries).toHaveLength(7);
   });
 
-  it("is damage when the state has applied it", async () => {
+  it("is corruption when the state has applied it", async () => {
     const files = crashed.files.clone();
     files.bytesOf(crashed.path).fill(0, crashed.offsets[7], crashed.end);
     await expect(recover(files, crashed.entries[7])).rejects.toMatchObject({ code: "CORRUPT" });
     await expect(recover(files, crashed.entries[6])).resolves.toBeDefined();
   });
 
-  it("is damage when an earlier recovery had made it durable", async () => {
+  it("is corruption when an earlier recovery had made it durable", async () => {
     const files = crashed.files.clone();
     await recover(files);
     const path = files.paths.find((name) => name > crashed.path && files.bytesOf(name)[0] !== 0) as string;
@@ -156,7 +156,7 @@ describe("a flipped bit before the tail", () => {
 });
 
 describe("a payload that looks like a record", () => {
-  it("does not turn a torn tail into damage", async () => {
+  it("does not turn a torn tail into corruption", async () => {
     // The client knows everything except the salt. Its payload repeats the record of a later batch, as the log would write it.
     const { files: image, path, offsets, end } = await crashedLog([1, 1, 1]);
     const later = Buffer.from(image.bytesOf(path).subarray(offsets[2], end));

@@ -51,7 +51,7 @@ export interface Spare {
  * The segment and the offset where a record begins, and the position before that record. The state stores a place, so that a start
  * reads little.
  */
-export interface Place extends Mark {
+export interface LogOffset extends Mark {
   readonly sequence: number;
 }
 
@@ -59,7 +59,7 @@ export interface RecoveryInput {
   readonly files: Files;
   readonly folder: string;
   readonly segmentBytes: number;
-  /** Undefined when the folder is new. The log must then be empty. */
+  /** Undefined when the directory is new. The log must then be empty. */
   readonly meta: Meta | undefined;
   readonly identity: Meta;
   readonly clean: CleanEnd | undefined;
@@ -67,7 +67,7 @@ export interface RecoveryInput {
   /** The newest position that the state holds. Undefined when there is no state. The log may then begin anywhere. */
   readonly applied: LogPosition | undefined;
   /** A place at or before the first record after `applied`. Ignored when its segment is gone. */
-  readonly place: Place | undefined;
+  readonly place: LogOffset | undefined;
 }
 
 /**
@@ -235,12 +235,12 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
     leftovers.push(path);
   }
   if (meta === undefined) {
-    // An interrupted creation of the folder leaves at most an empty first segment.
+    // An interrupted creation of the directory leaves at most an empty first segment.
     for (const { path, size } of segments) {
       const handle = await files.open(path, "existing");
       try {
         if (await hasRecords(handle, size)) {
-          throw corrupt(path, SEGMENT_HEADER_BYTES, 1, "there are entries here and the folder has no meta record");
+          throw corrupt(path, SEGMENT_HEADER_BYTES, 1, "there are entries here and the directory has no meta record");
         }
       } finally {
         await handle.close();
@@ -250,12 +250,12 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
     segments.length = 0;
   } else if (segments.length === 0 && !isDue(input)) {
     const index = (start?.position.index ?? 0) + 1;
-    throw corrupt(folder, 0, index, "the folder has a meta record and no segment of the log");
+    throw corrupt(folder, 0, index, "the directory has a meta record and no segment of the log");
   }
   return { segments, spare, leftovers, nextNumber, tornHeader };
 }
 
-/** The files that make up the log of a folder, oldest first. Changes nothing. */
+/** The files that make up the log of a directory, oldest first. Changes nothing. */
 export async function liveSegments(
   files: Files,
   folder: string,
@@ -421,7 +421,7 @@ async function renew(
   }
 }
 
-/** Frees the room behind the last record that counts. Otherwise each restart would cost a whole segment. */
+/** Frees the space behind the last record that counts. Otherwise each restart would cost a whole segment. */
 async function shorten(files: Files, segment: Segment, size: number): Promise<void> {
   const file = await files.open(segment.path, "existing");
   await file.shorten(size);
@@ -506,8 +506,8 @@ async function takeDraft(
   }
   throw new StorageError(
     "FULL",
-    `no room in ${folder} for a segment of ${bytes + SMALL_BYTES} bytes, without which the log cannot be opened. ` +
-      "Nothing was changed. Make room on that disk and start again.",
+    `no disk space in ${folder} for a segment of ${bytes + SMALL_BYTES} bytes, without which the log cannot be opened. ` +
+      "Nothing was changed. Free some disk space and start again.",
   );
 }
 

@@ -1,15 +1,15 @@
-/** Removes what the engine has stored in a data folder. Other files there stay, also in the folder of the log. */
+/** Removes what the engine has stored in a data directory. Other files there stay, also in the directory of the log. */
 import { promises as fs } from "node:fs";
 import { join } from "node:path";
 import { realFiles } from "./files.ts";
 import { lockFolder } from "./lock.ts";
-import { OWN_NAME } from "./log-place.ts";
+import { OWN_NAME } from "./log-directory.ts";
 
 const OWN = /^(meta|meta\.tmp|state(\.\w+)?|log\.back)$/;
 
 /**
- * A removal that is cut short leaves a folder that must be removed again, and not opened.
- * @throws {@link StorageError} `LOCKED` while a process has the folder open.
+ * A removal that is cut short leaves a directory that must be removed again, and not opened.
+ * @throws {@link StorageError} `LOCKED` while a process has the directory open.
  */
 export async function removeLmdbData(folder: string): Promise<void> {
   const lock = await lockFolder(folder);

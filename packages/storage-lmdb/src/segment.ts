@@ -190,8 +190,8 @@ export function writeSegmentHeader(file: File, header: SegmentHeader): Promise<v
 export function corrupt(path: string, offset: number, index: number, what: string): StorageError {
   return new StorageError(
     "CORRUPT",
-    `${path} is damaged at offset ${offset}, in or before log entry ${index}: ${what}. ` +
+    `${path} is corrupt at offset ${offset}, in or before log entry ${index}: ${what}. ` +
       "Entries there may have been acknowledged, so nothing was cut or changed. Check the disk; then restore the whole " +
-      "folder from a backup.",
+      "directory from a backup.",
   );
 }

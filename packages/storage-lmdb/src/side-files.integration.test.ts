@@ -157,14 +157,14 @@ describe("records that were left in a side file", () => {
   });
 });
 
-describe("a damaged record", () => {
+describe("a corrupt record", () => {
   // kills mutation: recover-behind-hole, side-files-prove
   it("costs no entry unnoticed, but for those that the newest write alone holds", { timeout: 120_000 }, async () => {
     const { files, log, held, entries, append, end } = await heldLog();
     let [refused, mended] = [0, 0];
     /** How far the writes reach that have ended, the furthest first. */
     const ends = [0, 0];
-    // Writes end in each order. Each moment is that of a crash, and each record on the medium is damaged once.
+    // Writes end in each order. Each moment is that of a crash, and each record on the medium is corrupt once.
     for (const step of "aaa2a1a0a100aa10a0aaa01a1a1a00") {
       if (step === "a") await append();
       else ends.push((await end(Math.min(Number(step), held.length - 1))).upTo);
@@ -182,7 +182,7 @@ describe("a damaged record", () => {
           else if (kept.length === whole) mended++;
           else {
             expect(kept.length).toBeGreaterThanOrEqual(ends[1] as number);
-            // The log ends directly before the damaged entry.
+            // The log ends directly before the corrupt entry.
             expect(Number.parseInt(bytes.toString("latin1", at + 6, at + 9), 10)).toBe(kept.length + 1);
           }
         }

@@ -1,8 +1,8 @@
 /** Copies a state into a new file without free pages, a few milliseconds at a time. */
 import { KEY_BYTES_MAX, type LogPosition, type MediumReader, type StateChange } from "@rookery/storage";
+import { PAGE_BYTES } from "./commit-space.ts";
 import type { Files } from "./files.ts";
 import type { Logger } from "./logger.ts";
-import { PAGE_BYTES } from "./room.ts";
 import type { StateOptions } from "./state.ts";
 import { StateDraft } from "./state-draft.ts";
 

@@ -1,8 +1,8 @@
-/** A stored state whose changes stay in memory. It stands in for {@link LmdbState} where a folder may only be read. */
+/** A stored state whose changes stay in memory. It stands in for {@link LmdbState} where a directory may only be read. */
 import { GENESIS, type LogPosition, type MediumReader, type MediumSnapshot, type StateChange } from "@rookery/storage";
 import { Overlay } from "@rookery/storage/internal";
 import { readEnvironment } from "./environment.ts";
-import type { Place } from "./recovery.ts";
+import type { LogOffset } from "./recovery.ts";
 import { LmdbState, NO_PAGES, type StateOptions } from "./state.ts";
 
 /** What the engine needs of a state. */
@@ -35,7 +35,7 @@ export class StateInMemory implements State {
   readonly #rows: Overlay;
   #applied: LogPosition;
 
-  /** @param isNew - The state begins empty, whatever the folder holds. */
+  /** @param isNew - The state begins empty, whatever the directory holds. */
   constructor(options: StateOptions, isNew: boolean) {
     const environment = isNew ? undefined : readEnvironment(options.path, options.tables);
     this.#stored = environment && new LmdbState(options, environment);
@@ -54,7 +54,7 @@ export class StateInMemory implements State {
     return this.#applied;
   }
 
-  get place(): Place | undefined {
+  get place(): LogOffset | undefined {
     return this.#stored?.place;
   }
 

@@ -6,6 +6,7 @@ import type { KeyRange, LogPosition, MediumReader, MediumSnapshot, StateChange }
 import { GENESIS, KEY_BYTES_MAX, StorageError } from "@rookery/storage";
 import { invariant, Overlay } from "@rookery/storage/internal";
 import type { RootDatabase, Transaction } from "lmdb";
+import { type Need, needOf, PAGE_BYTES, type TreeShape } from "./commit-space.ts";
 import {
   APPLIED_KEY,
   bufferOf,
@@ -20,8 +21,7 @@ import {
   type Table,
 } from "./environment.ts";
 import { needInParts, needInSmallParts, Parts, SMALL_PART_ROWS, type StoredChange, WHOLE_ROWS_MAX } from "./parts.ts";
-import type { Place } from "./recovery.ts";
-import { type Need, needOf, PAGE_BYTES, type TreeShape } from "./room.ts";
+import type { LogOffset } from "./recovery.ts";
 import { Sums, withoutSum, withSum } from "./sums.ts";
 
 /** lmdb's typings leave out `use`, which each further user of a transaction must call. */
@@ -35,7 +35,7 @@ interface Stats {
   readonly overflowPages: number;
 }
 
-/** Every commit leaves this much room free, for the few pages that LMDB needs for its bookkeeping. */
+/** Every commit leaves this much space free, for the few pages that LMDB needs for its bookkeeping. */
 export const BOOKS_BYTES = 1024 * 1024;
 /** How often a commit in small parts looks for space that somebody else has taken since it began, and the pause in milliseconds. */
 const SPACE_LOOKS = 600;
@@ -58,12 +58,12 @@ export interface StateOptions {
   readonly tables: readonly string[];
   /** Free bytes of the medium at this moment. */
   readonly freeBytes: () => Promise<number>;
-  /** Whether overwriting a page takes new room. If so, free pages within the file do not count as room. */
+  /** Whether overwriting a page takes new space. If so, free pages within the file do not count as space. */
   readonly copiesOnWrite: boolean;
-  /** Whether records may have checksums. A folder of an early format has none, so that early programs can read it. */
+  /** Whether records may have checksums. A directory of an early format has none, so that early programs can read it. */
   readonly hasSums: () => boolean;
   /** Called when a record is not what was written. The read that found it throws the same error. */
-  readonly onDamage: (error: StorageError) => void;
+  readonly onCorruption: (error: StorageError) => void;
   /** Called when a commit that can no longer be refused lacks disk space. Snapshots that may expire should do so. */
   readonly onShortage?: () => void;
 }
@@ -91,7 +91,7 @@ export class LmdbState implements MediumReader {
   /** Disk space that the commit under way may still take. */
   claimedBytes = 0;
   #applied: LogPosition;
-  /** How the next commit is made. Set from the question whether there is room for it until it is made. */
+  /** How the next commit is made. Set from the question whether there is space for it until it is made. */
   #committing: "at once" | "in parts" | "in small parts" | undefined;
   /** The step under way that adds checksums to records. It never runs beside a commit, which might change the same records. */
   #summing: Promise<void> | undefined;
@@ -149,9 +149,9 @@ export class LmdbState implements MediumReader {
   }
 
   /** Where the log's records after `applied` began at the time of that commit. */
-  get place(): Place | undefined {
+  get place(): LogOffset | undefined {
     const bytes = this.#control.get(PLACE_KEY);
-    return bytes && (JSON.parse(bytes.toString()) as Place);
+    return bytes && (JSON.parse(bytes.toString()) as LogOffset);
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
@@ -181,7 +181,7 @@ export class LmdbState implements MediumReader {
     await this.#summing?.catch(() => {});
     // Programs that know no checksums know no commit in parts either.
     const knowsParts = this.#options.hasSums();
-    if (changes.length > WHOLE_ROWS_MAX && knowsParts && (await this.#hasRoomForParts(changes))) {
+    if (changes.length > WHOLE_ROWS_MAX && knowsParts && (await this.#hasSpaceForParts(changes))) {
       this.#committing = "in parts";
       return 0;
     }
@@ -213,7 +213,7 @@ export class LmdbState implements MediumReader {
   }
 
   /** Makes the changes. `place` is where the log's records after `applied` begin. */
-  async commit(changes: readonly StateChange[], applied: LogPosition, place: Place): Promise<void> {
+  async commit(changes: readonly StateChange[], applied: LogPosition, place: LogOffset): Promise<void> {
     const values = await storedValues(changes, this.#sums);
     const controls = [
       [APPLIED_KEY, encodePosition(applied)],
@@ -275,7 +275,7 @@ export class LmdbState implements MediumReader {
     if (shared === undefined) return undefined;
     // The buffer belongs to lmdb, and native methods see a wrong length for it. A view of exactly the value has the right length.
     const stored = shared.subarray(0, shared.length);
-    return sums.has(table, key) ? (withoutSum(key, stored) ?? this.#damaged(table, key)) : stored;
+    return sums.has(table, key) ? (withoutSum(key, stored) ?? this.#corrupt(table, key)) : stored;
   }
 
   visit(
@@ -287,14 +287,14 @@ export class LmdbState implements MediumReader {
     transaction: Transaction | undefined,
   ): void {
     for (const { key, value } of from.getRange(rangeOf(range, transaction))) {
-      const checked = sums.has(table, key) ? (withoutSum(key, value) ?? this.#damaged(table, key)) : value;
+      const checked = sums.has(table, key) ? (withoutSum(key, value) ?? this.#corrupt(table, key)) : value;
       if (visit(key, checked) === false) return;
     }
   }
 
   /**
    * Adds checksums to some of the records from before there were any. Does nothing while a commit is under way, or when there is no
-   * room. Resolves to whether more such records are left.
+   * space. Resolves to whether more such records are left.
    */
   async addSums(): Promise<boolean> {
     const { next } = this.#sums;
@@ -366,15 +366,15 @@ export class LmdbState implements MediumReader {
     return Sums.decode(this.#options.tables, stored?.subarray(0, stored.length));
   }
 
-  #damaged(table: number, key: Uint8Array): never {
+  #corrupt(table: number, key: Uint8Array): never {
     const hex = Buffer.from(key).toString("hex");
     const error = new StorageError(
       "CORRUPT",
       `a record of the state in ${this.#options.path} is not what was written (table ${this.#options.tables[table]}, key ` +
         `${hex.length > 80 ? `${hex.slice(0, 80)}…` : hex}): the disk has changed it. Start the process again: it makes its ` +
-        "state anew from the log where that holds everything, and says what to do where not.",
+        "state again from the log where that holds everything, and says what to do where not.",
     );
-    this.#options.onDamage(error);
+    this.#options.onCorruption(error);
     throw error;
   }
 
@@ -480,8 +480,8 @@ export class LmdbState implements MediumReader {
     this.#after = undefined;
   }
 
-  /** Whether there is room for a commit in parts. Asks for twice the room that the commit takes, so that the log has room beside it. */
-  async #hasRoomForParts(changes: readonly StateChange[]): Promise<boolean> {
+  /** Whether there is space for a commit in parts. Asks for twice the space that the commit takes, so that the log has space beside it. */
+  async #hasSpaceForParts(changes: readonly StateChange[]): Promise<boolean> {
     const need = await needInParts(changes, this.shapes);
     if (2 * need > (await this.#options.freeBytes()) - BOOKS_BYTES) return false;
     this.claimedBytes = need;

@@ -40,7 +40,7 @@ async function flip(text: string): Promise<void> {
   await writeFile(path, bytes, { flag: "r+" });
 }
 
-/** Removes the checksums, as in a folder from before there were any. */
+/** Removes the checksums, as in a directory from before there were any. */
 async function age(): Promise<void> {
   const root = open<Buffer, Buffer>({
     path: join(folder, "state"),
@@ -59,7 +59,7 @@ async function age(): Promise<void> {
 }
 
 describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
-  it("is found at the start, and the state is made anew from the log", async () => {
+  it("is found at the start, and the state is rebuilt from the log", async () => {
     {
       await using engine = await openHere();
       await commit(engine, [put(0, "one", "limit=00000001"), put(1, "two", "limit=00000002")]);
@@ -122,7 +122,7 @@ describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
   });
 });
 
-describe("a folder from before there were checksums", { timeout: 120_000 }, () => {
+describe("a directory from before there were checksums", { timeout: 120_000 }, () => {
   it("opens as it is, is right at any moment while records get theirs, and has them all in the end", async () => {
     const model = new Map<string, string>();
     const key = (n: number): string => `key ${String(n).padStart(5, "0")}`;

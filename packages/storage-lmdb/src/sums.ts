@@ -2,7 +2,7 @@
  * The checksums of the state's records. LMDB has none, so without them a bit that flips on the disk would be served as data. Four
  * bytes follow each value, little-endian. They are the CRC-32 of two words: the CRC-32 of the key, and that of the value.
  *
- * Folders from before there were checksums have records without them. Such records get theirs in the order of the keys, and
+ * Directories from before there were checksums have records without them. Such records get theirs in the order of the keys, and
  * {@link Sums} says how far that has come. `Sums` is stored in the same transactions as the records, and read in the same.
  */
 import { checksumOf, word } from "@rookery/storage/internal";

@@ -1,5 +1,5 @@
 /**
- * A file system whose writes stay in memory. With it a folder can be opened as a start opens it, with a torn tail mended and everything
+ * A file system whose writes stay in memory. With it a directory can be opened as a start opens it, with a torn tail mended and everything
  * else, and not a byte of it changes.
  */
 import { dirname, join, sep } from "node:path";
@@ -20,7 +20,7 @@ export class UnwrittenFiles implements Files {
   readonly #names = new Map<string, Content | undefined>();
   readonly #moved: readonly [from: string, to: string] | undefined;
 
-  /** @param moved - A folder that has another name on the disk: the name here, and that on the disk. */
+  /** @param moved - A directory that has another name on the disk: the name here, and that on the disk. */
   constructor(files: Files, moved?: readonly [from: string, to: string]) {
     this.#files = files;
     this.#moved = moved;

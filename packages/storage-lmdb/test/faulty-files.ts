@@ -1,4 +1,4 @@
-/** The real file system with a hand on it: log writes can be held or failed, and the room can be any. For tests. */
+/** The real file system with a hand on it: log writes can be held or failed, and the space can be any. For tests. */
 import { sep } from "node:path";
 import { type File, type Files, realFiles } from "../src/files.ts";
 

@@ -1,4 +1,4 @@
-/** Opens a folder and says `open`, or the error; then stays until its input ends. Argument: folder. */
+/** Opens a directory and says `open`, or the error; then stays until its input ends. Argument: directory. */
 import { openLmdbEngine } from "../src/index.ts";
 
 process.on("unhandledRejection", (error) => console.log(`unhandled ${String(error)}`));

@@ -7,7 +7,7 @@ import type { File, Files } from "../src/files.ts";
 
 interface Inode {
   bytes: Buffer;
-  /** Begins with `bytes`, and has room behind them. So a growing file is not copied at each write. */
+  /** Begins with `bytes`, and has space behind them. So a growing file is not copied at each write. */
   room?: Buffer;
 }
 

@@ -76,7 +76,7 @@ class Host implements EngineHost {
     const log = new LogFiles(
       {
         ...{ ...options, folder: "log", bytesMax: Number.POSITIVE_INFINITY },
-        ...{ identity: () => META, nextSegmentBytes: () => options.segmentBytes, onRoom: () => {} },
+        ...{ identity: () => META, nextSegmentBytes: () => options.segmentBytes, onSpaceChanged: () => {} },
         onFailure: (error) => this.fail(error),
       },
       recovered,

@@ -21,7 +21,7 @@ describe.runIf(here)("sqlite", () => {
   });
 });
 
-describe.runIf(here)("a folder of SQLite's", () => {
+describe.runIf(here)("a directory of SQLite's", () => {
   it("of a newer format is refused, and is read without a change", async () => {
     const folder = testDirectory();
     const options = { folder, tables: ["t"] };

@@ -21,7 +21,7 @@ export async function openEngine({ folder, ...options }: EngineOptions): Promise
   }
 }
 
-/** Opens a copy of the data, and writes nothing to the folder. SQLite cannot read a database that was not closed without writing. */
+/** Opens a copy of the data, and writes nothing to the directory. SQLite cannot read a database that was not closed without writing. */
 export async function readEngine({ folder, ...options }: EngineOptions): Promise<StorageEngine> {
   assertStopped(folder);
   const copy = await mkdtemp(join(tmpdir(), "rookery-"));

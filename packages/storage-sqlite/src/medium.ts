@@ -27,7 +27,7 @@ export const DATA_FILES = [FILE, `${FILE}-wal`] as const;
 /** Rows that a scan takes at a time; its visitor may read and write between them. */
 const SCAN_ROWS = 256;
 
-/** @throws `StorageError` `UNUSABLE` where Node has no SQLite, `LOCKED` when another process has the folder. */
+/** @throws `StorageError` `UNUSABLE` where Node has no SQLite, `LOCKED` when another process has the directory. */
 export function openSqliteMedium(folder: string, tables: readonly string[]): Medium {
   const sqlite = findSqlite();
   if (sqlite === undefined)
@@ -62,7 +62,7 @@ function assertKnown(database: Database, path: string): void {
   );
 }
 
-/** Writes nothing. @throws `StorageError` `LOCKED` when another process has the folder. */
+/** Writes nothing. @throws `StorageError` `LOCKED` when another process has the directory. */
 export function assertStopped(folder: string): void {
   const path = join(folder, LOCK);
   const sqlite = findSqlite();
@@ -78,7 +78,9 @@ export function assertStopped(folder: string): void {
 }
 
 function lockedError(folder: string, cause: unknown): StorageError {
-  return new StorageError("LOCKED", `another process has ${folder} open. Stop it, or use another folder.`, { cause });
+  return new StorageError("LOCKED", `another process has ${folder} open. Stop it, or use another directory.`, {
+    cause,
+  });
 }
 
 class SqliteMedium implements Medium {

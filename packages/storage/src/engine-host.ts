@@ -22,7 +22,7 @@ export interface EngineMedium extends Omit<Medium, "found" | "readLog" | "sizes"
   positionOf?(index: number): LogPosition;
   /**
    * Takes the oldest entries out of the log: those up to `index`, or fewer. Returns the position before the oldest that is left. The
-   * write `trim` comes next, beside other writes of the log, and ends when the room is free. Without this, the log drops every entry
+   * write `trim` comes next, beside other writes of the log, and ends when the space is free. Without this, the log drops every entry
    * up to `index`.
    */
   dropTo?(index: number): LogPosition;
@@ -74,7 +74,7 @@ export interface EngineHost {
   /** Like {@link EngineHost.assertOpen}, for changes of state or log. These are not allowed while an installation replaces both. */
   assertWritable(): void;
   assertReadable(): void;
-  /** The error `FULL`, when there is no room for this write of the log. */
+  /** The error `FULL`, when there is no space for this write of the log. */
   logRefusal(write: Write): StorageError | undefined;
   /** The same for every other write. */
   refusal(write: EngineWrite): StorageError | undefined | Promise<StorageError | undefined>;

@@ -128,7 +128,7 @@ mediumSuite({
   },
 });
 
-it("asks for what may go when it has no room for an append", async () => {
+it("asks for what may go when it has no space for an append", async () => {
   const disk = new Disk();
   class SmallMedium extends ArrayMedium {
     get logSurplus(): number {

@@ -9,7 +9,7 @@ import {
   StorageError,
 } from "./engine.ts";
 import type { EngineMedium, EngineWrite } from "./engine-host.ts";
-import { FreeRoom, type Room } from "./free-room.ts";
+import { FreeSpace, type SpaceBudget } from "./free-space.ts";
 import { checkIdentity, newMeta } from "./identity.ts";
 import { type InstallationMedium, StagedInstallation } from "./installation.ts";
 import { checkInstall, invariant } from "./invariant.ts";
@@ -27,9 +27,9 @@ export interface EngineOnOptions {
   readonly clusterId?: string | undefined;
   /** Draws the identity of a new disk: a random number from 1 to 2^53−1. */
   readonly drawNonce: () => number;
-  /** Below this many free bytes, new data is refused. A quarter of them is a reserve for requests that make room. 64 MiB by default. */
+  /** Below this many free bytes, new data is refused. A quarter of them is a reserve for requests that free space. 64 MiB by default. */
   readonly lowBytes?: number;
-  /** Calls `call` now and then, so that the engine notices when room has become free. Returns a function that stops the calls. */
+  /** Calls `call` now and then, so that the engine notices when space has become free. Returns a function that stops the calls. */
   readonly every?: (call: () => void) => () => void;
 }
 
@@ -51,7 +51,7 @@ export class EngineOn implements StorageEngine {
   onCompactionDue: (() => void) | undefined;
   failure: StorageError | undefined;
   readonly #options: EngineOnOptions;
-  readonly #room: Room;
+  readonly #budget: SpaceBudget;
   readonly #stopWatching: () => void;
   readonly #queues: Readonly<Record<Write["type"], WriteQueue>>;
   #state: StateOn;
@@ -62,15 +62,15 @@ export class EngineOn implements StorageEngine {
   #closing: Promise<void> | undefined;
   #closed = false;
 
-  /** @param room - Judges the room in place of `medium.freeBytes` and `options.lowBytes`. */
-  constructor(medium: EngineMedium, options: EngineOnOptions, room?: Room) {
+  /** @param room - Judges the space in place of `medium.freeBytes` and `options.lowBytes`. */
+  constructor(medium: EngineMedium, options: EngineOnOptions, room?: SpaceBudget) {
     const { found } = medium;
     this.medium = medium;
     this.#options = options;
     this.#queues = queuesFor(this);
     this.#meta = identify(medium, options);
-    this.#room = room ?? new FreeRoom(medium, options.lowBytes ?? 64 * 1024 * 1024);
-    this.#space = this.#room.space;
+    this.#budget = room ?? new FreeSpace(medium, options.lowBytes ?? 64 * 1024 * 1024);
+    this.#space = this.#budget.space;
     this.recovery = {
       created: found.meta === undefined,
       replayEntries: found.last.index - found.applied.index,
@@ -216,12 +216,12 @@ export class EngineOn implements StorageEngine {
 
   logRefusal(write: Write): StorageError | undefined {
     this.#checkSpace();
-    return this.#room.logRefusal(write);
+    return this.#budget.logRefusal(write);
   }
 
   refusal(write: EngineWrite): StorageError | undefined | Promise<StorageError | undefined> {
     this.#checkSpace();
-    return this.#room.refusal(write);
+    return this.#budget.refusal(write);
   }
 
   /**
@@ -263,29 +263,29 @@ export class EngineOn implements StorageEngine {
       if (!keepsLog) this.log.restart(position);
       this.#state.retire();
       this.#state = new StateOn(this, this.#options.tables.length, position);
-      // Files of the old log may go beside other writes. Wait until their room is free.
+      // Files of the old log may go beside other writes. Wait until their space is free.
       if (this.medium.dropTo !== undefined) await this.write({ type: "trim", base: position });
     } finally {
       this.#replacing = false;
     }
   }
 
-  // ── Room ───────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── SpaceBudget ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Throws when there is no room for the write. */
+  /** Throws when there is no space for the write. */
   async #admit(write: EngineWrite): Promise<void> {
     const refusal = await this.refusal(write);
     if (refusal) throw refusal;
   }
 
   #checkSpace(): void {
-    const { space } = this.#room;
+    const { space } = this.#budget;
     if (space === this.#space) return;
     this.#space = space;
     this.onSpace?.(space);
   }
 
-  /** Looks at the free room. A medium that cannot even tell its free room counts as failed. */
+  /** Looks at the free space. A medium that cannot even tell its free space counts as failed. */
   #watch(): void {
     try {
       this.#checkSpace();

@@ -5,6 +5,6 @@ it("knows the errors of another copy of this package as its own", async () => {
   vi.resetModules();
   const copy = await import("./engine.ts");
   expect(copy.StorageError).not.toBe(StorageError);
-  expect(new copy.StorageError("FULL", "no room")).toBeInstanceOf(StorageError);
-  expect(Object.assign(new Error("no room"), { code: "FULL" })).not.toBeInstanceOf(StorageError);
+  expect(new copy.StorageError("FULL", "no space")).toBeInstanceOf(StorageError);
+  expect(Object.assign(new Error("no space"), { code: "FULL" })).not.toBeInstanceOf(StorageError);
 });

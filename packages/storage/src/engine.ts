@@ -14,7 +14,7 @@ export interface Meta {
   readonly acceptedEpoch: number;
   readonly acceptedLeader: number;
   readonly damaged: boolean;
-  /** Identity of this disk, a random number from 1 to 2^53−1, drawn when the folder was made. */
+  /** Identity of this disk, a random number from 1 to 2^53−1, drawn when the directory was made. */
   readonly nonce: number;
   /** The disks that founded the ensemble. Empty until this member belongs to an ensemble. */
   readonly founders: readonly FounderDisk[];
@@ -25,8 +25,8 @@ export interface Meta {
 export type FounderDisk = Founder;
 
 /**
- * How much room the medium has.
- * - `low`: the engine refuses new data. Requests that make room (deletes, the ends of sessions) use a reserve that the engine keeps
+ * How much space the medium has.
+ * - `low`: the engine refuses new data. Requests that free space (deletes, the ends of sessions) use a reserve that the engine keeps
  *   for them.
  * - `none`: the reserve is used up. The engine refuses everything that must be logged.
  */
@@ -34,7 +34,7 @@ export type Space = "ok" | "low" | "none";
 
 /** What recovery found and did, for log messages and reports. */
 export interface Recovery {
-  /** True when the folder was empty. */
+  /** True when the directory was empty. */
   readonly created: boolean;
   /** Number of log entries behind `state.applied`. They will be replayed. */
   readonly replayEntries: number;
@@ -46,7 +46,7 @@ export interface Recovery {
   readonly commitHint: number;
   readonly elapsedMs: number;
   /**
-   * Why there is no state, although the log and the meta record are whole: the disk has damaged the state. The only operation that
+   * Why there is no state, although the log and the meta record are whole: the disk has corrupt the state. The only operation that
    * such an engine allows is an installation. The installation keeps the log if the log holds the installed position.
    */
   readonly stateLost?: string | undefined;
@@ -107,7 +107,7 @@ export interface StorageEngine extends AsyncDisposable {
   install(position: LogPosition): Promise<Installation>;
   readonly recovery: Recovery;
   /**
-   * The format of what is stored, for an engine with several. Folders of earlier releases keep theirs, so that these can open them again,
+   * The format of what is stored, for an engine with several. Directories of earlier releases keep theirs, so that these can open them again,
    * until {@link StorageEngine.useFormat} allows a later one.
    */
   readonly format?: number | undefined;
@@ -139,13 +139,13 @@ export interface StorageEngine extends AsyncDisposable {
   /** If this is set, the engine does not compact by itself. It calls this from time to time while a compaction is due. */
   onCompactionDue?: (() => void) | undefined;
   sizes(): Sizes;
-  /** Waits for operations in flight. Then releases the files and the folder's lock. */
+  /** Waits for operations in flight. Then releases the files and the directory's lock. */
   close(): Promise<void>;
 }
 
 /** What a server passes to the engine that it opens. */
 export interface EngineOptions {
-  /** The data folder. It exists already. */
+  /** The data directory. It exists already. */
   readonly folder: string;
   /** Names of the state's tables. Changes refer to a table by its index in this list. */
   readonly tables: readonly string[];
@@ -159,8 +159,8 @@ export interface EnginePackage {
   /** Rejects with a {@link StorageError}. */
   openEngine(options: EngineOptions): Promise<StorageEngine>;
   /**
-   * Opens the folder of a server that is stopped, and writes nothing there. What is committed to the engine's state stays in memory or in
-   * a copy. Commands that only read use it. Without it, they copy the whole folder.
+   * Opens the directory of a server that is stopped, and writes nothing there. What is committed to the engine's state stays in memory or in
+   * a copy. Commands that only read use it. Without it, they copy the whole directory.
    */
   readEngine?(options: EngineOptions): Promise<StorageEngine>;
 }
@@ -168,15 +168,15 @@ export interface EnginePackage {
 export type StorageErrorCode =
   /** A write, flush or commit failed. The engine is dead. The process must restart and recover. */
   | "FAILED"
-  /** Not enough room. Nothing was written. */
+  /** Not enough space. Nothing was written. */
   | "FULL"
-  /** Another process holds the folder. */
+  /** Another process holds the directory. */
   | "LOCKED"
   /** Stored bytes in front of the log's tail are not what was written. Never repaired silently. */
   | "CORRUPT"
-  /** The folder was written by a newer version. It was not touched. */
+  /** The directory was written by a newer version. It was not touched. */
   | "NEWER_FORMAT"
-  /** The folder cannot be used: rights are missing, it is not a folder, or it belongs to another member. */
+  /** The directory cannot be used: rights are missing, it is not a directory, or it belongs to another member. */
   | "UNUSABLE";
 
 /** Why storage could not carry out a request. Programs switch on `code`. `message` says what happened, where, and what to do. */

@@ -34,6 +34,6 @@ export function checkIdentity(
   throw new StorageError(
     "UNUSABLE",
     `${where} belongs to member ${stored.sid} of ensemble ${stored.clusterId}, and this is member ${sid} of ${clusterId}. ` +
-      "Nothing was changed. Point this member at its own folder.",
+      "Nothing was changed. Point this member at its own directory.",
   );
 }

@@ -3,7 +3,7 @@ export { chainWith, checksumOf, word } from "./chain.ts";
 export { makeDirectory, replaceFile, syncDirectory, syncTree } from "./durable-files.ts";
 export type { EngineHost, EngineMedium, EngineWrite } from "./engine-host.ts";
 export { EngineOn } from "./engine-on.ts";
-export type { Room } from "./free-room.ts";
+export type { SpaceBudget } from "./free-space.ts";
 export { checkIdentity, newMeta } from "./identity.ts";
 export { invariant, name } from "./invariant.ts";
 export { LogOn } from "./log-on.ts";

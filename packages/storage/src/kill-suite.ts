@@ -16,16 +16,16 @@ export interface KillSubject {
   readonly module: URL;
   /** Options for Node. */
   readonly execArgv: readonly string[];
-  /** Opens the folder in this process. */
+  /** Opens the directory in this process. */
   open(folder: string): Promise<StorageEngine>;
 }
 
 /** Runs as text in a process of its own, so it imports nothing but the engine. */
 const WRITER = `
 const { readFileSync, writeSync } = await import("node:fs");
-const [module, folder, file] = process.argv.slice(1);
+const [module, options, file] = process.argv.slice(1);
 const { openEngine } = await import(module);
-const engine = await openEngine({ folder, tables: ["t"] });
+const engine = await openEngine(JSON.parse(options));
 for (const { payload, ...position } of JSON.parse(readFileSync(file, "utf8"))) {
   if (position.index <= engine.log.last.index) continue;
   const entry = { ...position, payload: Buffer.from(payload) };
@@ -52,7 +52,8 @@ export function killSuite({ name, module, execArgv, open }: KillSubject): void {
       );
       const confirmed = { appended: 0, committed: 0 };
       for (let round = 0; round < ROUNDS; round++) {
-        const words = [...execArgv, "--input-type=module", "--eval", WRITER, module.href, join(folder, "data"), file];
+        const options = JSON.stringify({ folder: join(folder, "data"), tables: ["t"] });
+        const words = [...execArgv, "--input-type=module", "--eval", WRITER, module.href, options, file];
         const child = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });
         const ended = once(child, "close");
         let lines = 0;

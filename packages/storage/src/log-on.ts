@@ -74,7 +74,7 @@ export class LogOn implements TransactionLog {
   append(entries: readonly LogEntry[], commitHint: number): Promise<void> {
     this.#engine.assertWritable();
     const checksums = checkAppend(this.#last, entries);
-    // Look at the room before anything changes. Otherwise the log could take a later append without this one.
+    // Look at the space before anything changes. Otherwise the log could take a later append without this one.
     const refusal = this.#refusal({ type: "append", entries, commitHint });
     if (refusal) return Promise.reject(refusal);
     if (entries.length === 0) return this.written(this.#last.index);
@@ -193,7 +193,7 @@ export class LogOn implements TransactionLog {
     this.#durableIndex = position.index;
   }
 
-  /** The batch that waits for the medium, with room for more. */
+  /** The batch that waits for the medium, with space for more. */
   #openBatch(): Batch {
     const engine = this.#engine;
     const newest = this.#newest;
@@ -220,7 +220,7 @@ export class LogOn implements TransactionLog {
     return batch;
   }
 
-  /** Why a write cannot be taken. Before the log refuses one for want of room, its owner may drop what the state holds. */
+  /** Why a write cannot be taken. Before the log refuses one for want of space, its owner may drop what the state holds. */
   #refusal(write: Write): StorageError | undefined {
     const engine = this.#engine;
     if (engine.failure) return engine.failure;

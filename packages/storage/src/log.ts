@@ -68,13 +68,13 @@ export interface TransactionLog {
   trim(index: number): Promise<void>;
   /**
    * Index of the newest entry that the log asks its owner to {@link trim}, because the log exceeds its limit in bytes or the medium
-   * is short of room. 0 when nothing has to go. Never above what the state has applied, nor above a pin.
+   * is short of space. 0 when nothing has to go. Never above what the state has applied, nor above a pin.
    * An engine without a limit in bytes leaves this out.
    */
   readonly surplus?: number;
   /**
-   * Called when `surplus` has risen and room is short. An engine with this callback trims nothing by itself. The owner calls `trim`
-   * before the callback returns. The engine then looks at the free room again before it refuses a write.
+   * Called when `surplus` has risen and space is short. An engine with this callback trims nothing by itself. The owner calls `trim`
+   * before the callback returns. The engine then looks at the free space again before it refuses a write.
    */
   onSurplus?: (() => void) | undefined;
   /**

@@ -15,9 +15,9 @@ import type { Medium, Write } from "./medium.ts";
 
 export interface MediumSubject {
   readonly name: string;
-  /** Opens the medium in the folder. A new folder is an empty medium. */
+  /** Opens the medium in the directory. A new directory is an empty medium. */
   open(folder: string, tables: readonly string[]): Promise<Medium> | Medium;
-  /** Whether a second open of a folder in use is refused. */
+  /** Whether a second open of a directory in use is refused. */
   readonly lock: boolean;
   /**
    * A module that Node can import, and that exports `openEngine` as every engine package does. The suite kills processes that write
@@ -103,7 +103,7 @@ export function mediumSuite({ name, open, lock, module, execArgv = [], damage }:
 class FaultyMedium implements Medium {
   full = false;
   failing = false;
-  /** Makes the engine look at the free room. */
+  /** Makes the engine look at the free space. */
   look = (): void => {};
   readonly found: Medium["found"];
   readonly name: string;

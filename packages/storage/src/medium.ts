@@ -1,6 +1,6 @@
 /**
  * What a storage medium must be able to do. {@link engineOn} turns a medium into an engine. The engine owns every rule of the ports:
- * order, batches, pins, the moment when a write counts as durable, installations, and free room. The engine also makes sure that
+ * order, batches, pins, the moment when a write counts as durable, installations, and free space. The engine also makes sure that
  * nothing is written after the first failure.
  */
 import type { Meta, Recovery } from "./engine.ts";

@@ -83,7 +83,7 @@ interface UnderWay extends Landing {
   isComplete: boolean;
 }
 
-/** Free bytes of a disk with room. A disk with little room has half of them. */
+/** Free bytes of a disk with space. A disk with little space has half of them. */
 export const FREE_BYTES = 2 ** 40;
 
 export class MemoryMedium implements Medium {

@@ -151,7 +151,7 @@ describe("a crash of the engine in memory", () => {
 });
 
 describe("a disk in memory", () => {
-  it("has the identity it was given, for good", async () => {
+  it("has the identity it was given, permanently", async () => {
     const disk = new MemoryDisk();
     await using engine = openMemoryEngine({ tables: [], disk, nonce: 77 });
     expect(engine.meta).toMatchObject({ nonce: 77, founders: [] });

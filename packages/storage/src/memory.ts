@@ -41,7 +41,7 @@ export interface MemoryEngine extends StorageEngine {
   release(flushes?: number): void;
   /** Makes the next flush that completes in this lane fail. After that the engine is dead, as the ports demand. */
   failNext(lane: Lane): void;
-  /** Sets how much room the medium reports. */
+  /** Sets how much space the medium reports. */
   setSpace(space: Space): void;
   /**
    * Does what a loss of power does, and works after a failure, too. This engine is gone, and its promises never settle. The returned

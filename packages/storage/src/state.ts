@@ -51,7 +51,7 @@ export interface StateStore extends StateReader {
   /**
    * The tables as of one `applied`. Later commits do not change the snapshot, so its owner may scan it in pieces and continue each
    * time behind the last key. At most {@link SNAPSHOTS_MAX} are open at a time (an invariant, asserted).
-   * Close a snapshot soon: rows that later commits replace keep their room on the medium as long as a snapshot is open.
+   * Close a snapshot soon: rows that later commits replace keep their space on the medium as long as a snapshot is open.
    * A reader that goes at somebody else's speed passes `expiry`.
    */
   snapshot(expiry?: Expiry): StateSnapshot;

@@ -67,7 +67,7 @@ describe("the register of lists", () => {
     expect(idOf(member, "/b")).toBe(3);
   });
 
-  it("has room for more ids than 32 bits count", async () => {
+  it("has space for more ids than 32 bits count", async () => {
     const member = new Member();
     Reflect.set(Reflect.get(member.tree, "acls"), "nextId", 2 ** 33);
     member.do({ op: "create", path: "/a", acl: mine });

@@ -25,7 +25,7 @@ export interface Identity {
 
 /**
  * Decoded entries take far more memory than the list's bytes. Above this length the garbage collector
- * may take them, and they are decoded anew when needed.
+ * may take them, and they are decoded again when needed.
  */
 const ENTRIES_KEPT_BYTES = 4096;
 

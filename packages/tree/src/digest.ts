@@ -3,7 +3,7 @@
  * hashes, one for each znode, ACL list and session. So the order does not matter, and a change only
  * replaces the old hash of the changed thing by its new one.
  *
- * The digest finds bugs and damage. It does not withstand somebody who makes collisions on purpose.
+ * The digest finds bugs and corruption. It does not withstand somebody who makes collisions on purpose.
  */
 import { crc32 } from "node:zlib";
 import type { StateReader } from "@rookery/storage";

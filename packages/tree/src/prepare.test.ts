@@ -718,7 +718,7 @@ describe("hostile bytes", () => {
   });
 });
 
-it("a multi that is decided in steps begins anew when its index is taken by another entry", () => {
+it("a multi that is decided in steps begins again when its index is taken by another entry", () => {
   const made = new Member({ tree: { step: 1, cacheBytesMax: 0 } });
   const request = encodeAsk({ op: "multi", asks: ["/a", "/a/b", "/a/b/c"].map((path) => ({ op: "create", path })) });
   const step = () =>

@@ -128,7 +128,7 @@ export class Preparer {
 
   /**
    * Like {@link prepare}, but a request with many operations takes one call per step. Entries may be applied between the calls.
-   * @param key - Stands for the request. With another key or another index, the request begins anew.
+   * @param key - Stands for the request. With another key or another index, the request begins again.
    * @returns Undefined until the last step.
    */
   prepareStep(

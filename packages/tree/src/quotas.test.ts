@@ -55,7 +55,7 @@ describe("a quota", () => {
     expect(member.quotaNotices).toEqual([]);
   });
 
-  it("Q5: counts anew when its stats are made, and goes on from what is written to them", () => {
+  it("Q5: counts again when its stats are made, and goes on from what is written to them", () => {
     const member = limited("");
     expect(member.data(STATS)).toBe("count=1,bytes=5");
     member.do({ op: "create", path: "/app/a", data: bytes("123") });

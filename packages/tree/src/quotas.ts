@@ -90,7 +90,7 @@ export class Quotas {
   }
 
   onDataSet(node: Znode, grown: number): void {
-    // The usage is counted anew only when the znode that shows it is created. A recount costs a walk over
+    // The usage is counted again only when the znode that shows it is created. A recount costs a walk over
     // the subtree, and anyone may write to an open znode.
     const limited = node.path.startsWith(ROOT) ? limitedBy(node.path, LIMITS) : undefined;
     if (limited !== undefined) this.limit(limited, node);

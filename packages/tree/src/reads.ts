@@ -99,7 +99,7 @@ export function* answerInTurns(
       continue;
     }
     const listed = yield* tree.listing(tree.find(path) as Znode);
-    // The znode is gone, and perhaps made anew, so ask again.
+    // The znode is gone, and perhaps rebuilt, so ask again.
     if (listed === undefined) continue;
     const node = tree.find(path) as Znode;
     if (!permits(node.acl, Permission.READ, reader.identities, config, node.path))

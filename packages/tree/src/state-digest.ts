@@ -46,7 +46,7 @@ export class StateDigest {
     return this.recent[index % RECENT];
   }
 
-  /** Must be called before a znode changes. It makes sure that the old hash is known, and that the znode will be counted anew. */
+  /** Must be called before a znode changes. It makes sure that the old hash is known, and that the znode will be counted again. */
   touch(node: Znode): void {
     node.flags |= TOUCHED;
     this.touched.push(node);

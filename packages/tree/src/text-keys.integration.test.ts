@@ -100,7 +100,7 @@ it("a set of very many texts keeps their order, also while they go", () => {
   const texts = Array.from({ length: 270_000 }, (_, n) => `${n}`);
   const set = new TextSet();
   for (const text of texts) set.add(text);
-  // The room that this makes in the first chunk must stay unused.
+  // The space that this makes in the first chunk must stay unused.
   set.delete("0");
   set.add("0").add("1").add("200000");
   expect([set.size, Reflect.get(Set.prototype, "size", set)]).toEqual([270_000, 2 ** 17 - 1]);

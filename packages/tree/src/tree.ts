@@ -627,7 +627,7 @@ export class Tree {
 
   /**
    * Must be called before a znode changes. It makes sure that the old hash is known, and that the digest will count the znode
-   * anew. If a commit is being taken, it records the znode there as it was.
+   * again. If a commit is being taken, it records the znode there as it was.
    */
   private touch(node: Znode): void {
     if ((node.flags & TOUCHED) !== 0) return;

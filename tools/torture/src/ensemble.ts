@@ -1,5 +1,5 @@
 /**
- * The servers of one ensemble, as processes on 127.0.0.1. Each has its own folder and configuration. All traffic between two servers
+ * The servers of one ensemble, as processes on 127.0.0.1. Each has its own directory and configuration. All traffic between two servers
  * goes through {@link Links}. So each configuration names the other servers by the ports of the proxies.
  */
 
@@ -172,7 +172,7 @@ export class Ensemble {
     this.#present.add(server);
     if (member.process !== undefined || this.#ended) return;
     if (member.ending !== undefined) {
-      // Another fault ends the member at this moment. Two processes would fight for its folder and its ports.
+      // Another fault ends the member at this moment. Two processes would fight for its directory and its ports.
       member.startsNext = true;
       return;
     }
@@ -204,7 +204,7 @@ export class Ensemble {
     return this.#stop(this.#member(server), "SIGTERM");
   }
 
-  /** Stops a member for good. */
+  /** Stops a member permanently. */
   async retire(server: number): Promise<void> {
     await this.shutDown(server);
     this.#present.delete(server);
@@ -234,7 +234,7 @@ export class Ensemble {
     this.#member(server).alone = alone;
   }
 
-  /** Ends all servers and links for good. */
+  /** Ends all servers and links permanently. */
   async close(): Promise<void> {
     this.#ended = true;
     await Promise.all(this.#members.map((member) => this.#stop(member, "SIGKILL")));

@@ -41,7 +41,7 @@ const FLUSH_CALLS = "fsync,fdatasync,pwrite64,pwritev,pwritev2";
 /**
  * Puts a server's data on a small disk of its own, for as long as the run lasts.
  *
- * @param keep - Whether the data stays after the run, in a folder beside this one.
+ * @param keep - Whether the data stays after the run, in a directory beside this one.
  */
 export function mountSmallDisk(folder: string, keep: () => boolean): void {
   execFileSync("mount", ["-t", "tmpfs", "-o", `size=${SMALL_DISK}`, "tmpfs", folder]);
@@ -368,7 +368,7 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
     context.expectCrash(server, true);
     ensemble.supervise(server, false);
     await wipe(dataFolder);
-    // The data folder may be a mount of its own, so the copy cannot be renamed into it.
+    // The data directory may be a mount of its own, so the copy cannot be renamed into it.
     await cp(copy, dataFolder, { recursive: true });
     await rm(copy, { recursive: true });
     ensemble.start(server);
@@ -389,7 +389,7 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
     context.expectCrash(server, true);
     ensemble.supervise(server, false);
     await fill(file);
-    // The room that the server has set aside may last for a while. A start needs more.
+    // The space that the server has set aside may last for a while. A start needs more.
     await sleep(lastsMs / 3);
     await ensemble.kill(server);
     ensemble.start(server);

@@ -16,7 +16,7 @@ import { FOLDERS, ROOT, type Workload } from "./workload.ts";
 export const SESSION_TIMEOUT_MS = 4000;
 /** How long the ensemble has to serve through every member again, in milliseconds, once nothing is wrong any more. */
 const RECOVERY_MS = 90_000;
-/** How long ephemerals may outlive their sessions, in milliseconds. An election may start the sessions' timeout anew. */
+/** How long ephemerals may outlive their sessions, in milliseconds. An election may start the sessions' timeout again. */
 const EXPIRY_MS = 8 * SESSION_TIMEOUT_MS;
 const RECONNECT_MS = 90_000;
 const POLL_MS = 250;
@@ -93,7 +93,7 @@ export async function recovered(ensemble: Ensemble, seed: number, endpoints = en
   progress(`${endpoints.length} servers serve after ${((performance.now() - began) / 1000).toFixed(1)} s`);
 }
 
-/** @returns How many folders were not there. */
+/** @returns How many directories were not there. */
 export async function makeFolders(ensemble: Ensemble, seed: number): Promise<number> {
   const [endpoint] = ensemble.endpoints;
   let missing = 0;

@@ -150,7 +150,7 @@ export async function run(options: RunOptions): Promise<boolean> {
       sessionTimeoutMs: SESSION_TIMEOUT_MS,
       onIncident,
       onRefusal: (server, error, invoked) => {
-        // A leader without room on its disk refuses requests that any server has received.
+        // A leader without space on its disk refuses requests that any server has received.
         if (error !== "SYSTEMERROR" || !status.hadDiskFault(invoked))
           onIncident(`server ${server} refused a request with ${error}`);
       },

@@ -285,7 +285,7 @@ async function onChildren(worker: Worker, places: Places): Promise<unknown> {
   const { chance } = worker;
   const folder = places.at(`${ROOT}/children/${chance.below(2)}`, FOLDER_USES);
   if (!worker.versions.has(folder)) {
-    // It does not matter whether the folder is there already.
+    // It does not matter whether the directory is there already.
     const { client } = worker;
     const request = { path: folder, data: null, acl: OPEN_ACL, flags: CreateFlag.PERSISTENT };
     const made = await client.request(OpCode.create, request, () => undefined);

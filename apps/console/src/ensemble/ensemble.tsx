@@ -138,7 +138,7 @@ function NameOf({ id, host, port, isSelf }: ServerState & { readonly isSelf: boo
   );
 }
 
-/** A column for each server or, where there is no room, a block for each. */
+/** A column for each server or, where there is no space, a block for each. */
 function Servers(answer: StateAnswer) {
   const { servers, self, now } = answer;
   const isNarrow = useNarrow(servers.length > 3 ? 1100 : 680);

@@ -9,7 +9,7 @@ export interface Verdict {
   readonly more: readonly string[];
 }
 
-/** Free room below which a disk is worth a look, bytes. */
+/** Free space below which a disk is worth a look, bytes. */
 const LITTLE_ROOM = 1e9;
 
 export function verdictOf({

@@ -32,7 +32,7 @@ export function askForLogin(): void {
 }
 
 /**
- * What a button does that needs a login: without one it asks for it, and goes on when it is there. The page is built anew for another user, so
+ * What a button does that needs a login: without one it asks for it, and goes on when it is there. The page is built again for another user, so
  * `name` says which button it was; it must be the only one on the page.
  */
 export function useLoggedIn(name: string, act: () => void): () => void {

@@ -26,7 +26,7 @@ describe("the part of the tree that the page knows", () => {
     expect(shown(branches)).toEqual(["/b", "/c", "/d"]);
   });
 
-  it("takes in what came and went within the rows that are asked for anew", () => {
+  it("takes in what came and went within the rows that are asked for again", () => {
     const branches = new Branches();
     branches.begin(page("/", "abcdefg", 9, "g"));
     branches.refresh("b", page("/", "cCe", 9, "e"));

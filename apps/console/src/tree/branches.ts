@@ -77,7 +77,7 @@ export class Branches {
   }
 
   /**
-   * A part of a branch that was asked for anew, from behind the row `after` on, or from the first. What lies between its ends is replaced; what
+   * A part of a branch that was asked for again, from behind the row `after` on, or from the first. What lies between its ends is replaced; what
    * follows stays as it was.
    */
   refresh(after: string | undefined, { path, total, cversion, children, next }: ChildrenAnswer): void {

@@ -139,7 +139,7 @@ export function TreeList({ tree, selected, onOpen }: TreeListProps) {
   );
 }
 
-/** Deep levels go in less and less, so that their names have room. */
+/** Deep levels go in less and less, so that their names have space. */
 function indentOf(depth: number): number {
   return 4 + Math.min(depth, 6) * 16 + Math.min(Math.max(0, depth - 6), 18) * 3;
 }

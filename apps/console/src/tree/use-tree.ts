@@ -5,7 +5,7 @@ import { get, post, Refused } from "../shared/server.ts";
 import { above, Branches, join, type Line, parentOf } from "./branches.ts";
 
 const PAGE = 500;
-/** Rows asked for anew when children of an open znode have changed. */
+/** Rows asked for again when children of an open znode have changed. */
 const REFRESHED = 100;
 const LOOK_MS = 2000;
 /** How long a change is marked. */
@@ -25,7 +25,7 @@ export interface TreeView {
   reveal(path: string): Promise<void>;
   /** What can be seen, to be looked at for changes. */
   see(lines: readonly Line[]): void;
-  /** Something was changed here: its branch is asked for anew. */
+  /** Something was changed here: its branch is asked for again. */
   touched(path: string): void;
 }
 

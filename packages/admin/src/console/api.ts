@@ -62,7 +62,7 @@ export interface Figures {
   readonly connections: number;
   readonly startedAt: number | undefined;
   readonly version: string;
-  /** Why the server is not fit to lead. */
+  /** Why the server is unhealthy. */
   readonly unfit: string | undefined;
 }
 

@@ -32,7 +32,7 @@ const NEEDS_TLS =
 const LIVE_MAX = 32;
 
 export interface ConsoleOptions {
-  /** The folder of the built page; undefined if there is none. */
+  /** The directory of the built page; undefined if there is none. */
   readonly consoleFolder: URL | undefined;
 }
 

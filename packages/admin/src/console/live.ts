@@ -29,7 +29,7 @@ export async function liveEvents(
   };
   const flush = () => {
     flushing = undefined;
-    // A reader that does not read gets nothing more until there is room again.
+    // A reader that does not read gets nothing more until there is space again.
     if ((controller?.desiredSize ?? 0) > -64) send(`data: ${JSON.stringify(batch)}\n\n`);
     batch = [];
   };

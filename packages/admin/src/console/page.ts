@@ -1,4 +1,4 @@
-/** The built page. Browsers ask for its index anew each time; the names of its other files change with their content. */
+/** The built page. Browsers ask for its index again each time; the names of its other files change with their content. */
 import { readFile } from "node:fs/promises";
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -7,7 +7,7 @@ const TYPES: Readonly<Record<string, string>> = {
   js: "text/javascript; charset=utf-8",
   svg: "image/svg+xml",
 };
-/** The names that the build gives to files. None of them can lead out of the folder. */
+/** The names that the build gives to files. None of them can lead out of the directory. */
 const ASSET = /^[\w-]+(\.[\w-]+)*\.(css|js|svg)$/;
 
 const NOT_BUILT =

@@ -14,7 +14,7 @@ export const HELP: Readonly<Record<string, string>> = {
   max_sequence_counter:
     "On the leader: the highest sequence counter of the parents in use. At 2147483647, sequential creates are refused.",
   disk_free_bytes: "Free space on the data directory's disk.",
-  disk_low: "1 while writes are refused for want of room on the disk.",
+  disk_low: "1 while writes are refused for lack of disk space.",
   ephemerals_count: "Ephemeral znodes.",
   fit: "1 while the disk takes writes in time and the data follows the leader's.",
   flushing_ms: "How long the flush under way has taken, in milliseconds.",

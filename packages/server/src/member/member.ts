@@ -25,7 +25,7 @@ import { Requests } from "./requests.ts";
 import { RoleChanges } from "./role-changes.ts";
 import { AutoJoin } from "./roles/auto-join.ts";
 import { Compactions } from "./roles/compactions.ts";
-import { lookAtFitness } from "./roles/fitness-look.ts";
+import { checkHealth } from "./roles/health-check.ts";
 import { Leaderless } from "./roles/leaderless.ts";
 import { Role } from "./roles/role.ts";
 import { Syncs } from "./roles/syncs.ts";
@@ -282,7 +282,7 @@ export class Member {
     base.stats.pass(nowMs, base.options.quantileIntervalMs ?? DEFAULT_OPTIONS.quantileIntervalMs);
     this.throttle?.release();
     this.lookAtLimits();
-    lookAtFitness(base, role, replication, connections, commits.committingMs);
+    checkHealth(base, role, replication, connections, commits.committingMs);
     this.leaderless.look();
     this.identity?.look();
     this.autoJoin.look();

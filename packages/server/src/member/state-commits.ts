@@ -18,7 +18,7 @@ const COMMIT_DELAY_MS = 5000;
 /** Scattered changes wait so many milliseconds, and until they are a sixteenth of `dirtyCommit`. */
 const SCATTERED_DELAY_MS = 200;
 const SCATTERED_PARTS = 16;
-/** The pause before a commit that found no room, or a question that no leader answered, is tried again, in milliseconds. */
+/** The pause before a commit that found no space, or a question that no leader answered, is tried again, in milliseconds. */
 const RETRY_MS = 1000;
 /** How many steps' worth of changes, and how many bytes, are taken at once. A larger commit is taken over several turns. */
 const LONG = 8;
@@ -27,7 +27,7 @@ const LONG_BYTES = 16 << 20;
 export class StateCommits {
   private committing: Promise<void> | undefined;
   private begunMs = 0;
-  /** A commit that the disk had no room for. */
+  /** A commit that the disk had no space for. */
   private stuckCommit: TreeCommit | undefined;
   private dirtySinceMs = -1;
   /** A snapshot is about to replace the state. */
@@ -83,7 +83,7 @@ export class StateCommits {
 
   /**
    * Resolves when the store holds everything applied until now, or when it never will.
-   * @param isPatient - Whether to wait for room on a full disk. If not, this rejects with the `StorageError` `FULL`.
+   * @param isPatient - Whether to wait for space on a full disk. If not, this rejects with the `StorageError` `FULL`.
    */
   async commitNow(isPatient = true): Promise<void> {
     const { index } = this.base.tree.applied;
@@ -196,7 +196,7 @@ export class StateCommits {
     return longWork.run("keep", steps).then((commit) => this.commit(commit));
   }
 
-  /** Makes the commit. If there is no room, nothing has been written, and the same commit is tried again later. */
+  /** Makes the commit. If there is no space, nothing has been written, and the same commit is tried again later. */
   private async commit(commit: TreeCommit): Promise<void> {
     const begunMs = this.base.runtime.monotonicMs();
     try {
@@ -228,7 +228,7 @@ export class StateCommits {
 
   /**
    * Trims the log entries that the committed state contains, except those that lagging members may need. Fewer entries are kept when the
-   * disk is short of room.
+   * disk is short of space.
    */
   async trimLog(): Promise<void> {
     const { log, state } = this.base.engine;

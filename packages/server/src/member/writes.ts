@@ -13,7 +13,7 @@ import type { Replies } from "./clients/replies.ts";
 import type { RequestThrottle } from "./clients/request-throttle.ts";
 import type { Forwarding } from "./roles/forwarding.ts";
 import type { Role } from "./roles/role.ts";
-import { makesRoom } from "./roles/room-making.ts";
+import { freesSpace } from "./roles/space-freeing.ts";
 import type { Sessions } from "./sessions.ts";
 
 export class Writes {
@@ -100,7 +100,7 @@ export class Writes {
     if (space === "ok" || this.role.leading === undefined) return false;
     if (space === "none") return true;
     this.input.reset(buffer, start + 8, end);
-    return opcode !== OpCode.closeSession && !makesRoom(opcode, this.input);
+    return opcode !== OpCode.closeSession && !freesSpace(opcode, this.input);
   }
 
   /** The disk is full. The write is answered in its turn, with an error that says that it was not done. */

@@ -3,7 +3,7 @@ import { configText } from "../ensemble/ensemble-text.ts";
 import type { EnsembleOptions } from "../options.ts";
 import type { Report } from "./report.ts";
 
-/** The configuration. It includes the folders of state and log, each with the number of bytes in it. */
+/** The configuration. It includes the directories of state and log, each with the number of bytes in it. */
 export function conf({ member, clientPort, secureClientPort }: Report): string {
   const { options } = member.base;
   const { ensemble } = member.membership;

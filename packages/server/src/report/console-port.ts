@@ -24,7 +24,7 @@ export interface MemberSample {
   readonly serving: boolean;
   /** The voters to which this server has no connection. */
   readonly missing: readonly number[];
-  /** Why this server is not fit to lead; undefined while it is fit. */
+  /** Why this server is unhealthy; undefined while it is healthy. */
   readonly unfit: string | undefined;
   readonly behindMs: number;
   /** How many entries the leader is known to have committed that are not applied here. */
@@ -78,7 +78,7 @@ export interface ConsolePort {
   /** The address at which a program on this machine reaches the server as a client; undefined when clients need TLS. */
   readonly clientAddress: { readonly host: string; readonly port: number } | undefined;
   moment(): MemberSample;
-  /** How much room there is on the disk to which the server writes; undefined if the engine cannot say. */
+  /** How much space there is on the disk to which the server writes; undefined if the engine cannot say. */
   freeBytes(): number | undefined;
   /** The identities of somebody who asks from this address, perhaps with `user:password`. */
   identities(credentials: string | undefined, address: string): Identities;

@@ -33,7 +33,7 @@ export function finishUpgrade(member: Member): string | undefined {
   return objection;
 }
 
-/** Closes a connection. The session lives on, and its client connects anew. Returns false if there is no such connection. */
+/** Closes a connection. The session lives on, and its client connects again. Returns false if there is no such connection. */
 export function closeConnection(member: Member, address: string, port: number): boolean {
   for (const client of member.connections.clients) {
     if (client.transport.address !== address || client.transport.port !== port) continue;

@@ -97,7 +97,7 @@ describe("isro (specification §2.6)", () => {
   });
 });
 
-describe("a member that is not fit", () => {
+describe("a member that is unhealthy", () => {
   it("says so, and why, to people and dashboards, and that its process is well to probes", async () => {
     const { cluster, leader, follower } = await ensemble();
     cluster.member(leader).role.fitness.why = "its disk does not take writes in time";

@@ -46,7 +46,7 @@ describe("a server without a leader", () => {
 
   it("says every step of a new beginning, also where it knows of no old disk", () => {
     const lost = (...sids: number[]) => why({ lostDisks: sids.map((sid) => ({ sid })) });
-    expect(lost(1, 2)).toMatch(/NEW-FOLDER --myid 3".* each other one with a new folder .* initialize/);
+    expect(lost(1, 2)).toMatch(/NEW-DIRECTORY --myid 3".* each other one with a new directory .* initialize/);
     expect(lost(1, 2, 3)).toMatch(/data of a server that has any: .* --myid ITS-ID/);
   });
 });

@@ -59,9 +59,9 @@ function remedy(left: readonly number[]): string {
   const source = left.length === 0 ? "a server that has any" : `server ${left.join(" or ")}`;
   return (
     " A majority is lost, and writes may be lost with it, so nobody goes on by itself. Put the old disks back. Or stop all servers and begin " +
-    `anew with the data of ${source}: "rookery backup last.backup --data-dir ITS-FOLDER", then "rookery restore last.backup ` +
-    `--data-dir NEW-FOLDER --myid ${left.length === 1 ? left[0] : "ITS-ID"}". Start that server with NEW-FOLDER, and each other one with a new ` +
-    "folder that holds only its myid and an empty file initialize." +
+    `again with the data of ${source}: "rookery backup last.backup --data-dir ITS-DIRECTORY", then "rookery restore last.backup ` +
+    `--data-dir NEW-DIRECTORY --myid ${left.length === 1 ? left[0] : "ITS-ID"}". Start that server with NEW-DIRECTORY, and each other one with a new ` +
+    "directory that holds only its myid and an empty file initialize." +
     (left.length > 1 ? " Back up each of those that have data, and restore the backup with the highest zxid." : "")
   );
 }

@@ -22,7 +22,7 @@ type Answers = Readonly<Record<FourLetterWord, Answer>>;
 
 /** These words are answered whether or not clients are served. */
 const ALWAYS = {
-  // Probes restart a server that says anything else. `mntr` and `srvr` show whether it is fit.
+  // Probes restart a server that says anything else. `mntr` and `srvr` show whether it is healthy.
   ruok: () => "imok",
   isro: ({ member }) => (member.role.isReadOnly ? "ro" : member.role.serving ? "rw" : "null"),
   envi,

@@ -23,7 +23,7 @@ export function closingCases(stand: Stand): void {
       expect(() => engine.state.get(0, bytes("a"))).toThrow(/invariant/);
     });
 
-    it.runIf(supports.lock)("is what a second open of the folder waits for", async () => {
+    it.runIf(supports.lock)("is what a second open of the directory waits for", async () => {
       const engine = await openHere();
       await expect(open({ folder: stand.folder, tables: TABLES })).rejects.toMatchObject({
         name: "StorageError",

@@ -12,5 +12,5 @@ it("corrupts every copy of a value, and fails where files hide it", async () => 
   await writeFile(join(directory, "state", "data"), "a limit, a limit");
   expect(await corruptFiles(directory, "limit")).toBe(true);
   expect(await readFile(join(directory, "state", "data"), "utf8")).toBe("a himit, a himit");
-  await expect(corruptFiles(directory, "limit")).rejects.toThrow("give the suite a function damage");
+  await expect(corruptFiles(directory, "limit")).rejects.toThrow("pass the suite the option `damage`");
 });

@@ -20,8 +20,6 @@ export async function corruptFiles(directory: string, text: string): Promise<boo
     await writeFile(path, bytes);
   }
   if (files > 0 && places === 0)
-    throw new Error(
-      "no file of this engine holds a value as it was written: give the suite a function damage(folder, text)",
-    );
+    throw new Error("no file of this engine holds a value as it was written: pass the suite the option `damage`");
   return files > 0;
 }

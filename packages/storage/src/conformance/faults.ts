@@ -57,7 +57,7 @@ export function faultCases(stand: Stand): void {
       expect(text((await log.read(4, UNBOUNDED))[0]?.payload)).toBe("other");
     });
 
-    it("stops for good when a flush fails, and says so once", async () => {
+    it("stops permanently when a flush fails, and says so once", async () => {
       const engine = await withFaults();
       const { log, state } = engine;
       await append(engine, 2);
@@ -99,7 +99,7 @@ export function faultCases(stand: Stand): void {
       expect(engine.state.get(0, bytes("a"))).toBeUndefined();
     });
 
-    it("refuses an installation with FULL when there is no room, and everything is as before", async () => {
+    it("refuses an installation with FULL when there is no space, and everything is as before", async () => {
       const engine = await withFaults();
       await append(engine, 2);
       const installation = await engine.install({ index: 50, epoch: 3, counter: 7, chain: 99 });
@@ -117,7 +117,7 @@ export function faultCases(stand: Stand): void {
       expect(engine.log.last.index).toBe(50);
     });
 
-    it("refuses appends with FULL when there is no room, keeps reading, and goes on when there is", async () => {
+    it("refuses appends with FULL when there is no space, keeps reading, and goes on when there is", async () => {
       const engine = await withFaults();
       const { log } = engine;
       await append(engine, 2);

@@ -1,4 +1,4 @@
-/** The cases about opening: what a new folder holds, and what is still there when an engine that keeps its data opens it again. */
+/** The cases about opening: what a new directory holds, and what is still there when an engine that keeps its data opens it again. */
 import { describe, expect, it } from "vitest";
 import type { Meta } from "../engine.ts";
 import { GENESIS, type LogEntry } from "../log.ts";
@@ -9,7 +9,7 @@ export function openingCases(stand: Stand): void {
   const { openHere } = stand;
   const { damage, open, supports } = stand.subject;
 
-  describe("a new folder", () => {
+  describe("a new directory", () => {
     it("is an empty member that says it was created", async () => {
       const { log, state, recovery, meta, space } = await openHere();
       expect(recovery).toMatchObject({ created: true, replayEntries: 0, tornBytes: 0, tornAt: undefined });
@@ -123,7 +123,7 @@ export function openingCases(stand: Stand): void {
       expect(engine.meta.acceptedEpoch).toBe(3);
     });
 
-    it("refuses another member's folder and changes nothing", async () => {
+    it("refuses another member's directory and changes nothing", async () => {
       const identity = { sid: 2, clusterId: "00000000000000aa" };
       await (await open({ folder: stand.folder, tables: TABLES, identity })).close();
       await expect(

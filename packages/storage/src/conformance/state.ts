@@ -218,7 +218,7 @@ export function stateCases(stand: Stand): void {
         expect(snapshot?.applied.index).toBe(n + 1);
         expect(snapshot && contents(snapshot, 0)).toEqual([`a=${n}`, `only ${n}=x`]);
       }
-      // Closing one snapshot makes room for exactly one other, however often it is closed.
+      // Closing one snapshot frees space for exactly one other, however often it is closed.
       snapshots[2]?.close();
       snapshots[2]?.close();
       const two = state.snapshot();

@@ -2,7 +2,7 @@
 import type { StorageEngine } from "../engine.ts";
 
 export interface OpenOptions {
-  /** A folder for this test case alone, removed afterwards. An engine without files may use the path as a name. */
+  /** A directory for this test case alone, removed afterwards. An engine without files may use the path as a name. */
   readonly folder: string;
   readonly tables: readonly string[];
   readonly identity?: { readonly sid: number; readonly clusterId: string };
@@ -19,9 +19,9 @@ export interface Faults {
   /** Lets the newest of the held flushes go, and resolves when it has ended. Only for engines that support `overlap`. */
   releaseNewest?(): Promise<void> | void;
   failNextLogFlush(): void;
-  /** Uses up the room, so that an append of 700 kB does not fit any more. Resolves when the engine has noticed. */
+  /** Uses up the space, so that an append of 700 kB does not fit any more. Resolves when the engine has noticed. */
   fill(): Promise<void> | void;
-  /** Frees the room again. Resolves when the engine has noticed. */
+  /** Frees the space again. Resolves when the engine has noticed. */
   makeRoom(): Promise<void> | void;
 }
 
@@ -30,7 +30,7 @@ export interface Subject {
   readonly supports: {
     /** Data is still there after a reopen if its write has resolved. */
     readonly durability: boolean;
-    /** Opening a folder that another engine uses is refused. */
+    /** Opening a directory that another engine uses is refused. */
     readonly lock: boolean;
     /** `log.surplus` obeys {@link OpenOptions.logBytesMax}. */
     readonly logBound?: boolean;
@@ -40,7 +40,7 @@ export interface Subject {
   open(options: OpenOptions): Promise<StorageEngine>;
   /**
    * Flips a bit in each place where the medium holds this text in the state of a closed engine. Only for engines whose state
-   * survives a reopen. By default the suite does so in the files of the folder. An engine that compresses or encrypts values, or
+   * survives a reopen. By default the suite does so in the files of the directory. An engine that compresses or encrypts values, or
    * keeps them elsewhere, needs this function.
    */
   readonly damage?: (folder: string, text: string) => Promise<void>;

@@ -207,7 +207,7 @@ class Request {
     }
   }
 
-  /** Sets the watch that the read asks for. False if there is no room for it. */
+  /** Sets the watch that the read asks for. False if there is no space for it. */
   private watch({ watch, children }: KeeperRead, path: string): boolean {
     if (!watch) return true;
     const { watches } = this.tree;

@@ -1,5 +1,5 @@
 /**
- * Checks folders to which children are only ever added. Every acknowledged child is there once, and nothing else is. Sequential
+ * Checks directories to which children are only ever added. Every acknowledged child is there once, and nothing else is. Sequential
  * names count the children before them. Each listing shows exactly the children that had been added by its zxid.
  */
 import type { Evidence, Operation, Tree, Violation } from "../evidence.ts";

@@ -9,8 +9,8 @@ import { reportAclTooLarge } from "../clients/refusing.ts";
 import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
 import { Reconfiguring, requestIn } from "./reconfiguring.ts";
-import { makesRoom } from "./room-making.ts";
 import { Sequences } from "./sequences.ts";
+import { freesSpace } from "./space-freeing.ts";
 import { costOf } from "./work.ts";
 
 /** A request with more bytes may take long to decide. */
@@ -184,9 +184,9 @@ export class Proposer {
     if (engine.space !== "low" && !replication.core.lacksRoom) return ErrorCode.OK;
     const { input } = this;
     const { position } = input;
-    const freesSpace = makesRoom(opcode, input);
+    const isFreeing = freesSpace(opcode, input);
     input.position = position;
-    return freesSpace ? ErrorCode.OK : ErrorCode.SYSTEMERROR;
+    return isFreeing ? ErrorCode.OK : ErrorCode.SYSTEMERROR;
   }
 
   /** Changes who belongs without a client. Returns the code of an error if that cannot be now. Call it from `Leading.reserve`. */

@@ -1,6 +1,6 @@
 /** What this member is now: the leader, a follower, or neither. Parts ask here at each use, since `role-changes.ts` exchanges the two. */
 import type { Base } from "../base/base.ts";
-import { Fitness } from "../state/fitness.ts";
+import { Health } from "../state/health.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Forwarding } from "./forwarding.ts";
 import type { Leading } from "./leading.ts";
@@ -18,7 +18,7 @@ export class Role {
   servesFromMs = Number.POSITIVE_INFINITY;
   /** Since when there is no leader, by the monotonic clock. Means nothing while there is one. */
   leaderlessSinceMs: number;
-  readonly fitness: Fitness;
+  readonly fitness: Health;
 
   constructor(
     private readonly base: Base,
@@ -28,7 +28,7 @@ export class Role {
     const { electionMs } = replication.timeouts;
     const syncMs = (options.ensemble?.syncLimit ?? 5) * options.tickTimeMs;
     // When many clients write large values, a healthy disk may need a second to flush them.
-    this.fitness = new Fitness({ lookMs: checkMs, flushMs: electionMs, syncMs, recoveryMs: electionMs }, turn.nowMs);
+    this.fitness = new Health({ lookMs: checkMs, flushMs: electionMs, syncMs, recoveryMs: electionMs }, turn.nowMs);
     this.leaderlessSinceMs = turn.nowMs;
   }
 

@@ -53,7 +53,7 @@ export function refuseOthersData(belonging: Belonging): void {
   throw new StorageError(
     "UNUSABLE",
     `the data belongs to server ${belonging.meta.sid} of an ensemble with the servers ${others.join(", ")}. Served alone, it would go its ` +
-      "own way. Nothing was changed. Start it with its ensemble's server lines, or choose another folder.",
+      "own way. Nothing was changed. Start it with its ensemble's server lines, or choose another directory.",
   );
 }
 

@@ -40,7 +40,7 @@ export function coreConfigOf(options: ServerOptions, sid: number, logger: Logger
     limits: {
       ...DEFAULT_LIMITS,
       uncommittedEntries: 16_384,
-      // The longest request that clients may send always has room.
+      // The longest request that clients may send always has space.
       uncommittedBytes: Math.max(128 << 20, 2 * frameBytesMax),
       tailEntries: ensemble === undefined ? TAIL_ENTRIES.alone : TAIL_ENTRIES.ensemble,
     },

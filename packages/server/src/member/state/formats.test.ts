@@ -179,7 +179,7 @@ describe("a format that earlier releases do not know", () => {
     expect(formats.due(9 * DAY)).toBeUndefined();
   });
 
-  it("waits anew when a server has gone back meanwhile, and is not used beside such a server", () => {
+  it("waits again when a server has gone back meanwhile, and is not used beside such a server", () => {
     const leader = ensemble([FORMAT, FORMAT]);
     const { formats, known, told } = leader;
     leader.look();

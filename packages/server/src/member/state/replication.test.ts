@@ -39,7 +39,7 @@ describe("entries", () => {
     engine.release();
   });
 
-  it("wait for a state machine that has no room, and go on when it says so", async () => {
+  it("wait for a state machine that has no space, and go on when it says so", async () => {
     const { replication, machine, settle } = await alone();
     machine.room = 2;
     for (const text of ["a", "b", "c", "d"]) replication.propose(Buffer.from(text));

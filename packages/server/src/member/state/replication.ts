@@ -56,7 +56,7 @@ export interface ReplicationEvents {
   onRole(role: RoleState): void;
   /** Other servers have a say than before. */
   onConfigurations?(configurations: readonly Configuration[]): void;
-  /** The log has room for a proposal that {@link Replication.mayPropose} put off. */
+  /** The log has space for a proposal that {@link Replication.mayPropose} put off. */
   onRoom?(): void;
   /** Consensus has looked at the clock. {@link Replication.isOverdue} says why that matters. */
   onLooked?(): void;
@@ -105,7 +105,7 @@ export interface ReplicationPorts {
 const READ = { entriesMax: 4096, bytesMax: 8 << 20 };
 /** For how many recent indexes a state machine knows the digest. */
 const DIGESTS_KEPT = 1024;
-/** The pause before a write that found no room is tried again, in milliseconds. */
+/** The pause before a write that found no space is tried again, in milliseconds. */
 const RETRY_MS = 1000;
 
 export class Replication {
@@ -262,7 +262,7 @@ export class Replication {
   }
 
   /**
-   * Tells the core whether this member is fit: its disk takes writes in time and its state keeps up. The lead goes to members that are fit.
+   * Tells the core whether this member is healthy: its disk takes writes in time and its state keeps up. The lead goes to members that are healthy.
    * A repeated call is cheap.
    */
   setFit(fit: boolean): void {
@@ -283,13 +283,13 @@ export class Replication {
     this.core.setFormat(format);
   }
 
-  /** Tells the core whether this member's disk has room for new data. A repeated call is cheap. */
+  /** Tells the core whether this member's disk has space for new data. A repeated call is cheap. */
   setRoom(hasRoom: boolean): void {
-    if (hasRoom !== this.roomy) this.input((now) => this.core.setRoom(now, hasRoom));
-    this.roomy = hasRoom;
+    if (hasRoom !== this.hasSpace) this.input((now) => this.core.setRoom(now, hasRoom));
+    this.hasSpace = hasRoom;
   }
 
-  private roomy = true;
+  private hasSpace = true;
 
   send(to: number, message: PeerMessage): void {
     this.ports.peers?.send(to, message);
@@ -442,7 +442,7 @@ export class Replication {
         code: "diverged",
         message:
           `After entry ${expected.index} this server's data is not the leader's (digest ${own} here, ${expected.digest} there), though both ` +
-          "applied the same log. This server stops, so that nobody is told both. Keep its data folder for analysis; to go on, " +
+          "applied the same log. This server stops, so that nobody is told both. Keep its data directory for analysis; to go on, " +
           "empty it but for myid, and put an empty file called initialize into it: then it takes its data from the others.",
       }),
     );
@@ -538,7 +538,7 @@ export class Replication {
   private mayOverlap(next: StoreOperation): boolean {
     const { log } = this.ports.engine;
     if (next.type !== "append" || !this.isAppending) return false;
-    // An append that found no room is not in the log. It is tried again, and nothing may pass it.
+    // An append that found no space is not in the log. It is tried again, and nothing may pass it.
     // mutation: overlap-only-next
     return next.entries[0]?.index === log.last.index + 1 && log.overlaps?.(next.entries) === true;
   }
@@ -618,7 +618,7 @@ export class Replication {
 
   private roomWaiter: (() => void) | undefined;
 
-  /** The disk may have room again, so the operation that waits is tried at once. */
+  /** The disk may have space again, so the operation that waits is tried at once. */
   retry(): void {
     this.roomWaiter?.();
   }

@@ -155,7 +155,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("begins anew when the sender did not keep it so long", async () => {
+  it("begins again when the sender did not keep it so long", async () => {
     const { cluster, behind } = await lagging();
     const { leader } = cluster;
     const seen = watch(cluster);
@@ -170,7 +170,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("asks again for a piece that was damaged on its way", async () => {
+  it("asks again for a piece that was corrupt on its way", async () => {
     const { cluster, behind } = await lagging();
     let damaged = 0;
     cluster.network.pass = (message) => {
@@ -254,7 +254,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("leaves the receiver as it was when it crashes, and begins anew", async () => {
+  it("leaves the receiver as it was when it crashes, and begins again", async () => {
     const { cluster, behind } = await lagging();
     let died = false;
     on(cluster, "snapshotCredit", (count) => {

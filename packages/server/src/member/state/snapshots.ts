@@ -1,6 +1,6 @@
 /**
  * Moves the whole state to a member whose log cannot be continued (§7.5). The sender opens a snapshot of its store, which does not change,
- * and sends as many chunks as the receiver has room for. The receiver builds the replacement beside its present state, and puts it in force
+ * and sends as many chunks as the receiver has space for. The receiver builds the replacement beside its present state, and puts it in force
  * when it is whole. After a broken connection, the transfer goes on behind the last row received, as long as the sender still has that
  * snapshot.
  */
@@ -148,7 +148,7 @@ export class Snapshots {
     );
   }
 
-  /** Makes room for a snapshot that somebody waits for. Those that were called off go first, and then those that were sent whole. */
+  /** Frees space for a snapshot that somebody waits for. Those that were called off go first, and then those that were sent whole. */
   private makeRoom(): void {
     const all = [...this.sendings.values()];
     // mutation: reuse-finished-transfer
@@ -284,7 +284,7 @@ export class Snapshots {
     this.pour(sending);
   }
 
-  /** Sends chunks while the receiver has room. */
+  /** Sends chunks while the receiver has space. */
   private pour(sending: Sending): void {
     while (sending.credits > 0 && sending.cursor !== undefined && sending.flightBytes < FLIGHT_BYTES) {
       sending.credits--;
@@ -464,7 +464,7 @@ export class Snapshots {
       (error: Error) => {
         if (receiving.over) return;
         if (error instanceof StorageError && error.code === "FULL") {
-          this.giveUp("no room");
+          this.giveUp("no space");
           this.aborting = this.aborting
             .then(() => this.makeSpace(receiving.offer, error))
             .catch((error: Error) => this.base.fail(error));

@@ -1,10 +1,10 @@
-/** Tells operators when the disk runs short of room and when there is room again, and which znodes hold the most data. */
+/** Tells operators when the disk runs short of space and when there is space again, and which znodes hold the most data. */
 import type { Space } from "@rookery/storage";
 import type { Base } from "../base/base.ts";
 import type { Timer } from "../base/ports.ts";
 
 /** How many subtrees are named when the disk is nearly full, and the pause between two steps of the search for them, in milliseconds. */
-const HEAVIEST_TOLD = 5;
+const HEAVIEST_LOGGED = 5;
 const WEIGHING_PAUSE_MS = 5;
 
 export class SpaceReports {
@@ -17,15 +17,15 @@ export class SpaceReports {
       logger.warn({ code: "WRITES_RESUMED", ...fields }, "disk space is available again; accepting writes");
     else {
       logger.error({ code: "WRITES_SUSPENDED", ...fields }, "out of disk space; rejecting writes until space is freed");
-      this.tellHeaviest();
+      this.logHeaviest();
     }
   }
 
-  /** An operator who deletes znodes to make room needs to know where the data is. The walk over the state takes several turns. */
-  private tellHeaviest(): void {
+  /** An operator who deletes znodes to free space needs to know where the data is. The walk over the state takes several turns. */
+  private logHeaviest(): void {
     this.stop();
     const { tree, runtime, logger } = this.base;
-    const weighing = tree.heaviest(HEAVIEST_TOLD);
+    const weighing = tree.heaviest(HEAVIEST_LOGGED);
     let timer: Timer | undefined;
     this.stop = () => {
       timer?.stop();

@@ -1,20 +1,20 @@
-/** The folders of states. Each new state gets the next number, and the meta record says which state is in force. */
+/** The directories of states. Each new state gets the next number, and the meta record says which state is in force. */
 import { join } from "node:path";
 import type { Files } from "./files.ts";
 
-/** Folder of an empty state that stands in for a lost one, until another state is installed. */
+/** Directory of an empty state that stands in for a lost one, until another state is installed. */
 export const NO_STATE = "state.none";
 
-export function stateFolder(folder: string, number: number): string {
+export function stateDirectory(folder: string, number: number): string {
   return join(folder, number === 0 ? "state" : `state.${number}`);
 }
 
 /** The directory of a snapshot's private copy. The meta record never names it, so a start of any release removes it. */
-export function readerFolder(folder: string, number: number): string {
-  return stateFolder(folder, 1e9 + number);
+export function readerDirectory(folder: string, number: number): string {
+  return stateDirectory(folder, 1e9 + number);
 }
 
-/** Folders of states other than the one in force. */
+/** Directories of states other than the one in force. */
 export async function statesBeside(files: Files, folder: string, inForce: string): Promise<string[]> {
   return (await files.list(folder)).filter(
     (name) => /^state(\.[1-9][0-9]*)?$/.test(name) && join(folder, name) !== inForce,

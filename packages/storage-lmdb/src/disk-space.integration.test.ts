@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { GENESIS, type StateChange } from "@rookery/storage";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { needOf, PAGE_BYTES } from "./commit-space.ts";
 import { openLmdbEngine } from "./index.ts";
 import type { LmdbMedium } from "./medium.ts";
-import { needOf, PAGE_BYTES } from "./room.ts";
 import type { LmdbState } from "./state.ts";
 
-describe("the room that a commit asks for", () => {
+describe("the space that a commit asks for", () => {
   it("counts a page for each change in a place of its own, and pages above them", () => {
     const scattered = Array.from({ length: 4096 }, (_, n) => ({
       table: 0,
@@ -43,7 +43,7 @@ describe("the room that a commit asks for", () => {
             const before = (await stat(data)).size;
             await engine.state.commit(changes, GENESIS);
             const grown = ((await stat(data)).size - before) / PAGE_BYTES;
-            // The figure leaves out LMDB's bookkeeping of free pages. Every commit keeps room free for that.
+            // The figure leaves out LMDB's bookkeeping of free pages. Every commit keeps space free for that.
             expect(grown).toBeLessThanOrEqual(scattered + together + 64);
           },
         ),

@@ -47,7 +47,7 @@ async function write(options?: Partial<LmdbEngineOptions>): Promise<number> {
 }
 
 describe("a log on a disk of its own", { timeout: 120_000 }, () => {
-  it("is what a server goes on with that had its log under the data folder", async () => {
+  it("is what a server goes on with that had its log under the data directory", async () => {
     expect(await write()).toBe(1);
     expect(await write({ logFolder: disk })).toBe(2);
     expect(await readlink(join(folder, "log"))).toBe(join(disk, "log"));
@@ -58,7 +58,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(await write({ logFolder: disk })).toBe(4);
   });
 
-  it("is begun there by a new folder, and moves on to a third disk", async () => {
+  it("is begun there by a new directory, and moves on to a third disk", async () => {
     expect(await write({ logFolder: disk })).toBe(1);
     const third = join(disk, "third");
     expect(await write({ logFolder: third })).toBe(2);
@@ -76,7 +76,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(warnings).toEqual([]);
   });
 
-  it("stays in a folder that also holds the files of others", async () => {
+  it("stays in a directory that also holds the files of others", async () => {
     await write();
     await mkdir(join(folder, "log", "version-2"));
     expect(await write({ logFolder: disk })).toBe(2);
@@ -84,7 +84,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(warnings).toEqual([expect.stringContaining("version-2")]);
   });
 
-  it("comes back to the data folder, whichever step a crash ended", async () => {
+  it("comes back to the data directory, whichever step a crash ended", async () => {
     await write({ logFolder: disk });
     // A crash in the middle of the copy.
     await mkdir(join(folder, "log.back"));
@@ -100,7 +100,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(await readdir(disk)).toEqual([]);
   });
 
-  it("is not written to by a copy of the data folder, and goes on with a folder that was renamed", async () => {
+  it("is not written to by a copy of the data directory, and goes on with a directory that was renamed", async () => {
     await write({ logFolder: disk });
     const copy = `${folder}-copy`;
     try {
@@ -160,7 +160,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     try {
       await write({ folder: other, logFolder: disk });
       expect(await write({ logFolder: disk })).toBe(2);
-      expect(warnings.join()).toContain(`${join(disk, "log")} holds the log of another data folder`);
+      expect(warnings.join()).toContain(`${join(disk, "log")} holds the log of another data directory`);
       expect((await lstat(join(folder, "log"))).isDirectory()).toBe(true);
       expect(await write({ folder: other, logFolder: disk })).toBe(2);
     } finally {
@@ -179,10 +179,10 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     await expect(open({ logFolder: disk })).rejects.toMatchObject({ code: "CORRUPT" });
     await rm(join(disk, "log"), { recursive: true });
     await rename(join(disk, "away"), join(disk, "log"));
-    // A copy of the data folder that has lost its link goes on with the log that is there.
+    // A copy of the data directory that has lost its link goes on with the log that is there.
     await rm(join(folder, "log"));
     expect(await write({ logFolder: disk })).toBe(2);
-    // An emptied data folder is refused.
+    // An emptied data directory is refused.
     await rm(folder, { recursive: true });
     await mkdir(folder);
     await expect(open({ logFolder: disk })).rejects.toThrow("If the data of this server was removed on purpose");

@@ -1,18 +1,18 @@
-/** Whether there is room for a write. */
+/** Whether there is space for a write. */
 import { type Space, StorageError } from "./engine.ts";
 import type { EngineWrite } from "./engine-host.ts";
 import type { Medium, Write } from "./medium.ts";
 
-export interface Room {
+export interface SpaceBudget {
   readonly space: Space;
-  /** The error `FULL`, when there is no room for this write of the log. */
+  /** The error `FULL`, when there is no space for this write of the log. */
   logRefusal(write: Write): StorageError | undefined;
   /** The same for every other write. */
   refusal(write: EngineWrite): StorageError | undefined | Promise<StorageError | undefined>;
 }
 
 /** Judges by the free bytes of the medium. New data leaves a reserve of `lowBytes / 4`. */
-export class FreeRoom implements Room {
+export class FreeSpace implements SpaceBudget {
   readonly #medium: Pick<Medium, "name" | "freeBytes">;
   readonly #lowBytes: number;
 
@@ -38,7 +38,7 @@ export class FreeRoom implements Room {
     if (this.#medium.freeBytes() - bytes >= this.#lowBytes / 4) return undefined;
     return new StorageError(
       "FULL",
-      `no room in ${this.#medium.name} for ${bytes} bytes; nothing was written. Make room on that disk.`,
+      `no disk space in ${this.#medium.name} for ${bytes} bytes; nothing was written. Free some disk space.`,
     );
   }
 }

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { DiskRoom, type Judged } from "./disk-room.ts";
+import { DiskSpace, type Judged } from "./disk-space.ts";
 import { realFiles } from "./files.ts";
 import { NO_PAGES } from "./state.ts";
 
 const MIB = 1024 * 1024;
 
 /** A state of 1,000 MiB on a disk with 500 MiB free, and a log on another disk. */
-function twoDisks(logFreeBytes: number): DiskRoom {
+function twoDisks(logFreeBytes: number): DiskSpace {
   const files = {
     ...realFiles,
     size: async () => 1000 * MIB,
@@ -19,7 +19,7 @@ function twoDisks(logFreeBytes: number): DiskRoom {
   };
   const limits = { segmentBytes: 64 * MIB, lowBytes: 64 * MIB };
   const options = { files, intervalMs: 0, copiesOnWrite: false, isOneDisk: false, logger: undefined };
-  return new DiskRoom(medium as unknown as Judged, { ...limits, ...options });
+  return new DiskSpace(medium as unknown as Judged, { ...limits, ...options });
 }
 
 it("does not count on the state's space when it is the log's own disk that is full", async () => {

@@ -1,5 +1,5 @@
 /**
- * How much room a commit takes. LMDB never overwrites a page in use. A changed record costs a copy of its leaf, and of every page
+ * How much space a commit takes. LMDB never overwrites a page in use. A changed record costs a copy of its leaf, and of every page
  * above that leaf. So 4,096 small changes in different places take 16 MiB and more.
  */
 import type { StateChange } from "@rookery/storage";

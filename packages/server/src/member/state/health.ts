@@ -1,5 +1,5 @@
 /**
- * Whether this member is fit: its disk takes writes in time and has room, and its state keeps up with what the leader has committed.
+ * Whether this member is healthy: its disk takes writes in time and has space, and its state keeps up with what the leader has committed.
  * Elections and hand-overs depend on it, and so does whether clients are served. Reports show it.
  */
 import type { Space } from "@rookery/storage";
@@ -19,9 +19,9 @@ export interface Condition {
   readonly committingMs: number;
 }
 
-export interface FitnessLimits {
+export interface HealthLimits {
   /**
-   * How often {@link Fitness.look} is called, in milliseconds. Between two looks, no more than twice this time counts. A longer time was a
+   * How often {@link Health.look} is called, in milliseconds. Between two looks, no more than twice this time counts. A longer time was a
    * pause of the process, and no fault of the disk.
    */
   readonly lookMs: number;
@@ -29,7 +29,7 @@ export interface FitnessLimits {
   readonly flushMs: number;
   /** How long a state may be behind, in milliseconds, and still follow. A state commit may take as long. */
   readonly syncMs: number;
-  /** How long everything must be well before an unfit member is fit again, in milliseconds. */
+  /** How long everything must be well before an unhealthy member is healthy again, in milliseconds. */
   readonly recoveryMs: number;
 }
 
@@ -52,16 +52,16 @@ class Lag {
   }
 }
 
-export class Fitness {
-  /** Why this member is not fit, for operators; undefined while it is. */
+export class Health {
+  /** Why this member is unhealthy, for operators; undefined while it is. */
   why: string | undefined;
-  private readonly limits: FitnessLimits;
+  private readonly limits: HealthLimits;
   private readonly flush = new Lag();
   private readonly state = new Lag();
   private lookedMs: number;
   private wellMs = 0;
 
-  constructor(limits: FitnessLimits, nowMs: number) {
+  constructor(limits: HealthLimits, nowMs: number) {
     this.limits = limits;
     this.lookedMs = nowMs;
   }
@@ -102,7 +102,7 @@ export class Fitness {
 
   private faultOf({ space, committingMs, flushingBytes }: Condition): string | undefined {
     const { flushMs, syncMs } = this.limits;
-    if (space !== "ok") return "there is too little room on its disk";
+    if (space !== "ok") return "there is too little space on its disk";
     const flushesLate = this.flush.ms > flushMs + flushingBytes / SLOWEST_BYTES_PER_MS;
     if (flushesLate || committingMs > syncMs) return "its disk does not take writes in time";
     if (this.state.ms > syncMs) return "its data is behind the committed log";

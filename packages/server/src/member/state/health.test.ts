@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, requests } from "../../../test/cluster.ts";
-import { type Condition, Fitness } from "./fitness.ts";
+import { type Condition, Health } from "./health.ts";
 
 const WELL: Condition = {
   space: "ok",
@@ -12,18 +12,18 @@ const WELL: Condition = {
   committingMs: 0,
 };
 
-function fitness(): Fitness {
-  return new Fitness({ lookMs: 100, flushMs: 500, syncMs: 1000, recoveryMs: 300 }, 0);
+function fitness(): Health {
+  return new Health({ lookMs: 100, flushMs: 500, syncMs: 1000, recoveryMs: 300 }, 0);
 }
 
 /** Looks every 100 ms until `toMs`, and returns when the verdict changed. */
-function watch(of: Fitness, fromMs: number, toMs: number, condition: (nowMs: number) => Condition): number[] {
+function watch(of: Health, fromMs: number, toMs: number, condition: (nowMs: number) => Condition): number[] {
   const changes: number[] = [];
   for (let nowMs = fromMs + 100; nowMs <= toMs; nowMs += 100) if (of.look(nowMs, condition(nowMs))) changes.push(nowMs);
   return changes;
 }
 
-describe("a member is fit", () => {
+describe("a member is healthy", () => {
   it("until its disk has not taken a write for its bound, and again when all has been well for a while", () => {
     const one = fitness();
     expect(watch(one, 0, 1000, () => ({ ...WELL, last: 11 }))).toEqual([700]);
@@ -67,7 +67,7 @@ describe("a member is fit", () => {
     expect(watch(one, 300, 2000, () => WELL)).toEqual([]);
   });
 
-  it("only with room on its disk", () => {
+  it("only with space on its disk", () => {
     const one = fitness();
     expect(watch(one, 0, 100, () => ({ ...WELL, space: "low" }))).toEqual([100]);
   });
@@ -79,8 +79,8 @@ async function openElsewhere(cluster: Cluster, but: number, session?: ClusterCli
   return await cluster.open(sid, session === undefined ? {} : { session });
 }
 
-describe("an ensemble of which one disk is not fit", () => {
-  it.each(["hangs", "is full", "has little room"])(
+describe("an ensemble of which one disk is unhealthy", () => {
+  it.each(["hangs", "is full", "has little space"])(
     "is led by another server when its leader's disk %s",
     async (how) => {
       const cluster = await Cluster.start();
@@ -98,7 +98,7 @@ describe("an ensemble of which one disk is not fit", () => {
   );
 
   // kills mutation: only-leader-refuses
-  it("takes writes at a follower with little room, which the others have", async () => {
+  it("takes writes at a follower with little space, which the others have", async () => {
     const cluster = await Cluster.start();
     const [follower] = cluster.followers as [number];
     cluster.engine(follower).setSpace("low");

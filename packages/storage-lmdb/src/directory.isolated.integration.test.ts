@@ -18,7 +18,7 @@ beforeEach(() => {
   folder = testDirectory();
 });
 
-/** The names in a folder, and for each file also its time and contents. */
+/** The names in a directory, and for each file also its time and contents. */
 async function contents(of: string): Promise<string[]> {
   const names = (await readdir(of, { recursive: true })).sort();
   const found: string[] = [];
@@ -30,7 +30,7 @@ async function contents(of: string): Promise<string[]> {
   return found;
 }
 
-describe("a folder", () => {
+describe("a directory", () => {
   it("of a newer format is refused and left as it is, byte for byte", async () => {
     await (await openLmdbEngine({ folder, tables, segmentBytes })).close();
     const meta = await readFile(join(folder, "meta"));
@@ -95,7 +95,7 @@ describe("a folder", () => {
     await (await openLmdbEngine({ folder, tables, segmentBytes })).close();
   });
 
-  it("is made with the folders above it", async () => {
+  it("is made with the directories above it", async () => {
     const deep = join(folder, "a", "b");
     await (await openLmdbEngine({ folder: deep, tables, segmentBytes })).close();
     expect(await readdir(deep)).toEqual(["log", "meta", "state"]);
@@ -115,7 +115,7 @@ describe("a folder", () => {
     expect(engine.recovery.created).toBe(true);
   });
 
-  it("that lost its meta record or its log is damaged, not new", async () => {
+  it("that lost its meta record or its log is corrupt, not new", async () => {
     {
       await using engine = await openLmdbEngine({ folder, tables, segmentBytes });
       await engine.log.append(entriesAfter(GENESIS, 3), 0);
@@ -146,7 +146,7 @@ describe("a folder", () => {
     expect(await readdir(join(folder, "log"))).toEqual([]);
   });
 
-  it("keeps its meta record when either slot is torn, and is damaged when both are", async () => {
+  it("keeps its meta record when either slot is torn, and is corrupt when both are", async () => {
     {
       await using engine = await openLmdbEngine({ folder, tables, segmentBytes });
       for (let epoch = 1; epoch <= 3; epoch++) await engine.writeMeta({ ...engine.meta, acceptedEpoch: epoch });
@@ -168,7 +168,7 @@ describe("a folder", () => {
   });
 
   // kills mutation: renew-both-slots
-  it("does not go back to the end of an earlier close when a slot of its meta record is damaged", async () => {
+  it("does not go back to the end of an earlier close when a slot of its meta record is corrupt", async () => {
     await (await openLmdbEngine({ folder, tables, segmentBytes })).close();
     const path = join(folder, "meta");
     const engine = await openLmdbEngine({ folder, tables, segmentBytes });
@@ -193,7 +193,7 @@ describe("a folder", () => {
     expect(writes).toBe(1);
   });
 
-  it("made before disks had an identity opens, and gets one at once and for good", async () => {
+  it("made before disks had an identity opens, and gets one at once and permanently", async () => {
     {
       await using engine = await openLmdbEngine({ folder, tables, segmentBytes });
       await engine.log.append(entriesAfter(GENESIS, 3), 0);
@@ -208,7 +208,7 @@ describe("a folder", () => {
       expect(Number.isSafeInteger(nonce) && nonce > 0).toBe(true);
       const atOnce = await readFile(path);
       await engine.close();
-      // Make a copy of the folder as a crash right after the opening would leave it.
+      // Make a copy of the directory as a crash right after the opening would leave it.
       const copy = join(folder, `copy-${clean}`);
       await mkdir(copy);
       for (const name of ["log", "state"]) await cp(join(folder, name), join(copy, name), { recursive: true });
@@ -235,7 +235,7 @@ describe("a folder", () => {
     await engine.close();
   });
 
-  it("has room for many founders, and refuses more than its record holds before it writes", async () => {
+  it("has space for many founders, and refuses more than its record holds before it writes", async () => {
     const founders = (count: number) =>
       Array.from({ length: count }, (_, n) => ({ sid: n + 1, nonce: 2 ** 53 - 1 - n }));
     {
@@ -306,7 +306,7 @@ const canMount = ((): boolean => {
 
 describe(`a full disk${canMount ? "" : " (NOT RUN: mounting a tmpfs needs rights this process has not)"}`, () => {
   it.runIf(canMount)(
-    "refuses writes early, keeps reading, and goes on when there is room",
+    "refuses writes early, keeps reading, and goes on when there is space",
     { timeout: 120_000 },
     async () => {
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=24m", "tmpfs", folder]);
@@ -328,7 +328,7 @@ describe(`a full disk${canMount ? "" : " (NOT RUN: mounting a tmpfs needs rights
         await log.append(entriesAfter(GENESIS, 10), 0);
 
         await writeFile(join(folder, "ballast"), Buffer.alloc(14 * 1024 * 1024));
-        // A file of another program takes most of the room. The log's own segments then take what is left above the reserve. An append
+        // A file of another program takes most of the space. The log's own segments then take what is left above the reserve. An append
         // may be refused before that, while a segment is being made: that one holds the next appends.
         let refused: unknown;
         while (refused === undefined || engine.space !== "none") {
@@ -367,7 +367,7 @@ describe(`a full disk${canMount ? "" : " (NOT RUN: mounting a tmpfs needs rights
   );
 
   it.runIf(canMount)(
-    "takes deletes while other writes are refused, and then there is room again",
+    "takes deletes while other writes are refused, and then there is space again",
     { timeout: 120_000 },
     async () => {
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=20m", "tmpfs", folder]);
@@ -399,7 +399,7 @@ describe(`a full disk${canMount ? "" : " (NOT RUN: mounting a tmpfs needs rights
           await new Promise((resolve) => setTimeout(resolve, 6));
         }
         expect(engine.space).toBe("low");
-        // The state's file does not shrink, but the free pages within it count as room.
+        // The state's file does not shrink, but the free pages within it count as space.
         for (let gone = 0; gone < rows; gone += 300) {
           expect(engine.space).not.toBe("none");
           await commit(gone, undefined);
@@ -456,7 +456,7 @@ describe(`a full disk${canMount ? "" : " (NOT RUN: mounting a tmpfs needs rights
       process.on("unhandledRejection", onUnhandled);
       try {
         const data = join(folder, "data");
-        // The engine is told that there is room, and does not see the disk fill up.
+        // The engine is told that there is space, and does not see the disk fill up.
         const files = { ...realFiles, freeBytes: async () => 1e9 };
         const options = { folder: data, tables, segmentBytes, lowBytes: 65_536, spaceIntervalMs: 0, files };
         const engine = await openLmdbEngine(options);

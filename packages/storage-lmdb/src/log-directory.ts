@@ -1,13 +1,13 @@
 /**
- * Finds the log, and moves it. The log is in `log` of the data folder, which may be a link to a folder on another disk.
+ * Finds the log, and moves it. The log is in `log` of the data directory, which may be a link to a directory on another disk.
  * **Invariant**: `log` always leads to the log in force, so that no version and no setting can overlook it. The caller holds the
- * folder's lock.
+ * directory's lock.
  *
- * To move a log, the engine copies it into a folder with a mark that names the data folder. It renames `log` to `log.moved`, and
+ * To move a log, the engine copies it into a directory with a mark that names the data directory. It renames `log` to `log.moved`, and
  * puts the link in its place. Then it removes the mark and the old log. After a crash, the next start sees from these names which
- * step was reached. A log that comes back to the data folder is copied to `log.back`, which then takes the name `log`.
+ * step was reached. A log that comes back to the data directory is copied to `log.back`, which then takes the name `log`.
  *
- * A log elsewhere has a file `owner` with the path of its data folder. A copy of the data folder leads to the same log, and must not write
+ * A log elsewhere has a file `owner` with the path of its data directory. A copy of the data directory leads to the same log, and must not write
  * to it.
  */
 import { constants, promises as fs } from "node:fs";
@@ -25,19 +25,19 @@ interface Log {
 const ASIDE = "log.moved";
 const BACK = "log.back";
 const OWNER = "owner";
-/** A file with this name marks a copy that is not the log yet. The file contains the path of the data folder that the copy is for. */
+/** A file with this name marks a copy that is not the log yet. The file contains the path of the data directory that the copy is for. */
 const MARK = "unfinished";
-/** The names that may go with the folder of a log that was moved. */
+/** The names that may go with the directory of a log that was moved. */
 export const OWN_NAME = new RegExp(`^(([0-9a-f]{12}|side-\\d)\\.log|.*\\.tmp|${OWNER}|${MARK})$`);
 /** How many bytes must stay free on the disk that a log is moved to. */
 const SPARE_BYTES = 128 * 1024 * 1024;
 
 /**
- * Makes `log` lead to the wanted folder, and moves the log there if it is elsewhere. A log that cannot be moved stays, with a
+ * Makes `log` lead to the wanted directory, and moves the log there if it is elsewhere. A log that cannot be moved stays, with a
  * warning.
- * @param wanted - The folder that should hold the log. Undefined: the log stays where it is.
- * @returns The folder that the log is in.
- * @throws {@link StorageError} `UNUSABLE` when the log cannot be found, or when a new log cannot be made in the wanted folder.
+ * @param wanted - The directory that should hold the log. Undefined: the log stays where it is.
+ * @returns The directory that the log is in.
+ * @throws {@link StorageError} `UNUSABLE` when the log cannot be found, or when a new log cannot be made in the wanted directory.
  */
 export async function placeLog(folder: string, wanted: string | undefined, logger?: Log): Promise<string> {
   const link = join(folder, "log");
@@ -45,7 +45,7 @@ export async function placeLog(folder: string, wanted: string | undefined, logge
   if (!(await exists(link)) && (await exists(aside))) await fs.rename(aside, link);
   await fs.rm(join(folder, BACK), { recursive: true, force: true });
   const home = join(await fs.realpath(folder), "log");
-  // A move removes the log's old folder. So a place inside that folder means the folder itself.
+  // A move removes the log's old directory. So a place inside that directory means the directory itself.
   const stays = wanted === undefined || `${await realPlace(wanted)}${sep}`.startsWith(`${await realPlace(link)}${sep}`);
   const asked = stays ? undefined : resolve(wanted) === resolve(folder) ? home : join(resolve(wanted), "log");
   if (!(await exists(link))) {
@@ -90,7 +90,7 @@ export async function asideOf(folder: string): Promise<readonly [name: string, f
   return !(await exists(link)) && (await exists(aside)) ? [link, aside] : undefined;
 }
 
-/** A file system that watches both disks. Its free room is that of the fuller disk. */
+/** A file system that watches both disks. Its free space is that of the fuller disk. */
 export function onTwoDisks(files: Files, logFolder: string): Files {
   return {
     open: (path, mode) => files.open(path, mode),
@@ -109,14 +109,14 @@ export function onTwoDisks(files: Files, logFolder: string): Files {
   };
 }
 
-/** Makes the link to `target`. Either there is no log yet, or the link was lost when the data folder was copied. */
+/** Makes the link to `target`. Either there is no log yet, or the link was lost when the data directory was copied. */
 async function begin(folder: string, link: string, target: string): Promise<void> {
   await clear(folder, target);
   const isKnown = await exists(join(folder, "meta"));
   if (!isKnown && (await namesIn(target)).length > 0) {
     throw new StorageError(
       "UNUSABLE",
-      `${target} holds the log of another data folder, and ${folder} is new. Choose another folder for the log. If the data of this server ` +
+      `${target} holds the log of another data directory, and ${folder} is new. Choose another directory for the log. If the data of this server ` +
         `was removed on purpose, remove ${target}, too. Nothing was changed.`,
     );
   }
@@ -127,14 +127,14 @@ async function begin(folder: string, link: string, target: string): Promise<void
   await sign(folder, target);
 }
 
-/** Refuses a log to which another data folder leads, of which this one is a copy. */
+/** Refuses a log to which another data directory leads, of which this one is a copy. */
 async function refuseCopy(folder: string, log: string): Promise<void> {
   const own = await fs.realpath(folder);
   const owner = await fs.readFile(join(log, OWNER), "utf8").catch(() => own);
   // Earlier releases did not flush the file, so a power cut may have left it empty or full of zeros.
   if (!isAbsolute(owner)) return;
   const isShared = log === (await fs.realpath(join(owner, "log")).catch(() => undefined));
-  if (isShared && !(await isSameFolder(owner, own))) {
+  if (isShared && !(await isSameDirectory(owner, own))) {
     throw new StorageError(
       "UNUSABLE",
       `${folder} is a copy of ${owner}, whose log is in ${log}. Copy the log, too, while both servers are stopped: ` +
@@ -150,8 +150,8 @@ async function sign(folder: string, log: string): Promise<void> {
   await replaceFile(join(log, OWNER), own).catch(() => {});
 }
 
-/** A container may see the same folder under another path. */
-async function isSameFolder(one: string, other: string): Promise<boolean> {
+/** A container may see the same directory under another path. */
+async function isSameDirectory(one: string, other: string): Promise<boolean> {
   const [a, b] = await Promise.all([fs.stat(one), fs.stat(other)]);
   return a.dev === b.dev && a.ino === b.ino;
 }
@@ -162,7 +162,7 @@ async function move(folder: string, from: string, link: string, place: string, i
   if (foreign !== undefined) throw new Error(`${join(from, foreign)} is no part of the log, so move it away first`);
   const target = isHome ? join(folder, BACK) : place;
   await clear(folder, target);
-  if ((await namesIn(target)).length > 0) throw new Error(`${target} holds the log of another data folder`);
+  if ((await namesIn(target)).length > 0) throw new Error(`${target} holds the log of another data directory`);
   await realFiles.makeFolder(target);
   const mark = join(target, MARK);
   await replaceFile(mark, await fs.realpath(folder));
@@ -172,7 +172,7 @@ async function move(folder: string, from: string, link: string, place: string, i
   const free = await realFiles.freeBytes(target);
   if (free < bytes + SPARE_BYTES) {
     await fs.rm(target, { recursive: true });
-    throw new Error(`there is room for ${free} bytes, and ${bytes + SPARE_BYTES} are needed`);
+    throw new Error(`there is space for ${free} bytes, and ${bytes + SPARE_BYTES} are needed`);
   }
   for (const name of names) {
     const copy = join(target, name);
@@ -189,7 +189,7 @@ async function move(folder: string, from: string, link: string, place: string, i
   await finish(place, aside);
 }
 
-/** Called when the log is in `target` for good. Removes what a move has left behind. */
+/** Called when the log is in `target` permanently. Removes what a move has left behind. */
 async function finish(target: string, aside: string): Promise<void> {
   const old = await fs.realpath(aside).catch(() => undefined);
   if (old !== undefined && old !== target) await fs.rm(old, { recursive: true, force: true });
@@ -200,7 +200,7 @@ async function finish(target: string, aside: string): Promise<void> {
   await realFiles.syncFolder(target);
 }
 
-/** Removes an unfinished copy that was made for this data folder. */
+/** Removes an unfinished copy that was made for this data directory. */
 async function clear(folder: string, target: string): Promise<void> {
   const marked = await fs.readFile(join(target, MARK), "utf8").catch(() => undefined);
   if (marked === (await fs.realpath(folder))) await fs.rm(target, { recursive: true });

@@ -1,4 +1,4 @@
-/** Finds the requests that are taken although the disk has little room: those that make room. */
+/** Finds the requests that are taken although the disk has little space: those that free space. */
 import {
   type JuteReader,
   KeeperOpCode,
@@ -9,7 +9,7 @@ import {
 } from "@rookery/protocol/client";
 
 /** Whether the request only deletes. `input` stands at the request's record. False if the request cannot be decoded. */
-export function makesRoom(opcode: number, input: JuteReader): boolean {
+export function freesSpace(opcode: number, input: JuteReader): boolean {
   if (opcode !== OpCode.multi && opcode !== KeeperOpCode.multi) return deletes(opcode);
   try {
     const operations = opcode === OpCode.multi ? operationsOf(input) : keeperWritesOf(opcode, input);

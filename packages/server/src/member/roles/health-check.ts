@@ -1,11 +1,11 @@
-/** Looks whether a member is fit, and acts on it. An unfit member leaves the lead to others. If its data is old, its clients go to others. */
+/** Looks whether a member is healthy, and acts on it. An unhealthy member leaves the lead to others. If its data is old, its clients go to others. */
 import type { Base } from "../base/base.ts";
 import type { Connections } from "../clients/connections.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Role } from "./role.ts";
 
 /** @param committingMs - How long the state commit under way has taken, in milliseconds; 0 if there is none. */
-export function lookAtFitness(
+export function checkHealth(
   { engine, tree, logger, turn }: Base,
   role: Role,
   replication: Replication,

@@ -12,7 +12,7 @@ import {
   StorageError,
   type Write,
 } from "@rookery/storage";
-import type { EngineOn, EngineWrite, Room } from "@rookery/storage/internal";
+import type { EngineOn, EngineWrite, SpaceBudget } from "@rookery/storage/internal";
 import {
   floorOf,
   headroomOf,
@@ -25,18 +25,18 @@ import {
   type Usage,
   wantsCompaction,
 } from "./budget.ts";
+import { PAGE_BYTES } from "./commit-space.ts";
 import type { Compactor } from "./compactor.ts";
 import type { Files } from "./files.ts";
 import type { LogFiles } from "./log.ts";
 import type { Logger } from "./logger.ts";
 import type { Readers } from "./readers.ts";
 import { recordBytes } from "./record.ts";
-import { PAGE_BYTES } from "./room.ts";
 import { BOOKS_BYTES, NO_PAGES } from "./state.ts";
 import type { State } from "./state-in-memory.ts";
 
-/** A new folder needs at least this many free bytes. Its log needs more, and asks for that itself. */
-export const NEW_FOLDER_BYTES_MIN = 1024 * 1024;
+/** A new directory needs at least this many free bytes. Its log needs more, and asks for that itself. */
+export const NEW_DIRECTORY_BYTES_MIN = 1024 * 1024;
 /**
  * A record takes about twice its length in the state: leaves may be half full, and large values are rounded up to pages. Some sizes take
  * three times. `wantsCommit` keeps that excess within the headroom.
@@ -47,22 +47,22 @@ const BYTES_PER_CHANGED_ROW = 4 * PAGE_BYTES;
 /** The least time between two compactions, in intervals of measurement: on a disk without headroom, and on others. */
 const COMPACTION_PAUSE = { short: 2, usual: 60 };
 
-export interface RoomOptions extends Limits {
+export interface SpaceOptions extends Limits {
   readonly files: Files;
-  /** How often to look at the free room, in milliseconds. With 0, only when room is taken. */
+  /** How often to look at the free space, in milliseconds. With 0, only when space is taken. */
   readonly intervalMs: number;
-  /** Whether overwriting takes new room. */
+  /** Whether overwriting takes new space. */
   readonly copiesOnWrite: boolean;
   /** Whether the state can use space that the log frees. */
   readonly isOneDisk: boolean;
   readonly logger: Logger | undefined;
 }
 
-/** What takes the room. */
+/** What takes the space. */
 export interface Judged {
   /** The engine on it, as soon as there is one. */
   readonly engine: Pick<EngineOn, "fail" | "log" | "onCompactionDue"> | undefined;
-  /** The data folder. */
+  /** The data directory. */
   readonly name: string;
   readonly log: LogFiles;
   readonly state: State;
@@ -72,18 +72,18 @@ export interface Judged {
   readonly statePath: string;
   /** Throws when the meta record would be too large. */
   assertMetaFits(meta: Meta): void;
-  /** Makes ready for an empty log behind `position`. Resolves to false when there is no room for its first segment. */
+  /** Makes ready for an empty log behind `position`. Resolves to false when there is no space for its first segment. */
   planRestart(position: LogPosition): Promise<boolean>;
   /** Removes the files of a state that is corrupt or was discarded, if there are any. */
   removeLostState(): Promise<void>;
 }
 
-export class DiskRoom implements Room {
+export class DiskSpace implements SpaceBudget {
   space: Space = "ok";
   freeBytes = Number.POSITIVE_INFINITY;
   stateBytes = 0;
   readonly #medium: Judged;
-  readonly #options: RoomOptions;
+  readonly #options: SpaceOptions;
   #pages = NO_PAGES;
   /** Bytes of the log's records that the state lacks, and their number at the last measurement. */
   #uncommittedBytes = 0;
@@ -97,7 +97,7 @@ export class DiskRoom implements Room {
   #mayCompact = false;
   #stopped = false;
 
-  constructor(medium: Judged, options: RoomOptions) {
+  constructor(medium: Judged, options: SpaceOptions) {
     this.#medium = medium;
     this.#options = options;
   }
@@ -187,7 +187,7 @@ export class DiskRoom implements Room {
     }
     let bytes = 0;
     for (const { payload } of write.entries) bytes += recordBytes(payload.length);
-    if ((bytes <= log.sureRoom || this.#mayGrowLog(bytes)) && this.#hasRoomWithin(bytes)) {
+    if ((bytes <= log.sureBytes || this.#mayGrowLog(bytes)) && this.#hasSpaceWithin(bytes)) {
       log.promisedBytes += bytes;
       this.#uncommittedBytes += bytes;
       if (this.#uncommittedBytes - this.#measuredBytes > stepOf(this.#options)) this.#lookSoon();
@@ -276,7 +276,7 @@ export class DiskRoom implements Room {
 
   /** The free space without which an installation may not write rows of `bytes`. */
   #spaceToStage(bytes: number): number {
-    return Math.max(NEW_FOLDER_BYTES_MIN, 2 * bytes) + floorOf(this.#options);
+    return Math.max(NEW_DIRECTORY_BYTES_MIN, 2 * bytes) + floorOf(this.#options);
   }
 
   async #refusalOfRestart(position: LogPosition): Promise<StorageError | undefined> {
@@ -285,11 +285,11 @@ export class DiskRoom implements Room {
   }
 
   #full(what: string): StorageError {
-    return new StorageError("FULL", `no room in ${this.#medium.name} for ${what}. Make room on that disk.`);
+    return new StorageError("FULL", `no disk space in ${this.#medium.name} for ${what}. Free some disk space.`);
   }
 
-  /** Whether there is room for records in an existing segment. Always true, unless overwriting zeros takes new room. */
-  #hasRoomWithin(bytes: number): boolean {
+  /** Whether there is space for records in an existing segment. Always true, unless overwriting zeros takes new space. */
+  #hasSpaceWithin(bytes: number): boolean {
     if (!this.#options.copiesOnWrite) return true;
     if (this.freeBytes - bytes < floorOf(this.#options)) return false;
     // Count these bytes as used until the next measurement.
@@ -465,8 +465,8 @@ export class DiskRoom implements Room {
   #judge(): Space {
     const { log } = this.#medium;
     const mayGrow = log.expectsSpare || (!log.wasRefused && this.nextSegmentBytes(false) > 0);
-    if (!mayGrow && log.sureRoom < smallSegmentOf(this.#options) / 2) return "none";
-    if (!this.#hasRoomWithin(0)) return "none";
+    if (!mayGrow && log.sureBytes < smallSegmentOf(this.#options) / 2) return "none";
+    if (!this.#hasSpaceWithin(0)) return "none";
     return mayGrow && takesNewData(this.#usage, this.#options) ? "ok" : "low";
   }
 }
