@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { removeDirectory } from "@rookery/testkit/cleanup";
 import { outputOf } from "@rookery/testkit/process";
-import { makeFolder } from "./processes.ts";
+import { makeDirectory } from "./processes.ts";
 import { progress } from "./progress.ts";
 import type { Git } from "./revision.ts";
 
@@ -19,11 +19,11 @@ export const git: Git = (...words) => outputOf(["git", "-C", root, ...words], { 
 
 /** @returns The program of the server as of this commit. */
 export async function buildOf(commit: string): Promise<string> {
-  const folder = join(builds, commit);
+  const directory = join(builds, commit);
   const program = join("apps", "rookery", "dist", "main.js");
-  if (existsSync(join(folder, program))) return join(folder, program);
+  if (existsSync(join(directory, program))) return join(directory, program);
   progress(`building ${commit.slice(0, 10)}, once`);
-  const fresh = makeFolder(builds);
+  const fresh = makeDirectory(builds);
   try {
     const archive = join(fresh, "sources.tar");
     await git("archive", "--output", archive, commit);
@@ -35,10 +35,10 @@ export async function buildOf(commit: string): Promise<string> {
     await outputOf(["pnpm", "--dir", fresh, ...install], { timeoutMs: BUILD_TIMEOUT_MS });
     const build = ["turbo", "run", "build", "--filter=rookery", "--output-logs=errors-only"];
     await outputOf(["pnpm", "--dir", fresh, "exec", ...build], { timeoutMs: BUILD_TIMEOUT_MS });
-    rmSync(folder, { recursive: true, force: true });
-    renameSync(fresh, folder);
+    rmSync(directory, { recursive: true, force: true });
+    renameSync(fresh, directory);
   } finally {
     removeDirectory(fresh);
   }
-  return join(folder, program);
+  return join(directory, program);
 }

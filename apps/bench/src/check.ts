@@ -10,7 +10,7 @@ import { buildOf, git } from "./builds.ts";
 import { CASES, type Case } from "./cases.ts";
 import { layOut, spread } from "./comparison.ts";
 import { machine } from "./machine.ts";
-import { makeFolder } from "./processes.ts";
+import { makeDirectory } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { type CpuPair, isSlower, ratiosOf } from "./regression.ts";
 import { acceptedSlower, revisionToCompare } from "./revision.ts";
@@ -34,7 +34,7 @@ export const CHECK_FLAGS = {
   against: text("commit to compare with (where the branch left main; on main, main a day before)", "commit"),
   rounds: wholeNumber("times that both are started and measured", 6, 4, 100),
   cases: someOf("which cases", Object.keys(CHECKED)),
-  data: text("folder for the servers' data (the system's temporary folder)", "folder"),
+  data: text("directory for the servers' data (the system's temporary directory)", "directory"),
   json: whether("print one JSON line instead of a table"),
 };
 
@@ -113,12 +113,12 @@ async function measure(
 
 /** Starts both for these cases alone: no two processes of one build are quite as fast. */
 async function measureStarted(sides: Sides, size: number, keys: readonly string[], { data }: Options) {
-  const folders = { before: makeFolder(data), after: makeFolder(data) };
+  const directories = { before: makeDirectory(data), after: makeDirectory(data) };
   const servers: { before: readonly Server[]; after: readonly Server[] } = { before: [], after: [] };
   try {
     [servers.before, servers.after] = await Promise.all([
-      startServers(sides.before, folders.before, size),
-      startServers(sides.after, folders.after, size),
+      startServers(sides.before, directories.before, size),
+      startServers(sides.after, directories.after, size),
     ]);
     await measureTwins(servers, CASES.mixed, { warmSeconds: 0, seconds: FIRST_SECONDS });
     const pairs: CpuPair[] = [];
@@ -129,8 +129,8 @@ async function measureStarted(sides: Sides, size: number, keys: readonly string[
     return pairs;
   } finally {
     await Promise.all([...servers.before, ...servers.after].map((server) => server.process.stop()));
-    removeDirectory(folders.before);
-    removeDirectory(folders.after);
+    removeDirectory(directories.before);
+    removeDirectory(directories.after);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * One client package at work in a process of its own: `depth` loops that each await an answer before they ask again.
- * Called as `client-worker NAME FOLDER PORT OPERATION DEPTH WARM SECONDS`; prints one line of JSON.
+ * Called as `client-worker NAME DIRECTORY PORT OPERATION DEPTH WARM SECONDS`; prints one line of JSON.
  */
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -18,8 +18,9 @@ interface Worker {
 const VALUE = Buffer.alloc(128, "x");
 const ZNODES = 1000;
 const SESSION_MS = 30_000;
-const [name = "", folder = "", port = "", operation = "", depth = "", warm = "", seconds = ""] = process.argv.slice(2);
-const packages = createRequire(join(folder, "package.json"));
+const [name = "", directory = "", port = "", operation = "", depth = "", warm = "", seconds = ""] =
+  process.argv.slice(2);
+const packages = createRequire(join(directory, "package.json"));
 const address = `127.0.0.1:${port}`;
 
 const open: Readonly<Record<string, () => Promise<Worker>>> = {

@@ -8,7 +8,7 @@ import { readFlags, seconds, text, whether, wholeNumber } from "@rookery/testkit
 import { NotRun, outputOf } from "@rookery/testkit/process";
 import { amount, layOut, median, spread, times } from "./comparison.ts";
 import { describeMachine, machine } from "./machine.ts";
-import { makeFolder } from "./processes.ts";
+import { makeDirectory } from "./processes.ts";
 import { progress, remaining } from "./progress.ts";
 import { rookery, startStandalone, untilOk, zookeeper } from "./servers.ts";
 
@@ -18,7 +18,7 @@ export const CLIENTS_FLAGS = {
   seconds: seconds("measured in each run", 5, 0.1),
   warm: seconds("not measured before it", 2, 0),
   zookeeper: whether("against Apache ZooKeeper instead of Rookery"),
-  data: text("folder for the server's data (the system's temporary folder)", "folder"),
+  data: text("directory for the server's data (the system's temporary directory)", "directory"),
   json: whether("print one JSON line instead of a table"),
 };
 
@@ -47,8 +47,8 @@ export async function clients(words: readonly string[]): Promise<number> {
   const options = readFlags(words, CLIENTS_FLAGS);
   await installOthers();
   const subject = options.zookeeper ? await zookeeper("1000m") : rookery();
-  const folder = makeFolder(options.data);
-  const server = await startStandalone(subject, folder);
+  const directory = makeDirectory(options.data);
+  const server = await startStandalone(subject, directory);
   await untilOk(server);
   const results = empty();
   const runs = options.rounds * OPERATIONS.length * NAMES.length;
@@ -67,7 +67,7 @@ export async function clients(words: readonly string[]): Promise<number> {
     }
   }
   await server.process.stop();
-  removeDirectory(folder);
+  removeDirectory(directory);
   const { depth } = options;
   if (options.json) {
     process.stdout.write(`${JSON.stringify({ machine: machine(), server: subject.name, depth, results })}\n`);
@@ -107,7 +107,7 @@ function table(results: Results): string {
   return layOut(rows);
 }
 
-/** By npm, into a folder that is nobody's workspace. */
+/** By npm, into a directory that is nobody's workspace. */
 async function installOthers(): Promise<void> {
   const stamp = join(packages, `.${Object.values(OTHERS).join("-")}`);
   if (existsSync(stamp)) return;

@@ -38,14 +38,14 @@ async function build(): Promise<void> {
   writeFileSync(stamp, "");
 }
 
-async function launch(folder: string, size: number): Promise<readonly Server[]> {
+async function launch(directory: string, size: number): Promise<readonly Server[]> {
   const members: { readonly name: string; readonly client: number; readonly peer: number }[] = [];
   for (let i = 1; i <= size; i++) members.push({ name: `m${i}`, client: await freePort(), peer: await freePort() });
   const cluster = members.map(({ name, peer }) => `${name}=${url(peer)}`).join(",");
   const servers = members.map(({ name, client, peer }): Server => {
     const flags = {
       name,
-      "data-dir": join(folder, name),
+      "data-dir": join(directory, name),
       "listen-client-urls": url(client),
       "advertise-client-urls": url(client),
       "listen-peer-urls": url(peer),

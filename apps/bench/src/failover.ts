@@ -12,7 +12,7 @@ import { Connection, nameOfError, pipeline } from "./connection.ts";
 import { sleep } from "./generator.ts";
 import { describeMachine, machine } from "./machine.ts";
 import { Pauses } from "./pauses.ts";
-import { IN_MEMORY, isInMemory, makeFolder } from "./processes.ts";
+import { IN_MEMORY, isInMemory, makeDirectory } from "./processes.ts";
 import { progress, remaining } from "./progress.ts";
 import { payload } from "./requests.ts";
 import {
@@ -36,7 +36,7 @@ export const FAILOVER_FLAGS = {
   steady: seconds("seconds of load before anything is killed", 2, 0.5),
   down: seconds("seconds that a killed follower is gone: what is written meanwhile it has to catch up", 1, 0),
   heap: text("ZooKeeper's -Xmx, or default for the JVM's own choice (1000m, as zkServer.sh)", "size"),
-  data: text("folder for the servers' data (the system's temporary folder)", "folder"),
+  data: text("directory for the servers' data (the system's temporary directory)", "directory"),
   control: whether("ZooKeeper in Rookery's place as well: what the comparison makes of two that are the same"),
   json: whether("print one JSON line instead of a table"),
 };
@@ -90,11 +90,11 @@ function readFailoverFlags(words: readonly string[]) {
 }
 
 export async function measureFailover(subject: Subject, options: Failover): Promise<readonly Round[]> {
-  const folder = makeFolder(options.data);
-  if (isInMemory(folder)) progress(IN_MEMORY);
+  const directory = makeDirectory(options.data);
+  if (isInMemory(directory)) progress(IN_MEMORY);
   const servers: Server[] = [];
   try {
-    const plans = await planEnsemble(subject, folder, options.servers);
+    const plans = await planEnsemble(subject, directory, options.servers);
     progress(`starting ${options.servers} servers of ${subject.name}`);
     for (const plan of plans) servers.push(launch(plan));
     const ensemble = { plans, servers };
@@ -109,7 +109,7 @@ export async function measureFailover(subject: Subject, options: Failover): Prom
     return rounds;
   } finally {
     await Promise.all(servers.map((server) => server.process.stop()));
-    removeDirectory(folder);
+    removeDirectory(directory);
   }
 }
 

@@ -12,7 +12,7 @@ import { Connection } from "./connection.ts";
 import { FLOODS, type Flood, type FloodName } from "./floods.ts";
 import { Tape } from "./requests.ts";
 
-export interface FloodOrder {
+export interface FloodJob {
   readonly name: FloodName;
   readonly server: Address;
   /** Counts the successful requests. */
@@ -24,7 +24,7 @@ const RECONNECT_PAUSE_MS = 10;
 // A noisy client has a machine of its own, so this thread gives way to the servers and the quiet clients. Only Linux has priorities by thread.
 if (process.platform === "linux") setPriority(constants.priority.PRIORITY_LOW);
 
-const { name, server, answered } = workerData as FloodOrder;
+const { name, server, answered } = workerData as FloodJob;
 const flood: Flood = FLOODS[name];
 const tape = new Tape(flood.depth, flood.depth, (out, xid) => {
   requestHeader.encode(out, { xid, type: flood.opcode });

@@ -28,7 +28,7 @@ export async function flushes(words: readonly string[]): Promise<number> {
   const subjects = { reference, ours: await peerOf("rookery", "1000m") };
   const outcomes: Outcome[] = [];
   for (const flushUs of options.flush.map(Number)) {
-    const { folder: data, flushMs, remove } = slowDisk(flushUs);
+    const { directory: data, flushMs, remove } = slowDisk(flushUs);
     for (const servers of options.servers.map(Number)) {
       const runs = await takeTurns({ ...options, ...TURNS, servers, data }, [CASES.single], subjects);
       outcomes.push({ flushMs, servers, runs });

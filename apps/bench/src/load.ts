@@ -23,7 +23,7 @@ export const LOAD_FLAGS = {
     10_000_000,
   ),
   idle: wholeNumber("further sessions, which only stay", 0, 0, 100_000),
-  pids: processIds("the servers' processes on this machine: tells the CPU time they take for an operation"),
+  pids: processIds("the servers' processes on this machine: to report the CPU time they take for an operation"),
   prefix: znodePath("the znode below which it all happens", "/rookery-bench"),
 };
 

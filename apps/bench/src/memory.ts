@@ -5,7 +5,7 @@ import { readFlags, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
 import { amount, count, layOut, times, timesBetter } from "./comparison.ts";
 import { describeMachine, machine } from "./machine.ts";
-import { makeFolder } from "./processes.ts";
+import { makeDirectory } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { type Resident, residentAfterRest } from "./resident.ts";
 import { rookery, type Server, type Subject, startStandalone, untilAnswered, untilOk, zookeeper } from "./servers.ts";
@@ -17,7 +17,7 @@ export const MEMORY_FLAGS = {
   heap: text("ZooKeeper's -Xmx (1000m, as zkServer.sh)", "size"),
   "default-heap": whether("measure ZooKeeper a second time, with the heap the JVM chooses"),
   crash: whether("before the restart, kill the servers instead of asking them to stop"),
-  data: text("folder for the servers' data (the system's temporary folder)", "folder"),
+  data: text("directory for the servers' data (the system's temporary directory)", "directory"),
   json: whether("print one JSON line instead of a table"),
 };
 
@@ -56,17 +56,17 @@ interface Tree {
 }
 
 async function measure(subject: Subject, tree: Tree): Promise<Measured> {
-  const folder = makeFolder(tree.data);
+  const directory = makeDirectory(tree.data);
   let server: Server | undefined;
   try {
     progress(`starting ${subject.name}`);
-    server = await startStandalone(subject, folder);
+    server = await startStandalone(subject, directory);
     await untilAnswered(server, "/");
     const createsPerSecond = await fill(server, subject.name, tree);
     const filled = await residentAfterRest(server);
     progress(`restarting ${subject.name}`);
     await (tree.crash ? server.process.kill() : server.process.stop());
-    server = await startStandalone(subject, folder);
+    server = await startStandalone(subject, directory);
     await untilOk(server);
     const untilOkSeconds = (performance.now() - server.startedAt) / 1000;
     await untilAnswered(server, pathOf(tree.nodes - 1));
@@ -75,7 +75,7 @@ async function measure(subject: Subject, tree: Tree): Promise<Measured> {
     return { name: subject.name, createsPerSecond, filled, untilOkSeconds, untilAnsweredSeconds, restarted };
   } finally {
     await server?.process.stop();
-    removeDirectory(folder);
+    removeDirectory(directory);
   }
 }
 

@@ -6,11 +6,11 @@ import { type Client, connect } from "@rookery/client";
 import { removeDirectory } from "@rookery/testkit/cleanup";
 import { readFlags, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import type { Address } from "./arguments.ts";
-import type { FloodOrder } from "./flood-worker.ts";
+import type { FloodJob } from "./flood-worker.ts";
 import { FLOODS, type FloodName, LIST_PATHS, NOISY_PATH } from "./floods.ts";
 import { Histogram } from "./histogram.ts";
 import { describeMachine, machine } from "./machine.ts";
-import { makeFolder } from "./processes.ts";
+import { makeDirectory } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { modesOf, rookery, type Server, type Subject, startServers, untilLed, zookeeper } from "./servers.ts";
 
@@ -68,11 +68,11 @@ function table(measured: readonly Measured[]): string {
 }
 
 async function measure(subject: Subject, options: Options): Promise<Measured[]> {
-  const folder = makeFolder(options.data);
+  const directory = makeDirectory(options.data);
   let servers: readonly Server[] = [];
   try {
     progress(`starting ${subject.name}`);
-    servers = await startServers(subject, folder, 3);
+    servers = await startServers(subject, directory, 3);
     await prepare(await serverThatIs("leader", servers), options.floods.includes("lists") ? options.children : 0);
     const measured: Measured[] = [];
     for (const flood of options.floods as readonly FloodName[]) {
@@ -83,7 +83,7 @@ async function measure(subject: Subject, options: Options): Promise<Measured[]> 
     return measured;
   } finally {
     await Promise.all(servers.map(({ process }) => process.kill()));
-    removeDirectory(folder);
+    removeDirectory(directory);
   }
 }
 
@@ -113,16 +113,16 @@ async function beside(name: FloodName, servers: readonly Server[], { warm, secon
   const [leader, follower] = [await serverThatIs("leader", servers), await serverThatIs("follower", servers)];
   // Reads and writes have their own sessions, since a read waits for its session's write.
   const quiet = await Promise.all([leader, leader, follower, follower].map(connectTo));
-  const order: FloodOrder = { name, server: leader, answered: new Int32Array(new SharedArrayBuffer(4)) };
-  const worker = new Worker(new URL("flood-worker.js", import.meta.url), { workerData: order });
+  const job: FloodJob = { name, server: leader, answered: new Int32Array(new SharedArrayBuffer(4)) };
+  const worker = new Worker(new URL("flood-worker.js", import.meta.url), { workerData: job });
   const failed = once(worker, "error").then(([error]) => Promise.reject(error));
   const run = async () => {
     await once(worker, "message");
     await sleep(warm * 1000);
-    const before = Atomics.load(order.answered, 0);
+    const before = Atomics.load(job.answered, 0);
     const all = new Histogram();
     const [after, ...p99Ms] = await Promise.all([
-      sleep(seconds * 1000).then(() => Atomics.load(order.answered, 0)),
+      sleep(seconds * 1000).then(() => Atomics.load(job.answered, 0)),
       ...quiet.map((zk, at) => p99Of(zk, at % 2 === 1, seconds, all)),
     ]);
     return { floodPerSecond: (after - before) / seconds, p99Ms: [...p99Ms, all.percentileUs(0.99) / 1000] };

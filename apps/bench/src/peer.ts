@@ -10,7 +10,7 @@ export interface Peer {
   /** It knows only reads and writes of data. */
   readonly isPlainOnly?: boolean;
   /** One server, or an ensemble of so many. Resolves when all of it serves. */
-  launch(folder: string, size: number): Promise<readonly Server[]>;
+  launch(directory: string, size: number): Promise<readonly Server[]>;
   /** "standalone", "leader", "follower"; undefined if a server says nothing. */
   modes(servers: readonly Server[]): Promise<readonly (string | undefined)[]>;
 }

@@ -34,7 +34,12 @@ export async function peerOf(word: string, heap: string): Promise<Peer> {
 }
 
 function started(subject: Subject): Peer {
-  return { name: subject.name, subject, launch: (folder, size) => startServers(subject, folder, size), modes: modesOf };
+  return {
+    name: subject.name,
+    subject,
+    launch: (directory, size) => startServers(subject, directory, size),
+    modes: modesOf,
+  };
 }
 
 /** Servers that somebody else has started, and will stop. */

@@ -13,8 +13,8 @@ const STAT_UTIME = 11;
 const STAT_STIME = 12;
 const TMPFS = 0x0102_1994;
 
-/** A new folder for data, in the one given, which is made if it is not there, or the system's own for such things. */
-export function makeFolder(parent: string | undefined): string {
+/** A new directory for data, in the one given, which is made if it is not there, or the system's own for such things. */
+export function makeDirectory(parent: string | undefined): string {
   const within = parent === undefined ? tmpdir() : fromCaller(parent);
   try {
     mkdirSync(within, { recursive: true });
@@ -24,14 +24,14 @@ export function makeFolder(parent: string | undefined): string {
   return temporaryDirectory("rookery-bench-", within);
 }
 
-export const IN_MEMORY = "the data folder is in memory, where durable writes cost nothing: see --data";
+export const IN_MEMORY = "the data directory is in memory, where durable writes cost nothing: see --data";
 
 /** Where a write costs nothing, a comparison of durable writes says nothing. */
-export function isInMemory(folder: string): boolean {
-  return statfsSync(folder).type === TMPFS;
+export function isInMemory(directory: string): boolean {
+  return statfsSync(directory).type === TMPFS;
 }
 
-/** A path as whoever typed the command means it: pnpm runs scripts in the package's folder. */
+/** A path as whoever typed the command means it: pnpm runs scripts in the package's directory. */
 export function fromCaller(path: string): string {
   return resolve(process.env.INIT_CWD ?? process.cwd(), path);
 }

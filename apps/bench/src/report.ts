@@ -24,7 +24,7 @@ export const REPORT_FLAGS = {
   warm: seconds("seconds of load before that", 1, 0),
   against: text(`${PEERS_HELP} (zookeeper)`, "peer"),
   with: text("the same, for Rookery's side (rookery: this work tree)", "peer"),
-  data: text("folder for both servers' data (the system's temporary folder)", "folder"),
+  data: text("directory for both servers' data (the system's temporary directory)", "directory"),
   json: whether("print one JSON line as well"),
 };
 

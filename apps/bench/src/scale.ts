@@ -6,7 +6,7 @@ import { NotRun } from "@rookery/testkit/process";
 import { amount, count, layOut, times } from "./comparison.ts";
 import { settle } from "./connection.ts";
 import { describeMachine, machine } from "./machine.ts";
-import { makeFolder } from "./processes.ts";
+import { makeDirectory } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { residentAfterRest } from "./resident.ts";
 import { rookery, type Server, type Subject, startStandalone, untilAnswered, zookeeper } from "./servers.ts";
@@ -17,7 +17,7 @@ export const SCALE_FLAGS = {
   percent: wholeNumber("percent of the full amounts, for a short run", 100, 1, 100),
   minutes: wholeNumber("minutes after which a server is given up with one amount", 10, 1, 1000),
   heap: text("ZooKeeper's -Xmx, or default for the JVM's own choice (default)", "size"),
-  data: text("folder for the servers' data (the system's temporary folder)", "folder"),
+  data: text("directory for the servers' data (the system's temporary directory)", "directory"),
   json: whether("print one JSON line instead of a table"),
 };
 
@@ -66,8 +66,8 @@ async function measure(
   { data, minutes }: { readonly data: string | undefined; readonly minutes: number },
 ): Promise<Measured> {
   progress(`${subject.name}: ${count(many)} ${size.unit}`);
-  const folder = makeFolder(data);
-  const start = () => startStandalone(subject, folder, { maxSessionTimeout: SESSION_TIMEOUT_MS });
+  const directory = makeDirectory(data);
+  const start = () => startStandalone(subject, directory, { maxSessionTimeout: SESSION_TIMEOUT_MS });
   const measured: Measured = { figures: {} };
   let server: Server = await start();
   const { promise: late, reject } = settle<never>();
@@ -101,7 +101,7 @@ async function measure(
   } finally {
     clearTimeout(timer);
     await server.process.kill();
-    removeDirectory(folder);
+    removeDirectory(directory);
   }
   return measured;
 }

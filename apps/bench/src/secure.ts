@@ -15,15 +15,15 @@ let context: SecureContext | undefined;
 
 /** From here on servers are started with TLS, and asked over it. */
 export async function useTls(): Promise<void> {
-  const folder = temporaryDirectory("bench-tls-");
-  await outputOf(rookeryCommand(["certs", "--dir", folder]));
-  process.env[VARIABLE] = folder;
+  const directory = temporaryDirectory("bench-tls-");
+  await outputOf(rookeryCommand(["certs", "--dir", directory]));
+  process.env[VARIABLE] = directory;
 }
 
 /** The settings of both servers that differ from those of a plain client port. */
 export function clientSettings(port: number): Settings {
-  const folder = process.env[VARIABLE];
-  if (folder === undefined) return {};
+  const directory = process.env[VARIABLE];
+  if (directory === undefined) return {};
   return {
     clientPort: undefined,
     clientPortAddress: undefined,
@@ -32,16 +32,16 @@ export function clientSettings(port: number): Settings {
     serverCnxnFactory: "org.apache.zookeeper.server.NettyServerCnxnFactory",
     // As fast as it can be there: netty-tcnative is among its jars.
     "ssl.sslProvider": "OPENSSL",
-    "ssl.keyStore.location": join(folder, "server.pem"),
-    "ssl.trustStore.location": join(folder, "ca.pem"),
+    "ssl.keyStore.location": join(directory, "server.pem"),
+    "ssl.trustStore.location": join(directory, "ca.pem"),
   };
 }
 
 export function dial({ host, port }: Address): Socket {
-  const folder = process.env[VARIABLE];
-  if (folder === undefined) return connectPlain({ host, port, noDelay: true });
-  const pem = readFileSync(join(folder, "client.pem"));
-  context ??= createSecureContext({ ca: readFileSync(join(folder, "ca.pem")), cert: pem, key: pem });
+  const directory = process.env[VARIABLE];
+  if (directory === undefined) return connectPlain({ host, port, noDelay: true });
+  const pem = readFileSync(join(directory, "client.pem"));
+  context ??= createSecureContext({ ca: readFileSync(join(directory, "ca.pem")), cert: pem, key: pem });
   const socket = connect({ host, port, secureContext: context });
   socket.setNoDelay(true);
   return socket;

@@ -59,10 +59,12 @@ export function launch(plan: kit.Server): Server {
   return { address: { host: HOST, port: plan.port }, startedAt: performance.now(), process: plan.start().process };
 }
 
-/** One server, or an ensemble of so many, in a folder of its own. Resolves when all of it serves. */
-export async function startServers(subject: Subject, folder: string, size: number): Promise<readonly Server[]> {
+/** One server, or an ensemble of so many, in a directory of its own. Resolves when all of it serves. */
+export async function startServers(subject: Subject, directory: string, size: number): Promise<readonly Server[]> {
   const servers =
-    size === 1 ? [await startStandalone(subject, folder)] : (await planEnsemble(subject, folder, size)).map(launch);
+    size === 1
+      ? [await startStandalone(subject, directory)]
+      : (await planEnsemble(subject, directory, size)).map(launch);
   await Promise.all(servers.map((server) => untilAnswered(server, "/")));
   if (size > 1) await untilLed(servers);
   return servers;

@@ -11,10 +11,10 @@ import { fileURLToPath } from "node:url";
 import { atExit } from "@rookery/testkit/cleanup";
 import { NotRun } from "@rookery/testkit/process";
 import { median } from "./comparison.ts";
-import { makeFolder } from "./processes.ts";
+import { makeDirectory } from "./processes.ts";
 
 export interface SlowDisk {
-  readonly folder: string;
+  readonly directory: string;
   /** The median of small durable writes, one after the other, as measured. */
   readonly flushMs: number;
   remove(): void;
@@ -27,7 +27,7 @@ const TRIES_MAX = 8;
 
 /** @throws NotRun where the machine cannot make one. */
 export function slowDisk(flushUs: number): SlowDisk {
-  const home = makeFolder(undefined);
+  const home = makeDirectory(undefined);
   must("cc", "-O2", "-o", join(home, "slow-disk"), source);
   // The way through the kernel takes time, too. Each disk shows how much, until one is right.
   for (let delayUs = flushUs, tries = 1; ; tries++) {
@@ -40,27 +40,27 @@ export function slowDisk(flushUs: number): SlowDisk {
 }
 
 function mountDisk(home: string, delayUs: number): SlowDisk {
-  const [file, folder] = [join(home, "device"), join(home, "mounted")];
+  const [file, directory] = [join(home, "device"), join(home, "mounted")];
   writeFileSync(file, "");
-  mkdirSync(folder, { recursive: true });
-  const remove = atExit(() => spawnSync("umount", ["--lazy", folder]));
+  mkdirSync(directory, { recursive: true });
+  const remove = atExit(() => spawnSync("umount", ["--lazy", directory]));
   must(join(home, "slow-disk"), file, `${delayUs}`);
   let device: string | undefined;
   try {
     device = must("losetup", "--find", "--show", "--direct-io=on", file);
     must("mkfs.ext4", "-q", "-E", "nodiscard,assume_storage_prezeroed=1", device);
     // A write is durable when it is answered, so no flush of a cache follows it.
-    must("mount", "-o", "barrier=0", device, folder);
+    must("mount", "-o", "barrier=0", device, directory);
   } finally {
     // Both stay while they are in use. Then they go by themselves, and the program with them.
     if (device !== undefined) spawnSync("losetup", ["--detach", device]);
     spawnSync("umount", ["--lazy", file]);
   }
-  return { folder, flushMs: measureFlush(folder), remove };
+  return { directory, flushMs: measureFlush(directory), remove };
 }
 
-function measureFlush(folder: string): number {
-  const path = join(folder, "probe");
+function measureFlush(directory: string): number {
+  const path = join(directory, "probe");
   const file = openSync(path, constants.O_WRONLY | constants.O_CREAT | constants.O_DSYNC);
   const bytes = Buffer.alloc(256, 1);
   const times = Array.from({ length: PROBES }, () => {

@@ -19,7 +19,7 @@ import { Connection, settle } from "./connection.ts";
 import { sleep, xorshift } from "./generator.ts";
 import { Lane } from "./lane.ts";
 import { describeMachine, machine } from "./machine.ts";
-import { makeFolder } from "./processes.ts";
+import { makeDirectory } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { payload, type Requests } from "./requests.ts";
 import { type Resident, residentAfterRest } from "./resident.ts";
@@ -32,7 +32,7 @@ export const SOAK_FLAGS = {
   nodes: wholeNumber("znodes", 1_000_000, 1000, 100_000_000),
   rate: wholeNumber("requests a second for each server", 2000, 1, 1_000_000),
   heap: text("ZooKeeper's -Xmx (3g)", "size"),
-  data: text("folder for the servers' data (the system's temporary folder)", "folder"),
+  data: text("directory for the servers' data (the system's temporary directory)", "directory"),
   json: whether("print one JSON line instead of a table"),
 };
 
@@ -86,7 +86,7 @@ async function prepare(
   subject: Subject,
   { nodes, data }: { readonly nodes: number; readonly data: string | undefined },
 ): Promise<Side> {
-  const server = await startStandalone(subject, makeFolder(data), { "autopurge.purgeInterval": 1 });
+  const server = await startStandalone(subject, makeDirectory(data), { "autopurge.purgeInterval": 1 });
   await untilAnswered(server, "/");
   await fill(server, subject.name, { nodes, size: SIZE });
   return { server, tally: new Tally([]), minutes: [] };

@@ -10,7 +10,7 @@ import { outputOf } from "@rookery/testkit/process";
 import { type Case, isPlain } from "./cases.ts";
 import { sleep } from "./generator.ts";
 import type { Peer } from "./peer.ts";
-import { type CpuTime, cpuSeconds, cpuTime, fromCaller, IN_MEMORY, isInMemory, makeFolder } from "./processes.ts";
+import { type CpuTime, cpuSeconds, cpuTime, fromCaller, IN_MEMORY, isInMemory, makeDirectory } from "./processes.ts";
 import { progress, remaining } from "./progress.ts";
 import type { Server } from "./servers.ts";
 import type { Report, ServerCpu } from "./tally.ts";
@@ -76,17 +76,17 @@ export async function takeTurns<Name extends string>(
     if (unable)
       throw new UsageError(`the load on ${name} can only be reads and writes, not "${unable.name}": see --cases`);
   }
-  const folders = peers.map(() => makeFolder(options.data));
-  if (folders.some(isInMemory)) progress(IN_MEMORY);
+  const directories = peers.map(() => makeDirectory(options.data));
+  if (directories.some(isInMemory)) progress(IN_MEMORY);
   progress(`starting ${peers.map(([, { name }]) => name).join(" and ")}`);
   const sides: Started<Name>[] = [];
   try {
     for (const [at, [side, peer]] of peers.entries())
-      sides.push({ side: side as Name, peer, servers: await peer.launch(folders[at] as string, options.servers) });
+      sides.push({ side: side as Name, peer, servers: await peer.launch(directories[at] as string, options.servers) });
     return await runAll(options, cases, sides);
   } finally {
     await Promise.all(sides.flatMap(({ servers }) => servers).map((server) => server.process.stop()));
-    for (const folder of folders) removeDirectory(folder);
+    for (const directory of directories) removeDirectory(directory);
   }
 }
 

@@ -26,7 +26,7 @@ export const VERSUS_FLAGS = {
   keys: wholeNumber("znodes read and written", 1000, 1, 10_000_000),
   heap: text("ZooKeeper's -Xmx, or default for the JVM's own choice (1000m, as zkServer.sh)", "size"),
   generator: text("another generator to use: takes -h -c -d -t -w -r -s -k, prints the same JSON", "path"),
-  data: text("folder for both servers' data (the system's temporary folder)", "folder"),
+  data: text("directory for both servers' data (the system's temporary directory)", "directory"),
   flush: wholeNumber(
     "microseconds of a flush, on a disk that is made for the run; 0: the disk of --data",
     0,
@@ -47,7 +47,7 @@ export async function versus(words: readonly string[]): Promise<number> {
   const reference = await peerOf(options.against ?? "zookeeper", options.heap ?? "1000m");
   const ours = options.control ? reference : await peerOf(options.with ?? "rookery", options.heap ?? "1000m");
   const subjects = { reference, ours };
-  const data = options.flush > 0 ? slowDisk(options.flush).folder : options.data;
+  const data = options.flush > 0 ? slowDisk(options.flush).directory : options.data;
   const runs = await takeTurns({ ...options, data }, cases, subjects);
   report(options, subjects, runs);
   return runs.some((run) => run.report.errors > 0) ? 1 : 0;
