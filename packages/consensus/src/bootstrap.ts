@@ -318,9 +318,9 @@ export class Bootstrap {
       context.fail(
         "emptied",
         `This server's data is empty, but server ${from} belongs to an ensemble that does not know this disk. If the data ` +
-          "was lost, a vote of this server could undo what was acknowledged, so it does not take part. Restore its data folder. " +
-          `Or, if server ${context.sid} is new to the ensemble or its data is gone for good, put an empty file called initialize ` +
-          "into the data folder and start it again: it takes its data from the others, whose data folders must stay as they are.",
+          "was lost, a vote of this server could undo what was acknowledged, so it does not take part. Restore its data directory. " +
+          `Or, if server ${context.sid} is new to the ensemble or its data is permanently lost, put an empty file called initialize ` +
+          "into the data directory and start it again: it takes its data from the others, whose data directories must stay as they are.",
       );
       return;
     }
@@ -343,7 +343,7 @@ export class Bootstrap {
       "rolledBack",
       `This server's data is older than what it had acknowledged: ${evidence}. It was probably restored from a copy, or its disk ` +
         "loses writes. It does not take part. Restore the newest data; or, if a quorum of the others is certainly intact, empty " +
-        "the data folder but for myid, and put an empty file called initialize into it.",
+        "the data directory but for myid, and put an empty file called initialize into it.",
     );
   }
 }

@@ -262,7 +262,7 @@ export class Follower {
     this.context.fail(
       "diverged",
       `The leader, server ${this.leader}, has entry ${nameOf(theirs)} where this server has committed ${nameOf(own)}. One of the two ` +
-        "disks holds what was never agreed on. This server stops, so that nobody is told both. Keep both data folders for analysis.",
+        "disks holds what was never agreed on. This server stops, so that no client sees both. Keep both data directories for analysis.",
     );
   }
 
