@@ -52,4 +52,4 @@ const PERCENTILES = [
 export type Told = MetricValue;
 
 /** @deprecated Use {@link formatMetricValue}. */
-export const told: typeof formatMetricValue = formatMetricValue;
+export const told: typeof formatMetricValue = (value) => formatMetricValue(value);
