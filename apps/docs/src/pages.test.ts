@@ -64,7 +64,7 @@ describe("the pages", () => {
     const figures = paragraph?.[0].match(/(?<![\d.])\d+\.\d+(?![\d.])/g) ?? [];
     expect(figures.length).toBeGreaterThan(3);
     const [, measured = ""] = readFileSync(new URL("../../bench/README.md", import.meta.url), "utf8").split(
-      "\n## Figures\n",
+      "\n## Results\n",
     );
     const cells = new Set(measured.match(/\d+\.\d+/g));
     expect(figures.filter((figure) => !cells.has(figure))).toEqual([]);
