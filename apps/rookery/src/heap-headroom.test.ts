@@ -9,7 +9,7 @@ test("a small heap on a large machine may grow severalfold", () => {
 
 test("V8 decides in a small container, and for a large heap", () => {
   expect(growthPercent(20 * MIB, 256 * MIB)).toBe(0);
-  expect(growthPercent(20 * MIB, 512 * MIB)).toBe(0);
+  expect(growthPercent(20 * MIB, 1024 * MIB)).toBe(0);
   expect(growthPercent(500 * MIB, 65_536 * MIB)).toBe(0);
 });
 

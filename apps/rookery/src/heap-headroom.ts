@@ -8,7 +8,7 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 const MIB = 2 ** 20;
 const HEADROOM_BYTES_MAX = 96 * MIB;
 /** The share of the process's memory that garbage may take, and the memory below which there is none to spare. */
-const HEADROOM_SHARE = 0.05;
+const HEADROOM_SHARE = 0.03;
 const BASE_BYTES = 160 * MIB;
 const STEP_PERCENT = 50;
 /** V8's own choice is as good below this. */
@@ -22,7 +22,10 @@ export function growthPercent(oldBytes: number, processBytes: number): number {
   return percent < PERCENT_MIN ? 0 : percent;
 }
 
-/** V8 takes only a percentage, so this adjusts it as the heap grows. An operator's own flag stays in force. */
+/**
+ * V8 takes only a percentage, so this adjusts it as the heap grows. A heap that grows severalfold between two samples gets more headroom for
+ * one collection, which is why the share is small. An operator's own flag stays in force.
+ */
 export function keepHeapHeadroom(): void {
   if (process.execArgv.some((flag) => /^--heap[-_]growing[-_]percent/.test(flag))) return;
   const processBytes = Math.min(totalmem(), process.constrainedMemory() || totalmem());
@@ -35,6 +38,5 @@ export function keepHeapHeadroom(): void {
     if (percent !== current) setFlagsFromString(`--heap-growing-percent=${percent}`);
     current = percent;
   };
-  adjust();
   setInterval(adjust, SAMPLE_MS).unref();
 }

@@ -14,6 +14,15 @@ function resolved(variables: Record<string, string>) {
 }
 
 describe("the members in the environment", () => {
+  it.each(["", " ", "\n", '""', ","])(
+    "are read from the deprecated name while ROOKERY_MEMBERS is blank: %j",
+    (blank) => {
+      expect(resolved({ ROOKERY_SERVERS: LINES, ROOKERY_MEMBERS: blank })).toEqual(
+        resolved({ ROOKERY_SERVERS: LINES }),
+      );
+    },
+  );
+
   it.each(["ROOKERY_MEMBERS", "ROOKERY_SERVERS"])("are read from %s", (name) => {
     expect(resolved({ [name]: LINES })).toEqual({ hosts: ["a", "b", "c"], ignored: [] });
   });

@@ -65,7 +65,8 @@ function fromServersVariable(given: Assignment, variables: ConfigurationInput["v
   const { variable } = NUMBERED.server;
   if (CONNECT_STRING.test(given.value))
     return [idle(given, `it is a connect string for the shell. Rename it to ${CONNECT_VARIABLE}`)];
-  return variables[variable] ? [idle(given, `${variable} takes precedence`)] : numberedLines("server", given);
+  const isGiven = /[^\s,]/.test(typed(variables[variable] ?? "").value);
+  return isGiven ? [idle(given, `${variable} takes precedence`)] : numberedLines("server", given);
 }
 
 /**

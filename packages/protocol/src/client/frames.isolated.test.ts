@@ -138,3 +138,19 @@ function refusalOf(hex: string, step = 4): number | undefined {
   }
   return undefined;
 }
+
+it("never writes again to the memory of a frame that it has released", () => {
+  const frameOf = (byte: number) => Buffer.concat([Buffer.of(0, 0, 0x27, 0x10), Buffer.alloc(10_000, byte)]);
+  const splitter = new FrameSplitter();
+  const kept: Buffer[] = [];
+  const keep = (buffer: Buffer, start: number, end: number) => {
+    if (splitter.releasesFrame) kept.push(buffer.subarray(start, end));
+    return false;
+  };
+  splitter.push(frameOf(1), keep);
+  splitter.push(frameOf(2), keep);
+  splitter.resume(keep);
+  for (const byte of [3, 4]) splitter.push(frameOf(byte).subarray(0, 9000), keep);
+  splitter.push(frameOf(5), keep);
+  expect(kept.map((frame) => [...new Set(frame)])).toEqual([[2]]);
+});

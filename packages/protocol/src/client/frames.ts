@@ -102,6 +102,7 @@ export class FrameSplitter {
       at = next;
       this.#heldStart = at;
       if (!onFrame(held, from, next)) {
+        if (at === end) this.#release();
         this.#stopped = true;
         return false;
       }

@@ -218,7 +218,7 @@ export function fixed64(low: number, high: number): void {
 }
 
 /** Writes bytes without length and tag. */
-export function raw(value: Uint8Array): void {
+function raw(value: Uint8Array): void {
   reserve(value.length);
   at -= value.length;
   slab.set(value, at);

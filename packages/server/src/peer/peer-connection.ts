@@ -363,7 +363,7 @@ export class PeerConnection {
   }
 
   private onDrain(): void {
-    if (this.ended || !this.congestion) return;
+    if (this.ended || !this.congestion || this.congested) return;
     this.congestion = false;
     this.owner.onDrained(this);
   }
