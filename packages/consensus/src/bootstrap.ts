@@ -90,7 +90,7 @@ export class Bootstrap {
     const all = [...this.hails.values()];
     if (!promises.belongs && !all.some(({ belongs }) => belongs)) return [];
     // A vouched disk that has no log yet knows the disks of the founders alone.
-    const logged = context.log.last.index === 0 ? undefined : context.logged.at(-1);
+    const logged = context.log.last.index === 0 ? undefined : context.translation.logged.at(-1);
     const known = logged === undefined ? promises.founders : (logged.disks ?? []);
     // The lines of a guest name itself, and may name other servers that never had a vote to lose.
     // mutation: guest-not-lost
@@ -328,7 +328,7 @@ export class Bootstrap {
     if (context.vouchedEmpty || context.guestDisk !== undefined) return;
     const { promises, log, roster } = context;
     // A server that does not know to which disk an entry gave the vote means the one before.
-    const isAdded = log.configurations.length > 0 && roster.diskOf(context.sid) === promises.nonce;
+    const isAdded = roster.entry.index > 0 && roster.diskOf(context.sid) === promises.nonce;
     if (disk === undefined ? isAdded : disk !== promises.nonce) return;
     const shorter = promises.acceptedEpoch === epoch && log.last.index < index;
     if (!shorter && !context.hasForgotten(epoch, leader)) return;

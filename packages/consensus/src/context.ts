@@ -2,7 +2,7 @@
 
 import { CoreLog } from "./log.ts";
 import type { Membership } from "./membership.ts";
-import { holdsVote, isGiven, Roster } from "./roster.ts";
+import { holdsVote, Roster } from "./roster.ts";
 import { Translation } from "./translation.ts";
 import type {
   BootState,
@@ -100,7 +100,7 @@ export class Context {
     const isFounder = founders.length === 0 || founders.some((founder) => founder.nonce === nonce);
     this.guest = !isFounder && !belongs && !boot.vouched;
     this.translation = this.translate();
-    this.roster = new Roster(this.translation.given, this.log.configurations, this.commit);
+    this.roster = new Roster(this.translation.entries, this.commit);
     this.log.onConfiguration = () => this.renewRoster();
     this.seed = (boot.jitterSeed ^ 0x9e37_79b9) >>> 0 || 1;
   }
@@ -136,13 +136,6 @@ export class Context {
     return this.roster.membership;
   }
 
-  /** The configurations that the log names, or the one that was given if it names none. */
-  get logged(): readonly Configuration[] {
-    const inForce = this.membership.inForce.map(({ configuration }) => configuration);
-    const { named } = this.translation;
-    return named === undefined || !inForce.every(isGiven) ? inForce : [named];
-  }
-
   private translate(): Translation {
     const { config, sid, promises, log, format } = this;
     const { rows: epochs, configurations } = log;
@@ -159,7 +152,7 @@ export class Context {
   private renewRoster(): void {
     const before = this.roster.configurations;
     this.translation = this.translate();
-    this.roster = new Roster(this.translation.given, this.log.configurations, this.commit);
+    this.roster = new Roster(this.translation.entries, this.commit);
     const { configurations } = this.roster;
     // A configuration is known by its version.
     const nameOf = ({ version }: Configuration) => `${version.epoch}/${version.counter}`;

@@ -207,9 +207,9 @@ export class Election {
 
   notify(): Notify {
     const { context } = this;
-    const { roster, sid, promises, log } = context;
+    const { roster, sid, promises, translation } = context;
     // The log must give this disk its vote, and not only the settings of its own server.
-    const hasLoggedVote = log.configurations.length > 0 && (roster.isChanged || roster.diskOf(sid) === promises.nonce);
+    const hasLoggedVote = roster.entry.index > 0 && (!translation.followsLines || roster.diskOf(sid) === promises.nonce);
     return {
       type: "notify",
       state: "looking",

@@ -4,20 +4,19 @@
  * `sending.ts` brings the learners in line, and `transfer.ts` hands the lead over.
  */
 import { type Context, positionOf } from "./context.ts";
-import { encodeEpochStart, matchPoint } from "./epoch-table.ts";
+import { matchPoint } from "./epoch-table.ts";
 import { invariant } from "./invariants.ts";
-import { Membership } from "./membership.ts";
+import { mayElect } from "./newcomers.ts";
 import { Progress } from "./progress.ts";
 import { Reconfiguring } from "./reconfiguring.ts";
-import { isGiven } from "./roster.ts";
 import { Sending } from "./sending.ts";
 import { Transfer } from "./transfer.ts";
 import type {
   AckEpoch,
   AppendAck,
   Capacity,
-  Configuration,
   Entry,
+  Founder,
   Heartbeat,
   Join,
   Level,
@@ -293,8 +292,8 @@ export class Leader {
     // mutation: promise-quorum
     if (!context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;
     // mutation: intact-quorum
-    if (!this.isIntact(claim)) return;
-    const start = encodeEpochStart(context.sid, this.givenMembers(claim));
+    if (!mayElect(context, claim.acks)) return;
+    const start = context.translation.epochStart(context.sid, (kept) => this.disksToName(claim, kept));
     const open = { epoch: claim.epoch, last: claim.last, electedAt: context.now };
     const until = context.now + context.config.timeouts.syncMs;
     this.phase = { state: "synchronising", open, claim: undefined, until };
@@ -323,38 +322,16 @@ export class Leader {
     return this.votesOf(sid, ack)[at] === true;
   }
 
-  /**
-   * A newcomer holds nothing that was committed before it came, so a quorum that contains one proves little. In that case a quorum of the
-   * members that the log names must have promised, too, and newcomers do not count in it (§13.6).
-   */
-  private isIntact({ acks }: Claim): boolean {
+  /** The disk of each voter, for the start of the epoch (§11.2). 0 where it is not known. */
+  private disksToName({ acks }: Claim, kept: readonly Founder[]): Founder[] {
     const { context } = this;
-    const { logged } = context;
-    const named = logged.at(-1)?.disks ?? [];
-    // A disk that the log names has lost nothing since, whether or not it has served.
-    const isNamed = (sid: number) => named.some((one) => one.sid === sid && one.nonce === acks.get(sid)?.disk);
-    const isNew = (sid: number): boolean =>
-      sid === context.sid ? context.isNewcomer : acks.get(sid)?.newcomer === true && !isNamed(sid);
-    if (![...acks.keys()].some(isNew)) return true;
-    const isWhole = (sid: number) => !isNew(sid) && (acks.get(sid)?.guest === undefined || isNamed(sid));
-    return new Membership(logged).isQuorum((sid) => acks.has(sid) && isWhole(sid));
-  }
-
-  /** What the start of the epoch says of the members: nothing, if entries that change them have said it (§11.2). */
-  private givenMembers({ acks }: Claim): Configuration | undefined {
-    const { context } = this;
-    const { inForce } = context.membership;
-    const configuration = inForce[0]?.configuration;
-    if (configuration === undefined || inForce.length > 1 || !isGiven(configuration)) return undefined;
-    return context.translation.epochMembers(configuration, (kept) => {
-      // Nobody but the founders can have had a vote before the first epoch. A name stays until another entry gives the vote to another disk.
-      const before = context.log.last.index === 0 ? context.promises.founders : kept;
-      return context.membership.voters.map((sid) => {
-        const known = before.find((disk) => disk.sid === sid)?.nonce;
-        if (known || sid === context.sid) return { sid, nonce: known || context.promises.nonce };
-        const { guest, disk } = acks.get(sid) ?? this.learners.get(sid) ?? {};
-        return { sid, nonce: (guest === undefined && disk) || 0 };
-      });
+    // Nobody but the founders can have had a vote before the first epoch. A name stays until another entry gives the vote to another disk.
+    const before = context.log.last.index === 0 ? context.promises.founders : kept;
+    return context.membership.voters.map((sid) => {
+      const known = before.find((disk) => disk.sid === sid)?.nonce;
+      if (known || sid === context.sid) return { sid, nonce: known || context.promises.nonce };
+      const { guest, disk } = acks.get(sid) ?? this.learners.get(sid) ?? {};
+      return { sid, nonce: (guest === undefined && disk) || 0 };
     });
   }
 
@@ -362,7 +339,7 @@ export class Leader {
   private learn(sid: number, ack: AckEpoch): void {
     const { context } = this;
     const { log } = context;
-    if (log.configurations.length > 0 && ack.disk === undefined) {
+    if (context.roster.entry.index > 0 && ack.disk === undefined) {
       // An earlier version would go by its server lines, with a log that is as new as any.
       context.trace("is too old to follow", { peer: sid });
       this.forget(sid);

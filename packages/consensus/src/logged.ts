@@ -3,7 +3,6 @@
  * epoch as long as the settings of the servers give them.
  */
 import { configurationsOf } from "./configuration.ts";
-import { isGiven } from "./roster.ts";
 import { type Configuration, type ConfigurationRow, ENTRY, type EpochRow, type Promises } from "./types.ts";
 
 /**
@@ -27,6 +26,11 @@ export interface LoggedRows {
   readonly promises: Pick<Promises, "nonce" | "founders" | "belongs">;
   readonly epochs: readonly EpochRow[];
   readonly configurations: readonly ConfigurationRow[];
+}
+
+/** Whether the server lines give these members, and not an entry of the log. */
+export function isGiven({ version }: Configuration): boolean {
+  return version.epoch === 0 && version.counter === 0;
 }
 
 /** The newest members that the log names. Undefined if it has been written by earlier versions alone, and has never changed them. */

@@ -2,15 +2,14 @@
  * How a leader changes the configuration (§11.3): one entry makes the old one and the new one count together, and when both have committed
  * it, a second entry makes the new one count alone.
  */
-import { encodeConfigurations } from "./configuration.ts";
 import type { Context } from "./context.ts";
 import type { Progress } from "./progress.ts";
 import { quorumSystemOf } from "./quorum.ts";
 import { NO_DISK } from "./roster.ts";
+import { storedForm } from "./translation.ts";
 import {
   type Capacity,
   type Configuration,
-  ENTRY,
   type Entry,
   type Founder,
   type LostDisk,
@@ -50,8 +49,8 @@ export class Reconfiguring {
 
   /** Every change that the log has begun is committed to its end. */
   get isOver(): boolean {
-    const last = this.context.log.configurations.at(-1);
-    return last === undefined || (last.kind === ENTRY.reconfigDone && last.index <= this.context.commit);
+    const { roster, commit } = this.context;
+    return !roster.isJoint && roster.entry.index <= commit;
   }
 
   may(members: readonly MemberSpec[]): MayReconfigure {
@@ -108,7 +107,12 @@ export class Reconfiguring {
       disks: this.disksOf(before, sorted),
     };
     context.trace("changes the configuration", { members: sorted.map(({ sid }) => sid).join(" ") });
-    return this.lead.append(ENTRY.reconfig, encodeConfigurations([before, next]));
+    return this.append(before, next);
+  }
+
+  private append(...configurations: readonly Configuration[]): Entry {
+    const { kind, payload } = storedForm(configurations);
+    return this.lead.append(kind, payload);
   }
 
   /**
@@ -119,7 +123,7 @@ export class Reconfiguring {
     const { context, lead } = this;
     this.wantsRoom = false;
     if (!lead.serving || !lead.settled || !this.isOver) return;
-    if (!context.roster.isChanged) lead.nameDisks((sid) => this.isReady(sid));
+    if (context.translation.followsLines) lead.nameDisks((sid) => this.isReady(sid));
     const found = [...lead.learners.values()].find((progress) => this.whyNot(progress.sid, progress) === undefined);
     if (found?.disk === undefined) return;
     this.wantsRoom = lead.mayPropose(1) !== "yes";
@@ -128,7 +132,7 @@ export class Reconfiguring {
     const before = context.roster.newest;
     const disks = this.disksOf(before, before.members).map((one) => (one.sid === sid ? { sid, nonce: disk } : one));
     context.trace("replaces a disk", { peer: sid });
-    lead.append(ENTRY.reconfig, encodeConfigurations([before, { ...before, disks }]));
+    this.append(before, { ...before, disks });
   }
 
   /** Why the disk of this server cannot have the server's vote now. Undefined if it can. */
@@ -172,13 +176,13 @@ export class Reconfiguring {
     // This comes before the proposers hear of the room. They could otherwise take all of it, for ever.
     // mutation: disk-vote-before-clients
     if (this.wantsRoom) this.replaceDisk();
-    const last = context.log.configurations.at(-1);
+    const last = context.roster.entry;
     // mutation: change-ends-committed
-    if (last === undefined || last.index > context.commit || !lead.settled) return;
-    if (last.kind === ENTRY.reconfigDone) {
+    if (last.index === 0 || last.index > context.commit || !lead.settled) return;
+    if (!context.roster.isJoint) {
       if (!context.isVoter && this.isKnown(last.index)) lead.transfer.begin(0);
     } else if (context.log.last.counter < context.config.limits.counterMax) {
-      lead.append(ENTRY.reconfigDone, encodeConfigurations([context.roster.newest]));
+      this.append(context.roster.newest);
     }
   }
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { encodeConfigurations } from "./configuration.ts";
 import { Roster } from "./roster.ts";
+import { Translation } from "./translation.ts";
 import { type Configuration, type ConfigurationRow, ENTRY } from "./types.ts";
 
 function configuration(counter: number, ...sids: number[]): Configuration {
@@ -18,9 +19,14 @@ function row(index: number, ...configurations: Configuration[]): ConfigurationRo
 
 const ROWS = [row(2, given, second), row(3, second), row(5, second, third), row(6, third)];
 
+function rosterOf(configurations: readonly ConfigurationRow[], commit: number): Roster {
+  const promises = { nonce: 1, founders: [], belongs: true };
+  return new Roster(new Translation(given, { sid: 1, promises, epochs: [], configurations }, 4).entries, commit);
+}
+
 /** In force, to be connected to, and with a say in elections, after the first rows. */
 function after(rows: number, commit: number): readonly (readonly number[])[] {
-  const { membership, configurations, electors } = new Roster(given, ROWS.slice(0, rows), commit);
+  const { membership, configurations, electors } = rosterOf(ROWS.slice(0, rows), commit);
   return [membership.voters, configurations.map(({ version }) => version.counter), electors];
 }
 
@@ -50,7 +56,7 @@ it("§13.4: a disk that is replaced behind an earlier change has its vote as soo
   const rows = [row(3, second), row(4, given, given), row(5, given)];
   const next = row(7, given, { ...given, disks });
   // The newest names are those of the newest entry, whatever the rows in front of it said.
-  const roster = new Roster({ ...given, disks }, [...rows, next], 5);
+  const roster = rosterOf([...rows, next], 5);
   expect(roster.diskOf(1)).toBe(12);
   expect(roster.votesOf({ sid: 1, nonce: 12, isGuest: true })).toEqual([false, true]);
 });

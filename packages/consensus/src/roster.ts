@@ -4,12 +4,19 @@
  *
  * A vote belongs to a disk and not to a server id. So each configuration is asked for itself whether a disk counts (§13.4).
  */
-import { configurationsOf } from "./configuration.ts";
 import { type ConfigurationInForce, Membership } from "./membership.ts";
-import { type Configuration, type ConfigurationRow, ENTRY } from "./types.ts";
+import type { Configuration } from "./types.ts";
 
 /** In a list of disks: the vote waits for a disk. No disk has this identity. */
 export const NO_DISK = -1;
+
+/** The one kind of entry that sets the configuration. `translation.ts` makes it from whatever the log stores. */
+export interface ConfigurationEntry {
+  /** 0 if the server lines give the configuration, and no change is in the log. */
+  readonly index: number;
+  /** The configuration in force. A joint entry has two: the old one, and the new one. */
+  readonly configurations: readonly Configuration[];
+}
 
 /** A disk as its server reports it. */
 export interface Disk {
@@ -30,6 +37,8 @@ export function holdsVote(configuration: Configuration, { sid, nonce, isGuest }:
 }
 
 export class Roster {
+  /** The newest entry, committed or not. */
+  readonly entry: ConfigurationEntry;
   /** The configurations in force as of the end of the log. Only they count. */
   readonly membership: Membership;
   /** Those in force, and those that are in force again if the end of the log is cut. Oldest first. */
@@ -39,32 +48,28 @@ export class Roster {
    * the end of the log, so it stands for election, and the others listen to it (E5).
    */
   readonly electors: readonly number[];
-  /** Index of the first row that is not committed. Infinity when all are. */
+  /** Index of the newest entry while it is not committed. Infinity once it is. */
   readonly settlesAt: number;
 
-  /** @param given - The configuration that holds while the log has none, with the disks that the start of an epoch has named. */
-  constructor(given: Configuration, rows: readonly ConfigurationRow[], commit: number) {
-    // Only the last row may not be committed: no leader writes one before the row in front of it is committed (I11).
-    const settled = (rows.at(-1)?.index ?? 0) <= commit ? rows.length - 1 : rows.length - 2;
-    // What the newest epoch start names counts for the newest row alone.
-    const kept = rows
-      .slice(Math.max(0, settled))
-      .map((row) => inForceBy(row, row === rows.at(-1) ? given : { ...given, disks: undefined }));
+  /** @param entries - Oldest first. Only the newest may be uncommitted: no leader writes one before the last is committed (I11). */
+  constructor(entries: readonly ConfigurationEntry[], commit: number) {
+    this.entry = entries.at(-1) as ConfigurationEntry;
+    const isCommitted = this.entry.index <= commit;
     // mutation: joint-quorum
-    this.membership = new Membership(kept.at(-1) ?? [given]);
-    this.configurations = distinct(kept.length === 0 ? [given] : kept.flat());
+    this.membership = new Membership(this.entry.configurations);
+    this.configurations = distinct(entries.slice(isCommitted ? -1 : -2).flatMap((one) => one.configurations));
     // mutation: removed-voters-stand
     this.electors = new Membership(this.configurations).voters;
-    this.settlesAt = rows[settled + 1]?.index ?? Number.POSITIVE_INFINITY;
+    this.settlesAt = isCommitted ? Number.POSITIVE_INFINITY : this.entry.index;
+  }
+
+  /** A change is under way, and both its configurations count. */
+  get isJoint(): boolean {
+    return this.entry.configurations.length > 1;
   }
 
   get newest(): Configuration {
     return this.configurations.at(-1) as Configuration;
-  }
-
-  /** An entry of the log has set the members, and not the settings of the servers. */
-  get isChanged(): boolean {
-    return !isGiven(this.newest);
   }
 
   /**
@@ -92,19 +97,6 @@ export class Roster {
     const isLater = ({ configuration }: ConfigurationInForce) => nonceIn(configuration, sid) === nonce;
     return !inForce.slice(at + 1).some(isLater);
   }
-}
-
-/** Whether the settings of the servers give these members, and not an entry of the log. */
-export function isGiven({ version }: Configuration): boolean {
-  return version.epoch === 0 && version.counter === 0;
-}
-
-/** An entry that only gave a vote to another disk leaves the members to the settings, once the change has ended (§11.2). */
-function inForceBy(row: ConfigurationRow, given: Configuration): readonly Configuration[] {
-  const named = configurationsOf(row);
-  const [last] = named;
-  const isLeft = row.kind === ENTRY.reconfigDone && last !== undefined && isGiven(last);
-  return isLeft ? [{ ...given, disks: given.disks ?? last.disks }] : named;
 }
 
 function nonceIn({ disks }: Configuration, sid: number): number | undefined {

@@ -1,32 +1,46 @@
 /**
- * The only part of the core that knows formats (§13.6). It turns the server lines and the epoch starts of any release into voters that are
- * pairs of server id and disk id, and writes epoch starts that every release of the ensemble can read.
+ * The edge between the log's formats and the core (§13.6). Releases have stored the configuration in three kinds of entries, or left it to
+ * the server lines. The rest of the core sees one kind, {@link ConfigurationEntry}, and never compares formats.
  */
-import { type LoggedMembers, type LoggedRows, loggedMembers, withVoting } from "./logged.ts";
-import type { Configuration, Founder } from "./types.ts";
+import { configurationsOf, encodeConfigurations } from "./configuration.ts";
+import { encodeEpochStart } from "./epoch-table.ts";
+import { isGiven, type LoggedMembers, type LoggedRows, loggedMembers, withVoting } from "./logged.ts";
+import type { ConfigurationEntry } from "./roster.ts";
+import { type Configuration, type ConfigurationRow, ENTRY, type Entry, type Founder } from "./types.ts";
 
 /** Releases that know only lower formats go by server ids, and would count a new disk in the place of the lost one. */
 const DISKS_FORMAT = 4;
 
 export class Translation {
-  /** The configuration while no entry has changed it: the server lines, with the disks that have their votes. */
-  readonly given: Configuration;
-  /** The newest members that the log names. Their disks may have no claim to the votes. */
-  readonly named: LoggedMembers | undefined;
+  /** The newest entry that sets the configuration, behind the one before it. Never empty. */
+  readonly entries: readonly ConfigurationEntry[];
+  /**
+   * The configurations that the log itself names. They differ from those in force after the server lines were edited, and their disks may
+   * have no claim to the votes.
+   */
+  readonly logged: readonly Configuration[];
+  /** The server lines give the members, since no entry has changed them. */
+  readonly followsLines: boolean;
   /** The log proves that the ensemble exists. */
   readonly hasBegun: boolean;
   /** Whether entries may give a vote to a disk, and keep one waiting for a disk. */
   readonly mayNameDisks: boolean;
+  private readonly named: LoggedMembers | undefined;
+  private readonly inForce: readonly Configuration[];
 
   /** @param format - The newest format that may be written. */
   constructor(lines: Configuration, rows: LoggedRows, format: number) {
-    this.named = loggedMembers(rows);
+    const named = loggedMembers(rows);
+    this.named = named;
     this.mayNameDisks = format >= DISKS_FORMAT;
     // mutation: named-disks
-    const disks = this.mayNameDisks ? this.named?.disks : undefined;
+    const disks = this.mayNameDisks ? named?.disks : undefined;
     // Names without a claim to the votes still prove that the ensemble exists. An observer would otherwise bootstrap one of its own.
     this.hasBegun = disks !== undefined || rows.configurations.length > 0;
-    this.given = { ...lines, disks: this.areNamesStale ? undefined : disks };
+    this.entries = entriesOf(rows.configurations, { ...lines, disks: this.areNamesStale ? undefined : disks });
+    this.inForce = (this.entries.at(-1) as ConfigurationEntry).configurations;
+    this.followsLines = isGiven(this.inForce.at(-1) as Configuration);
+    this.logged = named !== undefined && this.followsLines ? [named] : this.inForce;
   }
 
   /** Whether another disk may have taken a server's vote without any entry, since the log named its disk. */
@@ -35,20 +49,42 @@ export class Translation {
   }
 
   /**
-   * What the next epoch start says of the members.
-   * @param inForce - {@link given}, as the entries of the log have left it.
+   * The payload of the next epoch start. It repeats the configuration while the server lines give it, and no change is under way.
    * @param name - Returns the disk of each voter, from those that keep their names.
    */
-  epochMembers(inForce: Configuration, name: (kept: readonly Founder[]) => Founder[]): Configuration {
+  epochStart(leader: number, name: (kept: readonly Founder[]) => Founder[]): Uint8Array {
     const { named, mayNameDisks } = this;
-    const { version, members } = inForce;
+    const [inForce, next] = this.inForce;
+    if (inForce === undefined || next !== undefined || !this.followsLines) return encodeEpochStart(leader, undefined);
     // When votes begin to go by disk, only the names that count by then stay.
     // mutation: rename-disks
     const kept = mayNameDisks ? inForce : (named ?? inForce);
     // A leader that has just started may not have applied the change of format yet, so `byDisk` is never taken back.
     // mutation: record-voting
     const voting = mayNameDisks || named?.voting === "byDisk" ? "byDisk" : "byId";
-    const sorted = [...members].sort((a, b) => a.sid - b.sid);
-    return withVoting({ version, members: sorted, disks: name(kept.disks ?? []) }, voting);
+    const members = [...inForce.members].sort((a, b) => a.sid - b.sid);
+    const disks = name(kept.disks ?? []);
+    return encodeEpochStart(leader, withVoting({ version: inForce.version, members, disks }, voting));
   }
+}
+
+/** The stored form of an entry that puts these configurations in force. Every release since `reconfig` reads it. */
+export function storedForm(configurations: readonly Configuration[]): Pick<Entry, "kind" | "payload"> {
+  const kind = configurations.length > 1 ? ENTRY.reconfig : ENTRY.reconfigDone;
+  return { kind, payload: encodeConfigurations(configurations) };
+}
+
+/** @param given - The server lines, with the disks that have their votes. These count for the newest entry alone. */
+function entriesOf(rows: readonly ConfigurationRow[], given: Configuration): readonly ConfigurationEntry[] {
+  if (rows.length === 0) return [{ index: 0, configurations: [given] }];
+  return rows.slice(-2).map((row) => entryOf(row, row === rows.at(-1) ? given : { ...given, disks: undefined }));
+}
+
+/** An entry that only gave a vote to another disk leaves the members to the server lines, once the change has ended (§11.2). */
+function entryOf(row: ConfigurationRow, given: Configuration): ConfigurationEntry {
+  const { index } = row;
+  const configurations = configurationsOf(row);
+  const [only, next] = configurations;
+  if (only === undefined || next !== undefined || !isGiven(only)) return { index, configurations };
+  return { index, configurations: [{ ...given, disks: given.disks ?? only.disks }] };
 }
