@@ -13,7 +13,7 @@
  * A set of voters has one bit for each pair of server id and disk id. Traces print them in the same way:
  *   bits 0-2   1a 2a 3a   the first disk of each server
  *   bits 3-5   1b 2b 3b   its second disk
- *   bits 6-8   1* 2* 3*   its legacy id, to which the edge translates a bare server id (T1)
+ *   bits 6-8   1* 2* 3*   its legacy id, which stands for a vote without a named disk (T1)
  */
 #define DISKS 6
 #define BIT(n) (1 << (n))
@@ -42,28 +42,31 @@ typedef Entry {
   short voters;     /* the newest configuration in that log ... */
   short previous;   /* ... and the one before it, */
   bool isJoint;     /* which still counts if this is set */
+  bool isResized;   /* an entry has changed the servers, so the server.N lines count no more */
+  byte unlogged;    /* the servers in `voters` that only the edited lines name */
   short acks        /* who has acknowledged the entry to its leader, until that commits it or steps down */
 }
 Entry entry[ENTRIES];
 byte entries;
 
 typedef Disk {
-  short ids;        /* durable: its disk id, and its server's legacy id if the edge has given it that */
+  short ids;        /* durable: its disk id, and its server's legacy id if it is the first disk or vouched for */
   byte epoch;       /* durable: the highest epoch that it has promised */
   byte last;        /* durable: its log */
   mtype role;       /* 0 for a follower */
   short promises;   /* candidate: who has promised its epoch */
   byte commit;      /* leader: the newest entry that it has committed; 0 until it is established */
   byte change;      /* leader: the newest configuration entry that it has appended */
-  byte since        /* waiting for a legacy id: the newest entry that existed when it started */
+  byte confirmed    /* newcomer: the epoch whose leader has admitted it */
 }
 Disk disk[DISKS];
 
 byte running;       /* the disks that exist */
 byte connected;     /* those of them that leaders see as connected; the others still take every step */
 byte joined;        /* those that have stored the cluster id, and so are not empty */
+byte newcomers;     /* those that an operator has vouched for, until they have served */
 bool isOldRelease;
-byte writes, faults, resizes, moves, formats;
+byte writes, faults, resizes, moves, formats, edits;
 
 /* History, for the properties. */
 byte commitIn[8];   /* for each epoch, the longest log that a leader of that or a lower epoch has committed */
@@ -88,12 +91,21 @@ short chosen, granted;
 #define REPLACED ((connected >> 3) & ~connected)
 #define CURRENT_DISKS ((FIRST_DISKS & ~REPLACED) | SECOND_DISKS(REPLACED))
 
+#define MAY_NAME_DISKS (!legacy || formats > 0)
+#define LOGGED(tip) (SERVERS_OF(tip.voters | tip.previous) & ~tip.unlogged)
+#define IS_NEWCOMER(d) ((newcomers & BIT(d) & ~TIP(d).voters) && !noNewcomers)
+/* T2: whether disk d may stand in for a lost disk of a server that this log names. */
+#define STANDS_IN(d, tip) (IS_NEWCOMER(d) && !(BIT(d) & (tip.voters | tip.previous)) && ((LOGGED(tip) & BIT((d) % 3)) || newcomersAreGuests))
+
+/* T1: a second disk that a joint entry names has no legacy id in the previous configuration. */
+#define OLD_VOTES(set, tip) ((set) & ~LEGACY_IDS((tip.voters >> 3) & FIRST_DISKS & ~(set)))
+
 /* V1 and V2: the only predicate that decides who counts. */
-#define IS_QUORUM(set, tip) (IS_MAJORITY(set, tip.voters) && (!tip.isJoint || noJointQuorum || IS_MAJORITY(set, tip.previous)))
+#define IS_QUORUM(set, tip) (IS_MAJORITY(set, tip.voters) && (!tip.isJoint || noJointQuorum || IS_MAJORITY(OLD_VOTES(set, tip), tip.previous)))
 
 /* V4: whether disk d would promise an epoch to candidate c. A pre-vote asks the same. */
 #define WOULD_PROMISE(d, c) (IS_RUNNING(d) && (noLogComparison || !IS_NEWER(disk[d].last, disk[c].last)) \
-  && (!onlyVotersPromise || IS_NAMED(d, TIP(d))))
+  && (!onlyVotersPromise || IS_NAMED(d, TIP(d))) && !STANDS_IN(d, TIP(c)))
 
 #define REQUIRE(property, condition) assert(!property || (condition))
 #define REACH(goal, condition) assert(!goal || !(condition))
@@ -123,6 +135,7 @@ inline append(l, entryKind) {
   entry[entries].voters = TIP(l).voters;
   entry[entries].previous = TIP(l).previous;
   entry[entries].isJoint = TIP(l).isJoint;
+  entry[entries].isResized = TIP(l).isResized;
   entry[entries].acks = disk[l].ids;
   disk[l].last = entries
 }
@@ -134,7 +147,7 @@ inline propose(l) {
 }
 
 /* V3. Any disk that the last two configurations name may claim an epoch at any time, so safety holds for every way to elect. */
-#define MAY_CLAIM(c) (IS_NAMED(c, TIP(c)) && disk[c].epoch < epochsMax && !(upgrade && isOldRelease))
+#define MAY_CLAIM(c) (IS_NAMED(c, TIP(c)) && !IS_NEWCOMER(c) && disk[c].epoch < epochsMax && !(upgrade && isOldRelease))
 inline claim(c) {
   stepDown(c);
   disk[c].epoch++; disk[c].role = CANDIDATE; disk[c].promises = disk[c].ids;
@@ -149,17 +162,22 @@ inline promise(d, c) {
   printf("%d%c promises epoch %d to %d%c\n", NAME(d), disk[c].epoch, NAME(c))
 }
 
+/* V5 and T4 */
+#define ELECTS(set, tip) (IS_QUORUM(set, tip) && (!tip.unlogged || noNewcomers || IS_MAJORITY(set, ALL_IDS_OF(LOGGED(tip)))))
 inline open(c) {
-  disk[c].role = LEADER; disk[c].promises = 0;
   append(c, START);
-  printf("%d%c is elected and starts epoch %d with entry %d\n", NAME(c), disk[c].epoch, entries);
+  nameDisks(c);
+  disk[c].role = LEADER; disk[c].promises = 0;
+  printf("%d%c is elected and starts epoch %d with entry %d: {1%c 2%c 3%c}\n", NAME(c), disk[c].epoch, entries, NAMES(TIP(c).voters));
   REQUIRE(oneLeader, !(opened & BIT(disk[c].epoch)));
   opened = opened | BIT(disk[c].epoch)
 }
 
+#define IS_ADMITTED(d, l) (!STANDS_IN(d, TIP(l)) || disk[d].confirmed == disk[l].epoch)
+
 /* V5. A disk follows an elected leader without comparing logs, even if it promised that epoch to another candidate. */
 #define MAY_REPLICATE(l, d) (disk[l].role == LEADER && IS_RUNNING(d) && disk[d].epoch <= disk[l].epoch && IS_NAMED(d, TIP(l)) \
-  && !HOLDS(disk[d].last, disk[l].last))
+  && IS_ADMITTED(d, l) && !HOLDS(disk[d].last, disk[l].last))
 inline replicate(l, d) {
   stepDown(d);
   disk[d].epoch = disk[l].epoch;
@@ -198,15 +216,16 @@ inline commitWhenAcknowledged(l) {
 inline recordCommit() {
   REQUIRE(durability, HOLDS(newest, COMMITTED) || HOLDS(COMMITTED, newest));
   REACH(reachWrite, entry[newest].kind == WRITE && entry[newest].epoch > 1);
+  REACH(reachFormat, !IS_LEGACY(entry[newest].voters) && (entry[newest].voters & intact & ~FIRST_DISKS));
+  REACH(reachRecovery, wasStuck && !IS_LEGACY(entry[newest].voters));
+  REACH(reachEdit, edits > 0 && entry[newest].kind == WRITE && (entry[newest].voters & ~ALL_IDS_OF(LINES)));
   for (ix : COMMITTED + 1 .. newest) {
     if
     :: HOLDS(newest, ix) && entry[ix].kind == FINAL ->
       chosen = entry[ix].voters; granted = entry[ix].previous;
       REACH(reachResize, SERVERS_OF(chosen) != SERVERS_OF(granted));
-      REACH(reachMove, SERVERS_OF(chosen) == SERVERS_OF(granted) && !IS_LEGACY(granted));
-      REACH(reachFormat, IS_LEGACY(granted) && !IS_LEGACY(chosen) && (chosen & intact & ~FIRST_DISKS));
-      REACH(reachRecovery, wasStuck && !IS_LEGACY(chosen));
-      intact = intact | (chosen & REAL_DISKS)
+      REACH(reachMove, SERVERS_OF(chosen) == SERVERS_OF(granted));
+      intact = intact | (chosen & REAL_DISKS & ~newcomers)
     :: else
     fi
   }
@@ -215,7 +234,7 @@ inline recordCommit() {
 
 /* ── Changing the configuration ─────────────────────────────────────────────────────────────────────────────────────── */
 
-/* R1. Adding and removing servers, moving a vote and changing the format all begin with this entry. Its voters are in `chosen`. */
+/* R1. Adding and removing servers and moving a vote all begin with this entry. Its voters are in `chosen`. */
 inline beginChange(l) {
   append(l, JOINT);
   TIP(l).previous = TIP(l).voters; TIP(l).voters = chosen; TIP(l).isJoint = true;
@@ -234,52 +253,91 @@ inline endChange(l) {
   printf("%d%c ends the change with entry %d\n", NAME(l), entries)
 }
 
-/* N2. Without a permit, no server outside the server.N lines gets a vote. */
+/* Without a permit, the servers of the lines stay members. Nobody calls one that was removed, so N2 does not hold for it. */
 #define MAY_RESIZE(l, servers) (resizes < resizesMax && MAY_CHANGE(l) && servers != SERVERS_OF(TIP(l).voters) \
-  && (permit || isOldRelease || outgrowLines || !(servers & ~LINES)))
+  && (permit || isOldRelease || (servers & LINES) == LINES))
 inline resize(l, servers) {
   resizes++;
   chosen = TIP(l).voters | (CURRENT_DISKS & ~ALL_IDS_OF(SERVERS_OF(TIP(l).voters)));
-  chosen = (IS_LEGACY(chosen) -> LEGACY_IDS(servers) : chosen & ALL_IDS_OF(servers));
+  chosen = chosen & ALL_IDS_OF(servers);
   printf("%d%c changes the servers", NAME(l));
-  beginChange(l)
+  beginChange(l);
+  TIP(l).isResized = true
 }
 
-/* R3. The vote of server s moves from its first disk to its second. */
-#define MAY_MOVE(l, s) (moves < movesMax && MAY_CHANGE(l) && l != s && (TIP(l).voters & BIT(s)) && IS_RUNNING(s + 3) \
+/* R3. The vote of server s moves from its first disk, or from its legacy id, to its second disk. */
+#define MAY_MOVE(l, s) (moves < movesMax && MAY_CHANGE(l) && MAY_NAME_DISKS && l != s && IS_RUNNING(s + 3) \
+  && (TIP(l).voters & disk[s].ids & ~disk[s + 3].ids || TIP(l).voters & BIT(s)) \
   && (!(connected & BIT(s)) || isOldRelease || moveFromConnected))
 inline moveVote(l, s) {
   moves++;
-  chosen = TIP(l).voters ^ BIT(s) ^ BIT(s + 3);
+  chosen = (TIP(l).voters & ~ALL_IDS_OF(BIT(s))) | BIT(s + 3);
   printf("%d%c moves the vote of server %d", NAME(l), s + 1);
   beginChange(l);
   REQUIRE(stableVote, !(connected & BIT(s)))
 }
 
-/* ── Earlier formats ────────────────────────────────────────────────────────────────────────────────────────────────── */
+/* ── Votes without a named disk ─────────────────────────────────────────────────────────────────────────────────────── */
 
-/*
- * T2. A second disk inherits its server's legacy id. The operator vouches that the first disk is gone, and the leader has committed an entry
- * that it appended after the second disk started. 441c09a does not wait for such an entry.
- */
-#define MAY_ADOPT(l, d) (disk[d].since > 0 && IS_ESTABLISHED(l) && disk[l].commit == disk[l].last && IS_LEGACY(TIP(l).voters) \
-  && disk[d].epoch <= disk[l].epoch && (!IS_RUNNING(d - 3) || adoptBesideTwin) \
-  && (disk[l].commit > disk[d].since || isOldRelease || staleAdoption))
-inline adopt(l, d) {
-  stepDown(d);
+/* T2. An operator vouches that the first disk is gone for good, and the empty second disk presents the server's legacy id. */
+#define MAY_VOUCH(d) ((legacy || edits > 0) && d >= 3 && IS_RUNNING(d) && disk[d].ids == BIT(d) && disk[d].last == 0 \
+  && (!IS_RUNNING(d % 3) || vouchBesideTwin))
+inline vouch(d) {
   disk[d].ids = disk[d].ids | LEGACY_IDS(BIT(d - 3));
-  disk[d].epoch = disk[l].epoch; disk[d].last = disk[l].last; disk[d].since = 0;
-  joined = joined | BIT(d); intact = intact | BIT(d);
-  printf("%d%c is vouched for, catches up with %d%c and votes as %d*\n", NAME(d), NAME(l), d - 2)
+  newcomers = newcomers | BIT(d); joined = joined | BIT(d);
+  printf("%d%c is vouched for, and presents itself as %d*\n", NAME(d), d - 2)
 }
 
-/* T3. The format change is a configuration change from the legacy ids to the disks that are connected now. */
-#define MAY_CHANGE_FORMAT(l) (formats < formatsMax && MAY_CHANGE(l) && IS_LEGACY(TIP(l).voters))
+/*
+ * T2. A leader admits a newcomer while a quorum of the other disks is still in its epoch. The code does not ask them. It relies on time: a
+ * leader without such a quorum steps down within an election timeout, which is over before an operator has replaced a disk.
+ */
+#define ANSWER(x, l) (IS_RUNNING(x) && disk[x].epoch == disk[l].epoch && IS_ADMITTED(x, l) -> disk[x].ids : 0)
+#define ANSWERS(l) (ANSWER(0, l) | ANSWER(1, l) | ANSWER(2, l) | ANSWER(3, l) | ANSWER(4, l) | ANSWER(5, l))
+#define MAY_CONFIRM(l, d) (disk[l].role == LEADER && !IS_ADMITTED(d, l) && IS_NAMED(d, TIP(l)) && disk[d].epoch <= disk[l].epoch)
+inline confirm(l, d) {
+  granted = ANSWERS(l);
+  if
+  :: IS_QUORUM(granted, TIP(l)) || stoppedClocks ->
+    disk[d].confirmed = disk[l].epoch;
+    printf("%d%c admits %d%c\n", NAME(l), NAME(d))
+  :: else
+  fi
+}
+
+#define MAY_SERVE(d, l) ((newcomers & BIT(d)) && IS_ESTABLISHED(l) && disk[d].epoch == disk[l].epoch && HOLDS(disk[d].last, disk[l].commit))
+inline serve(d) {
+  newcomers = newcomers & ~BIT(d); intact = intact | (TIP(d).isJoint -> 0 : BIT(d)); disk[d].confirmed = 0;
+  printf("%d%c serves, and is no newcomer any more\n", NAME(d))
+}
+
+/* T3. The change of format moves no vote by itself. */
+#define MAY_CHANGE_FORMAT(l) (formats < formatsMax && IS_ESTABLISHED(l))
 inline changeFormat(l) {
   formats++;
-  chosen = (formatKeepsDisks -> FIRST_DISKS : CURRENT_DISKS) & ALL_IDS_OF(SERVERS_OF(TIP(l).voters));
-  printf("%d%c changes the format", NAME(l));
-  beginChange(l)
+  printf("%d%c changes the format\n", NAME(l))
+}
+
+/* T3. The epoch start that c has just appended names each disk that has promised under a legacy id. */
+inline nameDisks(c) {
+  if
+  :: MAY_NAME_DISKS && !isOldRelease && !TIP(c).isResized && !TIP(c).isJoint ->
+    granted = ALL_IDS_OF((TIP(c).voters & (formatKeepsDisks -> LEGACY_IDS(7) : disk[c].promises)) >> 6);
+    chosen = (formatKeepsDisks -> FIRST_DISKS : disk[c].promises & REAL_DISKS) & granted;
+    TIP(c).voters = (TIP(c).voters & ~granted) | (chosen & ~(chosen >> 3))
+  :: else
+  fi
+}
+
+/* T4. An operator stops all servers, gives them lines for three, and vouches for the new ones. */
+inline editLines() {
+  edits++;
+  chosen = FIRST_DISKS & ~LINES;
+  for (other : 0 .. DISKS - 1) { stepDown(other) }
+  for (ix : 1 .. entries) { entry[ix].voters = entry[ix].voters | LEGACY_IDS(chosen); entry[ix].unlogged = chosen }
+  entry[0].voters = (noNewcomers -> LEGACY_IDS(7) : 0);
+  newcomers = newcomers | (chosen & running); joined = joined | (chosen & running);
+  printf("all servers restart with lines for servers 1 to 3\n")
 }
 
 /*
@@ -296,7 +354,7 @@ inline enforceDisks(l) {
 /* T1. All servers restart with the new release, which reads only the server ids of those epoch starts. */
 inline upgradeRelease() {
   findElectable();
-  wasStuck = !isElectable; isOldRelease = false;
+  wasStuck = !isElectable; isOldRelease = false; formats++;
   for (other : 0 .. DISKS - 1) { stepDown(other) }
   for (ix : 1 .. entries) { entry[ix].voters = (noTranslation -> entry[ix].voters : LEGACY_IDS(entry[ix].voters)) }
   printf("all servers restart with the new release\n")
@@ -310,14 +368,14 @@ inline upgradeRelease() {
 inline startSecondDisk(d) {
   running = running | BIT(d + 3); connected = connected | BIT(d + 3);
   disk[d + 3].ids = (voteByServerId -> ALL_IDS_OF(BIT(d)) : BIT(d + 3));
-  disk[d + 3].since = (legacy -> entries : 0);
   printf("%d%c starts empty\n", NAME((d + 3)))
 }
 
 inline lose(d) {
   faults++;
   stepDown(d);
-  disk[d].epoch = 0; disk[d].last = 0; disk[d].since = 0;
+  disk[d].epoch = 0; disk[d].last = 0; disk[d].confirmed = 0;
+  intact = intact & ~newcomers; newcomers = newcomers & ~BIT(d);
   running = running & ~BIT(d); connected = connected & ~BIT(d); joined = joined & ~BIT(d);
   printf("%d%c is lost\n", NAME(d));
   if
@@ -333,8 +391,9 @@ inline disconnect(d) {
 
 /* N1 and N2. The first bootstrap includes the first election. A later one is only checked: the model does not run a second ensemble. */
 #define EMPTY_DISKS (running & ~joined & ALL_IDS_OF(LINES))
-#define MAY_BOOTSTRAP ((SERVERS_OF(EMPTY_DISKS) == LINES || (majorityBootstraps && IS_MAJORITY(SERVERS_OF(EMPTY_DISKS), LINES))) \
-  && (!permit || entries == 0 || reusablePermit))
+#define IS_CALLED (!isOldRelease && !partitions && (disk[0].last | disk[1].last | disk[2].last | disk[3].last | disk[4].last | disk[5].last))
+#define MAY_BOOTSTRAP (edits == 0 && (SERVERS_OF(EMPTY_DISKS) == LINES || (majorityBootstraps && IS_MAJORITY(SERVERS_OF(EMPTY_DISKS), LINES))) \
+  && (!permit || entries == 0 || reusablePermit) && !IS_CALLED)
 inline bootstrap() {
   printf("{1%c 2%c 3%c} are empty and bootstrap an ensemble\n", NAMES(EMPTY_DISKS));
   if
@@ -364,10 +423,10 @@ inline findElectable() {
   isElectable = false;
   for (other : 0 .. DISKS - 1) {
     if
-    :: !isElectable && MUST_STAND(other) ->
+    :: !isElectable && MUST_STAND(other) && !IS_NEWCOMER(other) ->
       granted = 0;
       for (ix : 0 .. DISKS - 1) { granted = granted | (WOULD_PROMISE(ix, other) -> disk[ix].ids : 0) }
-      isElectable = IS_QUORUM(granted, TIP(other))
+      isElectable = ELECTS(granted, TIP(other))
     :: else
     fi
   }
@@ -376,7 +435,7 @@ inline findElectable() {
 /* Whether a majority of the servers has an intact disk, in the committed configuration and in each one that may still be committed. */
 inline findIntactQuorum() {
   granted = ALL_IDS_OF(SERVERS_OF(intact & running));
-  hasIntactQuorum = IS_QUORUM(granted, entry[COMMITTED]);
+  hasIntactQuorum = ELECTS(granted, entry[COMMITTED]);
   for (ix : 0 .. DISKS - 1) {
     hasIntactQuorum = hasIntactQuorum && (!IS_NEWER(disk[ix].last, COMMITTED) || IS_QUORUM(granted, TIP(ix)))
   }
@@ -406,25 +465,27 @@ inline setUp() {
 
 #define STEP(guard, action) :: d_step { guard -> action; CLEAR_SCRATCH }
 #define LEADER_STEP(guard, action) STEP(guard, action; commitWhenAcknowledged(me))
-#define WITH_PEER(d) STEP(MAY_PROMISE(d, me), promise(d, me)) LEADER_STEP(MAY_REPLICATE(me, d), replicate(me, d))
-#define FOR_SERVER(s) LEADER_STEP(MAY_MOVE(me, s), moveVote(me, s)) STEP(MAY_ADOPT(me, (s + 3)), adopt(me, (s + 3)))
+#define WITH_PEER(d) STEP(MAY_PROMISE(d, me), promise(d, me)) LEADER_STEP(MAY_REPLICATE(me, d), replicate(me, d)) \
+  STEP(MAY_CONFIRM(me, d), confirm(me, d)) STEP(MAY_SERVE(d, me), serve(d))
+#define FOR_SERVER(s) LEADER_STEP(MAY_MOVE(me, s), moveVote(me, s))
 #define RESIZE_TO(servers) LEADER_STEP(MAY_RESIZE(me, servers), resize(me, servers))
 
 proctype server(byte me) {
   do
   STEP(MAY_CLAIM(me), claim(me))
-  LEADER_STEP(disk[me].role == CANDIDATE && IS_QUORUM(disk[me].promises, TIP(me)), open(me))
+  LEADER_STEP(disk[me].role == CANDIDATE && ELECTS(disk[me].promises, TIP(me)), open(me))
   LEADER_STEP(IS_ESTABLISHED(me) && writes < writesMax, propose(me))
   WITH_PEER(0) WITH_PEER(1) WITH_PEER(2) WITH_PEER(3) WITH_PEER(4) WITH_PEER(5)
 
   RESIZE_TO(1) RESIZE_TO(2) RESIZE_TO(3) RESIZE_TO(4) RESIZE_TO(5) RESIZE_TO(6) RESIZE_TO(7)
   FOR_SERVER(0) FOR_SERVER(1) FOR_SERVER(2)
-  LEADER_STEP(!isOldRelease && MAY_CHANGE_FORMAT(me), changeFormat(me))
+  STEP(!isOldRelease && MAY_CHANGE_FORMAT(me), changeFormat(me))
   STEP(isOldRelease && MAY_ENFORCE_DISKS(me), enforceDisks(me))
   LEADER_STEP(MAY_END_CHANGE(me), endChange(me))
 
   STEP(MAY_FAIL(me), lose(me))
   STEP(twins && MAY_FAIL(me) && HAS_SPARE(me), faults++; startSecondDisk(me))
+  STEP(MAY_VOUCH(me), vouch(me))
   STEP(me < 3 && (connected & BIT(me)) && IS_RUNNING(me + 3), disconnect(me))
   od
 }
@@ -435,6 +496,7 @@ init {
   do
   STEP(entries > 0, checkState())
   STEP(MAY_BOOTSTRAP, bootstrap())
+  STEP(entries > 0 && edits < editsMax, editLines())
   STEP(upgrade && ARE_DISKS_ENFORCED, upgradeRelease())
   od
 }

@@ -9,35 +9,38 @@ bool upgrade;          /* The new release may replace 441c09a, once that has cha
 byte serverLines;      /* The server.N lines name servers 1 to this. */
 bool permit;           /* Bootstrap needs a one-time permit (N1). */
 bool legacy;           /* The ensemble starts in a format that names server ids only. */
+bool partitions;       /* Empty servers may hear no call of a server with data. */
+bool stoppedClocks;    /* A leader may stay for any time after it has lost its quorum. */
 bool twins;            /* A second disk may start while the first one runs. */
 bool singleEntries;    /* Replicate one entry a step instead of the whole log. */
 
 /* The bounds: how often each thing happens in one run, at most. */
-byte epochsMax, writesMax, faultsMax, resizesMax, movesMax, formatsMax;
+byte epochsMax, writesMax, faultsMax, resizesMax, movesMax, formatsMax, editsMax;
 
 /* The properties to check. */
 bool oneLeader, durability, oneEnsemble, availability, stableVote;
 
 /* The goals to reach. Each is asserted to be unreachable, so that its counterexample is a witness. */
-bool reachWrite, reachResize, reachMove, reachFormat, reachRecovery, reachSplitBrain;
+bool reachWrite, reachResize, reachMove, reachFormat, reachRecovery, reachEdit, reachSplitBrain;
 
 /* The mutations. Each removes one rule, or one part of a rule. */
 bool voteByServerId, noLogComparison, onlyVotersPromise, removedNeverStands;
 bool noJointQuorum, earlyFinal, moveFromConnected;
-bool reusablePermit, outgrowLines, majorityBootstraps;
-bool staleAdoption, adoptBesideTwin, formatKeepsDisks, noTranslation;
+bool reusablePermit, majorityBootstraps;
+bool noNewcomers, newcomersAreGuests, vouchBesideTwin, formatKeepsDisks, noTranslation;
 
 #define READ(name) now.name = getenv(#name) ? atoi(getenv(#name)) : 0
 
 inline readSettings() {
   c_code {
-    READ(release441c09a); READ(upgrade); READ(serverLines); READ(permit); READ(legacy); READ(twins); READ(singleEntries);
-    READ(epochsMax); READ(writesMax); READ(faultsMax); READ(resizesMax); READ(movesMax); READ(formatsMax);
+    READ(release441c09a); READ(upgrade); READ(serverLines); READ(permit); READ(legacy); READ(partitions); READ(twins); READ(singleEntries);
+    READ(epochsMax); READ(writesMax); READ(faultsMax); READ(resizesMax); READ(movesMax); READ(formatsMax); READ(editsMax);
     READ(oneLeader); READ(durability); READ(oneEnsemble); READ(availability); READ(stableVote);
-    READ(reachWrite); READ(reachResize); READ(reachMove); READ(reachFormat); READ(reachRecovery); READ(reachSplitBrain);
+    READ(reachWrite); READ(reachResize); READ(reachMove); READ(reachFormat); READ(reachRecovery); READ(reachEdit); READ(reachSplitBrain);
     READ(voteByServerId); READ(noLogComparison); READ(onlyVotersPromise); READ(removedNeverStands);
     READ(noJointQuorum); READ(earlyFinal); READ(moveFromConnected);
-    READ(reusablePermit); READ(outgrowLines); READ(majorityBootstraps);
-    READ(staleAdoption); READ(adoptBesideTwin); READ(formatKeepsDisks); READ(noTranslation);
+    READ(reusablePermit); READ(majorityBootstraps);
+    READ(noNewcomers); READ(newcomersAreGuests); READ(stoppedClocks); READ(vouchBesideTwin);
+    READ(formatKeepsDisks); READ(noTranslation);
   }
 }

@@ -67,7 +67,7 @@ inline onPromise() {
 }
 
 inline onOpen() {
-  ALLOW(disk[who].role == CANDIDATE && disk[who].last == value && IS_QUORUM(disk[who].promises, TIP(who)));
+  ALLOW(disk[who].role == CANDIDATE && disk[who].last == value && ELECTS(disk[who].promises, TIP(who)));
   open(who); commitWhenAcknowledged(who)
 }
 
