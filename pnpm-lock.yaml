@@ -1057,6 +1057,9 @@ importers:
       '@rookery/storage':
         specifier: workspace:*
         version: link:../../packages/storage
+      '@rookery/storage-lmdb':
+        specifier: workspace:*
+        version: link:../../packages/storage-lmdb
       '@rookery/takeover':
         specifier: workspace:*
         version: link:../../packages/takeover

@@ -50,6 +50,8 @@ export interface LogOptions {
   readonly onSpaceChanged: (bytes: number) => void;
   /** Called when a file could not be written, made or removed. */
   readonly onFailure: (error: Error) => void;
+  /** Waits between two pieces of a spare segment. The default is a real timer. */
+  readonly pause?: () => Promise<void>;
 }
 
 /** Pause between two pieces of a spare segment, in milliseconds. Without the pause, flushes at the same time took ten times as long. */
@@ -583,7 +585,7 @@ export class LogFiles {
         unwritten -= writtenBytes;
         this.#unwrittenBytes -= writtenBytes;
         if (isHurried() || this.#closed || lagBytes() > 0) return undefined;
-        return new Promise((resolve) => setTimeout(resolve, SPARE_PAUSE_MS));
+        return this.#options.pause?.() ?? new Promise((resolve) => setTimeout(resolve, SPARE_PAUSE_MS));
       },
     };
     this.#unwrittenBytes += size;

@@ -7,5 +7,6 @@ export type { SpaceBudget } from "./free-space.ts";
 export { checkIdentity, newMeta } from "./identity.ts";
 export { invariant, name } from "./invariant.ts";
 export { LogOn } from "./log-on.ts";
+export { FREE_BYTES, MemoryMedium } from "./memory-medium.ts";
 export { Overlay } from "./overlay.ts";
 export { WriteQueue } from "./write-queue.ts";

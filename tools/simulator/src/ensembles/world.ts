@@ -18,6 +18,7 @@ import { OPEN } from "../members/model.ts";
 import { askOnce } from "../members/operator.ts";
 import { type Host, Process, type ProcessPlan } from "../members/process.ts";
 import { Wire } from "../members/wire.ts";
+import { drain, settle } from "../settle.ts";
 import { asViolation, Violation } from "../violation.ts";
 import { Endpoint, type Hosts, hostName, numberIn } from "./network.ts";
 
@@ -100,6 +101,8 @@ export class World implements Host, Hosts {
     const onRejection = (error: unknown) => this.fail(asViolation(error));
     process.on("unhandledRejection", onRejection);
     this.after(0, step);
+    // `settle` works only from a microtask.
+    await drain();
     while (!this.isOver && this.violation === undefined) {
       const event = this.clock.next();
       this.events++;
@@ -112,8 +115,9 @@ export class World implements Host, Hosts {
       if (this.work !== undefined) await this.work;
       if (!this.dirty) continue;
       this.dirty = false;
-      await new Promise((resolve) => setImmediate(resolve));
+      await settle();
     }
+    await drain();
     process.off("unhandledRejection", onRejection);
   }
 

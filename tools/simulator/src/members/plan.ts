@@ -3,10 +3,13 @@ import type { Limits } from "@rookery/consensus";
 import type { Bounds } from "@rookery/server/internal";
 import { type Rates, type Stream, stream } from "@rookery/stage";
 import type { Lane } from "@rookery/storage";
+import type { FileLogPlan } from "./file-log.ts";
 
 /** Member 0 stands for the member that leads at that moment. */
 export type MemberFault = { readonly atMs: number } & (
   | { readonly kind: "crash"; readonly member: number; readonly downMs: number }
+  /** The member, or all members, lose power as soon as that member writes to its log. */
+  | { readonly kind: "powerCut"; readonly member: number; readonly all: boolean; readonly downMs: number }
   | { readonly kind: "restart"; readonly member: number; readonly downMs: number }
   | { readonly kind: "pause"; readonly member: number; readonly ms: number }
   | {
@@ -69,6 +72,8 @@ export interface MembersPlan {
   readonly disk: { readonly leastUs: number; readonly meanUs: number };
   /** How many appends a disk flushes at the same time. They end in any order. Undefined: one. */
   readonly appendsMax?: number;
+  /** The log is the real one, in files. Undefined: it is that of the memory engine. */
+  readonly fileLog?: FileLogPlan;
   readonly logEntriesKept: number;
   /** How often members write their states in addition to what they do by themselves, in milliseconds. 0: never. */
   readonly commitMs: number;
@@ -115,7 +120,7 @@ const STILL_SEEDS = 1000;
  */
 export function membersPlanOf(seed: number, edges = true): MembersPlan {
   const plan = unloadedPlanOf(seed, edges);
-  return edges ? withOverload(plan) : plan;
+  return edges ? withFileLog(withOverload(plan)) : plan;
 }
 
 function unloadedPlanOf(seed: number, edges: boolean): MembersPlan {
@@ -128,6 +133,26 @@ function unloadedPlanOf(seed: number, edges: boolean): MembersPlan {
   if (disks.happens(0.35)) return losingPlan(changing, disks);
   const upgrades = stream(seed, "upgrades");
   return changing === plan && upgrades.happens(0.2) ? upgradingPlan(plan, upgrades) : changing;
+}
+
+/** Two seeds in ten have the real log, with small segments and further power cuts. Their snapshots come in many chunks. */
+function withFileLog(plan: MembersPlan): MembersPlan {
+  if (plan.seed < 3000 || (plan.seed % 10 !== 0 && plan.seed % 10 !== 7)) return plan;
+  const chance = stream(plan.seed, "file log");
+  const fileLog = {
+    segmentBytes: chance.one([16, 64]) << 10,
+    bytesMax: chance.one([64 << 10, 1 << 30]),
+    hasSideFiles: plan.seed % 10 === 7,
+  };
+  // A copy of a disk has no log files. And only servers that stay up can recognise an older disk.
+  const faults: MemberFault[] = plan.faults.filter(({ kind }) => kind !== "rollBack");
+  const members = plan.voters + plan.observers;
+  for (let atMs = chance.around(800); atMs < plan.faultsMs; atMs += 1 + chance.around(800)) {
+    const member = chance.between(0, members);
+    faults.push({ atMs, kind: "powerCut", member, all: chance.happens(0.3), downMs: chance.one([1, 50, 400]) });
+  }
+  const bounds = { ...plan.bounds, snapshotChunkBytes: chance.one([200, 2000]) };
+  return { ...plan, fileLog, bounds, faults };
 }
 
 /** One seed in ten has overload. The others keep their plans, since tests and mutations name them. */

@@ -1,12 +1,14 @@
 /** The process of one member: its clock, its disk, and one {@link Member} after the other. */
 import { Member, NO_HANDLERS, type PeerNetwork, type Runtime, type ServerOptions } from "@rookery/server/internal";
 import { type PeerLinks, type Stream, stream, timersOn } from "@rookery/stage";
-import { type Flush, type Lane, MemoryDisk, type MemoryEngine, openMemoryEngine, StorageError } from "@rookery/storage";
+import { type Flush, type Lane, MemoryDisk, type MemoryEngine, openMemoryEngine, type StorageEngine, StorageError } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { Violation } from "../violation.ts";
+import { FileLog } from "./file-log.ts";
 import type { MembersPlan } from "./plan.ts";
+import type { Timing } from "./sector-files.ts";
 
-export type ProcessPlan = Pick<MembersPlan, "seed" | "disk" | "appendsMax" | "logEntriesKept" | "limits" | "bounds">;
+export type ProcessPlan = Pick<MembersPlan, "seed" | "disk" | "appendsMax" | "fileLog" | "logEntriesKept" | "limits" | "bounds">;
 
 /** What a process needs from the world around it. */
 export interface Host {
@@ -39,7 +41,11 @@ export class Process {
   life = 0;
   state: "down" | "starting" | "up" = "down";
   member: Member | undefined;
-  engine: MemoryEngine | undefined;
+  engine: StorageEngine | undefined;
+  /** Called once, while the next write of the log is under way. */
+  onLogWrite: (() => void) | undefined;
+  /** How many writes of the log a power cut has torn. */
+  tornWrites = 0;
   pausedUntil = 0;
   slowUntil = 0;
   slowFactor = 1;
@@ -58,8 +64,12 @@ export class Process {
   /** The next write in this lane fails. */
   private failingLane: Lane | undefined;
   private failing = false;
-  private disk: MemoryDisk;
-  private nonce: number;
+  private disk!: MemoryDisk;
+  /** The log, if the plan has it in files and not on {@link disk}. */
+  private fileLog: FileLog | undefined;
+  /** The newest index that the member took for durable when it ended. */
+  private durableAtEnd = 0;
+  private nonce = 0;
   private restartPlanned = false;
   /** The life that was asked to stop. */
   private stopping = 0;
@@ -84,8 +94,7 @@ export class Process {
     this.rate = 1 + (this.chance.unit() - 0.5) * 2e-4;
     this.monotonicOffset = this.chance.below(1_000_000);
     this.wallOffset = EPOCH_MS + this.chance.between(-5000, 5000);
-    this.disk = new MemoryDisk();
-    this.nonce = 1 + this.chance.below(0xffff_ffff);
+    this.replaceDisk();
   }
 
   /** The member, if it accepts connections of clients. */
@@ -100,19 +109,40 @@ export class Process {
   // ── Lives ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   start(): void {
-    const { host, sid } = this;
+    const { host } = this;
     if (this.state !== "down" || this.refused !== undefined) return;
     host.touch();
     this.life++;
     this.state = "starting";
     this.failing = false;
-    const { life } = this;
-    this.engine ??= this.openDisk();
-    host.say(
-      sid,
-      () =>
-        `starts; log ${this.engine?.log.firstIndex}…${this.engine?.log.last.index}, state ${this.engine?.state.applied.index}`,
-    );
+    if (this.fileLog === undefined) this.openMember(this.engine ?? this.openDisk());
+    else this.recover(this.fileLog);
+  }
+
+  /** Recovery takes time, so faults strike it too. */
+  private recover(fileLog: FileLog): void {
+    const { host, sid, life } = this;
+    const onRecovered = (engine: StorageEngine) => {
+      const { index } = engine.log.last;
+      if (index >= this.durableAtEnd) this.openMember(engine);
+      else host.fail(new Violation("I12", `${sid} took ${this.durableAtEnd} for durable, and recovers up to ${index}`));
+    };
+    fileLog
+      .open(this.myid, this.nonce, this.timing(), (flush) => this.flush(flush))
+      .then(onRecovered, (error: Error) => this.cannotStart(life, error));
+  }
+
+  private cannotStart(life: number, error: Error): void {
+    const { host, sid } = this;
+    if (this.life !== life) return;
+    if (this.fileLog !== undefined && this.failing) host.onFailed(this, new StorageError("FAILED", error.message));
+    else host.fail(new Violation("assertion", `${sid} cannot start: ${error.message}`, { cause: error }));
+  }
+
+  private openMember(engine: StorageEngine): void {
+    const { host, sid, life } = this;
+    this.engine = engine;
+    host.say(sid, () => `starts; log ${engine.log.firstIndex}…${engine.log.last.index}, state ${engine.state.applied.index}`);
     const { plan } = host;
     const isAlive = () => this.life === life;
     const bootId = 1 + this.chance.below(0xffff_ffff);
@@ -120,7 +150,7 @@ export class Process {
     const options = host.optionsOf(sid);
     const ensemble = options.ensemble && { ...options.ensemble, vouched: this.vouched };
     const ports = {
-      engine: this.engine,
+      engine,
       runtime: this.runtime(life),
       logger: this.logger(),
       peers: Object.assign(network, { formatOf: (peer: number) => host.formatOf(sid, peer) }),
@@ -139,21 +169,18 @@ export class Process {
         if (member.base.failure !== undefined) host.onFailed(this, member.base.failure);
         else host.onOpened(this, member);
       },
-      (error: Error) => {
-        if (this.life === life)
-          host.fail(new Violation("assertion", `${sid} cannot start: ${error.message}`, { cause: error }));
-      },
+      (error: Error) => this.cannotStart(life, error),
     );
   }
 
   /** Cuts the power. Any part of what was on its way to the disk may have got there. */
   crash(why: string): void {
-    const { host, sid, diskChance, engine } = this;
+    const { host, sid, diskChance, fileLog } = this;
     if (this.state === "down") return;
     this.end(why);
-    if (engine === undefined) return;
     host.touch();
-    const { log, state, meta, install } = engine.pending;
+    const engine = fileLog === undefined ? (this.engine as MemoryEngine) : undefined;
+    const { log, state, meta, install } = engine?.pending ?? fileLog?.pending ?? {};
     const kept = log === undefined ? 0 : diskChance.between(0, log.items);
     const survivors = {
       log: kept,
@@ -162,13 +189,10 @@ export class Process {
       meta: meta !== undefined && diskChance.happens(0.5),
       install: install?.operation === "finish" && diskChance.happens(0.5),
     };
-    this.engine = engine.crash(survivors);
+    this.engine = engine?.crash(survivors);
+    if (fileLog?.cutPower(survivors, diskChance) === true) this.tornWrites++;
     this.failing = false;
-    host.say(
-      sid,
-      () =>
-        `the disk keeps the log up to ${this.engine?.log.last.index}, the state at ${this.engine?.state.applied.index}`,
-    );
+    host.say(sid, () => `the disk keeps the state at ${this.disk.applied.index}`);
   }
 
   /** Asks the member to stop, as an operator does. Starts it again after it has stopped. */
@@ -208,6 +232,7 @@ export class Process {
   private end(why: string): void {
     const { host, sid } = this;
     host.say(sid, () => why);
+    this.durableAtEnd = this.member?.replication.core.durable ?? this.durableAtEnd;
     this.life++;
     this.slowFlushes.clear();
     this.state = "down";
@@ -240,7 +265,31 @@ export class Process {
     });
   }
 
-  private flush(flush: Flush): void {
+  private replaceDisk(): void {
+    const { fileLog } = this.host.plan;
+    this.disk = new MemoryDisk();
+    this.fileLog = fileLog && new FileLog(fileLog, this.disk);
+    this.nonce = 1 + this.chance.below(0xffff_ffff);
+    this.engine = undefined;
+    this.durableAtEnd = 0;
+  }
+
+  private timing(): Timing {
+    const { host, sid, life } = this;
+    const inThisLife = (begin: (resolve: () => void, reject: (error: Error) => void) => void) =>
+      new Promise<void>((resolve, reject) => {
+        if (this.life === life) begin(resolve, reject);
+      });
+    return {
+      flush: (bytes) =>
+        inThisLife((complete, reject) =>
+          this.flush({ lane: "log", bytes, complete, fail: () => reject(new Error("EIO: the disk has failed")) }),
+        ),
+      access: () => inThisLife((resolve) => host.inProcess(sid, host.now + this.diskChance.between(5, 200), resolve)),
+    };
+  }
+
+  private flush(flush: Pick<Flush, "lane" | "bytes" | "complete" | "fail">): void {
     const { host, diskChance } = this;
     const { plan } = host;
     let us = plan.disk.leastUs + diskChance.around(plan.disk.meanUs) + Math.floor(flush.bytes / 100);
@@ -248,7 +297,7 @@ export class Process {
     if (slow) us *= this.slowFactor;
     const end = () => {
       if (slow && !this.slowFlushes.delete(end)) return;
-      this.checkDurable();
+      if (this.fileLog === undefined) this.checkDurable();
       if (flush.lane !== this.failingLane) {
         flush.complete();
         return;
@@ -258,6 +307,10 @@ export class Process {
       flush.fail();
     };
     if (slow) this.slowFlushes.add(end);
+    if (flush.lane === "log" && this.onLogWrite !== undefined) {
+      host.after(diskChance.below(Math.min(us, 10_000)), this.onLogWrite);
+      this.onLogWrite = undefined;
+    }
     host.inProcess(this.sid, host.now + us, end);
   }
 
@@ -281,16 +334,15 @@ export class Process {
   }
 
   setSpace(space: "ok" | "low" | "none"): void {
-    if (this.engine === undefined) this.disk.space = space;
-    else this.engine.setSpace(space);
+    if (this.fileLog !== undefined) this.fileLog.setSpace(space);
+    else if (this.engine === undefined) this.disk.space = space;
+    else (this.engine as MemoryEngine).setSpace(space);
   }
 
   /** Puts an empty disk in the place of the old one. */
   wipe(): void {
     this.crash("is killed, and its disk is emptied");
-    this.disk = new MemoryDisk();
-    this.nonce = 1 + this.chance.below(0xffff_ffff);
-    this.engine = undefined;
+    this.replaceDisk();
     this.damaged = "emptied";
     this.lacking = true;
   }
@@ -298,9 +350,7 @@ export class Process {
   /** Puts an empty disk in the place of a lost one. The ensemble has to let it in. */
   renew(): void {
     this.crash("is killed, and gets an empty disk");
-    this.disk = new MemoryDisk();
-    this.nonce = 1 + this.chance.below(0xffff_ffff);
-    this.engine = undefined;
+    this.replaceDisk();
     this.renewed = true;
   }
 

@@ -10,6 +10,7 @@ import { type MemoryDisk, StorageError } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { type Ballot, isNamed, isQuorumOfAll } from "../configurations.ts";
 import { Hash } from "../hash.ts";
+import { drain, settle } from "../settle.ts";
 import { asViolation, Violation } from "../violation.ts";
 import { Checker, told } from "./checker.ts";
 import { type Observer, type Operation, REGISTERS, SimulatedClient } from "./client.ts";
@@ -39,6 +40,7 @@ export interface MembersResult {
   readonly counts: Checker["counts"] & {
     readonly snapshots: number;
     readonly crashes: number;
+    readonly torn: number;
     readonly damaged: number;
     readonly judged: number;
     readonly undecided: number;
@@ -109,6 +111,8 @@ class World implements Host {
     process.on("unhandledRejection", onRejection);
     try {
       this.begin();
+      // `settle` works only from a microtask.
+      await drain();
       while (!this.over && this.violation === undefined) {
         const event = this.clock.next();
         if (event === undefined) break;
@@ -120,6 +124,7 @@ class World implements Host {
           if (this.dirty) await this.settle();
         } else await this.resume(event.resumes);
       }
+      await drain();
     } finally {
       process.off("unhandledRejection", onRejection);
     }
@@ -130,7 +135,7 @@ class World implements Host {
       events: this.events,
       ms: Math.floor(this.now / 1000),
       hash: this.hash.value,
-      counts: { ...checker.counts, ...this.tally },
+      counts: { ...checker.counts, ...this.tally, torn: this.processes.reduce((sum, one) => sum + one.tornWrites, 0) },
     };
   }
 
@@ -192,10 +197,9 @@ class World implements Host {
     }
   }
 
-  /** `setImmediate` runs its callback when no microtask is left. */
   private settle(): Promise<void> {
     this.dirty = false;
-    return new Promise((resolve) => setImmediate(resolve));
+    return settle();
   }
 
   fail(violation: Violation): void {
@@ -473,6 +477,9 @@ class World implements Host {
         victim.crash("is killed");
         victim.startLater(fault.downMs);
         return;
+      case "powerCut":
+        victim.onLogWrite = () => this.cutPower(fault.all ? this.processes : [victim], fault.downMs);
+        return;
       case "restart":
         victim.restart(fault.downMs);
         return;
@@ -541,6 +548,14 @@ class World implements Host {
         return;
       case "clockJump":
         victim.jumpClock(fault.ms);
+    }
+  }
+
+  private cutPower(victims: readonly Process[], downMs: number): void {
+    if (this.quiet) return;
+    for (const victim of victims.filter(({ state }) => state !== "down")) {
+      victim.crash("loses power");
+      victim.startLater(downMs);
     }
   }
 

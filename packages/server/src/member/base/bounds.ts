@@ -42,6 +42,8 @@ export interface Bounds {
   readonly dirtyBytesMax: number;
   /** How many znodes long work changes or reads between two looks at the clock. */
   readonly step: number;
+  /** How many bytes of rows a chunk of a snapshot has. */
+  readonly snapshotChunkBytes: number;
 }
 
 export const DEFAULT_BOUNDS: Bounds = {
@@ -61,4 +63,5 @@ export const DEFAULT_BOUNDS: Bounds = {
   dirtyBytesCommit: 8 << 20,
   dirtyBytesMax: 256 << 20,
   step: 1000,
+  snapshotChunkBytes: 256 << 10,
 };

@@ -17,6 +17,7 @@ import {
 } from "@rookery/storage";
 import { MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
 import type { Base } from "../base/base.ts";
+import { DEFAULT_BOUNDS } from "../base/bounds.ts";
 import type { Timer } from "../base/ports.ts";
 import { readMembers } from "./boot.ts";
 import type { Replication } from "./replication.ts";
@@ -27,10 +28,9 @@ export type Carrier = Pick<Replication, "send" | "installing" | "install" | "sna
   readonly role: Pick<RoleState, "epoch" | "leader">;
   readonly core: Pick<Replication["core"], "epochs">;
 };
-type Ports = Pick<Base, "engine" | "runtime" | "logger" | "fail">;
+type Ports = Pick<Base, "engine" | "runtime" | "logger" | "fail"> & Partial<Pick<Base, "bounds">>;
 
-/** How many bytes of rows a chunk has, and how many chunks may be on their way at a time. A receiver may have to hold all of these. */
-const CHUNK_BYTES = 256 << 10;
+/** How many chunks may be on their way at a time. A receiver may have to hold all of these. */
 const CREDITS = 8;
 /** A chunk ends after so many milliseconds, since its rows may have to be read from a slow disk. */
 const CHUNK_MS = 5;
@@ -310,13 +310,14 @@ export class Snapshots {
     const parts: Buffer[] = [];
     let bytes = 0;
     const { runtime } = this.base;
+    const { snapshotChunkBytes } = this.base.bounds ?? DEFAULT_BOUNDS;
     const untilMs = runtime.monotonicMs() + CHUNK_MS;
     while (cursor.table < STATE_TABLES.length) {
       let full = false;
       const from = cursor.key.length === 0 ? cursor.key : Buffer.concat([cursor.key, ZERO]);
       snapshot.scan(cursor.table, { from, to: END }, (key, value) => {
         // A row that is larger than a chunk goes alone.
-        full = bytes > 0 && (bytes + key.length + value.length > CHUNK_BYTES || runtime.monotonicMs() > untilMs);
+        full = bytes > 0 && (bytes + key.length + value.length > snapshotChunkBytes || runtime.monotonicMs() > untilMs);
         if (full) return false;
         const row = encodeRow(cursor.table, key, value);
         parts.push(row);
