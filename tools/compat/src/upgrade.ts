@@ -1,5 +1,6 @@
 /** Upgrades servers of a release to this checkout, and rolls them back: an ensemble while clients write, and a standalone server by kills. */
-import { readdirSync } from "node:fs";
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OpCode } from "@rookery/protocol/client";
 import { RawClient } from "@rookery/testkit/client";
@@ -17,6 +18,8 @@ const WRITERS = 4;
 const WRITE_PAUSE_MS = 5;
 /** From this format on, the log has side files. A release that does not know them would lose entries. */
 const SIDE_FILES_FORMAT = 4;
+/** From this format on, an empty disk gets the vote of a lost one by itself. */
+const DISKS_FORMAT = 4;
 
 export function upgradeChecks(releases: readonly Release[]): Check[] {
   return releases.map((release) => ({
@@ -24,13 +27,13 @@ export function upgradeChecks(releases: readonly Release[]): Check[] {
     async run(context) {
       const earlier = rookery(mainOf(await checkoutOf(release.commit, "server")));
       const current = rookery(mainOf(context.root));
-      await upgradeEnsemble(context, earlier, current);
+      await upgradeEnsemble(context, earlier, current, release.format);
       await upgradeStandalone(context, earlier, current, release.format);
     },
   }));
 }
 
-async function upgradeEnsemble(context: Context, earlier: Program, current: Program): Promise<void> {
+async function upgradeEnsemble(context: Context, earlier: Program, current: Program, format: number): Promise<void> {
   const first = await context.ports(10);
   const servers = [1, 2, 3].map((id) => context.server(`${id}`, first + id, serverLines(first), id));
   for (const server of servers) server.program = earlier;
@@ -51,10 +54,15 @@ async function upgradeEnsemble(context: Context, earlier: Program, current: Prog
       if (lost.length > 0) context.report(`server ${at + 1} lost ${lost.length} writes, such as ${lost[0]}`);
     }
   }
-  for (const [step, program] of Object.entries({ "rolling upgrade": current, "rolling rollback": earlier })) {
+  const steps = {
+    "rolling upgrade": () => roll(context, servers, current),
+    "disk replacement": () => replaceDisk(servers, format < DISKS_FORMAT),
+    "rolling rollback": () => roll(context, servers, earlier),
+  };
+  for (const [step, take] of Object.entries(steps)) {
     context.step = step;
     const before = acknowledged.length;
-    await roll(context, servers, program);
+    await take();
     await expectAllWrites();
     if (acknowledged.length === before) context.report("nothing was written meanwhile");
   }
@@ -91,6 +99,21 @@ async function roll(context: Context, servers: readonly Server[], program: Progr
     server.program = program;
     await server.start().serving();
   }
+}
+
+/**
+ * Empties the data directory of a follower, and waits until it votes again. The next roll needs that vote, since it stops each other server.
+ * @param needsVouching - The rollback window is open, so the operator adds a file `initialize`.
+ */
+async function replaceDisk(servers: readonly Server[], needsVouching: boolean): Promise<void> {
+  const modes = await Promise.all(servers.map(({ port }) => modeOf(port, 30_000)));
+  const server = servers[modes.indexOf("follower")] as Server;
+  await server.kill();
+  for (const name of readdirSync(server.dataDir))
+    if (name !== "myid") rmSync(join(server.dataDir, name), { recursive: true });
+  if (needsVouching) writeFileSync(join(server.dataDir, "initialize"), "");
+  await server.start().serving();
+  await until("the new disk to vote", [server.process], async () => (await modeOf(server.port, 30_000)) === "follower");
 }
 
 /** After a kill, the next program has to read the log as well as the state. */
