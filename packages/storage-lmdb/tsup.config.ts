@@ -1,3 +1,9 @@
 import { defineConfig } from "tsup";
 
-export default defineConfig({ entry: ["src/index.ts", "src/internal.ts"], format: "esm", target: "es2022", sourcemap: true, clean: true });
+export default defineConfig({
+  entry: ["src/index.ts", "src/internal.ts"],
+  format: "esm",
+  target: "es2022",
+  sourcemap: true,
+  clean: true,
+});

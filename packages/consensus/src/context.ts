@@ -123,7 +123,7 @@ export class Context {
     return this.effects;
   }
 
-  /** This member's vote for itself, if it stands. Among equal logs, a fit member ranks before an unfit one (E9). */
+  /** This member's vote for itself, if it stands. Among equal logs, a fit member ranks before an unfit one (§6). */
   get vote(): Vote {
     const { epoch, counter } = this.log.last;
     // mutation: unhealthy-priority
@@ -270,7 +270,7 @@ export class Context {
     this.trace("fatal", { code, message });
   }
 
-  /** A random number, 0 ≤ x < 1. The seed given at the start determines the sequence (E8). */
+  /** A random number, 0 ≤ x < 1. The seed given at the start determines the sequence (E1). */
   random(): number {
     let x = this.seed;
     x ^= x << 13;
@@ -280,7 +280,7 @@ export class Context {
     return this.seed / 0x1_0000_0000;
   }
 
-  /** `ms`, varied by up to 40 %. Members with equal timers could repeat the same failed round together (E8). */
+  /** `ms`, varied by up to 40 %. Members with equal timers could repeat the same failed round together (E1). */
   spread(ms: number): number {
     return Math.round(ms * (0.6 + 0.8 * this.random()));
   }

@@ -183,7 +183,7 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe("following");
   });
 
-  it("E7 who would lead gives way to a better vote when three heartbeats have passed without an election, and not before", () => {
+  it("E6 who would lead gives way to a better vote when three heartbeats have passed without an election, and not before", () => {
     const lone = new Lone({ sid: 3 });
     for (const from of [1, 2]) lone.hear(from, looking(3, 1));
     lone.hear(1, looking(1, 2, END));
@@ -195,21 +195,21 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E7 who would lead gives way to who leads", () => {
+  it("E6 who would lead gives way to who leads", () => {
     const lone = new Lone({ sid: 3 });
     for (const from of [1, 2]) lone.hear(from, looking(3, 1));
     lone.hear(1, leading(1, 1, true));
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E7 who would lead looks again when no quorum has promised in time", () => {
+  it("E6 who would lead looks again when no quorum has promised in time", () => {
     const lone = new Lone({ sid: 3 });
     for (const from of [1, 2]) lone.hear(from, looking(3, 1));
     lone.wait(1.5 * lone.electionMs);
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E8 the times between votes differ from server to server, and are the same for the same seed", () => {
+  it("E1 the times between votes differ from server to server, and are the same for the same seed", () => {
     const timesOf = (jitterSeed: number): number[] => {
       const lone = new Lone({ sid: 1, jitterSeed });
       const times: number[] = [];
@@ -223,7 +223,7 @@ describe("an election", () => {
     expect(timesOf(5)).not.toEqual(timesOf(6));
   });
 
-  it("E9 among equal logs the priority decides, then the sid; a longer log wins against both", () => {
+  it("§6 among equal logs the priority decides, then the sid; a longer log wins against both", () => {
     const elect = (priorities: Record<number, number>): number => {
       const cluster = new Cluster({ members: ensembleOf(3), priorities });
       cluster.start();

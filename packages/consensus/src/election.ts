@@ -209,7 +209,8 @@ export class Election {
     const { context } = this;
     const { roster, sid, promises, translation } = context;
     // The log must give this disk its vote, and not only the settings of its own server.
-    const hasLoggedVote = roster.entry.index > 0 && (!translation.followsLines || roster.diskOf(sid) === promises.nonce);
+    const hasLoggedVote =
+      roster.entry.index > 0 && (!translation.followsLines || roster.diskOf(sid) === promises.nonce);
     return {
       type: "notify",
       state: "looking",

@@ -64,7 +64,7 @@ describe("a follower's promise", () => {
     expect(lone.taken("ackEpoch")[0]?.message.last.index).toBe(4);
   });
 
-  it("D5 is repeated to the same leader without another write", () => {
+  it("P2 is repeated to the same leader without another write", () => {
     lone.hear(2, newEpoch(5, at(4)));
     lone.persist();
     const writes = lone.stores.length;
@@ -74,7 +74,7 @@ describe("a follower's promise", () => {
     expect(lone.stores).toHaveLength(writes);
   });
 
-  it("D5 is refused to a second leader of the same epoch, which is told by the next join what was promised to whom", () => {
+  it("P2 is refused to a second leader of the same epoch, which is told by the next join what was promised to whom", () => {
     const promised = new Lone({ sid: 1, promises: { acceptedEpoch: 5, acceptedLeader: 3 } });
     promised.find(2, 5);
     promised.sent = [];
@@ -348,12 +348,12 @@ describe("a follower leaves", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E7 a leader that looks for one itself", () => {
+  it("E6 a leader that looks for one itself", () => {
     lone.hear(2, looking(2, 3));
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E7 a candidate that does not answer within the election timeout", () => {
+  it("E6 a candidate that does not answer within the election timeout", () => {
     const waiting = new Lone({ sid: 1 });
     waiting.find(2);
     waiting.wait(waiting.electionMs - 1);

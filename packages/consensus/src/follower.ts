@@ -70,7 +70,7 @@ export class Follower {
     else if (this.stage === "led" && !this.heardInEpoch) this.ackEpoch();
   }
 
-  /** The server that this member follows reports its own role (E7). */
+  /** The server that this member follows reports its own role (E6). */
   leaderSays(notify: Notify): void {
     const { context } = this;
     if (notify.state === "leading") {

@@ -51,7 +51,7 @@ describe("discovery", () => {
     expect(lone.core.promises.acceptedEpoch).toBe(10);
   });
 
-  it("D5 a join that has promised the claimed epoch to another leads to a higher claim, and one that has promised it to this leader does not", () => {
+  it("P2 a join that has promised the claimed epoch to another leads to a higher claim, and one that has promised it to this leader does not", () => {
     const lone = prospective();
     for (const from of [1, 2]) lone.hear(from, join(2, 3));
     lone.persist();

@@ -56,7 +56,7 @@ const WHY_TOO_LATE: Readonly<Record<Phase["state"], string>> = {
   synchronising: "no quorum came in line in time",
   leading: "no quorum promised the next epoch in time",
 };
-/** How many heartbeats a leader that is not elected yet waits before it listens to better votes (E7). */
+/** How many heartbeats a leader that is not elected yet waits before it listens to better votes (E6). */
 const PATIENCE = 3;
 /** The next epoch becomes due when this many counters are left, at most. They serve the proposals that come before it is claimed. */
 const COUNTER_RESERVE = 65_536;
@@ -207,7 +207,7 @@ export class Leader {
     } else this.bumpAbove(message.acceptedEpoch);
   }
 
-  /** D5: a member may repeat its promise of this epoch to this leader, and may replace a promise of a lower epoch. */
+  /** P2: a member may repeat its promise of this epoch to this leader, and may replace a promise of a lower epoch. */
   private wouldPromise({ acceptedEpoch, acceptedLeader }: Join, epoch: number): boolean {
     return acceptedEpoch < epoch || (acceptedEpoch === epoch && acceptedLeader === this.context.sid);
   }
@@ -670,7 +670,7 @@ export class Leader {
     }
     const patient = context.now < this.beganAt + PATIENCE * context.config.timeouts.heartbeatMs;
     if (notify.state === "looking" && !patient && notify.vote.sid !== 0 && compareVote(notify.vote, context.vote) > 0)
-      this.leave("there is a better vote"); // E7
+      this.leave("there is a better vote"); // E6
   }
 
   notify(): Notify {

@@ -7,15 +7,7 @@ import type { Progress } from "./progress.ts";
 import { quorumSystemOf } from "./quorum.ts";
 import { NO_DISK } from "./roster.ts";
 import { storedForm } from "./translation.ts";
-import {
-  type Capacity,
-  type Configuration,
-  type Entry,
-  type Founder,
-  type LostDisk,
-  type MayReconfigure,
-  type MemberSpec,
-} from "./types.ts";
+import type { Capacity, Configuration, Entry, Founder, LostDisk, MayReconfigure, MemberSpec } from "./types.ts";
 
 /** What this needs of the leader. */
 interface Lead {

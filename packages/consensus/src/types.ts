@@ -139,7 +139,7 @@ export interface CoreConfig {
   readonly replacesDisks?: boolean | undefined;
   readonly timeouts: Timeouts;
   readonly limits: Limits;
-  /** Decides between votes with equal zxids, before the sid does (E9). With 0 on all servers, nobody is preferred. */
+  /** Decides between votes with equal zxids, before the sid does (§6). With 0 on all servers, nobody is preferred. */
   readonly priority: number;
   /** Hash of the configuration text. Servers that disagree on who belongs must not found an ensemble together. */
   readonly configHash: number;

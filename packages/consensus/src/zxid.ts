@@ -5,7 +5,7 @@ export function compareZxid(a: Zxid, b: Zxid): number {
   return a.epoch !== b.epoch ? a.epoch - b.epoch : a.counter - b.counter;
 }
 
-/** Compares by zxid, then by priority, then by sid (§6, E9). */
+/** Compares by zxid, then by priority, then by sid (§6). */
 export function compareVote(a: Vote, b: Vote): number {
   return compareZxid(a, b) || a.priority - b.priority || a.sid - b.sid;
 }

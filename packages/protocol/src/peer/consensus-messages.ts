@@ -139,7 +139,7 @@ export interface Heartbeat {
   readonly sentAt: number;
   /** The newest round of reads that this heartbeat asks about. 0 when there is none. */
   readonly readSeq: number;
-  /** Digest of the leader's state as of an applied index. The index is 0 when there is no digest (consensus B4). */
+  /** Digest of the leader's state as of an applied index. The index is 0 when there is no digest (consensus §8). */
   readonly digestIndex: number;
   readonly digest: number;
   /**

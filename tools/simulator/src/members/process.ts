@@ -1,14 +1,25 @@
 /** The process of one member: its clock, its disk, and one {@link Member} after the other. */
 import { Member, NO_HANDLERS, type PeerNetwork, type Runtime, type ServerOptions } from "@rookery/server/internal";
 import { type PeerLinks, type Stream, stream, timersOn } from "@rookery/stage";
-import { type Flush, type Lane, MemoryDisk, type MemoryEngine, openMemoryEngine, type StorageEngine, StorageError } from "@rookery/storage";
+import {
+  type Flush,
+  type Lane,
+  MemoryDisk,
+  type MemoryEngine,
+  openMemoryEngine,
+  type StorageEngine,
+  StorageError,
+} from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { Violation } from "../violation.ts";
 import { FileLog } from "./file-log.ts";
 import type { MembersPlan } from "./plan.ts";
 import type { Timing } from "./sector-files.ts";
 
-export type ProcessPlan = Pick<MembersPlan, "seed" | "disk" | "appendsMax" | "fileLog" | "logEntriesKept" | "limits" | "bounds">;
+export type ProcessPlan = Pick<
+  MembersPlan,
+  "seed" | "disk" | "appendsMax" | "fileLog" | "logEntriesKept" | "limits" | "bounds"
+>;
 
 /** What a process needs from the world around it. */
 export interface Host {
@@ -142,7 +153,10 @@ export class Process {
   private openMember(engine: StorageEngine): void {
     const { host, sid, life } = this;
     this.engine = engine;
-    host.say(sid, () => `starts; log ${engine.log.firstIndex}…${engine.log.last.index}, state ${engine.state.applied.index}`);
+    host.say(
+      sid,
+      () => `starts; log ${engine.log.firstIndex}…${engine.log.last.index}, state ${engine.state.applied.index}`,
+    );
     const { plan } = host;
     const isAlive = () => this.life === life;
     const bootId = 1 + this.chance.below(0xffff_ffff);

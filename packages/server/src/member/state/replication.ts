@@ -424,7 +424,7 @@ export class Replication {
     } else if (this.core.admits(from)) this.guard(() => this.events.onPeerMessage(from, message));
   }
 
-  /** B4: the leader tells the digest of its state at an index. This member's digest must be the same there. */
+  /** §8: the leader tells the digest of its state at an index. This member's digest must be the same there. */
   private expectDigest(index: number, digest: number): void {
     // Only one digest is kept at a time. If newer ones replaced it, a member that lags would never compare any.
     if (this.expected === undefined && index > this.delivered - DIGESTS_KEPT) this.expected = { index, digest };
