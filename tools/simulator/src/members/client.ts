@@ -114,7 +114,8 @@ export class SimulatedClient {
   private connectSentUs = 0;
   private readonly pings: number[] = [];
   private readonly versions = new Map<string, number>();
-  private closing = false;
+  /** The client has asked to close its session, and will come back with another one. */
+  closing = false;
 
   constructor(plan: ClientPlan, observer: Observer) {
     this.plan = plan;

@@ -812,7 +812,7 @@ class World implements Host {
     this.until(
       "L2: every client is connected and has its answers",
       3_000_000 + 2000 * this.plan.sessionTicks * this.plan.tickMs,
-      () => alive.every(({ state, outstanding }) => state === "connected" && outstanding.length === 0),
+      () => alive.every((one) => one.state === "connected" && !one.closing && one.outstanding.length === 0),
       () => this.awaitExpiry(alive),
       () =>
         alive
