@@ -121,14 +121,14 @@ export class Link {
           signal: this.stop.signal,
         });
         this.client = client;
-        const tell = (state: SessionState) => {
+        const reportState = (state: SessionState) => {
           const { event } = STATES[state];
           this.refusal = undefined;
           if (event !== undefined) onState(event);
           if (state === "connected" && options.sasl !== undefined) onState("SaslAuthenticated");
         };
-        tell(client.state);
-        client.events.on("state", tell);
+        reportState(client.state);
+        client.events.on("state", reportState);
         return client;
       } catch (error) {
         if (isCoordinationError(error, "AUTH_FAILED")) {

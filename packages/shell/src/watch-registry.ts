@@ -31,7 +31,7 @@ const REMOVED: Readonly<Record<WatchKind, string>> = {
 
 export class WatchRegistry {
   private readonly client: Client;
-  private readonly tell: (event: WatchNotice) => void;
+  private readonly notify: (event: WatchNotice) => void;
   private readonly onGap: (path: string) => void;
   /** The paths at which one-shot watches wait. */
   private readonly waiting = { data: new Set<string>(), child: new Set<string>() };
@@ -42,9 +42,9 @@ export class WatchRegistry {
   private readonly data: WatchListener;
   private readonly child: WatchListener;
 
-  constructor(client: Client, tell: (event: WatchNotice) => void, onGap: (path: string) => void) {
+  constructor(client: Client, notify: (event: WatchNotice) => void, onGap: (path: string) => void) {
     this.client = client;
-    this.tell = tell;
+    this.notify = notify;
     this.onGap = onGap;
     this.data = (event) => this.fired("data", event);
     this.child = (event) => this.fired("child", event);
@@ -89,7 +89,7 @@ export class WatchRegistry {
         this.staying[kind].delete(path);
       }
     }
-    for (const type of new Set(found.map((kind) => REMOVED[kind]))) this.tell({ type, path, zxid: -1n });
+    for (const type of new Set(found.map((kind) => REMOVED[kind]))) this.notify({ type, path, zxid: -1n });
     return found;
   }
 
@@ -104,8 +104,8 @@ export class WatchRegistry {
     const key = `${type} ${zxid} ${path}`;
     if (this.last !== key) this.lastKinds.clear();
     this.last = key;
-    const isTold = this.lastKinds.size > 0 && !this.lastKinds.has(kind);
+    const isNotified = this.lastKinds.size > 0 && !this.lastKinds.has(kind);
     this.lastKinds.add(kind);
-    if (!isTold) this.tell({ type: TYPES[type], path, zxid });
+    if (!isNotified) this.notify({ type: TYPES[type], path, zxid });
   }
 }

@@ -19,13 +19,21 @@ import { NO_STATE, stateDirectory, statesBeside } from "./state-directories.ts";
 import { type State, StateInMemory } from "./state-in-memory.ts";
 import { UnwrittenFiles } from "./unwritten-files.ts";
 
-export interface LmdbEngineOptions {
+export interface LmdbOptions extends Omit<LmdbEngineOptions, "folder" | "logFolder"> {
   /** The data directory. The engine creates it if it does not exist. */
-  readonly folder: string;
+  readonly directory: string;
   /**
    * Directory for the log, if the log should be on a disk of its own. The engine moves a log that is elsewhere. A log that cannot be
    * moved stays where it is, and the engine logs a warning. Without this option the log stays where it is.
    */
+  readonly logDirectory?: string;
+}
+
+/** {@link LmdbOptions} with the names of the storage port, which a server passes to any engine. */
+export interface LmdbEngineOptions {
+  /** The same as {@link LmdbOptions.directory}. */
+  readonly folder: string;
+  /** The same as {@link LmdbOptions.logDirectory}. */
   readonly logFolder?: string;
   /** Names of the tables. Changes refer to a table by its index in this list. */
   readonly tables: readonly string[];
@@ -76,8 +84,12 @@ const CHECK_MS = 200;
  *
  * @throws {@link StorageError} `LOCKED`, `CORRUPT`, `NEWER_FORMAT`, `UNUSABLE` or `FULL`. Nothing was changed then.
  */
-export async function openLmdbEngine(options: LmdbEngineOptions): Promise<StorageEngine> {
+export async function openLmdbEngine(given: LmdbOptions | LmdbEngineOptions): Promise<StorageEngine> {
   const began = performance.now();
+  const options =
+    "folder" in given
+      ? given
+      : { ...given, folder: given.directory, ...(given.logDirectory && { logFolder: given.logDirectory }) };
   const { folder, files = realFiles } = options;
   await usable(folder, () => files.makeFolder(folder));
   await usable(folder, () => mustBeDirectory(folder));

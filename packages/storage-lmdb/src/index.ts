@@ -4,6 +4,7 @@
  */
 export {
   type LmdbEngineOptions,
+  type LmdbOptions,
   openLmdbEngine,
   openLmdbEngine as openEngine,
   readLmdbEngine,

@@ -71,7 +71,7 @@ it("entries that only a side file holds are read, moved with the log, and cut", 
   await read.close();
   await cutStoredLog(folder, 2);
   expect(await indexesIn(folder)).toEqual([1, 2]);
-  await using moved = await openLmdbEngine({ folder, logFolder: join(folder, "other"), ...options });
+  await using moved = await openLmdbEngine({ directory: folder, logDirectory: join(folder, "other"), ...options });
   expect(moved.log.last.index).toBe(2);
   expect(await readdir(join(folder, "other", "log"))).toContain("side-0.log");
 });

@@ -1,9 +1,9 @@
-import type { Figures, ServerState, StateAnswer } from "@rookery/admin/console";
+import type { ServerMetrics, ServerState, StateAnswer } from "@rookery/admin/console";
 import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
 const NOW = new Date(2026, 0, 5, 14, 30).getTime();
-const WELL = { behindMs: 0, freeBytes: 1e12 } as Figures;
+const WELL = { behindMs: 0, freeBytes: 1e12 } as ServerMetrics;
 
 function ensemble(...roles: readonly (ServerState["role"] | Partial<ServerState>)[]): StateAnswer {
   const servers = roles.map((role, at): ServerState => {

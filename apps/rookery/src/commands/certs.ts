@@ -51,7 +51,7 @@ export async function certs(request: CertsRequest): Promise<number> {
     const members = servers.flatMap((match) =>
       match === null ? [] : [{ id: match[1] ?? "", hosts: (match[2] ?? "").split(",") }],
     );
-    tell(directory, await make(directory, request, members));
+    printSummary(directory, await make(directory, request, members));
     return 0;
   } catch (error) {
     process.stderr.write(`rookery: cannot create certificates in ${directory}: ${(error as Error).message}\n`);
@@ -177,7 +177,7 @@ function escaped(text: string): string {
   return text.replaceAll("\\", "\\\\");
 }
 
-function tell(directory: string, made: readonly Made[]): void {
+function printSummary(directory: string, made: readonly Made[]): void {
   const { bold, dim } = picocolors;
   const short = relative(process.cwd(), directory);
   const shown = short !== "" && !short.startsWith("..") ? short : directory;

@@ -23,7 +23,7 @@ export async function openAudit(values: Values, logger: Logger): Promise<AuditSi
 }
 
 /** Records what the server itself does: `serverStart` with its result, and `serverStop` when the server is asked to stop. */
-export async function tellServer(
+export async function auditServerEvent(
   audit: AuditSink | undefined,
   operation: "serverStart" | "serverStop",
   result: "success" | "failure" | "invoked",

@@ -14,7 +14,7 @@ import { complain, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import type { ReadSettings } from "../read-settings.ts";
 import { type OperatorPorts, openOperatorPorts } from "./admin.ts";
-import { openAudit, tellServer } from "./audit.ts";
+import { auditServerEvent, openAudit } from "./audit.ts";
 import { loadProviders } from "./providers.ts";
 import { exitOnSurprise, firstSignal, notifySystemd, type Signal } from "./signals.ts";
 import { whyNotStarted, whyRefused } from "./start-failure.ts";
@@ -194,11 +194,11 @@ async function runOnce(
     if (ensemble !== undefined && sources?.file !== undefined)
       (await import("./dynamic-config-writer.ts")).followReconfigs(server, sources, logger);
     replacement?.succeeded();
-    await tellServer(audit, "serverStart", "success");
+    await auditServerEvent(audit, "serverStart", "success");
     if (ensemble?.vouched === true) void forgetVouching(server, folder, logger);
   } catch (error) {
     replacement?.failed(error as Error);
-    await tellServer(audit, "serverStart", "failure");
+    await auditServerEvent(audit, "serverStart", "failure");
     const { code, message } = whyNotStarted(error, {
       folder,
       host: options.clientPortAddress ?? DEFAULT_OPTIONS.clientPortAddress,
@@ -244,7 +244,7 @@ async function runOnce(
     return FAILED;
   }
   logger.info({ code: "SERVER_STOPPING", signal: ended }, "stopping");
-  await tellServer(audit, "serverStop", "invoked");
+  await auditServerEvent(audit, "serverStop", "invoked");
   if (ended !== "halt") notifySystemd("STOPPING=1");
   try {
     await control?.close();

@@ -39,6 +39,6 @@ export interface Command {
 }
 
 /** A command that answers a question while clients are served. */
-export function telling(names: Command["names"], run: Command["run"]): Command {
+export function queryCommand(names: Command["names"], run: Command["run"]): Command {
   return { names, method: "GET", whileServing: true, restricted: false, changes: false, run };
 }

@@ -3,14 +3,14 @@ import { type AdminPort, LimitsError } from "@rookery/server";
 import { type JsonObject, List } from "../json.ts";
 import { stepsInTurns } from "../turns.ts";
 import { addressText } from "./addresses.ts";
-import { type Answer, type Asked, type Command, Refusal, telling } from "./command.ts";
+import { type Answer, type Asked, type Command, queryCommand, Refusal } from "./command.ts";
 
 export const ROOKERY_COMMANDS: readonly Command[] = [
-  telling(["sessions"], sessions),
-  telling(["hot_paths"], hotPaths),
-  telling(["slow_requests"], slowRequests),
-  telling(["largest_znodes"], largestZnodes),
-  telling(["limits"], ({ port }) => ({ limits: port.limits?.() ?? {} })),
+  queryCommand(["sessions"], sessions),
+  queryCommand(["hot_paths"], hotPaths),
+  queryCommand(["slow_requests"], slowRequests),
+  queryCommand(["largest_znodes"], largestZnodes),
+  queryCommand(["limits"], ({ port }) => ({ limits: port.limits?.() ?? {} })),
   changing(["set_limits"], setLimits),
   // ZooKeeper 3.10 has the same names.
   changing(["shed_connections", "shed"], shedConnections),
@@ -18,7 +18,7 @@ export const ROOKERY_COMMANDS: readonly Command[] = [
   changing(["close_connection"], closeConnection),
   changing(["finish_upgrade"], finishUpgrade),
   changing(["compact"], compact),
-  { ...telling(["cluster"], cluster), whileServing: false },
+  { ...queryCommand(["cluster"], cluster), whileServing: false },
   // An empty server has no ACL to check, and any other one refuses.
   { ...changing(["bootstrap"], bootstrap), whileServing: false, restricted: false },
 ];
@@ -106,7 +106,7 @@ function shedConnections({ port, body }: Asked): Answer {
 function endSession({ port, body }: Asked): Answer {
   const session = fieldOf(body, "session_id");
   if (typeof session !== "string" || !/^(0x[0-9a-f]{1,16}|\d{1,20})$/i.test(session))
-    return new Refusal('the body must be {"session_id": "0x…"}, an id as cons and sessions tell it', 400);
+    return new Refusal('the body must be {"session_id": "0x…"}, an id as cons and sessions list it', 400);
   const ended = port.endSession(BigInt(session));
   if (ended === "ended") return { session_id: session };
   return ended === "elsewhere"

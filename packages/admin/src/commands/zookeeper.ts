@@ -3,38 +3,38 @@ import type { AdminPort, ConfigurationFacts, ConnectionFacts, LearnerFacts, Size
 import { valuesOf } from "@rookery/server";
 import { Decimal, type Json, type JsonObject, jsonOf, List, Pairs } from "../json.ts";
 import { addressText, addressTexts, memberAt, multipleAddress } from "./addresses.ts";
-import { type Answer, type Asked, type Command, Refusal, telling } from "./command.ts";
+import { type Answer, type Asked, type Command, queryCommand, Refusal } from "./command.ts";
 
 export const ZOOKEEPER_COMMANDS: readonly Command[] = [
-  { ...telling(["connection_stat_reset", "crst"], resetConnections), changes: true },
-  telling(["configuration", "conf", "config"], configuration),
-  telling(["connections", "cons"], ({ port }) => connections(port, connection)),
-  telling(["dirs"], dirs),
-  telling(["dump"], dump),
-  { ...telling(["environment", "env", "envi"], environment), whileServing: false },
-  { ...telling(["get_trace_mask", "gtmk"], ({ port }) => ({ tracemask: port.traceMask })), whileServing: false },
-  telling(["hash"], hash),
-  telling(["initial_configuration", "icfg"], ({ options }) => ({
+  { ...queryCommand(["connection_stat_reset", "crst"], resetConnections), changes: true },
+  queryCommand(["configuration", "conf", "config"], configuration),
+  queryCommand(["connections", "cons"], ({ port }) => connections(port, connection)),
+  queryCommand(["dirs"], dirs),
+  queryCommand(["dump"], dump),
+  { ...queryCommand(["environment", "env", "envi"], environment), whileServing: false },
+  { ...queryCommand(["get_trace_mask", "gtmk"], ({ port }) => ({ tracemask: port.traceMask })), whileServing: false },
+  queryCommand(["hash"], hash),
+  queryCommand(["initial_configuration", "icfg"], ({ options }) => ({
     initial_configuration: options.initialConfiguration,
   })),
-  telling(["is_read_only", "isro"], ({ port }) => ({ read_only: port.server().readOnly })),
-  telling(["last_snapshot", "lsnp"], lastSnapshot),
-  telling(["leader", "lead"], leader),
+  queryCommand(["is_read_only", "isro"], ({ port }) => ({ read_only: port.server().readOnly })),
+  queryCommand(["last_snapshot", "lsnp"], lastSnapshot),
+  queryCommand(["leader", "lead"], leader),
   // The metrics matter most while no client is served.
-  { ...telling(["monitor", "mntr"], monitor), whileServing: false },
-  { ...telling(["observer_connection_stat_reset", "orst"], () => ({})), changes: true },
-  telling(["observers", "obsr"], observers),
-  telling(["ruok"], () => ({})),
-  telling(["server_stats", "srvr"], ({ port }) => serverStats(port)),
-  { ...telling(["set_trace_mask", "stmk"], setTraceMask), whileServing: false, changes: true },
-  { ...telling(["stat_reset", "srst"], resetStatistics), changes: true },
-  telling(["stats", "stat"], ({ port }) => ({ ...serverStats(port), ...connections(port, briefConnection) })),
-  { ...telling(["system_properties", "sysp"], systemProperties), whileServing: false },
-  telling(["voting_view"], votingView),
-  telling(["watches", "wchc"], watches),
-  telling(["watches_by_path", "wchp"], watchesByPath),
-  telling(["watch_summary", "wchs"], watchSummary),
-  { ...telling(["zabstate"], zabState), whileServing: false },
+  { ...queryCommand(["monitor", "mntr"], monitor), whileServing: false },
+  { ...queryCommand(["observer_connection_stat_reset", "orst"], () => ({})), changes: true },
+  queryCommand(["observers", "obsr"], observers),
+  queryCommand(["ruok"], () => ({})),
+  queryCommand(["server_stats", "srvr"], ({ port }) => serverStats(port)),
+  { ...queryCommand(["set_trace_mask", "stmk"], setTraceMask), whileServing: false, changes: true },
+  { ...queryCommand(["stat_reset", "srst"], resetStatistics), changes: true },
+  queryCommand(["stats", "stat"], ({ port }) => ({ ...serverStats(port), ...connections(port, briefConnection) })),
+  { ...queryCommand(["system_properties", "sysp"], systemProperties), whileServing: false },
+  queryCommand(["voting_view"], votingView),
+  queryCommand(["watches", "wchc"], watches),
+  queryCommand(["watches_by_path", "wchp"], watchesByPath),
+  queryCommand(["watch_summary", "wchs"], watchSummary),
+  { ...queryCommand(["zabstate"], zabState), whileServing: false },
 ];
 
 function resetConnections({ port }: Asked): Answer {

@@ -24,7 +24,7 @@ export interface StateAnswer {
   readonly servers: readonly ServerState[];
   /** Why this server does not serve clients, in whole sentences. Undefined while it does. */
   readonly why?: string | undefined;
-  readonly reigns: readonly Reign[];
+  readonly reigns: readonly LeaderPeriod[];
   readonly marks: readonly Mark[];
   /** The time from which reigns and marks are known. */
   readonly since: number;
@@ -44,10 +44,10 @@ export interface ServerState {
   readonly problem: string | undefined;
   /** The time since which the server does not answer. Undefined while it answers, or if the time is not known. */
   readonly silentSince: number | undefined;
-  readonly figures: Figures | undefined;
+  readonly figures: ServerMetrics | undefined;
 }
 
-export interface Figures {
+export interface ServerMetrics {
   /** When the server was asked for these figures. */
   readonly at: number;
   readonly zxid: string;
@@ -67,7 +67,7 @@ export interface Figures {
 }
 
 /** A time in which one server led, or none. */
-export interface Reign {
+export interface LeaderPeriod {
   /** The server that led; 0 if none did. */
   readonly leader: number;
   readonly epoch: number;
@@ -247,11 +247,11 @@ export interface Meaning {
   /** A sentence, such as "held by app-7, here for 12 s; 3 wait". */
   readonly text: string;
   /** The places in the order of their turn; at most {@link LINE_MAX}. */
-  readonly line: readonly Place[];
+  readonly line: readonly Contender[];
   readonly waiting: number;
 }
 
-export interface Place {
+export interface Contender {
   readonly path: string;
   /** The name that the holder or waiter has given itself. */
   readonly who: string;
@@ -393,3 +393,10 @@ export interface SessionAnswer {
 }
 
 export const EPHEMERALS_MAX = 500;
+
+/** @deprecated Use {@link ServerMetrics}. */
+export type Figures = ServerMetrics;
+/** @deprecated Use {@link LeaderPeriod}. */
+export type Reign = LeaderPeriod;
+/** @deprecated Use {@link Contender}. */
+export type Place = Contender;

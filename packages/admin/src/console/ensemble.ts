@@ -4,7 +4,7 @@
  * second.
  */
 import type { AdminPort, MemberSample } from "@rookery/server";
-import type { Figures, Role, ServerState } from "./api.ts";
+import type { Role, ServerMetrics, ServerState } from "./api.ts";
 import type { History } from "./history.ts";
 import { ask, readMntr, readSrvr, type Told } from "./words.ts";
 
@@ -13,7 +13,7 @@ const ANSWER_MS = 1500;
 /** Answers older than this many milliseconds are not shown: the visitor waits for new ones. */
 const OLD_MS = 4000;
 
-interface Place {
+interface Target {
   readonly id: number;
   readonly sid: number;
   readonly host: string;
@@ -25,7 +25,7 @@ interface Place {
 interface Heard {
   readonly role: Role | undefined;
   readonly problem: string | undefined;
-  readonly figures: Figures | undefined;
+  readonly figures: ServerMetrics | undefined;
   readonly silentSince: number | undefined;
   readonly totals: ReadonlyMap<string, number> | undefined;
 }
@@ -45,34 +45,34 @@ export class Ensemble {
 
   /** The last known states. If nobody has asked for a while, this waits for new answers, since old states must not look new. */
   async look(admin: AdminPort): Promise<readonly ServerState[]> {
-    const places = placesOf(admin);
+    const targets = targetsOf(admin);
     const nowMs = this.nowMs();
     if (this.asking === undefined && nowMs - this.askedMs >= ASK_EVERY_MS) {
       this.askedMs = nowMs;
-      this.asking = this.askAll(admin, places).finally(() => {
+      this.asking = this.askAll(admin, targets).finally(() => {
         this.asking = undefined;
         this.heardMs = this.nowMs();
       });
     }
     if (nowMs - this.heardMs > OLD_MS) await this.asking;
-    return places.map((place) => {
-      const { id, host, port, voter } = place;
-      const { role, problem, figures, silentSince } = this.heard.get(place.sid) ?? NOTHING;
+    return targets.map((target) => {
+      const { id, host, port, voter } = target;
+      const { role, problem, figures, silentSince } = this.heard.get(target.sid) ?? NOTHING;
       return { id, host, port, voter, role, problem, silentSince, figures };
     });
   }
 
-  private async askAll(admin: AdminPort, places: readonly Place[]): Promise<void> {
+  private async askAll(admin: AdminPort, targets: readonly Target[]): Promise<void> {
     const self = admin.server().sid;
     const moment = admin.console.moment();
     await Promise.all(
-      places.map(async (place) => {
-        const { sid } = place;
+      targets.map(async (target) => {
+        const { sid } = target;
         const before = this.heard.get(sid) ?? NOTHING;
         try {
           this.heard.set(
             sid,
-            sid === self ? ownState(admin, before, this.nowMs()) : await this.askOne(place, before, moment),
+            sid === self ? ownState(admin, before, this.nowMs()) : await this.askOne(target, before, moment),
           );
         } catch (error) {
           const silentSince = before.silentSince ?? this.history.lostSince.get(sid) ?? this.nowMs();
@@ -80,19 +80,19 @@ export class Ensemble {
         }
       }),
     );
-    this.tellBehind(places);
+    this.updateLag(targets);
   }
 
-  private async askOne(place: Place, before: Heard, moment: MemberSample): Promise<Heard> {
-    const { host, port } = place;
-    if (port === undefined) return connectedState(place, moment, "its server line names no client port without TLS");
+  private async askOne(target: Target, before: Heard, moment: MemberSample): Promise<Heard> {
+    const { host, port } = target;
+    if (port === undefined) return connectedState(target, moment, "its server line names no client port without TLS");
     // One after the other, since a server counts each of these connections among its own.
     const srvr = await ask(host, port, "srvr", ANSWER_MS);
     const mntr = await ask(host, port, "mntr", ANSWER_MS);
     const told = readSrvr(srvr);
     const totals = readMntr(mntr);
     if (told === undefined) {
-      if (srvr === "") return connectedState(place, moment, "it closes the connection without an answer");
+      if (srvr === "") return connectedState(target, moment, "it closes the connection without an answer");
       return { role: "no leader", problem: undefined, figures: before.figures, silentSince: undefined, totals };
     }
     return {
@@ -111,10 +111,10 @@ export class Ensemble {
    * Computes how far each server is behind the leader, by their zxids. A server that reports no delay is taken as level, since the servers
    * are not asked at the same moment.
    */
-  private tellBehind(places: readonly Place[]): void {
+  private updateLag(targets: readonly Target[]): void {
     const leader = [...this.heard.values()].find(({ role }) => role === "leader")?.figures;
     if (leader === undefined) return;
-    for (const { sid } of places) {
+    for (const { sid } of targets) {
       const heard = this.heard.get(sid);
       if (heard?.figures === undefined || heard.figures.behindMs === 0 || heard.role === undefined) continue;
       const behind = Number(BigInt(`0x${leader.zxid}`) - BigInt(`0x${heard.figures.zxid}`));
@@ -143,7 +143,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   "read-only": "read-only",
 };
 
-function placesOf(admin: AdminPort): readonly Place[] {
+function targetsOf(admin: AdminPort): readonly Target[] {
   const { ensemble, clientPort } = admin.configuration();
   const host = admin.console.clientAddress?.host ?? "127.0.0.1";
   const self = admin.server().sid;
@@ -165,7 +165,7 @@ function placesOf(admin: AdminPort): readonly Place[] {
   }));
 }
 
-/** A server that takes clients with TLS alone has no such port, and −1 in its place. */
+/** A server that takes clients with TLS alone has no such port, and −1 in its target. */
 function plain(port: number): number | undefined {
   return port > 0 ? port : undefined;
 }
@@ -176,7 +176,7 @@ function plain(port: number): number | undefined {
  *
  * @throws Error if this server has no connection to it.
  */
-function connectedState({ sid, voter }: Place, { missing, leader }: MemberSample, problem: string): Heard {
+function connectedState({ sid, voter }: Target, { missing, leader }: MemberSample, problem: string): Heard {
   if (missing.includes(sid)) throw new Error(problem);
   const role = leader === 0 ? "no leader" : leader === sid ? "leader" : voter ? "follower" : "observer";
   return { ...NOTHING, role, problem: `${problem}, so its metrics are missing` };
@@ -213,7 +213,7 @@ function ownState(admin: AdminPort, before: Heard, nowMs: number): Heard {
   };
 }
 
-function figuresOf(told: Told, totals: Heard["totals"], before: Heard, nowMs: number): Figures {
+function figuresOf(told: Told, totals: Heard["totals"], before: Heard, nowMs: number): ServerMetrics {
   const uptimeMs = totals?.get("uptime");
   return {
     at: nowMs,

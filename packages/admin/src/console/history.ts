@@ -3,7 +3,7 @@
  * per second. If a reign begins and ends between two looks, the epoch of the next one shows it.
  */
 import type { MemberSample } from "@rookery/server";
-import type { Mark, MarkKind, Reign } from "./api.ts";
+import type { LeaderPeriod, Mark, MarkKind } from "./api.ts";
 
 export const REIGNS_MAX = 200;
 export const MARKS_MAX = 500;
@@ -13,7 +13,7 @@ const SLOW_FLUSH_MS = 1000;
 const REFUSALS_MS = 60_000;
 
 export class History {
-  readonly reigns: Reign[] = [];
+  readonly reigns: LeaderPeriod[] = [];
   readonly marks: Mark[] = [];
   /** When the history begins, by the wall clock; 0 before the first look. */
   sinceMs = 0;

@@ -2,7 +2,7 @@
 
 import type { Client } from "@rookery/client";
 import type { ConsolePort, Identities } from "@rookery/server";
-import { LINE_MAX, type Meaning, type Place } from "./api.ts";
+import { type Contender, LINE_MAX, type Meaning } from "./api.ts";
 import { recipeOf, spanOf } from "./meaning.ts";
 
 /** How many children's names are looked at. A longer line is not described. */
@@ -41,7 +41,7 @@ async function lineAt(tree: Tree, path: string, place?: string): Promise<Meaning
   const waiting = line.length - holders;
   const shown = line.slice(0, LINE_MAX);
   const found = await Promise.all(
-    shown.map((name, at) => placeAt(tree, `${path === "/" ? "" : path}/${name}`, at < holders)),
+    shown.map((name, at) => contenderAt(tree, `${path === "/" ? "" : path}/${name}`, at < holders)),
   );
   const places = found.filter((each) => each !== undefined);
   if (place !== undefined) {
@@ -62,7 +62,11 @@ async function lineAt(tree: Tree, path: string, place?: string): Promise<Meaning
 }
 
 /** Undefined if the place has gone meanwhile. */
-async function placeAt({ port, client, identities }: Tree, path: string, holds: boolean): Promise<Place | undefined> {
+async function contenderAt(
+  { port, client, identities }: Tree,
+  path: string,
+  holds: boolean,
+): Promise<Contender | undefined> {
   const facts = port.znode(path);
   if (facts === undefined) return undefined;
   const session = facts.owner === 0n ? undefined : facts.owner.toString(16);
