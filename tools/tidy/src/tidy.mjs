@@ -58,11 +58,9 @@ for (const problem of problems) console.error(problem);
 console.log(problems.length === 0 ? "tidy" : `tidy: ${problems.length} to put right`);
 process.exitCode = problems.length === 0 ? 0 : 1;
 
-/** Temporary: the directories whose texts are not all reworded yet are left out. @param {string} path */
+/** Temporary: the takeover's texts are not all reworded yet. @param {string} path */
 function isReworded(path) {
-  return !/^(?:ARCHITECTURE|apps\/(?:container|docs|examples|rookery)\/|packages\/|packaging\/|tools\/(?:behaviour|interop|simulator)\/)/.test(
-    path,
-  );
+  return !/^(?:packages\/takeover\/|apps\/rookery\/src\/takeover\/|apps\/docs\/pages\/takeover\.md)/.test(path);
 }
 
 /** Runs every `generate` script; a file that changes was not what its generator makes. @returns {readonly string[]} */
