@@ -288,6 +288,6 @@ describe("ads, processes that are killed", () => {
     expect(wrong.problems).toContain("Usage: node dist/ads/main.js node NAME");
     const alone = await programs.start("127.0.0.1:1", "node", "a").ended;
     expect(alone.code).toBe(1);
-    expect(alone.problems).toContain("or say where one is: ROOKERY=host:port");
+    expect(alone.problems).toContain("or set ROOKERY=host:port");
   }, 120_000);
 });

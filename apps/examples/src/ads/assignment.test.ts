@@ -67,6 +67,6 @@ describe("assigning slots", () => {
   it("is read as it was written", () => {
     const assignment = { generation: 3, token: 0x1_0000_0007n, owners: ["a", undefined] };
     expect(decodeAssignment(Buffer.from(encodeAssignment(assignment)))).toEqual(assignment);
-    expect(() => decodeAssignment(Buffer.from("{}"))).toThrow("holds something else");
+    expect(() => decodeAssignment(Buffer.from("{}"))).toThrow("has invalid data");
   });
 });

@@ -52,6 +52,6 @@ export function encodeAssignment({ generation, token, owners }: Assignment): str
 export function decodeAssignment(data: Uint8Array): Assignment {
   const { generation, token, slots } = JSON.parse(Buffer.from(data).toString());
   if (!Number.isInteger(generation) || typeof token !== "string" || !Array.isArray(slots))
-    throw new Error("The znode of the assignment holds something else: { generation, token, slots } was expected.");
+    throw new Error("The assignment znode has invalid data: expected { generation, token, slots }.");
   return { generation, token: BigInt(token), owners: slots.map((owner: string | null) => owner ?? undefined) };
 }

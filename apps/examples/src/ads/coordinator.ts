@@ -31,7 +31,7 @@ export async function standForCoordinator(options: CoordinatorOptions): Promise<
   await latch.start({ signal });
   for await (const lease of latch.changes({ signal })) {
     if (lease === undefined) {
-      out(`${id}: coordinator no more`);
+      out(`${id}: no longer coordinator`);
       continue;
     }
     out(`${id}: elected coordinator, token ${formatZxid(lease.token)}`);

@@ -34,7 +34,7 @@ export async function listen(id: string, claims: Claims, port: number): Promise<
     const url = new URL(request.url ?? "/", "http://node");
     const found = /^\/slots\/(\d{1,9})$/.exec(url.pathname);
     if (found === null) {
-      response.writeHead(404).end("There is /slots/<number>?user=<name>.\n");
+      response.writeHead(404).end("Not found. Use /slots/<number>?user=<name>.\n");
       return;
     }
     const slot = Number(found[1]);
@@ -80,7 +80,7 @@ export class Page implements AsyncDisposable {
   async ask(slot: number, user: string, signal: AbortSignal): Promise<Served> {
     const owner = this.owners[slot];
     const instance = this.nodes.instances.find(({ id }) => id === owner);
-    if (instance === undefined) throw new Error(`Slot ${slot} has no node at the moment.`);
+    if (instance === undefined) throw new Error(`Slot ${slot} is unassigned.`);
     const url = `http://${instance.address}:${instance.port}/slots/${slot}?user=${encodeURIComponent(user)}`;
     const response = await fetch(url, { signal });
     if (!response.ok) throw new Error((await response.text()).trim());

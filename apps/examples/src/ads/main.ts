@@ -12,11 +12,11 @@ await runProgram({
   usage: `Usage: node dist/ads/main.js node NAME [--slots COUNT] [--port PORT] [--root PATH]
        node dist/ads/main.js page [--root PATH]
 
-A node serves the slots that the coordinator gives it, and coordinates itself if it is elected. A page asks for every slot, each
+A node serves the slots that the coordinator assigns to it, and is the coordinator if it is elected. A page requests every slot each
 second: slot:ad@node/generation.
-  --slots   how many slots there are, if this node comes first (12)
-  --port    where the node answers, on 127.0.0.1 (any)
-  --root    the znode that everything is below (/ads)`,
+  --slots   the number of slots, if this node starts first (12)
+  --port    the port to listen on, at 127.0.0.1 (any)
+  --root    the root znode (/ads)`,
   flags: ["slots", "port", "root"],
   async run(words, surroundings) {
     const { signal, out } = surroundings;
@@ -32,7 +32,7 @@ second: slot:ad@node/generation.
       const port = words.integer("port", 0);
       await using client = await openClient(surroundings);
       await runNode({ client, id, root, slots, port, out, signal });
-    } else throw new UsageError("Say what to be: node or page.");
+    } else throw new UsageError("Specify a command: node or page.");
   },
 });
 

@@ -47,7 +47,7 @@ export async function runNode(options: NodeOptions): Promise<void> {
     await using discovery = new ServiceDiscovery(client, paths.discovery);
     const nodes = discovery.cache(SERVICE);
     await discovery.register(serviceInstance({ name: SERVICE, id, address: "127.0.0.1", port }), { signal });
-    out(`${id}: registered, answers at http://127.0.0.1:${port}/slots/0`);
+    out(`${id}: registered, listening on http://127.0.0.1:${port}/slots/0`);
     const coordinator = { client, paths, id, slots, nodes, settleMs, out, signal: ended };
     const parts = [claims.run(ended), standForCoordinator(coordinator)].map((part) =>
       part.catch((error) => {

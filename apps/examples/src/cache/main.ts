@@ -14,10 +14,10 @@ await runProgram({
        node dist/cache/main.js load [--root PATH]
 
 A node starts redis-server, or keeps the values itself, and registers. A load reads ${KEYS} values through the cache, again and
-again, and says each second how many were cached.
-  --store      what keeps the values (redis if it is installed)
+again, and prints the hit rate each second.
+  --store      the storage backend (redis if it is installed)
   --weight     its share of the keys, compared with the others' (1)
-  --megabytes  how much it may keep (64)
+  --megabytes  the memory limit (64)
   --root       the znode that nodes are registered below (/caches)`,
   flags: ["store", "weight", "megabytes", "root"],
   async run(words, surroundings) {
@@ -36,7 +36,7 @@ again, and says each second how many were cached.
       const bytesMax = words.integer("megabytes", 64, 1) * 2 ** 20;
       await using client = await openClient(surroundings);
       await runNode({ client, root, id, weight, bytesMax, store, out, signal });
-    } else throw new UsageError("Say what to be: node or load.");
+    } else throw new UsageError("Specify a command: node or load.");
   },
 });
 
@@ -46,9 +46,7 @@ async function load(root: string, surroundings: Surroundings): Promise<void> {
   await using cache = new CacheClient(client, {
     root,
     onRing: ({ nodes, moved }) =>
-      out(
-        `nodes: ${nodes.join(", ") || "none"}; ${(moved * 100).toFixed(1)} % of the keys have another node than before`,
-      ),
+      out(`nodes: ${nodes.join(", ") || "none"}; ${(moved * 100).toFixed(1)} % of the keys moved to another node`),
   });
   await cache.ready(signal);
   // In place of a database that takes its time.
@@ -65,7 +63,7 @@ async function load(root: string, surroundings: Surroundings): Promise<void> {
       const { hits, misses, standIns } = cache.stats;
       const [hit, missed] = [hits - before.hits, misses - before.misses];
       const share = ((hit * 100) / (hit + missed)).toFixed(1);
-      out(`${hit + missed} reads, ${share} % cached, ${standIns - before.standIns} calls answered by stand-ins`);
+      out(`${hit + missed} reads, ${share} % cached, ${standIns - before.standIns} calls served by fallback nodes`);
       before = cache.stats;
       reportedMs = performance.now();
     }

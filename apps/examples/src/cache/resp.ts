@@ -50,7 +50,7 @@ interface Parsed {
 function parse(bytes: Buffer, from: number): Parsed | undefined {
   const lineEnd = bytes.indexOf("\r\n", from);
   if (lineEnd < 0) {
-    if (bytes.length - from > LINE_BYTES_MAX) throw new Error("a line of RESP is too long");
+    if (bytes.length - from > LINE_BYTES_MAX) throw new Error("RESP line is too long");
     return undefined;
   }
   const rest = bytes.toString("utf8", from + 1, lineEnd);
@@ -83,7 +83,7 @@ function parseList(bytes: Buffer, count: number, from: number): Parsed | undefin
   for (let at = 0; at < count; at++) {
     const found = end < bytes.length ? parse(bytes, end) : undefined;
     if (found === undefined) return undefined;
-    if (Array.isArray(found.value)) throw new Error("lists within lists are not expected here");
+    if (Array.isArray(found.value)) throw new Error("nested RESP arrays are not supported");
     value.push(found.value as Reply);
     end = found.end;
   }
@@ -92,7 +92,7 @@ function parseList(bytes: Buffer, count: number, from: number): Parsed | undefin
 
 function lengthOf(text: string, max: number): number {
   const length = Number(text);
-  if (!Number.isInteger(length) || length < -1 || length > max) throw new Error(`RESP has the length ${text}`);
+  if (!Number.isInteger(length) || length < -1 || length > max) throw new Error(`invalid RESP length ${text}`);
   return length;
 }
 

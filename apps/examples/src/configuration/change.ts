@@ -8,7 +8,7 @@ import { PATH, type Schema, schema, type Values } from "./schema.ts";
 export async function set(words: readonly string[], surroundings: Surroundings): Promise<void> {
   const { signal, out } = surroundings;
   const texts = words.map(split);
-  if (texts.length === 0) throw new UsageError("Say what to set: name=value.");
+  if (texts.length === 0) throw new UsageError("Specify a setting: name=value.");
   const entries = texts.map(([name, text]) => [name, checked(name, text)] as const);
   const values = Object.fromEntries(entries) as Partial<Values>;
   await using client = await openClient(surroundings);
@@ -60,5 +60,5 @@ function checked(name: string, text: string): unknown {
 
 function settingOf(name: string): Schema[keyof Schema] {
   if (Object.hasOwn(schema, name)) return schema[name as keyof Schema];
-  throw new UsageError(`${name} is none of ${Object.keys(schema).join(", ")}.`);
+  throw new UsageError(`${name} is not one of ${Object.keys(schema).join(", ")}.`);
 }

@@ -45,8 +45,8 @@ describe("the example configuration", () => {
     await programs.start(server.connectString, "set", "requestsPerSecond=50").ended;
     await service.said("requestsPerSecond was 100, and is 50 now.");
     await programs.start(server.connectString, "store", "requestsPerSecond=plenty").ended;
-    await service.said(`Refused ${PATH}/requestsPerSecond: "plenty" is not an integer`);
-    await service.said("50 still holds.");
+    await service.said(`Rejected ${PATH}/requestsPerSecond: "plenty" is not an integer`);
+    await service.said("50 remains in effect.");
     const status = JSON.parse(await (await fetch(`${url}/config`)).text());
     expect(status).toMatchObject({
       state: "live",
@@ -62,7 +62,7 @@ describe("the example configuration", () => {
     await using server = await startTestServer();
     await programs.start(server.connectString, "store", "requestsPerSecond=plenty").ended;
     const { service, url } = await serve(programs, server.connectString);
-    expect(service.output).toContain(`Refused ${PATH}/requestsPerSecond`);
+    expect(service.output).toContain(`Rejected ${PATH}/requestsPerSecond`);
     expect(service.output).toContain("requestsPerSecond is 100.");
     expect((await fetch(url)).status).toBe(200);
   });
@@ -75,7 +75,7 @@ describe("the example configuration", () => {
     const [first, second] = ensemble.servers;
     await first?.kill();
     await second?.kill();
-    await service.said("the connection broke");
+    await service.said("connection lost: reconnecting");
     expect(await (await fetch(url)).text()).toBe("Good day!\n");
     expect(JSON.parse(await (await fetch(`${url}/config`)).text()).state).toBe("stale");
     await first?.start();

@@ -9,10 +9,10 @@ await runProgram({
        node dist/configuration/main.js unset NAME
        node dist/configuration/main.js store NAME=TEXT
 
-  serve  answers on 127.0.0.1 (8082; 0: any port)
-  set    stores values at one moment, if all are allowed
-  unset  goes back to the default
-  store  stores text without a look at it, as other tools can
+  serve  listens on 127.0.0.1 (8082; 0: any port)
+  set    stores values atomically, if all are valid
+  unset  restores the default
+  store  stores text without validation, as other tools can
 The names are greeting, requestsPerSecond, maintenance (true or false) and headers (JSON).`,
   flags: ["port"],
   async run(words, surroundings) {
@@ -27,7 +27,7 @@ The names are greeting, requestsPerSecond, maintenance (true or false) and heade
       case "store":
         return store(words.exactly(2)[1] as string, surroundings);
       default:
-        throw new UsageError("Say what to do: serve, set, unset or store.");
+        throw new UsageError("Specify a command: serve, set, unset or store.");
     }
   },
 });

@@ -24,9 +24,9 @@ export async function runService(options: ServiceOptions): Promise<void> {
   await using client = await openClient(options);
   await using config = new Config(client, PATH, { schema });
   config.events.on("problem", ({ path, name, what, allowed }) => {
-    out(`Refused ${path}: ${what}; it must be ${allowed}.`);
+    out(`Rejected ${path}: ${what}; it must be ${allowed}.`);
     // During the first reading there is nothing yet that holds; the default will.
-    if (config.state !== "loading") out(`  ${JSON.stringify(config.values[name as keyof Schema])} still holds.`);
+    if (config.state !== "loading") out(`  ${JSON.stringify(config.values[name as keyof Schema])} remains in effect.`);
   });
   await config.ready({ signal });
   // From here on nothing is missed.
@@ -52,7 +52,7 @@ export async function runService(options: ServiceOptions): Promise<void> {
     const closed = once(server, "close");
     server.close();
     await closed;
-    out("The service has ended.");
+    out("The service has stopped.");
   }
 }
 
@@ -72,8 +72,8 @@ function answer(config: Config<Schema>, limit: RateLimit, request: IncomingMessa
     const { state } = config;
     const problems = [...config.problems.values()];
     send(200, JSON.stringify({ state, values, problems }, undefined, 2));
-  } else if (request.url !== "/") send(404, "There are / and /config.");
-  else if (values.maintenance) send(503, "We are at work. Please come again later.");
+  } else if (request.url !== "/") send(404, "Not found. Use / or /config.");
+  else if (values.maintenance) send(503, "Down for maintenance. Try again later.");
   else if (!limit.take(performance.now())) send(429, `More than ${values.requestsPerSecond} requests a second.`);
   else send(200, values.greeting);
 }

@@ -91,7 +91,7 @@ class Agent {
         );
       } catch (error) {
         if (signal.aborted) throw error;
-        out(`leads no more: ${messageOf(error)}`);
+        out(`no longer primary: ${messageOf(error)}`);
       }
       await database.stop();
       // Without a connection it waits for one; with the next session the znode is gone in any case.
@@ -142,7 +142,7 @@ class Agent {
       } catch (error) {
         if (signal.aborted) throw error;
         if (!unfit.signal.aborted && !isTransient(error)) throw error;
-        if (unfit.signal.aborted) out("does not stand for primary: it may lack writes");
+        if (unfit.signal.aborted) out("not eligible for promotion: it may lack writes");
       } finally {
         cache.events.off("change", onChange);
       }
@@ -195,7 +195,7 @@ class Agent {
     out(`primary of epoch ${epoch}, token ${formatZxid(lease.token)}`);
     for (;;) {
       signal.throwIfAborted();
-      if (!(await database.isRunning())) throw new Error("the database has ended");
+      if (!(await database.isRunning())) throw new Error("the database has exited");
       const replicas = await database.replicas();
       const { standby } = state as ClusterState;
       const present = replicas.find((replica) => replica.id === standby);
@@ -203,13 +203,13 @@ class Agent {
         // First the state, then the database: what is acknowledged alone must not be lost by promoting the standby.
         await write({ epoch, primary: id, standby: null });
         await database.setSynchronous(undefined);
-        out(`${standby} has gone: acknowledges alone`);
+        out(`${standby} disconnected: acknowledging without a standby`);
       } else if (standby === null) {
         // First the database, then the state: what the standby lacks must not be lost by promoting it.
         const synchronous = replicas.find(({ isSynchronous }) => isSynchronous);
         if (synchronous !== undefined) {
           await write({ epoch, primary: id, standby: synchronous.id });
-          out(`acknowledges what ${synchronous.id} has, too`);
+          out(`${synchronous.id} is the synchronous standby`);
         } else await database.setSynchronous(replicas[0]?.id);
       }
       await pause(LOOK_MS, undefined, { signal });
@@ -260,7 +260,7 @@ class Watchdog implements Disposable {
   private readonly onState = (): void => {
     clearTimeout(this.timer);
     if (this.client.state === "connected") return;
-    const text = "the servers are out of reach, and the session may end";
+    const text = "the servers are unreachable, and the session may expire";
     this.timer = setTimeout(() => this.late.abort(new Error(text)), this.client.sessionTimeoutMs * GRACE);
   };
 }

@@ -38,7 +38,7 @@ export function isEligible(state: ClusterState | undefined, id: string): boolean
 export function decodeState(data: Uint8Array): ClusterState {
   const { epoch, primary, standby } = JSON.parse(Buffer.from(data).toString());
   if (!Number.isInteger(epoch) || typeof primary !== "string" || (standby !== null && typeof standby !== "string"))
-    throw new Error("The state's znode holds something else: { epoch, primary, standby } was expected.");
+    throw new Error("The state znode has invalid data: expected { epoch, primary, standby }.");
   return { epoch, primary, standby };
 }
 

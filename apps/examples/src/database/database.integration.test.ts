@@ -246,7 +246,7 @@ describe("a primary that has been deposed", () => {
 
       const again = startAgent("a", a.port, "postgres");
       await again.agent.said(/a: follows b, epoch 2/);
-      expect(again.agent.output, "not copied again").not.toMatch(/pg_rewind:|copied again/);
+      expect(again.agent.output, "not copied again").not.toMatch(/pg_rewind:|new base backup/);
       await vi.waitFor(async () => expect(await postgresql.has(a.port, "after")).toBe(true), WAIT);
       expect([await postgresql.has(a.port, "kept"), await postgresql.has(a.port, "split")]).toEqual([true, false]);
     },
@@ -284,7 +284,7 @@ describe("a replica that may lack writes", () => {
       await stateIs({ primary: "a", standby: "b" });
       await b.agent.end("SIGKILL");
       store.kill(b);
-      await a.agent.said(/b has gone: acknowledges alone/);
+      await a.agent.said(/b disconnected: acknowledging without a standby/);
       await store.put(a.port, "alone");
       await a.agent.end("SIGKILL");
       store.kill(a);

@@ -17,12 +17,12 @@ await runProgram({
        node dist/database/main.js set KEY VALUE [--root PATH]
        node dist/database/main.js get KEY [--root PATH]
 
-An agent makes its database a primary or a replica. "primary" says where the primary is, as psql understands it. "set" and "get"
+An agent makes its database a primary or a replica. "primary" prints the primary's connection string for psql. "set" and "get"
 are for databases of kind store.
   --port      where the database listens, on 127.0.0.1
-  --folder    where it keeps its data (./database-NAME)
-  --database  what the agent looks after (postgres if it is installed)
-  --root      the znode that everything is below (/database)`,
+  --folder    the data directory (./database-NAME)
+  --database  the database that the agent manages (postgres if it is installed)
+  --root      the root znode (/database)`,
   flags: ["port", "folder", "database", "root"],
   async run(words, surroundings) {
     const root = words.text("root", "/database");
@@ -30,7 +30,7 @@ are for databases of kind store.
       const [, id] = words.exactly(2) as [string, string];
       if (!/^[a-z0-9_]{1,40}$/.test(id)) throw new UsageError(`${id} must be a name of letters a to z, digits and _.`);
       const port = words.integer("port", 0, 1);
-      if (port === 0) throw new UsageError("Say with --port where the database is to listen.");
+      if (port === 0) throw new UsageError("Specify the database's port with --port.");
       const folder = resolve(words.text("folder", `database-${id}`));
       const database = databaseOf(words.text("database"), { id, folder, port, out: surroundings.out });
       await using client = await openClient(surroundings);
@@ -48,13 +48,13 @@ are for databases of kind store.
       const [, key, value] = words.exactly(3) as [string, string, string];
       const { port, id, epoch } = await findPrimary(root, surroundings);
       await askStore(port, { op: "set", key, value, epoch }, CALL_MS);
-      surroundings.out(`${id} has it (epoch ${epoch})`);
+      surroundings.out(`stored on ${id} (epoch ${epoch})`);
     } else if (words.first === "get") {
       const [, key] = words.exactly(2) as [string, string];
       const { port } = await findPrimary(root, surroundings);
       const { value } = await askStore<{ value: string | null }>(port, { op: "get", key }, CALL_MS);
       surroundings.out(value ?? "(none)");
-    } else throw new UsageError("Say what to be: agent, primary, set or get.");
+    } else throw new UsageError("Specify a command: agent, primary, set or get.");
   },
 });
 
@@ -68,9 +68,7 @@ function databaseOf(
   const installation = findPostgres();
   if (installation !== undefined) return new Postgres(installation, options);
   if (kind === undefined) return new StoreDatabase(options);
-  throw new Error(
-    "There is no PostgreSQL on the PATH or in /usr/lib/postgresql: install it, or take --database store.",
-  );
+  throw new Error("There is no PostgreSQL on the PATH or in /usr/lib/postgresql: install it, or use --database store.");
 }
 
 async function findPrimary(root: string, surroundings: Surroundings) {

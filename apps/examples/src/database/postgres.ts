@@ -84,14 +84,15 @@ export class Postgres implements Database {
     if (!isNew && (existsSync(this.standbySignal) || (await this.rewind(primary)))) {
       await this.startAsReplica();
       if (await this.streams(signal)) return;
-      this.options.out(`${this.options.id}: its past is not the primary's: it is copied again`);
+      this.options.out(`${this.options.id}: its timeline diverged from the primary's: taking a new base backup`);
       await this.stop();
     }
     rmSync(this.data, { recursive: true, force: true });
     const source = ["-h", primary.host, "-p", `${primary.port}`, "-U", "postgres"];
     await this.program("pg_basebackup", ["-D", this.data, ...source, "-X", "stream", "-c", "fast"]);
     await this.startAsReplica();
-    if (!(await this.streams(signal))) throw new Error(`no changes flow from ${primary.host}:${primary.port}`);
+    if (!(await this.streams(signal)))
+      throw new Error(`replication is not streaming from ${primary.host}:${primary.port}`);
   }
 
   async promote(_epoch: number, signal: AbortSignal): Promise<void> {

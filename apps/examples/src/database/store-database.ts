@@ -81,7 +81,7 @@ export class StoreDatabase implements Database {
     for (;;) {
       signal.throwIfAborted();
       late.throwIfAborted();
-      if (this.child !== child) throw new Error("the store ended as it was started");
+      if (this.child !== child) throw new Error("the store exited during startup");
       try {
         await this.status();
         return;

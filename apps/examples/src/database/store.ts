@@ -122,7 +122,7 @@ class Store {
         this.acknowledge();
         return;
       default:
-        throw new Error("there are get, set, status");
+        throw new Error("unknown operation: use get, set or status");
     }
   }
 
@@ -135,7 +135,7 @@ class Store {
   // ── Primary ────────────────────────────────────────────────────────────────────────────────────────────────
 
   private promote(epoch: number): void {
-    if (epoch <= (this.entries.at(-1)?.epoch ?? 0)) throw new Error(`epoch ${epoch} is over`);
+    if (epoch <= (this.entries.at(-1)?.epoch ?? 0)) throw new Error(`epoch ${epoch} is stale`);
     this.upstream?.destroy();
     this.role = "primary";
     this.epoch = epoch;
@@ -143,7 +143,7 @@ class Store {
 
   private async set(key: string, value: string, epoch: number | undefined): Promise<void> {
     if (typeof key !== "string" || typeof value !== "string") throw new Error("key and value must be strings");
-    if (this.role !== "primary") throw new Error("not the primary: ask the discovery who is");
+    if (this.role !== "primary") throw new Error("not the primary: look it up in service discovery");
     if (epoch !== undefined && epoch !== this.epoch) throw new Error(`this is epoch ${this.epoch}, not ${epoch}`);
     const entry = { epoch: this.epoch, key, value };
     this.add(entry);

@@ -62,7 +62,7 @@ async function answer(
         return { status: 201, body: { number } };
       }
       default:
-        return { status: 404, body: { error: "there are GET /last and POST /invoices" } };
+        return { status: 404, body: { error: "not found: use GET /last or POST /invoices" } };
     }
   } catch (error) {
     if (error instanceof StaleTokenError) {

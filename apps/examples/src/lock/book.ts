@@ -50,7 +50,7 @@ export class Book implements Disposable {
 
   /** Remembered beyond a crash before anything is answered. */
   private admit(token: bigint): void {
-    if (token < this.highest) throw new StaleTokenError(`token ${token} is stale: ${this.highest} was here before it`);
+    if (token < this.highest) throw new StaleTokenError(`token ${token} is stale: the highest seen is ${this.highest}`);
     if (token === this.highest) return;
     this.file.append(JSON.stringify({ token: String(token) }));
     this.highest = token;

@@ -28,16 +28,16 @@ describe("the example lock", () => {
     const words = ["--book", book, "--invoices", "1", "--work-ms", "5", "--session-timeout-ms", "2000"];
     const paused = programs.start(server.connectString, "worker", "paused", ...words, "--stall-ms", "3000");
     const [, first] = await paused.said(/has the lock, token (\d+)/);
-    await paused.said("stands still");
+    await paused.said("pauses for");
     // However long the other one takes.
     paused.pause();
     const other = programs.start(server.connectString, "worker", "other", ...words);
     const [, second] = await other.said(/has the lock, token (\d+)/);
     expect(Number(second)).toBeGreaterThan(Number(first));
     expect((await other.ended).code).toBe(0);
-    expect(paused.output).not.toContain("too late");
+    expect(paused.output).not.toContain("was fenced");
     paused.resume();
-    await paused.said("paused was too late, and the book refused it");
+    await paused.said("paused was fenced, and the book rejected its write");
     // It takes the lock again, and does right.
     expect((await paused.ended).code).toBe(0);
     expect(invoicesIn(programs).map(({ number, by }) => ({ number, by }))).toEqual([

@@ -12,9 +12,9 @@ await runProgram({
 The book keeps invoices in a file (invoices.jsonl) and listens on 127.0.0.1 (8081; 0: any port).
 A worker writes invoices with ascending numbers, under a lock:
   --book      where the book is (${BOOK})
-  --invoices  how many it writes (without end)
+  --invoices  how many it writes (unlimited)
   --work-ms   how long each takes (1000)
-  --stall-ms  stands still for so long in the middle of its first one, as a paused process does (0)`,
+  --stall-ms  blocks for this long during its first invoice, to simulate a GC pause (0)`,
   flags: ["file", "port", "book", "invoices", "work-ms", "stall-ms"],
   async run(words, surroundings) {
     if (words.first === "book") {
@@ -31,6 +31,6 @@ A worker writes invoices with ascending numbers, under a lock:
         workMs: words.integer("work-ms", 1000),
         stallMs: words.integer("stall-ms", 0),
       });
-    } else throw new UsageError("Say what to be: book or worker.");
+    } else throw new UsageError("Specify a command: book or worker.");
   },
 });

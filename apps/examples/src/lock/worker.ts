@@ -37,8 +37,9 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
           out(`${name} wrote invoice ${number}.`);
         } catch (error) {
           if (error instanceof FencedError && (await isHeld(client, lease)))
-            throw new Error(`The book knows the tokens of other servers: ${error.message}. Move its file away.`);
-          if (error instanceof FencedError) out(`${name} was too late, and the book refused it: ${error.message}.`);
+            throw new Error(`The book has tokens from another ensemble: ${error.message}. Move its file away.`);
+          if (error instanceof FencedError)
+            out(`${name} was fenced, and the book rejected its write: ${error.message}.`);
           else if (lease.signal.aborted && !signal.aborted)
             out(`${name} lost the lock, and wrote nothing: ${messageOf(lease.signal.reason)}.`);
           else throw error;
@@ -65,7 +66,7 @@ async function writeInvoice(lease: Lease, options: WorkerOptions): Promise<numbe
   const { number } = await ask(`${book}/last`, lease.token);
   await sleep(workMs, undefined, { signal: AbortSignal.any([signal, lease.signal]) });
   if (stallMs > 0) {
-    out(`${name} stands still for ${stallMs} ms.`);
+    out(`${name} pauses for ${stallMs} ms.`);
     standStill(stallMs);
   }
   // The first safeguard. After a pause it may not have heard yet that the lock is lost: then the token is the second.

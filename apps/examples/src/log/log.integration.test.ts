@@ -103,7 +103,7 @@ describe("the example log", () => {
     const refused = await programs.start(server.connectString, "read", "r1").ended;
     expect(refused.code).toBe(1);
     expect(refused.output).toContain("entries 3 to 7 have been removed");
-    expect(refused.problems).toContain("Go on without them with --skip-removed.");
+    expect(refused.problems).toContain("Use --skip-removed to continue without them.");
     await programs.start(server.connectString, "read", "r1", "--skip-removed").said("9 w1: x");
     expect(copyOf(programs, "r1").map(({ position }) => position)).toEqual([0, 1, 2, 8, 9]);
   }, 120_000);

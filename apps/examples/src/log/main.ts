@@ -7,14 +7,14 @@ await runProgram({
   usage: `Usage: node dist/log/main.js write NAME [--file FILE] [--every-ms MS] [--keep COUNT]
        node dist/log/main.js read NAME [--copy FILE] [--skip-removed]
 
-  write  appends lines of standard input, or of FILE: then each once, however often it is started
-         --every-ms: the pause after each (0); --keep: older entries than the newest COUNT may go (all stay)
-  read   follows the log and copies it to a file (NAME.jsonl), where it goes on when it is started again
-         --skip-removed: though entries have been removed that the copy does not have`,
+  write  appends lines of standard input, or of FILE (exactly once, even across restarts)
+         --every-ms: the pause after each (0); --keep: retain at least the newest COUNT entries (all)
+  read   follows the log and copies it to a file (NAME.jsonl), from which it resumes after a restart
+         --skip-removed: continue even if entries were removed before they were copied`,
   flags: ["file", "every-ms", "keep", "copy"],
   switches: ["skip-removed"],
   async run(words, surroundings) {
-    if (words.first !== "write" && words.first !== "read") throw new UsageError("Say what to do: write or read.");
+    if (words.first !== "write" && words.first !== "read") throw new UsageError("Specify a command: write or read.");
     const [, name] = words.exactly(2) as [string, string];
     if (words.first === "read") {
       const copy = words.text("copy", `${name}.jsonl`);

@@ -32,11 +32,11 @@ export async function runReader(options: ReaderOptions): Promise<void> {
   const bounds = await log.bounds({ sync: true, signal });
   if (next !== undefined && next > bounds.next) {
     const text = `${copy} ends at entry ${next - 1}, and the log at ${bounds.next - 1}: it is the copy of another log.`;
-    throw new Error(`${text} Move it away, and a new copy begins.`);
+    throw new Error(`${text} Move it away to start a new copy.`);
   }
   if (next !== undefined && next < bounds.first) {
     out(`${name}: entries ${next} to ${bounds.first - 1} have been removed from the log.`);
-    if (!skipRemoved) throw new Error(`They are missing in ${copy}. Go on without them with --skip-removed.`);
+    if (!skipRemoved) throw new Error(`They are missing in ${copy}. Use --skip-removed to continue without them.`);
     next = bounds.first;
   }
 
@@ -48,7 +48,7 @@ export async function runReader(options: ReaderOptions): Promise<void> {
     }
   } catch (error) {
     if (!(error instanceof LogTruncatedError)) throw error;
-    const text = `${name} was too slow: entries ${error.position} to ${error.first - 1} were removed before it came to them.`;
-    throw new Error(`${text} Go on without them with --skip-removed.`, { cause: error });
+    const text = `${name} was too slow: entries ${error.position} to ${error.first - 1} were removed before it read them.`;
+    throw new Error(`${text} Use --skip-removed to continue without them.`, { cause: error });
   }
 }

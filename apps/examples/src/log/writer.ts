@@ -46,7 +46,7 @@ export async function runWriter(options: WriterOptions): Promise<void> {
   }
   if (sequence < next && !signal.aborted) {
     const text = `${file} has ${sequence} ${sequence === 1 ? "line" : "lines"}, and ${next} of ${name} are in the log.`;
-    throw new Error(`${text} Give the file that it began with, or another name.`);
+    throw new Error(`${text} Use the original file, or another writer name.`);
   }
   out(`${name}: ${signal.aborted ? "stopped" : "done"}, with ${Math.max(sequence, next)} lines in the log.`);
 }

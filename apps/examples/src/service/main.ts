@@ -5,7 +5,7 @@ import { runService } from "./service.ts";
 await runProgram({
   usage: `Usage: node dist/service/main.js NAME
 
-Works jobs off until it is told to end. One of all processes leads: it makes the jobs.`,
+Processes jobs until it is stopped. One process is the leader, and produces the jobs.`,
   flags: [],
   async run(words, surroundings) {
     const [name] = words.exactly(1) as [string];

@@ -41,8 +41,8 @@ describe("the example service", () => {
       await STATES[state]?.(server);
       const { code, problems, output } = await endOf(program);
       expect({ code, problems }).toEqual({ code: 0, problems: "" });
-      expect(output).toContain(`anna has done job ${job}.`);
-      expect(output).toMatch(/anna leads no more\.[\s\S]*anna has stopped\.\n$/);
+      expect(output).toContain(`anna completed job ${job}.`);
+      expect(output).toMatch(/anna is no longer the leader\.[\s\S]*anna has stopped\.\n$/);
     },
     PATIENCE_MS,
   );
@@ -54,7 +54,7 @@ describe("the example service", () => {
       await using zk = await connect(server.connectString);
       await zk.create("/examples/service/config/everyMs", "60000", { parents: true });
       const leader = programs.start(server.connectString, "anna");
-      await leader.said("anna has done job 1");
+      await leader.said("anna completed job 1");
       const program = programs.start(server.connectString, "ben");
       await expect.poll(async () => (await zk.getChildren("/examples/service/leader")).children.length).toBe(2);
       await STATES[state]?.(server);
@@ -87,7 +87,7 @@ describe("the example service", () => {
       const anna = programs.start(server.connectString, "anna", ...words);
       await anna.said("anna leads");
       const ben = programs.start(server.connectString, "ben", ...words);
-      await ben.said("has done job");
+      await ben.said("completed job");
       await anna.end("SIGKILL");
       await ben.said("ben leads");
       await server.kill();
@@ -95,14 +95,14 @@ describe("the example service", () => {
       await using zk = await connect(server.connectString);
       await zk.create("/examples/service/config/workers", "5", { parents: true });
       await ben.said("ben has 5 workers now");
-      await ben.said("has done job");
+      await ben.said("completed job");
       await zk.create("/examples/service/config/everyMs", "60000");
       await expect
         .poll(async () => (await zk.getChildren("/examples/service/jobs")).children, { timeout: 20_000 })
         .toEqual([]);
       const { output } = await endOf(ben);
       const done = new Set(
-        [...`${anna.output}${output}`.matchAll(/has done job (\d+)/g)].map(([, number]) => Number(number)),
+        [...`${anna.output}${output}`.matchAll(/completed job (\d+)/g)].map(([, number]) => Number(number)),
       );
       const last = Number((await zk.get("/examples/service/numbers")).data);
       // A job that was done just before its process was killed may be done again, and none is left out.

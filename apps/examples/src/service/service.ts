@@ -35,8 +35,8 @@ export async function runService({ name, ...surroundings }: Surroundings & { rea
   async function work({ number }: Job, { attempt }: ItemContext) {
     out(`${name} works on job ${number}.`);
     await sleep(config.values.jobMs);
-    if (number % 10 === 0 && attempt === 1) throw new Error(`job ${number} fails at first`);
-    out(`${name} has done job ${number}.`);
+    if (number % 10 === 0 && attempt === 1) throw new Error(`job ${number} fails on its first attempt`);
+    out(`${name} completed job ${number}.`);
   }
 
   /** Called each time that this process leads. When the leadership is lost, what it waits for is aborted. */
@@ -51,7 +51,7 @@ export async function runService({ name, ...surroundings }: Surroundings & { rea
         await sleep(config.values.everyMs, undefined, { signal: leading });
       }
     } finally {
-      out(`${name} leads no more.`);
+      out(`${name} is no longer the leader.`);
     }
   }
 

@@ -5,8 +5,8 @@ import { runSession } from "./session.ts";
 await runProgram({
   usage: `Usage: node dist/session/main.js [--stay]
 
-Connects, creates, reads, writes, watches, deletes and disconnects, and says what happens at each step.
-  --stay   then keeps an ephemeral znode until it is interrupted, and tells what becomes of the session`,
+Connects, creates, reads, writes, watches, deletes and disconnects, and prints the result of each step.
+  --stay   then keeps an ephemeral znode until it is interrupted, and reports session state changes`,
   flags: [],
   switches: ["stay"],
   async run(words, surroundings) {

@@ -11,15 +11,15 @@ describe("the example session", () => {
     const { code, output, problems } = await programs.start(server.connectString).ended;
     expect({ code, problems }).toEqual({ code: 0, problems: "" });
     expect(output.match(/^\d+/gm)).toEqual(["1", "2", "3", "4", "5", "6", "7", "8", "9"]);
-    expect(output).toContain('It says "good morning".');
-    expect(output).toContain("Refused, BAD_VERSION");
-    expect(output.match(/tells.*: (\w+)\.$/gm)?.map((line) => line.split(": ").at(-1))).toEqual([
+    expect(output).toContain('Its data is "good morning".');
+    expect(output).toContain("Rejected, BAD_VERSION");
+    expect(output.match(/reports.*: (\w+)\.$/gm)?.map((line) => line.split(": ").at(-1))).toEqual([
       "changed.",
       "changed.",
       "deleted.",
       "created.",
     ]);
-    expect(output).toContain("It went with its session: deleted.");
+    expect(output).toContain("It was removed with its session: deleted.");
     await using observer = await connect(server.connectString);
     expect((await observer.getChildren("/examples/session")).children).toEqual([]);
   });
@@ -29,10 +29,10 @@ describe("the example session", () => {
     const program = programs.start(ensemble.connectString, "--stay");
     const [, session] = await program.said(/granted session (0x[0-9a-f]+)/);
     const id = BigInt(session as string);
-    await program.said("is there for as long as this session");
+    await program.said("exists for as long as this session");
     const server = ensemble.servers.find(({ sessions }) => sessions.includes(id));
     await server?.kill();
-    await program.said("the connection broke");
+    await program.said("connection lost: reconnecting");
     await program.said(`session ${session}`);
     await program.said("The znode is still there.");
     const { code, output } = await program.end("SIGTERM");
@@ -44,16 +44,16 @@ describe("the example session", () => {
     await using server = await startTestServer();
     const program = programs.start(server.connectString, "--stay");
     const [, session] = await program.said(/granted session (0x[0-9a-f]+)/);
-    await program.said("is there for as long as this session");
+    await program.said("exists for as long as this session");
     await server.expireSession(BigInt(session as string));
-    await program.said("the session is over");
-    await program.said("The znode went with its session.");
+    await program.said("session expired: opening a new one");
+    await program.said("The znode was deleted with its session.");
   });
 
   it("is given up by the servers after its session's time when it is killed", async () => {
     await using server = await startTestServer();
     const program = programs.start(server.connectString, "--stay", "--session-timeout-ms", "2000");
-    const [, path] = await program.said(/(\/\S+) is there for as long as this session/);
+    const [, path] = await program.said(/(\/\S+) exists for as long as this session/);
     await using observer = await connect(server.connectString);
     await using watch = await observer.watch(path as string);
     await program.end("SIGKILL");
@@ -64,7 +64,7 @@ describe("the example session", () => {
     const gone = "127.0.0.1:1";
     const [nobody, unknown] = await Promise.all([programs.start(gone).ended, programs.start(gone, "--stays").ended]);
     expect(nobody.code).toBe(1);
-    expect(nobody.problems).toContain(`No server grants a session at ${gone}. Start one with "pnpm start"`);
+    expect(nobody.problems).toContain(`Cannot open a session at ${gone}. Start one with "pnpm start"`);
     expect(unknown.code).toBe(2);
     expect(unknown.problems).toContain("Usage: node dist/session/main.js [--stay]");
   }, 120_000);

@@ -21,7 +21,7 @@ export async function runSession(options: SessionOptions): Promise<void> {
   out(`1. Connect to ${connectString}.`);
   await using client = await openClient(options);
   const { server, sessionTimeoutMs } = client;
-  out(`   ${server} granted session ${nameOf(client)}. Silent for ${sessionTimeoutMs} ms, it would be over.`);
+  out(`   ${server} granted session ${nameOf(client)}. The session timeout is ${sessionTimeoutMs} ms.`);
 
   // A container goes when the last znode in it has gone: should this process be killed, nothing stays.
   const run = await client.create(`${PATH}/${nameOf(client)}`, "", { mode: "container", parents: true, signal });
@@ -35,67 +35,67 @@ export async function runSession(options: SessionOptions): Promise<void> {
   }
   const name = nameOf(client);
   await client.close();
-  out(`${options.stay ? "10" : "9"}. Disconnected: session ${name} is over.`);
+  out(`${options.stay ? "10" : "9"}. Disconnected: session ${name} is closed.`);
 }
 
 async function changes(client: Client, path: string, { signal, out }: Surroundings): Promise<void> {
   out(`2. Create ${path}.`);
   const { stat } = await client.create(path, "good morning", { signal });
-  out(`   Created by change ${formatZxid(stat.czxid)}, at version ${stat.version}.`);
+  out(`   Created at zxid ${formatZxid(stat.czxid)}, at version ${stat.version}.`);
 
   out("3. Get it.");
   const found = await client.get(path, { signal });
-  out(`   It says "${found.data}".`);
+  out(`   Its data is "${found.data}".`);
 
   out("4. Watch it, and set it.");
   await using watch = await client.watch(path, { signal });
   const set = await client.set(path, "good evening", { version: found.stat.version, signal });
-  out(`   It is at version ${set.version} now. The watch tells: ${(await next(watch)).type}.`);
+  out(`   It is at version ${set.version} now. The watch reports: ${(await next(watch)).type}.`);
 
-  out(`5. Set it again as if it were at version ${found.stat.version} still.`);
+  out(`5. Set it again with the stale version ${found.stat.version}.`);
   try {
     await client.set(path, "good night", { version: found.stat.version, signal });
   } catch (error) {
     if (!isCoordinationError(error, "BAD_VERSION")) throw error;
-    out(`   Refused, ${error.code}: somebody was faster. Nothing was changed.`);
+    out(`   Rejected, ${error.code}: the version does not match. Nothing was changed.`);
   }
 
-  out("6. Change two znodes at once, or none.");
+  out("6. Change two znodes in one transaction.");
   const [, second] = await client
     .transaction()
     .set(path, "good night", { version: set.version })
     .create(`${path}-answer`, "sleep well", { mode: "ephemeral" })
     .commit({ signal });
-  out(`   Both were changed by ${formatZxid(second.stat.czxid)}. The watch tells: ${(await next(watch)).type}.`);
+  out(`   Both were changed at zxid ${formatZxid(second.stat.czxid)}. The watch reports: ${(await next(watch)).type}.`);
 
   out("7. Delete it.");
   await client.delete(path, { signal });
-  out(`   The watch tells: ${(await next(watch)).type}.`);
+  out(`   The watch reports: ${(await next(watch)).type}.`);
 }
 
 /** What a session leaves behind, seen by another one. */
 async function ephemerals(client: Client, path: string, options: Surroundings): Promise<void> {
   const { signal, out } = options;
-  out("8. Create an ephemeral znode in another session, and end that.");
+  out("8. Create an ephemeral znode in another session, and close that session.");
   await using watch = await client.watch(path, { signal });
   const other = await openClient(options);
   try {
     await other.create(path, "I am here", { mode: "ephemeral", signal });
-    out(`   The watch of ${nameOf(client)} tells what ${nameOf(other)} did: ${(await next(watch)).type}.`);
+    out(`   The watch of ${nameOf(client)} reports what ${nameOf(other)} did: ${(await next(watch)).type}.`);
   } finally {
     await other.close();
   }
-  out(`   It went with its session: ${(await next(watch)).type}.`);
+  out(`   It was removed with its session: ${(await next(watch)).type}.`);
 }
 
 async function stay(client: Client, path: string, { signal, out }: Surroundings): Promise<void> {
   await client.create(path, "I am here", { mode: "ephemeral", signal });
-  out(`9. ${path} is there for as long as this session. End it with ctrl-C; or kill a server, or this process.`);
+  out(`9. ${path} exists for as long as this session. Press Ctrl+C to close it, or kill a server, or this process.`);
   client.events.on("state", async (state) => {
     if (state !== "connected") return;
     try {
       const there = (await client.exists(path, { signal })) !== undefined;
-      out(there ? "   The znode is still there." : "   The znode went with its session.");
+      out(there ? "   The znode is still there." : "   The znode was deleted with its session.");
     } catch (error) {
       // The next connection looks again.
       if (!isCoordinationError(error, "CONNECTION_LOSS", "SESSION_EXPIRED", "ABORTED", "CLOSED")) throw error;
@@ -108,7 +108,7 @@ async function stay(client: Client, path: string, { signal, out }: Surroundings)
 async function next(watch: Watch): Promise<NodeEvent> {
   for (;;) {
     const { done, value } = await watch.next();
-    if (done === true) throw new Error("The client was closed before the watch told anything.");
+    if (done === true) throw new Error("The client was closed before the watch fired.");
     if (value.type !== "gap") return value;
   }
 }

@@ -42,7 +42,7 @@ export class Words {
   /** Those that are no flags, which must be so many. */
   exactly(count: number): string[] {
     if (this.words.length === count) return [...this.words];
-    throw new UsageError(`${this.words.length} words are given, and ${count} needed.`);
+    throw new UsageError(`Wrong number of arguments: expected ${count}, got ${this.words.length}.`);
   }
 
   get first(): string | undefined {
@@ -82,8 +82,8 @@ const CONNECT_TIMEOUT_MS = 10_000;
 const INTERRUPTED = 130;
 
 const USAGE_OF_ALL = `
-The servers are those of --servers, or of the variable ROOKERY; otherwise ${SERVERS}.
---session-timeout-ms (${SESSION_TIMEOUT_MS}) is how long the servers wait for a silent process before they give it up.`;
+The connect string is --servers, or the environment variable ROOKERY, or ${SERVERS}.
+--session-timeout-ms (${SESSION_TIMEOUT_MS}) is how long the servers wait for an unresponsive process before they expire its session.`;
 
 /**
  * Runs a program to its end, which SIGINT and SIGTERM bring about in order; a second one at once. The exit code is 0, or 1 for a
@@ -147,8 +147,8 @@ export async function openClient({ connectString, sessionTimeoutMs, signal, out 
     client = await connect(connectString, { sessionTimeoutMs, connectTimeoutMs: CONNECT_TIMEOUT_MS, signal });
   } catch (error) {
     if (!isCoordinationError(error, "CONNECTION_LOSS")) throw error;
-    const advice = 'Start one with "pnpm start", or say where one is: ROOKERY=host:port.';
-    throw new Error(`No server grants a session at ${connectString}. ${advice}`, { cause: error });
+    const advice = 'Start one with "pnpm start", or set ROOKERY=host:port.';
+    throw new Error(`Cannot open a session at ${connectString}. ${advice}`, { cause: error });
   }
   client.events.on("state", (state) => {
     const text = STATES[state];
@@ -160,10 +160,10 @@ export async function openClient({ connectString, sessionTimeoutMs, signal, out 
 /** For whoever watches the program. */
 const STATES: Partial<Record<SessionState, (client: Client) => string>> = {
   connected: ({ server, sessionId }) => `[connected to ${server}, session ${formatSessionId(sessionId)}]`,
-  "read-only": ({ server }) => `[connected to ${server}, which has no quorum: nothing can be changed]`,
-  suspended: () => "[the connection broke: looking for a server]",
-  expired: () => "[the session is over: beginning another]",
-  "auth-failed": () => "[the servers do not accept the credentials]",
+  "read-only": ({ server }) => `[connected to ${server}, which has no quorum: read-only]`,
+  suspended: () => "[connection lost: reconnecting]",
+  expired: () => "[session expired: opening a new one]",
+  "auth-failed": () => "[authentication failed]",
 };
 
 /** Resolves when the signal is aborted. */

@@ -53,7 +53,7 @@ export class Account implements Disposable {
   prepare(id: string, amount: number): void {
     if (this.prepared.has(id)) return;
     if (amount < 0 && this.available < -amount)
-      throw new Error(`${-amount} is more than the ${this.available} there is`);
+      throw new Error(`${-amount} exceeds the available balance of ${this.available}`);
     this.add({ prepared: id, amount });
   }
 

@@ -32,14 +32,14 @@ export async function transfer(options: TransferOptions): Promise<void> {
     await coordinator.complete(id, { signal, timeoutMs: COMPLETE_MS });
   } catch (error) {
     if (!isCoordinationError(error, "TIMEOUT")) throw error;
-    out(`${id}: not carried out by both yet. Who is missing does it when it is back; "recover" tidies up afterwards.`);
+    out(`${id}: not yet applied by both accounts. An offline account applies it on restart; "recover" then cleans up.`);
   }
-  if (decision === "abort") throw new Error(`${id}: called off: no account has changed.`);
+  if (decision === "abort") throw new Error(`${id}: aborted: no account has changed.`);
   out(`${id}: ${amount} went from ${from} to ${to}.`);
 }
 
 async function holdHere({ signal, out }: TransferOptions): Promise<void> {
-  out("Holding here. Kill this process, and see what becomes of the transfer.");
+  out("Holding here. Kill this process, and see how the transfer recovers.");
   await aborted(signal);
 }
 
@@ -62,13 +62,13 @@ export async function list(options: Surroundings): Promise<void> {
   await using client = await openClient(options);
   const all = await new TransactionCoordinator(client, PATH).list({ signal });
   for (const status of all) out(describe(status));
-  if (all.length === 0) out("There are no transfers under way.");
+  if (all.length === 0) out("There are no transfers in progress.");
 }
 
 function describe({ id, participants, data, votes, decision, acknowledged }: TransactionStatus): string {
   const { from, to, amount } = decodeTransfer(data);
   const states = participants.map((name) => {
-    if (acknowledged.has(name)) return `${name} has carried it out`;
+    if (acknowledged.has(name)) return `${name} has applied it`;
     const vote = votes.get(name);
     return vote === undefined ? `${name} has not voted` : `${name} voted ${vote}`;
   });

@@ -20,7 +20,7 @@ export async function keepAccount(options: KeeperOptions): Promise<void> {
   const { name, file, opening, signal, out } = options;
   await using client = await openClient(options);
   const mutex = new Mutex(client, `${PATH}/keepers/${name}`);
-  out(`${name}: waiting for my turn to keep ${file}.`);
+  out(`${name}: waiting for the lock on ${file}.`);
   while (!signal.aborted)
     await mutex
       .withLock(
@@ -56,7 +56,7 @@ function callbacksOf(account: Account, name: string, out: (line: string) => void
       if (account.commit(id)) out(`${name}: ${id}: done; ${balance()}.`);
     },
     rollback({ id }: ParticipantTransaction): void {
-      if (account.rollBack(id)) out(`${name}: ${id}: called off; ${balance()}.`);
+      if (account.rollBack(id)) out(`${name}: ${id}: aborted; ${balance()}.`);
     },
   };
 }

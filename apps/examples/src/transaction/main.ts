@@ -11,9 +11,9 @@ await runProgram({
 
   account   keeps an account in a file (NAME.jsonl); a new one begins with AMOUNT (100)
   transfer  moves an amount from one to the other, in both or in neither
-            --hold: stops there, to be killed; --decision-timeout-ms (10000): called off if not decided by then
-  recover   decides and tidies up what coordinators that died left behind; keeps what is finished for MS (60000)
-  list      shows the transfers under way`,
+            --hold: stops there, to be killed; --decision-timeout-ms (10000): aborted if not decided by then
+  recover   decides and cleans up the transfers of crashed coordinators; retains finished ones for MS (60000)
+  list      shows the transfers in progress`,
   flags: ["file", "opening", "hold", "decision-timeout-ms", "keep-ms"],
   async run(words, surroundings) {
     switch (words.first) {
@@ -25,7 +25,7 @@ await runProgram({
       case "transfer": {
         const [, from, to, text] = words.exactly(4) as [string, string, string, string];
         const amount = Number(text);
-        if (!Number.isSafeInteger(amount) || amount < 1) throw new UsageError(`${text} is no positive integer.`);
+        if (!Number.isSafeInteger(amount) || amount < 1) throw new UsageError(`${text} is not a positive integer.`);
         if (from === to) throw new UsageError("A transfer is between two accounts.");
         const hold = words.text("hold");
         if (hold !== undefined && hold !== "begun" && hold !== "decided")
@@ -40,7 +40,7 @@ await runProgram({
         words.exactly(1);
         return list(surroundings);
       default:
-        throw new UsageError("Say what to do: account, transfer, recover or list.");
+        throw new UsageError("Specify a command: account, transfer, recover or list.");
     }
   },
 });

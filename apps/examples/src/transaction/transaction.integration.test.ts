@@ -26,8 +26,8 @@ describe("the example transaction", () => {
       .ended;
     expect(code).toBe(1);
     expect(output).toContain("anna abort");
-    expect(problems).toContain("called off: no account has changed");
-    await anna.said("101 is more than the 100 there is");
+    expect(problems).toContain("aborted: no account has changed");
+    await anna.said("101 exceeds the available balance of 100");
     expect(balances(programs)).toEqual({ anna: 100, ben: 100, pending: [] });
   }, 120_000);
 
@@ -77,7 +77,7 @@ describe("the example transaction", () => {
     const coordinator = programs.start(server.connectString, "transfer", "anna", "ben", "30", ...words);
     await coordinator.said("begun");
     await coordinator.end("SIGKILL");
-    await anna.said("called off; holds 100, of which 100 can be spent");
+    await anna.said("aborted; holds 100, of which 100 can be spent");
     // Who comes later learns of it, and changes nothing.
     await keep(programs, server.connectString, "ben");
     expect(balances(programs)).toEqual({ anna: 100, ben: 100, pending: [] });
@@ -118,7 +118,7 @@ describe("the example transaction", () => {
     await using server = await startTestServer();
     const first = await keep(programs, server.connectString, "anna");
     const second = programs.start(server.connectString, "account", "anna", ...FAST);
-    await second.said("waiting for my turn");
+    await second.said("waiting for the lock on");
     expect(second.output).not.toContain("keeping");
     expect(await first.end("SIGTERM")).toMatchObject({ code: 0, problems: "" });
     await second.said("keeping anna.jsonl");

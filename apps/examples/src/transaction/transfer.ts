@@ -15,7 +15,8 @@ export function encodeTransfer(transfer: Transfer): string {
 /** @throws Error that says what is wrong with it. */
 export function decodeTransfer(data: Buffer): Transfer {
   const { from, to, amount } = JSON.parse(data.toString()) as Partial<Transfer>;
-  if (typeof from !== "string" || typeof to !== "string" || from === to) throw new Error("it names no two accounts");
-  if (!Number.isSafeInteger(amount) || (amount as number) <= 0) throw new Error("the amount is no positive integer");
+  if (typeof from !== "string" || typeof to !== "string" || from === to)
+    throw new Error("a transfer needs two different accounts");
+  if (!Number.isSafeInteger(amount) || (amount as number) <= 0) throw new Error("the amount is not a positive integer");
   return { from, to, amount: amount as number };
 }
