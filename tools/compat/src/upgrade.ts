@@ -20,6 +20,8 @@ const WRITE_PAUSE_MS = 5;
 const SIDE_FILES_FORMAT = 4;
 /** From this format on, an empty disk gets the vote of a lost one by itself. */
 const DISKS_FORMAT = 4;
+/** Upgrades from releases with this format or a newer one are checked with a disk replacement. */
+const REPLACED_FROM_FORMAT = 3;
 
 export function upgradeChecks(releases: readonly Release[]): Check[] {
   return releases.map((release) => ({
@@ -56,7 +58,7 @@ async function upgradeEnsemble(context: Context, earlier: Program, current: Prog
   }
   const steps = {
     "rolling upgrade": () => roll(context, servers, current),
-    "disk replacement": () => replaceDisk(servers, format < DISKS_FORMAT),
+    ...(format >= REPLACED_FROM_FORMAT && { "disk replacement": () => replaceDisk(servers, format < DISKS_FORMAT) }),
     "rolling rollback": () => roll(context, servers, earlier),
   };
   for (const [step, take] of Object.entries(steps)) {
