@@ -2,7 +2,7 @@
 
 import { ENTRY } from "@rookery/consensus";
 import { acls, formatSessionId, JuteReader, OpCode, opName, stat as statCodec } from "@rookery/protocol/client";
-import { tellingOf } from "@rookery/server/internal";
+import { configWriteOf } from "@rookery/server/internal";
 import { EPOCH_START, type LogEntry } from "@rookery/storage";
 import { type Change, decodeTransaction, KIND, type StoredZnode, sessionIdOf } from "@rookery/tree";
 import { aclIn, type ZkTransaction, zxidText } from "@rookery/zookeeper-files";
@@ -86,7 +86,7 @@ export function describeEntry(entry: LogEntry): DescribedTransaction {
     return { zxid, time: "", session: "0x0", xid: 0, type: "reconfigDone", changes: [{ type: "reconfigDone" }] };
   }
   const isReconfig = entry.kind === ENTRY.reconfig;
-  const transaction = isReconfig ? tellingOf(entry) : decodeTransaction(entry.payload);
+  const transaction = isReconfig ? configWriteOf(entry) : decodeTransaction(entry.payload);
   const { xid, timeMs, change } = transaction;
   const changes = change.type === "multi" ? change.operations.map(changeOf) : changesOf(change);
   return {

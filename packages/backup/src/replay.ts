@@ -1,9 +1,9 @@
 /** Brings a state up to an entry of its own log. A server does the same at its start, but this needs no server. */
 import { ENTRY, rowOf } from "@rookery/consensus";
 import {
+  configWriteOf,
   keepsMembers,
   readEpochs,
-  tellingOf,
   writeEpochMembers,
   writeEpochs,
   writeMembers,
@@ -28,7 +28,7 @@ export async function replay(engine: StorageEngine, index: number, withMembers =
       if (entry.kind === EPOCH_START) {
         applyEpochStart(tree, entry);
       } else if (entry.kind === ENTRY.reconfig || entry.kind === ENTRY.reconfigDone) {
-        if (entry.kind === ENTRY.reconfig && !keepsMembers(entry)) applyTransaction(tree, entry, tellingOf(entry));
+        if (entry.kind === ENTRY.reconfig && !keepsMembers(entry)) applyTransaction(tree, entry, configWriteOf(entry));
         else tree.advance(entry);
         // mutation: replay-membership
         if (withMembers) tree.setMembers(writeMembers(entry));

@@ -27,7 +27,7 @@ export function membersOf({ data }: Configuration): readonly EnsembleMember[] {
 }
 
 /** The newest configuration that an entry of the log names, as the transaction that tells clients of it. */
-export function tellingOf(row: ConfigurationRow): Transaction {
+export function configWriteOf(row: ConfigurationRow): Transaction {
   const { data = NO_BYTES, version } = newestOf(row);
   const transaction = decodeTransaction(data);
   const text = `${linesIn(transaction)}\nversion=${versionText(version)}`;

@@ -191,9 +191,9 @@ export class Member {
     ];
     engine.onSpace = (space) => {
       replication.retry();
-      this.spaceReports.tell(space);
+      this.spaceReports.report(space);
     };
-    if (engine.space !== "ok") this.spaceReports.tell(engine.space);
+    if (engine.space !== "ok") this.spaceReports.report(engine.space);
     engine.log.onSurplus = () => void this.commits.trimLog().catch((error: Error) => base.fail(error));
     engine.onCompactionDue = () => void this.compactions.request();
     engine.onFailure = (error) => base.fail(error);
@@ -201,7 +201,7 @@ export class Member {
     this.pauses = new Pauses({ ...DEFAULT_OPTIONS, ...options }, runtime, logger, base.stats);
     this.membership.begin(replication.core.configurations);
     // An epoch may be opened before the first tick, and its start records the format.
-    this.formats.tell();
+    this.formats.updateCore();
     this.identity?.look();
     const begunMs = runtime.monotonicMs();
     await replication.start(this.applying, this.events());
@@ -277,7 +277,7 @@ export class Member {
       replication.retry();
     }
     role.forwarding?.giveUp();
-    this.formats.tell();
+    this.formats.updateCore();
     base.insight.pass(nowMs);
     base.stats.pass(nowMs, base.options.quantileIntervalMs ?? DEFAULT_OPTIONS.quantileIntervalMs);
     this.throttle?.release();

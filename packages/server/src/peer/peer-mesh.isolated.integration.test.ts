@@ -477,7 +477,7 @@ describe("a member that cannot be a peer", () => {
     expect(await heard).toEqual([2, older]);
   });
 
-  it("is called again, but seldom, and its refusal is told once", async () => {
+  it("is called again, but seldom, and each reason for its refusal is logged once", async () => {
     const server = await listening(0);
     const one = station(1, [member(1, 0), member(2, portOf(server))], { runtime: BRISK });
     await one.mesh.start();
@@ -486,13 +486,13 @@ describe("a member that cannot be a peer", () => {
       const wire = new Wire(((await once(server, "connection")) as [Socket])[0]);
       calledAtMs.push(BRISK.monotonicMs());
       await wire.reads("hello");
-      wire.write({ type: "helloReject", reason: "no" });
+      wire.write({ type: "helloReject", reason: calls % 2 === 0 ? "no" : "never" });
       await wire.closed();
     }
     const [first = 0, second = 0] = calledAtMs;
     expect(second - first).toBeGreaterThanOrEqual(1000);
-    expect(one.said).toEqual(["refused 2: no"]);
-    expect(one.logged).toHaveLength(1);
+    expect(one.said).toEqual(["refused 2: no", "refused 2: never"]);
+    expect(one.logged).toHaveLength(2);
   });
 
   it("is let in once the reason is gone", async () => {

@@ -108,6 +108,8 @@ const PULSE_MS = 50;
 const STRANGERS_MAX = 64;
 /** How long until the same refusal is logged again, in milliseconds. */
 const REPEAT_MS = 30_000;
+/** How many different reasons are logged for one peer in that time. */
+const REASONS_MAX = 4;
 /** Errors for an address that is not this machine's. */
 const ELSEWHERE: readonly string[] = ["EADDRNOTAVAIL", "ENOTFOUND", "EAI_AGAIN"];
 const LOOPBACK = new BlockList();
@@ -157,7 +159,7 @@ export class PeerMesh implements PeerNetwork {
   private home: ListenAddress | undefined;
   /** All connections that have a socket, whatever their state. */
   private readonly connections = new Set<PeerConnection>();
-  private readonly tellings = new Map<number, { readonly reason: string; readonly atMs: number }>();
+  private readonly loggedRejections = new Map<number, readonly { readonly reason: string; readonly atMs: number }[]>();
   /** The server that this one follows; 0 if there is none. */
   private leader = 0;
   private checks: Timer | undefined;
@@ -347,7 +349,7 @@ export class PeerMesh implements PeerNetwork {
     const { dialled, proof, hello } = connection;
     const isProven = dialled || proof === undefined || (hello !== undefined && this.isOfEnsemble(connection, hello));
     const impostor = isProven ? undefined : this.impostor(proof, member);
-    if (impostor !== undefined) this.tell(member.sid, impostor, undefined);
+    if (impostor !== undefined) this.logRejection(member.sid, impostor, undefined);
     // A server with another port on the same host opens that port as soon as it knows of it, and is the same server.
     const isElsewhere = dialled && !addressesOf(member).some(({ host }) => host === connection.host);
     if (impostor !== undefined || isElsewhere)
@@ -506,7 +508,7 @@ export class PeerMesh implements PeerNetwork {
     if (this.closing !== undefined || strangers >= STRANGERS_MAX) {
       socket.destroy();
       if (this.closing === undefined)
-        this.tell(0, `more than ${STRANGERS_MAX} connections that are not through their handshake`, undefined);
+        this.logRejection(0, `more than ${STRANGERS_MAX} connections that are not through their handshake`, undefined);
       return;
     }
     this.connections.add(new PeerConnection(socket, undefined, this.owner));
@@ -658,7 +660,7 @@ export class PeerMesh implements PeerNetwork {
 
   private onControlUp({ sid, address }: PeerConnection, { configHash, bootId }: Hello): void {
     const { logger } = this.options;
-    this.tellings.delete(sid);
+    this.loggedRejections.delete(sid);
     logger.info({ code: "PEER_CONNECTED", sid, address, bootId }, "connected to a peer");
     // A server that is about to join knows other lines.
     if (configHash !== this.options.configHash && !this.isOpen) {
@@ -669,7 +671,7 @@ export class PeerMesh implements PeerNetwork {
     }
     this.handlers.onLinkUp(sid);
     this.dialPulse(sid);
-    this.tellPlaces();
+    this.sendAddresses();
     this.sendLeader();
   }
 
@@ -700,7 +702,7 @@ export class PeerMesh implements PeerNetwork {
    * Two members that have both moved may not find each other, while the name servers still know their old addresses. So each member tells the
    * others where it has found everybody.
    */
-  private tellPlaces(): void {
+  private sendAddresses(): void {
     const places: Place[] = [];
     for (const { sid, connections } of this.peers.all())
       if (isIP(connections.control?.address ?? "") !== 0)
@@ -773,7 +775,8 @@ export class PeerMesh implements PeerNetwork {
     const { sid, plane, dialled, established, malformed } = connection;
     const { logger } = this.options;
     const peer = this.peers.get(sid);
-    if (malformed && !established) this.tell(0, `${connection.address} speaks something else: ${reason}`, undefined);
+    if (malformed && !established)
+      this.logRejection(0, `${connection.address} speaks something else: ${reason}`, undefined);
     else if (malformed)
       logger.warn(
         { code: "PEER_PROTOCOL_ERROR", sid, plane, reason },
@@ -833,16 +836,16 @@ export class PeerMesh implements PeerNetwork {
     const other = sid === 0 ? (hello?.fromSid ?? 0) : sid;
     if (host !== undefined) this.names.forget(host, address);
     if (dialled && reason.includes(CALLS_ITSELF)) return;
-    this.tell(other, reason, () => this.handlers.onRefused(other, reason));
+    this.logRejection(other, reason, () => this.handlers.onRefused(other, reason));
   }
 
   /** The same refusal comes with each new call. It is logged when it is new, and then at long intervals. */
-  private tell(sid: number, reason: string, handler: (() => void) | undefined): void {
+  private logRejection(sid: number, reason: string, handler: (() => void) | undefined): void {
     const nowMs = this.options.runtime.monotonicMs();
-    const before = this.tellings.get(sid);
-    const isNew = before === undefined || (sid !== 0 && before.reason !== reason);
-    if (!isNew && nowMs - before.atMs < REPEAT_MS) return;
-    this.tellings.set(sid, { reason, atMs: nowMs });
+    // Two servers that reject each other alternate between two reasons.
+    const recent = (this.loggedRejections.get(sid) ?? []).filter(({ atMs }) => nowMs - atMs < REPEAT_MS);
+    if (recent.length >= (sid === 0 ? 1 : REASONS_MAX) || recent.some((each) => each.reason === reason)) return;
+    this.loggedRejections.set(sid, [...recent, { reason, atMs: nowMs }]);
     this.options.logger.warn(
       { code: sid === 0 ? "PEER_UNKNOWN" : "PEER_REJECTED", sid, reason },
       sid === 0 ? "rejected an unknown caller on the peer port" : "cannot establish a peer connection",

@@ -26,7 +26,7 @@ export function finishUpgrade(member: Member): string | undefined {
   const { leading } = member.role;
   if (leading === undefined) {
     const { leader } = member.replication.role;
-    return leader === 0 ? "nobody leads now" : `server ${leader} leads: ask that one`;
+    return leader === 0 ? "there is no leader" : `server ${leader} is the leader: send the command to it`;
   }
   const objection = member.formats.ask();
   if (objection === undefined) leading.announcements.announceFormat();

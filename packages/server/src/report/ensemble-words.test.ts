@@ -102,7 +102,9 @@ describe("a member that is unhealthy", () => {
     const { cluster, leader, follower } = await ensemble();
     cluster.member(leader).role.fitness.why = "its disk does not take writes in time";
     expect(ask(cluster, leader, "ruok")).toBe("imok");
-    expect(ask(cluster, leader, "srvr")).toContain("\nMode: leader\nNot fit: its disk does not take writes in time\n");
+    expect(ask(cluster, leader, "srvr")).toMatch(
+      /\nMode: leader\nNode count: .*\nNot fit: its disk does not take writes in time\n$/s,
+    );
     expect(mntr(cluster, leader).get("zk_fit")).toBe("0");
     expect(ask(cluster, follower, "srvr")).not.toContain("fit");
     expect(mntr(cluster, follower).get("zk_fit")).toBe("1");

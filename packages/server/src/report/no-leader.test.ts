@@ -20,7 +20,7 @@ describe("a server without a leader", () => {
       "Server 2 has been missing since 2030-01-02T04:05:06Z.",
       "Server 3 has been missing since this server started, at 2030-01-02T03:00:00Z.",
       "Start the missing servers.",
-      expect.stringMatching(/^If one runs, read its log/),
+      expect.stringMatching(/^If one is running, check/),
     ]);
     expect(why({ belongs: false, missing: [3] })).toMatch(/^A new ensemble begins .* server 3\. .* Start the missing/);
     expect(why({})).toMatch(/not served\. All voters are connected\./);

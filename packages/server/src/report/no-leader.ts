@@ -49,7 +49,7 @@ function sinceWhen(missing: readonly number[], { startedMs, parted }: Times): st
 }
 
 const START =
-  " Start the missing servers. If one runs, read its log, and check that the first port of its server line can be reached.";
+  " Start the missing servers. If one is running, check that the first port of its server line is reachable, and look for PEER_REJECTED in both logs.";
 const ELECTS = " All voters are connected. If they elect nobody within seconds, read their logs.";
 const COMES = " It comes back from the others, which have a majority.";
 const WAITS = " Clients are served again when a majority of the old disks is there.";

@@ -26,15 +26,16 @@ function serverLines(report: Report): string {
     `Outstanding: ${member.connections.outstanding}`,
     `Zxid: 0x${hex64(tree.applied.epoch, tree.applied.counter)}`,
     `Mode: ${member.role.mode}`,
-    ...(member.role.fitness.why === undefined ? [] : [`Not fit: ${member.role.fitness.why}`]),
-    ...formatLine(report),
     `Node count: ${nodeCount(report)}`,
     ...(member.role.mode === "leader" ? [`Proposal sizes last/min/max: ${proposalSizes(report).join("/")}`] : []),
+    // Our own lines come last: go-zookeeper matches ZooKeeper's lines with one expression.
+    ...(member.role.fitness.why === undefined ? [] : [`Not fit: ${member.role.fitness.why}`]),
+    ...formatLine(report),
     "",
   ].join("\n");
 }
 
-/** Only while an upgraded ensemble can still be taken back. */
+/** Only during the rollback window of an upgrade. */
 function formatLine({ member }: Report): string[] {
   const { format, next } = member.formats.report;
   if (next === undefined) return [];

@@ -178,7 +178,7 @@ describe("a scheme that people bring", () => {
     expect(await told(ann, server, ask.get(2, "/a"))).toEqual(["2: zxid 2 err -102"]);
     expect(server.failures).toEqual([]);
     expect(warn).toHaveBeenCalledExactlyOnceWith(
-      expect.objectContaining({ scheme: "team", reason: "it throws where ACLs are judged: oops" }),
+      expect.objectContaining({ scheme: "team", reason: "it threw during an ACL check: oops" }),
       "an authentication provider failed",
     );
   });

@@ -31,7 +31,7 @@ export class Voteless {
     const members = toldBy(tree)?.configuration.members;
     if (members === undefined || !quorumSystemOf(members).voters.includes(sid)) return undefined;
     return (
-      "This server's new disk has no vote yet, so stop no other server. While an upgrade can be taken back, the vote does not come by itself: " +
+      "This server's new disk has no vote yet, so stop no other server. During an upgrade's rollback window, the vote is not granted automatically: " +
       "send finish_upgrade to the leader, or restart this server with an empty file initialize in its data directory."
     );
   }

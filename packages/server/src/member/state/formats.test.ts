@@ -127,7 +127,7 @@ describe("the rollback window", () => {
     const leader = ensemble([FORMAT, FORMAT]);
     leader.run(6 * DAY);
     leader.known[0] = BEFORE;
-    leader.formats.tell();
+    leader.formats.updateCore();
     leader.known[0] = FORMAT;
     expectWindow(leader, 7 * DAY);
   });
@@ -144,7 +144,7 @@ describe("the rollback window", () => {
     const leader = ensemble([FORMAT, FORMAT]);
     expect(leader.formats.ask()).toBeUndefined();
     leader.known[0] = BEFORE;
-    leader.formats.tell();
+    leader.formats.updateCore();
     leader.known[0] = FORMAT;
     expectWindow(leader, 7 * DAY);
   });
@@ -192,10 +192,10 @@ describe("a format that earlier releases do not know", () => {
     leader.look();
     expect([formats.inUse, told.at(-1)]).toEqual([FORMAT, FORMAT]);
     known[0] = BEFORE;
-    formats.tell();
+    formats.updateCore();
     expect(told.at(-1)).toBe(BEFORE);
     known[0] = undefined;
-    formats.tell();
+    formats.updateCore();
     expect(told.at(-1), "a server that is away knew it").toBe(FORMAT);
   });
 

@@ -58,7 +58,7 @@ export class Formats {
   }
 
   /** Passes on what may be used now. Called now and then, since members come and go. */
-  tell(): void {
+  updateCore(): void {
     const { engine } = this.base;
     const { inUse } = this;
     this.watch();
@@ -135,7 +135,7 @@ export class Formats {
         "all servers support a new data format; a rollback is possible until it is activated",
       );
     }
-    this.tell();
+    this.updateCore();
   }
 }
 

@@ -11,7 +11,7 @@ import {
   NO_DISK,
 } from "@rookery/consensus";
 import type { Transaction } from "@rookery/tree";
-import { membersOf, newestOf, tellingOf, versionText } from "../../ensemble/configuration-data.ts";
+import { configWriteOf, membersOf, newestOf, versionText } from "../../ensemble/configuration-data.ts";
 import { FIRST_VERSION, linesOf } from "../../ensemble/ensemble-text.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { Base } from "../base/base.ts";
@@ -40,7 +40,7 @@ export class Membership {
   get isChangedByClient(): boolean {
     const { members } = this.base.tree;
     if (members === undefined) return false;
-    const { sessionHigh, sessionLow } = tellingOf(readMembers(members));
+    const { sessionHigh, sessionLow } = configWriteOf(readMembers(members));
     return sessionHigh !== 0 || sessionLow !== 0;
   }
 
@@ -81,7 +81,7 @@ export class Membership {
   /** Applies an entry that changes who belongs. Returns the transaction that tells clients of it. */
   apply(entry: Entry, applyTransaction: (transaction: Transaction) => void): Transaction {
     const { tree, logger, stats } = this.base;
-    const telling = tellingOf(entry);
+    const telling = configWriteOf(entry);
     const begun = entry.kind === ENTRY.reconfig ? entry : tree.members && readMembers(tree.members);
     const isSame = begun !== undefined && keepsMembers(begun);
     // When this entry is applied, the change is certain. The old members only help to end it.

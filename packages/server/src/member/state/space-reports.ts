@@ -10,7 +10,7 @@ const WEIGHING_PAUSE_MS = 5;
 export class SpaceReports {
   constructor(private readonly base: Base) {}
 
-  tell(space: Space): void {
+  report(space: Space): void {
     const { options, logger } = this.base;
     const fields = { space, folder: options.dataFolder };
     if (space === "ok")
