@@ -58,7 +58,10 @@ function prepare(container: Container): void {
   if (existsSync(join(dataDir, "version-2"))) lockUntilExit(join(dataDir, "take-over.lock"));
   const dataLogDir = variables.get("ROOKERY_DATA_LOG_DIR") ?? valueIn(text, "dataLogDir");
   const logDirs = [dataLogDir, valueIn(text, "dataLogDir") ?? "/datalog"].flatMap((folder) => folder ?? []);
-  const hasLogin = (variables.get("ROOKERY_TAKEOVER_LOGIN") ?? valueIn(text, "takeover.login")) !== undefined;
+  const hasLogin = ["credentials", "login"].some(
+    (name) =>
+      (variables.get(`ROOKERY_TAKEOVER_${name.toUpperCase()}`) ?? valueIn(text, `takeover.${name}`)) !== undefined,
+  );
   takeOver({ dataDir, dataLogDir, logDirs, myid, source: ids.length > 1 ? named : myid, hasLogin }, (words) => {
     // Only the first of these finds the server's settings, which an import must not have.
     const program = words[0] === "takeover" ? "/opt/rookery/image/rookery" : "/opt/rookery/bin/rookery";

@@ -27,7 +27,7 @@ export interface Volume {
   readonly myid: string;
   /** The server whose data counts. Undefined if nobody has said which of an ensemble that is. */
   readonly source: string | undefined;
-  /** Whether `takeover.login` is set. Without it, a changed image begins no takeover of an ensemble. */
+  /** Whether `takeover.credentials` is set. Without it, a changed image begins no takeover of an ensemble. */
   readonly hasLogin: boolean;
 }
 
@@ -113,7 +113,7 @@ function isGivenUp({ dataDir, source }: Volume): boolean {
 function refuseUnlessItRolls({ dataDir, dataLogDir = dataDir, hasLogin }: Volume, logDir: string | undefined): void {
   if (!hasLogin) {
     throw new Refusal(
-      `${dataDir} holds the data of a ZooKeeper ensemble. To take it over one server after the other, set ROOKERY_TAKEOVER_LOGIN=rookery:PASSWORD. ` +
+      `${dataDir} holds the data of a ZooKeeper ensemble. To take it over one server after the other, set ROOKERY_TAKEOVER_CREDENTIALS=rookery:PASSWORD. ` +
         "Or stop all its servers, and give all new ones ZOO_IMPORT_FROM=N, where N is the server that led last",
     );
   }

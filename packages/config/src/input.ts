@@ -100,7 +100,7 @@ export function idle(given: Assignment, why?: string): Finding {
   return { type: "idle", given: why === undefined ? given : { ...given, why } };
 }
 
-const SECRET = "pas+|pw|digest|secret";
+const SECRET = "pas+|pw|digest|secret|credential";
 
 /** Whether the value of a key that is no setting must not be shown. Keys with a typing error count, too. */
 export function isSecret(key: string): boolean {

@@ -3,13 +3,13 @@ import { startTestServer } from "@rookery/server/testing";
 import { describe, expect, it } from "vitest";
 import {
   type Answer,
+  blockers,
+  CONTROL_PATH,
   earlyOnes,
-  fitOnEarly,
+  earlyServersHoldAll,
   type Go,
   holdAllClients,
   isDue,
-  MARK,
-  objections,
   plan,
   type Status,
   sessionsBelow,
@@ -55,9 +55,9 @@ describe("the order of a takeover", () => {
   });
 
   it("lets each go when those before it are members, and the leader behind a follower", () => {
-    const order: Go = { kind: "go", id: "", first: [1, 2], rest: [4, 5], leader: 3, isDry: false };
+    const command: Go = { kind: "go", id: "", first: [1, 2], rest: [4, 5], leader: 3, isDry: false };
     const due = (stages: Record<number, Partial<Status>>) =>
-      [1, 2, 3, 4, 5, 6].filter((id) => isDue(order, id, voters(1, 1, 1, 1, 1, 1), statusesOf(stages)));
+      [1, 2, 3, 4, 5, 6].filter((id) => isDue(command, id, voters(1, 1, 1, 1, 1, 1), statusesOf(stages)));
     expect(due({ 1: { stage: "taking" } })).toEqual([1]);
     expect(due({ 1: { stage: "member" } })).toEqual([1, 2]);
     expect(due({ 1: { stage: "member" }, 2: { stage: "member" } })).toEqual([1, 2, 4, 5]);
@@ -69,7 +69,7 @@ describe("the order of a takeover", () => {
       answer: { question: "q", clusterId: "c", fingerprint: "f", findings: [], ...rest } as Answer,
     });
     const found = (stages: Record<number, Partial<Status>>, present = [1, 2, 3]) =>
-      objections(voters(1, 1, 1), present, statusesOf({ 1: answer(), 2: answer(), ...stages }), "q").join();
+      blockers(voters(1, 1, 1), present, statusesOf({ 1: answer(), 2: answer(), ...stages }), "q").join();
     expect(found({ 3: answer() })).toBe("");
     expect(found({}, [1, 2])).toBe("");
     expect(found({}, [1])).toContain("no majority");
@@ -81,18 +81,21 @@ describe("the order of a takeover", () => {
   });
 });
 
-describe("the way back", () => {
+describe("the rollback", () => {
   it("starts ZooKeeper early on a quorum without the leader, or nowhere", () => {
     expect(earlyOnes(voters(1, 1, 1, 1, 1), [1, 2, 3, 4, 5], 2)).toEqual([1, 3, 4]);
     expect(earlyOnes(voters(1, 1, 1), [1, 2], 2)).toEqual([]);
   });
 
-  it("closes ports early only if the other servers can hold all clients, and tells when ZooKeeper's limits cannot", () => {
+  it("closes ports early only if the other servers can hold all clients, and reports when ZooKeeper's limits cannot", () => {
     const three = (last: Partial<Answer>, all: Partial<Answer> = {}) =>
       new Map([1, 2, 3].map((id) => [id, { connections: 30, ...all, ...(id === 3 && last) } as Answer]));
     const holds = [undefined, 1000, 80, 0].map((connectionsMax) => holdAllClients(three({ connectionsMax }), [1, 2]));
     expect(holds).toEqual([true, true, false, false]);
-    expect([0.5, 0.9].map((limitShare) => fitOnEarly(three({}, { limitShare }), [1, 2]))).toEqual([true, false]);
+    expect([0.5, 0.9].map((limitShare) => earlyServersHoldAll(three({}, { limitShare }), [1, 2]))).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it("counts the sessions below a timeout, in a report of bounded size", () => {
@@ -108,35 +111,37 @@ describe("the way back", () => {
 
 describe("the znodes of a takeover", () => {
   const FINISH = { kind: "finish", id: "1" } as const;
-  const boardOf = async (address: string, login: string | undefined) =>
+  const boardOf = async (address: string, credentials: string | undefined) =>
     new ControlZnodes(
-      await connect(address, { auth: login === undefined ? [] : [{ scheme: "digest", credentials: login }] }),
-      login,
+      await connect(address, {
+        auth: credentials === undefined ? [] : [{ scheme: "digest", credentials: credentials }],
+      }),
+      credentials,
     );
 
-  it("shut out those without the login, and carry no order of theirs", async () => {
+  it("shut out those without the credentials, and carry no command of theirs", async () => {
     await using server = await startTestServer();
     const [stranger, operator] = [
       await boardOf(server.connectString, undefined),
       await boardOf(server.connectString, "ann:secret"),
     ];
     await stranger.open();
-    expect(await stranger.give(FINISH, await stranger.read())).toBe(true);
-    expect([(await stranger.read()).order, (await operator.read()).order]).toEqual([FINISH, undefined]);
+    expect(await stranger.issue(FINISH, await stranger.read())).toBe(true);
+    expect([(await stranger.read()).command, (await operator.read()).command]).toEqual([FINISH, undefined]);
     await operator.open();
-    await expect(stranger.client.set(`${MARK}/order`, "")).rejects.toMatchObject({ code: "NO_AUTH" });
+    await expect(stranger.client.set(`${CONTROL_PATH}/order`, "")).rejects.toMatchObject({ code: "NO_AUTH" });
     await Promise.all([stranger.close(), operator.close()]);
   });
 
-  it("take an order or a new mark, and never both from one look", async () => {
+  it("take a command or a new cutover zxid, and never both from one look", async () => {
     await using server = await startTestServer();
     const control = await boardOf(server.connectString, "ann:secret");
     await control.open();
     const first = await control.read();
-    expect([await control.give(FINISH, first), await control.renew(first)]).toEqual([true, false]);
+    expect([await control.issue(FINISH, first), await control.renew(first)]).toEqual([true, false]);
     const second = await control.read();
-    expect([await control.renew(second), await control.give(FINISH, second)]).toEqual([true, false]);
-    expect((await control.read()).mark?.secret).not.toBe(first.mark?.secret);
+    expect([await control.renew(second), await control.issue(FINISH, second)]).toEqual([true, false]);
+    expect((await control.read()).cutover?.secret).not.toBe(first.cutover?.secret);
     await control.close();
   });
 });

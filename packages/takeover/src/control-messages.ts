@@ -1,12 +1,12 @@
-/** What servers and commands tell each other, and what follows from it. Nothing here has an effect. Servers are named by their ids. */
-import type { Mark } from "./agent/stage-file.ts";
+/** The messages between servers and commands, and pure decisions on them. Servers are named by their ids. */
+import type { Cutover } from "./agent/stage-file.ts";
 import { hasVote, idOf, isQuorum, type Voter } from "./settings.ts";
 
-/** The last change of its data is the mark. */
-export const MARK: string = "/zookeeper/rookery";
+/** The parent of the control znodes. The zxid of the last change of its data is the cutover zxid. */
+export const CONTROL_PATH: string = "/zookeeper/rookery";
 
-/** Safety does not depend on an order. It only keeps the pause short. */
-export type Order =
+/** Safety does not depend on a command. It only keeps the pause short. */
+export type Command =
   /**
    * Votes are taken. Those of `first` go one after the other, and ZooKeeper keeps its quorum. Then all of `rest` go at once, and right
    * behind them `leader`. In a dry run there is only `first`, and its vote goes back at once.
@@ -28,31 +28,31 @@ export type Order =
       readonly servers: readonly number[];
       readonly early: readonly number[];
     }
-  /** All members give their votes back with their logs. Nothing takes this order back. */
+  /** All members give their votes back with their logs. Nothing takes this command back. */
   | { readonly kind: "return"; readonly id: string; readonly servers: readonly number[] }
-  /** A preparation is called off. */
+  /** A preparation is aborted. */
   | { readonly kind: "stay"; readonly id: string; readonly why: string }
-  /** ZooKeeper's old files go, and the members take no more orders. */
+  /** ZooKeeper's old files go, and the members take no more commands. */
   | { readonly kind: "finish"; readonly id: string };
 
-export type Prepare = Extract<Order, { kind: "prepare" }>;
-export type Go = Extract<Order, { kind: "go" }>;
+export type Prepare = Extract<Command, { kind: "prepare" }>;
+export type Go = Extract<Command, { kind: "go" }>;
 
-/** What a server says of itself. */
+/** The state that a server publishes. */
 export interface Status {
   readonly id: number;
   /** Where it takes clients. */
   readonly address: string;
   /** `member`: the vote is Rookery's, and there is no leader. `serving`: there is one. */
   readonly stage: "importing" | "following" | "taking" | "member" | "serving" | "preparing" | "prepared";
-  /** The order that the stage belongs to, or that the server is done with. */
+  /** The command that the stage belongs to, or that the server is done with. */
   readonly order?: string | undefined;
-  /** What is in the way, or what the operator must do. */
+  /** What blocks the takeover, or what the operator must do. */
   readonly problem?: string | undefined;
   readonly answer?: Answer | undefined;
-  /** It takes part in trial connections. Releases up to 1.0 do not. */
+  /** It takes part in test connections. Releases up to 1.0 do not. */
   readonly checksLinks?: boolean | undefined;
-  /** In the stage `preparing`: whether ZooKeeper is known to take its snapshot. Releases up to 1.0 do not say. */
+  /** In the stage `preparing`: whether ZooKeeper is known to take its snapshot. Releases up to 1.0 omit it. */
   readonly isProved?: boolean | undefined;
   /** It sends entries to a server whose copy lacks them. Releases up to 1.0 do not. */
   readonly relays?: boolean | undefined;
@@ -67,7 +67,7 @@ export interface Missing {
   readonly until: string;
 }
 
-/** A trial connection to the server `id`. It has succeeded unless there is a problem. */
+/** A test connection to the server `id`. It has succeeded unless there is a problem. */
 export interface Link {
   readonly id: number;
   readonly problem?: string | undefined;
@@ -86,7 +86,7 @@ export interface Answer {
   /** Of the server that has the vote, as `srvr` names it. */
   readonly mode: string | undefined;
   readonly zxid: string;
-  /** The ensemble that this disk founds or has founded. */
+  /** The ensemble that this disk bootstraps or belongs to. */
   readonly clusterId: string;
   /** Of a copy, at the question. */
   readonly fingerprint?: string | undefined;
@@ -100,7 +100,7 @@ export interface Answer {
   readonly sessions: Sessions;
   /** Of a server that follows: those that it has called. */
   readonly links?: readonly Link[] | undefined;
-  /** Of a member: whether a real ZooKeeper will load its snapshot in a trial. */
+  /** Of a member: whether a real ZooKeeper will load its snapshot in a test load. */
   readonly triesLoad?: boolean | undefined;
   /** Of a member, as its `ConnectionFacts` have them. */
   readonly connectionsMax?: number | undefined;
@@ -117,27 +117,27 @@ export interface Sessions {
 /** The control znodes at one point in time. */
 export interface View {
   /** Undefined if the znodes are missing. */
-  readonly mark: Mark | undefined;
-  /** Undefined if there is none, or if it proves no login. */
-  readonly order: Order | undefined;
-  readonly orderZxid: bigint;
-  /** When the order was given, by the clock of the leader. */
-  readonly orderMs: number;
+  readonly cutover: Cutover | undefined;
+  /** Undefined if there is none, or if it is not authenticated. */
+  readonly command: Command | undefined;
+  readonly commandZxid: bigint;
+  /** When the command was issued, by the clock of the leader. */
+  readonly commandMs: number;
   /** The zxid of the last question. Undefined before the first. */
   readonly question: string | undefined;
   readonly statuses: ReadonlyMap<number, Status>;
   /** Of the znodes, for changes that must meet no other. */
-  readonly versions: { readonly mark: number; readonly order: number };
+  readonly versions: { readonly cutover: number; readonly command: number };
 }
 
-/** An order to take votes that is not carried out in this time is taken back. Otherwise it would strike when a missing server comes back. */
-const ORDER_MS = 600_000;
+/** A command to take votes that is not carried out in this time is taken back. Otherwise it would run unexpectedly when a missing server comes back. */
+const COMMAND_MS = 600_000;
 
-export function isOverdue({ order, orderMs }: View, nowMs: number): boolean {
-  return order?.kind === "go" && nowMs - orderMs > ORDER_MS;
+export function isOverdue({ command, commandMs }: View, nowMs: number): boolean {
+  return command?.kind === "go" && nowMs - commandMs > COMMAND_MS;
 }
 
-export const OVERDUE = "the order has waited for ten minutes";
+export const OVERDUE = "the command timed out after ten minutes";
 
 const TIMEOUTS_MAX = 100;
 const SHORTEST_MAX = 10;
@@ -203,13 +203,13 @@ export function plan(
 
 /** Whether it is this server's turn. */
 export function isDue(
-  order: Go,
+  command: Go,
   own: number,
   servers: readonly Voter[],
   statuses: ReadonlyMap<number, Status>,
 ): boolean {
-  const { first, rest, leader } = order;
-  if (!serversIn(order).includes(own)) return false;
+  const { first, rest, leader } = command;
+  if (!serversIn(command).includes(own)) return false;
   const before = first.includes(own) ? first.slice(0, first.indexOf(own)) : first;
   if (!before.every((id) => isMember(statuses.get(id)))) return false;
   // A follower learns of its turn from the leader. So the leader stays until one of them has.
@@ -231,25 +231,25 @@ export function earlyOnes(servers: readonly Voter[], present: readonly number[],
 /** Whether the servers that keep their ports open can hold the clients of all. */
 export function holdAllClients(answers: ReadonlyMap<number, Answer>, early: readonly number[]): boolean {
   const open = [...answers].filter(([id]) => !early.includes(id));
-  const places = open.reduce((sum, [, { connectionsMax }]) => sum + (connectionsMax ?? Number.POSITIVE_INFINITY), 0);
-  return places > [...answers.values()].reduce((sum, { connections }) => sum + connections, 0);
+  const capacity = open.reduce((sum, [, { connectionsMax }]) => sum + (connectionsMax ?? Number.POSITIVE_INFINITY), 0);
+  return capacity > [...answers.values()].reduce((sum, { connections }) => sum + connections, 0);
 }
 
 /** Whether the limits of connections leave a place for every client while ZooKeeper serves on the early servers alone. */
-export function fitOnEarly(answers: ReadonlyMap<number, Answer>, early: readonly number[]): boolean {
+export function earlyServersHoldAll(answers: ReadonlyMap<number, Answer>, early: readonly number[]): boolean {
   return [...answers.values()].reduce((sum, { limitShare = 0 }) => sum + limitShare, 0) <= early.length;
 }
 
 /** Whether each of the servers has a snapshot that ZooKeeper takes. */
 export function areProved({ id, servers }: Prepare, statuses: ReadonlyMap<number, Status>): boolean {
   return servers.every((one) => {
-    const { stage, order, isProved } = statuses.get(one) ?? {};
-    return order === id && (stage === "prepared" || (stage === "preparing" && isProved !== false));
+    const { stage, order: command, isProved } = statuses.get(one) ?? {};
+    return command === id && (stage === "prepared" || (stage === "preparing" && isProved !== false));
   });
 }
 
 /** Why the votes of these servers must not be taken now. Each reason names its remedy. */
-export function objections(
+export function blockers(
   servers: readonly Voter[],
   present: readonly number[],
   statuses: ReadonlyMap<number, Status>,
@@ -268,20 +268,17 @@ export function objections(
     new Set([...answers.values()].flatMap((one) => of(one) ?? []));
   if (kinds(({ clusterId }) => clusterId).size > 1 || kinds(({ fingerprint }) => fingerprint).size > 1) {
     found.push(
-      "the copies of the servers differ. Check that all have the same server lines and takeover.login, then begin anew: rookery takeover release --anew",
+      "the copies of the servers differ. Check that all have the same server lines and takeover.credentials, then run: rookery takeover release --start-over",
     );
   }
   // mutation: links-before-cutover
-  found.push(...linkObjections(answers, statuses));
+  found.push(...linkBlockers(answers, statuses));
   if (!isQuorum(servers, present)) found.push(`the servers ${present.join(", ")} have no majority of the votes`);
   return found;
 }
 
 /** Each pair of servers must have connected, and no call may have failed. */
-function linkObjections(
-  answers: ReadonlyMap<number, Answer>,
-  statuses: ReadonlyMap<number, Status>,
-): readonly string[] {
+function linkBlockers(answers: ReadonlyMap<number, Answer>, statuses: ReadonlyMap<number, Status>): readonly string[] {
   const linkOf = (from: number, to: number) => answers.get(from)?.links?.find(({ id }) => id === to);
   const calls = (id: number) => answers.get(id)?.links !== undefined;
   const found: string[] = [];
@@ -300,16 +297,16 @@ function linkObjections(
 
 export function silenceOf(status: Status | undefined): string {
   if (status === undefined)
-    return "does not follow. Run `rookery serve` beside it. If it is down, leave it out with --without";
+    return "does not follow. Run `rookery serve` on its host. If it is down, exclude it with --without";
   if (status.problem !== undefined) return `is not ready: ${status.problem}`;
   return status.stage === "importing"
-    ? "still reads ZooKeeper's data. Wait for it"
+    ? "is still importing ZooKeeper's data. Wait for it"
     : "is behind. Wait until it has caught up";
 }
 
 /**
- * About how long no write is acknowledged on the way back, in milliseconds. A JVM starts, loads the tree, and writes a snapshot once it leads.
- * The figures are from `tools/interop/takeover`, where three servers share two cores.
+ * About how long no write is acknowledged on a rollback, in milliseconds. A JVM starts, loads the tree, and writes a snapshot once it leads.
+ * The measurements are from `tools/interop/takeover`, where three servers share two cores.
  */
 export function pauseOfReturn({ znodes, stateBytes }: Pick<Answer, "znodes" | "stateBytes">, isEarly: boolean): number {
   const millions = Math.max(znodes / 1e6, stateBytes / 400e6);

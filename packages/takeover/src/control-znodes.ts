@@ -1,25 +1,25 @@
 /**
  * The znodes through which the hosts of a takeover talk, so that no new port is needed. ZooKeeper holds them at first, and Rookery later.
- * Whoever can give an order can stop servers. So the znodes belong to the login, and an order proves that its writer knows the login.
+ * A command can stop servers. So an ACL restricts the znodes to the takeover's credentials, and each command has an HMAC with them.
  */
 import { createHmac, randomBytes } from "node:crypto";
 import { type Client, CREATOR_ALL_ACL, isCoordinationError, OPEN_ACL, TransactionError } from "@rookery/client";
 import { STAT, type Tree } from "@rookery/tree";
-import type { Mark } from "./agent/stage-file.ts";
-import { MARK, type Order, type Status, type View } from "./control-messages.ts";
+import type { Cutover } from "./agent/stage-file.ts";
+import { CONTROL_PATH, type Command, type Status, type View } from "./control-messages.ts";
 import { hex } from "./takeover-error.ts";
 
 const SYSTEM = "/zookeeper";
-/** Each change of it asks all servers how they do. */
-export const QUESTION: string = `${MARK}/question`;
-const ORDER = `${MARK}/order`;
+/** Each change of it asks all servers for their state. */
+export const QUESTION: string = `${CONTROL_PATH}/question`;
+const COMMAND = `${CONTROL_PATH}/order`;
 /** A command writes it to see whether writes are acknowledged. */
-const PROBE = `${MARK}/probe`;
+const PROBE = `${CONTROL_PATH}/probe`;
 /** Before the id of a server, in the name of its ephemeral. */
 const SERVER = "server-";
 
 /** Before the id of a server, in the name of the ephemeral through which it gets the entries that its copy lacks. */
-const ENTRIES = `${MARK}/entries-`;
+const ENTRIES = `${CONTROL_PATH}/entries-`;
 
 const CALL = { timeoutMs: 2000 };
 
@@ -30,14 +30,14 @@ interface Seen {
   readonly version: number;
 }
 
-export function markOf(data: Buffer | null, zxid: bigint, timeMs: number): Mark | undefined {
+export function cutoverOf(data: Buffer | null, zxid: bigint, timeMs: number): Cutover | undefined {
   const [, secret, blank] = /^([0-9a-f]{32})(?: (\d{1,16}))?$/.exec(data?.toString() ?? "") ?? [];
   if (secret === undefined) return undefined;
   return { zxid: hex(zxid), timeMs, secret, ...(blank !== undefined && { blank: Number(blank) }) };
 }
 
-/** The data of a mark that the server with the id `blank` makes in order to be a blank voter. */
-export function markText(secret: string, blank: number): string {
+/** The znode data for a cutover zxid that the server with the id `blank` sets to become a blank voter. */
+export function cutoverText(secret: string, blank: number): string {
   return `${secret} ${blank}`;
 }
 
@@ -46,37 +46,39 @@ export function newSecret(): string {
 }
 
 /** The znodes as a copy has them. */
-export function viewOfTree(tree: Tree, login: string | undefined): View {
-  const top = tree.find(MARK);
+export function viewOfTree(tree: Tree, credentials: string | undefined): View {
+  const top = tree.find(CONTROL_PATH);
   const seen = new Map<string, Seen>();
-  for (const path of top === undefined ? [] : [MARK, ...[...tree.childrenOf(top)].map((name) => `${MARK}/${name}`)]) {
+  for (const path of top === undefined
+    ? []
+    : [CONTROL_PATH, ...[...tree.childrenOf(top)].map((name) => `${CONTROL_PATH}/${name}`)]) {
     const node = tree.find(path);
     if (node === undefined) continue;
     const zxid = node.wire.readBigInt64BE(node.stat + STAT.mzxid);
     seen.set(path, { data: node.data(), zxid, timeMs: node.mtimeMs, version: node.version });
   }
-  return viewOf(seen, login);
+  return viewOf(seen, credentials);
 }
 
 export class ControlZnodes {
   readonly client: Client;
-  readonly #login: string | undefined;
-  /** What this session has last said, so that nothing is written twice. */
-  #said: string | undefined;
+  readonly #credentials: string | undefined;
+  /** What this session last published, so that nothing is written twice. */
+  #published: string | undefined;
 
-  constructor(client: Client, login: string | undefined) {
+  constructor(client: Client, credentials: string | undefined) {
     this.client = client;
-    this.#login = login;
+    this.#credentials = credentials;
   }
 
-  /** @param watch - Is told of the next change. */
+  /** @param watch - Is called on the next change. */
   async read(watch?: () => void): Promise<View> {
     const { client } = this;
     const options = { ...CALL, watch };
     const seen = new Map<string, Seen>();
-    if ((await client.exists(MARK, options)) === undefined) return viewOf(seen, this.#login);
-    const names = (await unlessGone(client.getChildren(MARK, options)))?.children ?? [];
-    const paths = [MARK, ...names.map((name) => `${MARK}/${name}`)].filter(
+    if ((await client.exists(CONTROL_PATH, options)) === undefined) return viewOf(seen, this.#credentials);
+    const names = (await unlessGone(client.getChildren(CONTROL_PATH, options)))?.children ?? [];
+    const paths = [CONTROL_PATH, ...names.map((name) => `${CONTROL_PATH}/${name}`)].filter(
       (path) => path !== PROBE && !path.startsWith(ENTRIES),
     );
     const read = async (path: string) => {
@@ -86,25 +88,25 @@ export class ControlZnodes {
       seen.set(path, { data: got.data, zxid, timeMs, version });
     };
     await Promise.all(paths.map(read));
-    return viewOf(seen, this.#login);
+    return viewOf(seen, this.#credentials);
   }
 
-  /** Makes the znodes, unless they are there. With a login, shuts out those who have none. */
-  async open(mark = newSecret()): Promise<void> {
+  /** Makes the znodes, unless they are there. With credentials, restricts their ACLs. */
+  async open(cutover = newSecret()): Promise<void> {
     const acl = this.#acl;
-    const paths = [QUESTION, ORDER, PROBE];
-    const making = this.client.transaction().create(MARK, mark, { acl });
+    const paths = [QUESTION, COMMAND, PROBE];
+    const making = this.client.transaction().create(CONTROL_PATH, cutover, { acl });
     for (const path of paths) making.create(path, "", { acl });
     try {
       await making.commit(CALL);
     } catch (error) {
       if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
-      const { children } = await this.client.getChildren(MARK, CALL);
-      for (const path of paths.filter((one) => !children.includes(one.slice(MARK.length + 1))))
+      const { children } = await this.client.getChildren(CONTROL_PATH, CALL);
+      for (const path of paths.filter((one) => !children.includes(one.slice(CONTROL_PATH.length + 1))))
         await this.client.create(path, "", { ...CALL, acl });
-      const { acl: found } = await this.client.getAcl(MARK, CALL);
-      if (this.#login === undefined || !found.some(({ scheme }) => scheme === "world")) return;
-      for (const path of [...paths, MARK]) await this.client.setAcl(path, acl, CALL);
+      const { acl: found } = await this.client.getAcl(CONTROL_PATH, CALL);
+      if (this.#credentials === undefined || !found.some(({ scheme }) => scheme === "world")) return;
+      for (const path of [...paths, CONTROL_PATH]) await this.client.setAcl(path, acl, CALL);
     }
   }
 
@@ -113,38 +115,38 @@ export class ControlZnodes {
    * is missing, and the znode whose ACL lacks it.
    */
   async missingRight(): Promise<{ readonly right: "create" | "delete"; readonly path: string } | undefined> {
-    const parent = (await this.client.exists(MARK, CALL)) === undefined ? SYSTEM : MARK;
+    const parent = (await this.client.exists(CONTROL_PATH, CALL)) === undefined ? SYSTEM : CONTROL_PATH;
     const changes = this.client.transaction();
-    changes.create(parent === SYSTEM ? MARK : `${MARK}/rights`, "", { acl: this.#acl });
+    changes.create(parent === SYSTEM ? CONTROL_PATH : `${CONTROL_PATH}/rights`, "", { acl: this.#acl });
     // The ACL is checked before the version.
-    changes.delete(MARK, { version: 2 ** 31 - 1 });
+    changes.delete(CONTROL_PATH, { version: 2 ** 31 - 1 });
     const error: unknown = await changes.commit(CALL).catch((failure) => failure);
     if (!(error instanceof TransactionError)) throw error;
     if (error.code !== "NO_AUTH") return undefined;
     return error.index === 0 ? { right: "create", path: parent } : { right: "delete", path: SYSTEM };
   }
 
-  /** Sets a new mark and takes the order away, unless one of them has changed. All servers begin anew. */
-  async renew({ versions }: View, mark = newSecret()): Promise<boolean> {
+  /** Sets a new cutover zxid and takes the command away, unless one of them has changed. All servers start over. */
+  async renew({ versions }: View, cutover = newSecret()): Promise<boolean> {
     const changes = this.client.transaction();
-    changes.set(ORDER, "", { version: versions.order });
-    changes.set(MARK, mark, { version: versions.mark });
+    changes.set(COMMAND, "", { version: versions.command });
+    changes.set(CONTROL_PATH, cutover, { version: versions.cutover });
     return unlessChanged(changes.commit(CALL));
   }
 
-  /** Sets this mark, unless another has come since the view. */
-  async replace(view: View, mark: string): Promise<void> {
-    await this.open(mark);
+  /** Sets this cutover zxid, unless another has come since the view. */
+  async replace(view: View, cutover: string): Promise<void> {
+    await this.open(cutover);
     const now = await this.read();
-    if (now.mark?.zxid === view.mark?.zxid) await this.renew(now, mark);
+    if (now.cutover?.zxid === view.cutover?.zxid) await this.renew(now, cutover);
   }
 
-  /** Gives an order, unless the mark or the order has changed. */
-  async give(order: Order, { mark, versions }: View): Promise<boolean> {
-    const text = JSON.stringify(order);
+  /** Issues a command, unless the cutover zxid or the command has changed. */
+  async issue(command: Command, { cutover, versions }: View): Promise<boolean> {
+    const text = JSON.stringify(command);
     const changes = this.client.transaction();
-    changes.check(MARK, { version: versions.mark });
-    changes.set(ORDER, `${proofOf(text, mark, this.#login)}\n${text}`, { version: versions.order });
+    changes.check(CONTROL_PATH, { version: versions.cutover });
+    changes.set(COMMAND, `${proofOf(text, cutover, this.#credentials)}\n${text}`, { version: versions.command });
     return unlessChanged(changes.commit(CALL));
   }
 
@@ -161,21 +163,21 @@ export class ControlZnodes {
     await this.client.set(PROBE, "", CALL);
   }
 
-  /** Says how this server does, unless the znode has it. The znode of an earlier session is replaced. */
+  /** Publishes this server's status, unless it is unchanged. The znode of an earlier session is replaced. */
   async say(status: Status, view: View, timeoutMs = CALL.timeoutMs): Promise<void> {
     const { client } = this;
-    const path = `${MARK}/${SERVER}${status.id}`;
+    const path = `${CONTROL_PATH}/${SERVER}${status.id}`;
     const text = JSON.stringify(status);
-    const said = `${client.sessionId} ${text}`;
-    if (said === this.#said && view.statuses.has(status.id)) return;
+    const published = `${client.sessionId} ${text}`;
+    if (published === this.#published && view.statuses.has(status.id)) return;
     const stat = await client.exists(path, { timeoutMs });
     if (stat?.ephemeralOwner !== client.sessionId) {
       const changes = client.transaction();
       if (stat !== undefined) changes.delete(path);
       changes.create(path, text, { mode: "ephemeral", acl: this.#acl });
       await changes.commit({ timeoutMs });
-    } else if (said !== this.#said) await client.set(path, text, { timeoutMs });
-    this.#said = said;
+    } else if (published !== this.#published) await client.set(path, text, { timeoutMs });
+    this.#published = published;
   }
 
   /** Leaves bytes for the server `id`. @param key - Says which request they answer. */
@@ -195,9 +197,9 @@ export class ControlZnodes {
 
   async remove(): Promise<void> {
     const changes = this.client.transaction();
-    const names = (await unlessGone(this.client.getChildren(MARK, CALL)))?.children ?? [];
-    for (const name of names) changes.delete(`${MARK}/${name}`);
-    await unlessGone(changes.delete(MARK).commit(CALL));
+    const names = (await unlessGone(this.client.getChildren(CONTROL_PATH, CALL)))?.children ?? [];
+    for (const name of names) changes.delete(`${CONTROL_PATH}/${name}`);
+    await unlessGone(changes.delete(CONTROL_PATH).commit(CALL));
   }
 
   close(): Promise<void> {
@@ -205,32 +207,32 @@ export class ControlZnodes {
   }
 
   get #acl() {
-    return this.#login === undefined ? OPEN_ACL : CREATOR_ALL_ACL;
+    return this.#credentials === undefined ? OPEN_ACL : CREATOR_ALL_ACL;
   }
 }
 
-function viewOf(seen: ReadonlyMap<string, Seen>, login: string | undefined): View {
-  const [top, order, question] = [seen.get(MARK), seen.get(ORDER), seen.get(QUESTION)];
-  const mark = top && markOf(top.data, top.zxid, top.timeMs);
-  const [proof, text = ""] = order?.data?.toString().split("\n", 2) ?? [];
+function viewOf(seen: ReadonlyMap<string, Seen>, credentials: string | undefined): View {
+  const [top, command, question] = [seen.get(CONTROL_PATH), seen.get(COMMAND), seen.get(QUESTION)];
+  const cutover = top && cutoverOf(top.data, top.zxid, top.timeMs);
+  const [proof, text = ""] = command?.data?.toString().split("\n", 2) ?? [];
   const statuses = new Map<number, Status>();
   for (const [path, { data }] of seen) {
-    const status = path.startsWith(`${MARK}/${SERVER}`) ? parsed<Status>(data?.toString()) : undefined;
+    const status = path.startsWith(`${CONTROL_PATH}/${SERVER}`) ? parsed<Status>(data?.toString()) : undefined;
     if (typeof status?.id === "number" && typeof status.address === "string") statuses.set(status.id, status);
   }
   return {
-    mark,
-    order: proof === proofOf(text, mark, login) ? parsed<Order>(text) : undefined,
-    orderZxid: order?.zxid ?? 0n,
-    orderMs: order?.timeMs ?? 0,
+    cutover,
+    command: proof === proofOf(text, cutover, credentials) ? parsed<Command>(text) : undefined,
+    commandZxid: command?.zxid ?? 0n,
+    commandMs: command?.timeMs ?? 0,
     question: question === undefined || question.version === 0 ? undefined : hex(question.zxid),
     statuses,
-    versions: { mark: top?.version ?? 0, order: order?.version ?? 0 },
+    versions: { cutover: top?.version ?? 0, command: command?.version ?? 0 },
   };
 }
 
-function proofOf(text: string, mark: Mark | undefined, login = ""): string {
-  return createHmac("sha256", login).update(`${mark?.secret}\n${text}`).digest("hex");
+function proofOf(text: string, cutover: Cutover | undefined, credentials = ""): string {
+  return createHmac("sha256", credentials).update(`${cutover?.secret}\n${text}`).digest("hex");
 }
 
 function parsed<T>(text = ""): T | undefined {

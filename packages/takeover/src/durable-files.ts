@@ -1,13 +1,13 @@
-/** The changes that a takeover makes to files. Each is durable when it resolves, and a crash leaves it whole or not begun. */
+/** The changes that a takeover makes to files. Each is durable when it resolves, and atomic. */
 import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 
 export interface Files {
-  /** Makes the folder, if need be. @param mode - Default: what the process's mask allows. */
+  /** Makes the directory, if need be. @param mode - Default: what the process's mask allows. */
   write(path: string, content: string | AsyncIterable<Uint8Array>, mode?: number): Promise<void>;
-  /** Makes the folder, if need be. */
+  /** Makes the directory, if need be. */
   move(from: string, to: string): Promise<void>;
-  /** Removes a file or a folder, if it is there. */
+  /** Removes a file or a directory, if it is there. */
   remove(path: string): Promise<void>;
 }
 
@@ -16,9 +16,9 @@ export const DRAFT_PREFIX = "draft-of-";
 
 export const REAL_FILES: Files = {
   async write(path, content, mode) {
-    const folder = dirname(path);
-    const draft = join(folder, `${DRAFT_PREFIX}${basename(path)}`);
-    await makeFolder(folder);
+    const directory = dirname(path);
+    const draft = join(directory, `${DRAFT_PREFIX}${basename(path)}`);
+    await makeDirectory(directory);
     const file = await open(draft, "w", mode);
     try {
       await writeFile(file, content);
@@ -30,29 +30,29 @@ export const REAL_FILES: Files = {
       await file.close();
     }
     await rename(draft, path);
-    await syncFolder(folder);
+    await syncDirectory(directory);
   },
   async move(from, to) {
-    await makeFolder(dirname(to));
+    await makeDirectory(dirname(to));
     await rename(from, to);
-    for (const folder of new Set([dirname(to), dirname(from)])) await syncFolder(folder);
+    for (const directory of new Set([dirname(to), dirname(from)])) await syncDirectory(directory);
   },
   async remove(path) {
     await rm(path, { recursive: true, force: true });
-    await syncFolder(dirname(path)).catch((error: NodeJS.ErrnoException) => {
+    await syncDirectory(dirname(path)).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== "ENOENT") throw error;
     });
   },
 };
 
-async function makeFolder(folder: string): Promise<void> {
-  if ((await mkdir(folder, { recursive: true })) !== undefined) await syncFolder(dirname(folder));
+async function makeDirectory(directory: string): Promise<void> {
+  if ((await mkdir(directory, { recursive: true })) !== undefined) await syncDirectory(dirname(directory));
 }
 
-async function syncFolder(folder: string): Promise<void> {
-  // Windows cannot open a folder.
+async function syncDirectory(directory: string): Promise<void> {
+  // Windows cannot open a directory.
   if (process.platform === "win32") return;
-  const handle = await open(folder, "r");
+  const handle = await open(directory, "r");
   try {
     await handle.sync();
   } finally {

@@ -2,13 +2,13 @@
 import type { Client } from "@rookery/client";
 import type { Logger } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
-import type { Base, Launch, Mark } from "./agent/stage-file.ts";
+import type { Base, Cutover, Launch } from "./agent/stage-file.ts";
 import type { Files } from "./durable-files.ts";
 import type { Settings } from "./settings.ts";
 
-/** The way to the servers of the ensemble, whichever kind they are. */
+/** Access to the servers of the ensemble, ZooKeeper's or Rookery's. */
 export interface Network {
-  /** Opens a session, with the login of the settings. */
+  /** Opens a session, with the credentials of the settings. */
   connect(addresses: readonly string[], signal: AbortSignal): Promise<Client>;
   /** A server's answer to a four-letter word. Rejects if none comes. */
   ask(address: string, word: string): Promise<string>;
@@ -35,31 +35,33 @@ export interface OldServer {
    */
   stop(mayRefuse?: boolean): Promise<void>;
   canStart(launch: Launch | undefined): boolean;
-  /** @param onFailure - Is told if the start fails. */
+  /** @param onFailure - Is called if the start fails. */
   start(launch: Launch | undefined, onFailure: (why: string) => void): Promise<void>;
   /** Whether a server of an ensemble has loaded its data and takes part in elections. Without this, a start is not awaited. */
   isUp?(): Promise<boolean>;
   /** Starts the same JVM on a copy of this snapshot, apart from the real directories and ports. Rejects if it does not come to serve. */
   tryLoad?(launch: Launch, snapshot: string, signal: AbortSignal): Promise<Loaded>;
+  /** The same through another container, which has ZooKeeper and shares the data directory and the loopback address. */
+  tryLoadInSidecar?(snapshot: string, signal: AbortSignal): Promise<Loaded>;
 }
 
-/** What ZooKeeper holds after a trial load. */
+/** What ZooKeeper holds after a test load. */
 export interface Loaded {
   readonly znodes: number;
   /** Undefined if it writes no digests. */
   readonly digest: bigint | undefined;
 }
 
-/** How a trial connection to another Rookery server has ended. */
+/** How a test connection to another Rookery server has ended. */
 export type Reach =
   | { readonly outcome: "connected" }
   | { readonly outcome: "absent" | "refused"; readonly why: string };
 
 /** Connections between Rookery servers with a member's TLS and SASL settings, and without a member. */
-export interface PeerTrial {
-  /** Answers the trials of others on this server's quorum port. */
+export interface PeerProbe {
+  /** Answers the probes of others on this server's quorum port. */
   listen(): Promise<void>;
-  /** @param isMember - Whether a member listens there, and not a trial. */
+  /** @param isMember - Whether a member listens there, and not a probe. */
   call(sid: number, isMember: boolean): Promise<Reach>;
   /** Connects this server to itself over loopback, under the host name of its server line. */
   callSelf(): Promise<Reach>;
@@ -77,15 +79,15 @@ export interface Disks {
   openEngine(): Promise<StorageEngine>;
   /** Removes all that the engine has stored. The engine is closed. */
   removeData(): Promise<void>;
-  /** Calls `importBase`, best in a process of its own: the whole tree is in memory meanwhile. The engine is closed and has no data. */
-  importBase(mark: Mark | "stored" | "end", signal: AbortSignal): Promise<Base>;
+  /** Calls `importBase`, best in a process of its own: the full tree is in memory meanwhile. The engine is closed and has no data. */
+  importBase(cutover: Cutover | "stored" | "end", signal: AbortSignal): Promise<Base>;
 }
 
-/** How a server does that follows. */
+/** The state of a server that follows. */
 export interface Progress {
   /** One sentence for people. */
   readonly text: string;
-  /** There is a copy, it keeps up, and nothing is in the way. */
+  /** There is a copy, it keeps up, and nothing blocks the takeover. */
   readonly isWell: boolean;
   /** By the names that `mntr` and `/metrics` give them. */
   readonly figures: Readonly<Record<string, number>>;
@@ -125,7 +127,7 @@ export interface MemberFacts {
 }
 
 export interface Host extends Disks, Network {
-  /** Reads the settings anew, so that {@link Disks.settings} has what the files say now. Rejects if they are wrong. */
+  /** Reads the settings again, so that {@link Disks.settings} has what the files say now. Rejects if they are wrong. */
   reread(): Promise<void>;
   /** Those flags of ZooKeeper's process that set something that the settings lack. Values are left out. */
   flagsMissing(command: readonly string[]): readonly string[];
@@ -138,7 +140,7 @@ export interface Host extends Disks, Network {
   /** Loads all that a member needs for its clients, such as key stores and providers, and serves nobody. Rejects if that fails. */
   tryStart?(): Promise<void>;
   /** Resolves to undefined for a standalone server. Rejects if the TLS or SASL settings between servers cannot be used. */
-  openPeerTrial?(): Promise<PeerTrial | undefined>;
-  /** Tells the operator of a step. */
+  openPeerProbe?(): Promise<PeerProbe | undefined>;
+  /** Prints a line for the operator. */
   say(line: string): void;
 }

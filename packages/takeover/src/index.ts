@@ -3,11 +3,19 @@
  * logs. The program that runs a server hands in its settings, engine and member as a {@link Host}.
  */
 export { importBase } from "./agent/initial-import.ts";
-export { openPeerTrial, type PeerTrialOptions } from "./agent/peer-trial.ts";
+export { openPeerProbe, type PeerProbeOptions } from "./agent/peer-probe.ts";
 export { rejoinTakeover } from "./agent/rejoin.ts";
 export { finishHere, giveBackHere, runTakeover } from "./agent/run.ts";
-export { type Base, type Launch, type Mark, readRecord, type Stage, type TakeoverRecord } from "./agent/stage-file.ts";
-export { MARK as MARK_PATH } from "./control-messages.ts";
+export {
+  type Base,
+  type Cutover,
+  type Launch,
+  readRecord,
+  type Stage,
+  type TakeoverRecord,
+} from "./agent/stage-file.ts";
+export { CONTROL_PATH } from "./control-messages.ts";
+export type { Mark, Place, Wishes } from "./deprecated.ts";
 export { type Files, REAL_FILES } from "./durable-files.ts";
 export type {
   ConnectionFacts,
@@ -19,13 +27,14 @@ export type {
   Network,
   OldProcess,
   OldServer,
-  PeerTrial,
+  PeerProbe,
   Progress,
   Reach,
 } from "./host.ts";
 export { type ObserverHost, observe } from "./observer/observe.ts";
-export type { Wishes } from "./operator/command-session.ts";
+export { checkPeers } from "./operator/check-peers.ts";
+export type { CommandOptions } from "./operator/command-session.ts";
 export { Commands, check } from "./operator/commands.ts";
-export type { Place, Settings } from "./settings.ts";
+export type { HostPort, Settings } from "./settings.ts";
 export { TakeoverError, type TakeoverErrorCode } from "./takeover-error.ts";
 export { oldServer } from "./zookeeper/server-control.ts";

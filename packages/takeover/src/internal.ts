@@ -1,5 +1,5 @@
 /** The pure core, for the simulator. Semver does not cover this entry. */
-export type { Answer, Order, Status, View } from "./control-messages.ts";
+export type { Answer, Command, Status, View } from "./control-messages.ts";
 export { AgentState } from "./core/agent-state.ts";
 export { planGo, planReturn, type Survey } from "./core/commands.ts";
 export { type Effect, type Event, type Machine, machineOf, step, type Task } from "./core/machine.ts";

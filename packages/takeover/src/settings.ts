@@ -2,31 +2,33 @@
 import { quorumSystemOf } from "@rookery/consensus";
 import type { EnsembleMember } from "@rookery/server";
 
-export interface Place {
+export interface HostPort {
   readonly host: string;
   readonly port: number;
 }
 
 export interface Settings {
-  /** Both folders are whole paths. */
+  /** Both directories are absolute paths. */
   readonly dataDir: string;
   readonly dataLogDir: string | undefined;
-  /** 1 for a server that runs alone. */
+  /** 1 for a standalone server. */
   readonly sid: number;
-  /** Empty for a server that runs alone. */
+  /** Empty for a standalone server. */
   readonly members: readonly EnsembleMember[];
   /** Where the server of this host listens for clients. */
-  readonly clientPlace: Place;
+  readonly clientPlace: HostPort;
   readonly dynamicConfigFile: string | undefined;
-  /** `user:password`. It guards the orders, and is the same on all hosts. */
+  /** `user:password`. It authenticates commands, and is the same on all hosts. */
   readonly login: string | undefined;
-  /** Commands for a shell. Without them, the process is killed, and later started as it was found. */
+  /** Shell commands. Without them, the process is killed, and later started as it was found. */
   readonly stopCommand: string | undefined;
   readonly startCommand: string | undefined;
   /** Flags that ZooKeeper's JVM gets in addition to those that it had. */
   readonly jvmFlags?: readonly string[] | undefined;
-  /** Whether a real ZooKeeper loads the snapshot in a trial before a rollback. Default: true. */
+  /** Whether a real ZooKeeper loads the snapshot in a test load before a rollback. Default: true. */
   readonly triesLoad?: boolean | undefined;
+  /** Whether a sidecar container runs that ZooKeeper. Default: false. */
+  readonly hasTestLoadSidecar?: boolean | undefined;
   readonly comparesDigests: boolean;
   /** False with `forceSync=no`. */
   readonly flushes: boolean;
@@ -43,19 +45,19 @@ export interface Settings {
 /** A server as far as votes go. */
 export type Voter = Pick<EnsembleMember, "sid" | "id" | "role" | "weight" | "group">;
 
-export function isAlone({ members }: Settings): boolean {
+export function isStandalone({ members }: Settings): boolean {
   return members.length === 0;
 }
 
 export function serversOf(settings: Settings): readonly Voter[] {
-  return isAlone(settings) ? [{ sid: settings.sid, role: "participant", weight: 1, group: 0 }] : settings.members;
+  return isStandalone(settings) ? [{ sid: settings.sid, role: "participant", weight: 1, group: 0 }] : settings.members;
 }
 
 export function ownLine({ members, sid }: Settings): EnsembleMember | undefined {
   return members.find((member) => member.sid === sid);
 }
 
-/** N of `server.N`. Operators and orders name a server by it. */
+/** N of `server.N`. Operators and commands name a server by it. */
 export function idOf({ sid, id = sid }: Pick<Voter, "sid" | "id">): number {
   return id;
 }
@@ -83,7 +85,7 @@ export function votesText(servers: readonly Voter[]): string {
   return lines.sort().join(", ");
 }
 
-export function placeText({ host, port }: Place): string {
+export function formatHostPort({ host, port }: HostPort): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
@@ -93,18 +95,20 @@ export function isEveryAddress(host: string): boolean {
 
 /** Where programs of this host reach its server. */
 export function localAddress({ clientPlace: { host, port } }: Settings): string {
-  return placeText({ host: isEveryAddress(host) ? "127.0.0.1" : host, port });
+  return formatHostPort({ host: isEveryAddress(host) ? "127.0.0.1" : host, port });
 }
 
 /** Where other hosts reach this host's server. */
 export function ownAddress(settings: Settings): string {
   const { host, port } = settings.clientPlace;
   const line = ownLine(settings);
-  return line === undefined || !isEveryAddress(host) ? localAddress(settings) : placeText({ host: line.host, port });
+  return line === undefined || !isEveryAddress(host)
+    ? localAddress(settings)
+    : formatHostPort({ host: line.host, port });
 }
 
 /** Where the other servers take clients, as far as the settings tell. Most ensembles have one port on all hosts. */
 export function othersAddresses(settings: Settings): readonly string[] {
   const others = settings.members.filter(({ sid }) => sid !== settings.sid);
-  return others.map(({ host, clientPort = settings.clientPlace.port }) => placeText({ host, port: clientPort }));
+  return others.map(({ host, clientPort = settings.clientPlace.port }) => formatHostPort({ host, port: clientPort }));
 }

@@ -81,7 +81,7 @@ export class Call {
     return { session: input.long(), cxid: input.int(), opcode: input.int(), body: data.subarray(16), identities };
   }
 
-  /** Resolves when the observer has hung up. */
+  /** Resolves when the observer has disconnected. */
   async ended(): Promise<void> {
     await this.next(Number.NaN).catch(() => {});
   }

@@ -9,7 +9,7 @@ import { type Change, KIND, Tree } from "@rookery/tree";
 import { toZooKeeper, transactionBehind, writeLog, writeSnapshot, type ZkTransaction } from "@rookery/zookeeper-files";
 import { onTestFinished } from "vitest";
 import { importBase } from "../src/agent/initial-import.ts";
-import { MARK } from "../src/control-messages.ts";
+import { CONTROL_PATH } from "../src/control-messages.ts";
 import { type Files, REAL_FILES } from "../src/durable-files.ts";
 import type { Host } from "../src/host.ts";
 import type { Settings } from "../src/settings.ts";
@@ -34,7 +34,10 @@ export function written(
   return transactionOf(zxid, { type: "create", path, data: Buffer.from(data), kind, ...rest } as Change);
 }
 
-export const MARKED: readonly ZkTransaction[] = [written(at(1, 1)), written(at(1, 2), MARK, "5".repeat(32))];
+export const WITH_CUTOVER: readonly ZkTransaction[] = [
+  written(at(1, 1)),
+  written(at(1, 2), CONTROL_PATH, "5".repeat(32)),
+];
 
 export function membersOf(ports: readonly number[]): readonly EnsembleMember[] {
   const rest = {
@@ -81,9 +84,9 @@ export class StoppedHost implements Host {
   }
 
   private constructor(settings: Partial<Settings>) {
-    const folder = mkdtempSync(join(tmpdir(), "rookery-takeover-"));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    const [dataDir, dataLogDir] = [join(folder, "data"), join(folder, "log")];
+    const directory = mkdtempSync(join(tmpdir(), "rookery-takeover-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const [dataDir, dataLogDir] = [join(directory, "data"), join(directory, "log")];
     for (const one of [dataDir, dataLogDir]) mkdirSync(join(one, "version-2"), { recursive: true });
     this.settings = {
       ...{ dataDir, dataLogDir, sid: 1, members: membersOf([1, 2, 3]), clientPlace: { host: "127.0.0.1", port: 1 } },
@@ -167,9 +170,9 @@ export class StoppedHost implements Host {
     this.#powered(() => (this.engine = undefined));
   }
 
-  importBase: Host["importBase"] = async (mark) => {
+  importBase: Host["importBase"] = async (cutover) => {
     const engine = await this.openEngine();
-    return importBase(engine, this.settings, mark).finally(() => engine.close());
+    return importBase(engine, this.settings, cutover).finally(() => engine.close());
   };
 
   /** No member starts, so `runTakeover` ends when the vote is taken. */

@@ -20,7 +20,7 @@ createServer(async (request, response) => {
     if (request.url === "/voters") {
       const { data } = await zk.get("/zookeeper/config");
       response.end(`${`${data}`.split(":participant").length - 1}`);
-    } else response.end(await report(request.url.slice(1).split(",")));
+    } else response.end(await report(request.url.slice(1).split(","), response));
   } catch (error) {
     console.log(`${request.url}: ${error.message}`);
     response.writeHead(503).end();
@@ -41,7 +41,7 @@ for (let number = 0; ; number++) {
   await pause(25);
 }
 
-async function report(hosts) {
+async function report(hosts, response) {
   const expected = [...acknowledged];
   let lost = 0;
   for (const host of hosts) {
@@ -57,6 +57,7 @@ async function report(hosts) {
   const session = (await zk.exists("/session")) ? "kept" : "lost";
   const gapMs = Math.round(Math.max(longestMs, performance.now() - last));
   const writes = expected.length - reported;
-  [reported, longestMs] = [expected.length, 0];
+  // A caller that has timed out asks again, and must still see the gap.
+  if (!response.destroyed) [reported, longestMs] = [expected.length, 0];
   return `${writes} ${gapMs} ${lost} ${session}\n`;
 }

@@ -5,9 +5,9 @@ import subprocess
 import threading
 import urllib.request
 
-from hosts import PATIENCE, expect, until
+from hosts import TIMEOUT, expect, until
 from load import close, connect
-from plan import PORT, WORK, ensemble_of, trial
+from plan import PORT, WORK, ensemble_of, test
 
 PORTS = (PORT + 40, PORT + 41)
 SESSION_MS = 60_000
@@ -16,9 +16,9 @@ SESSION_MS = 60_000
 def java(ensemble, application, name, *words, **options):
     """Starts a JVM that ends with the ensemble."""
     classes = f"{WORK}/{application}:{os.environ['INTEROP_CACHE']}/{application}-jars/*"
-    with open(ensemble.folder / f"{name}.out", "a") as out:
+    with open(ensemble.directory / f"{name}.out", "a") as out:
         command = ["java", "-Xmx512m", *ensemble.jvm, "-cp", classes, *map(str, words)]
-        child = subprocess.Popen(command, **{"stdout": out, "stderr": out, "text": True, "cwd": ensemble.folder} | options)
+        child = subprocess.Popen(command, **{"stdout": out, "stderr": out, "text": True, "cwd": ensemble.directory} | options)
     ensemble[1].children.append(child)
     return child
 
@@ -45,21 +45,21 @@ def there_and_back(ensemble, servers, ephemerals, works):
     close(client)
 
 
-@trial("applications")
+@test("applications")
 def kafka():
     """Two brokers of Kafka 3.9 keep their controller and all records, and create topics on either side."""
     with ensemble_of() as ensemble:
         ensemble.start()
         brokers = []
         for id, port in enumerate(PORTS):
-            settings = {"broker.id": id, "listeners": f"PLAINTEXT://127.0.0.1:{port}", "log.dirs": ensemble.folder / f"kafka-{id}",
+            settings = {"broker.id": id, "listeners": f"PLAINTEXT://127.0.0.1:{port}", "log.dirs": ensemble.directory / f"kafka-{id}",
                         "zookeeper.connect": ensemble.addresses, "zookeeper.session.timeout.ms": SESSION_MS,
                         "min.insync.replicas": 2, "log.cleaner.enable": "false", "auto.create.topics.enable": "false"}
-            path = ensemble.folder / f"kafka-{id}.properties"
+            path = ensemble.directory / f"kafka-{id}.properties"
             path.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
             brokers.append(java(ensemble, "kafka", f"kafka-{id}", "kafka.Kafka", path))
         for id in range(len(PORTS)):
-            until(lambda id=id: f"[KafkaServer id={id}] started" in (ensemble.folder / f"kafka-{id}.out").read_text(), "Kafka starts")
+            until(lambda id=id: f"[KafkaServer id={id}] started" in (ensemble.directory / f"kafka-{id}.out").read_text(), "Kafka starts")
         addresses = ",".join(f"127.0.0.1:{port}" for port in PORTS)
         load = java(ensemble, "kafka", "producer", "KafkaLoad", addresses, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
@@ -68,7 +68,7 @@ def kafka():
             expect(load.stdout.readline().strip() == name, f"Kafka creates no topic {name}")
 
         there_and_back(ensemble, brokers, ["/controller", "/brokers/ids/0", "/brokers/ids/1"], create_topic)
-        sent, acknowledged, lost = map(int, load.communicate(timeout=PATIENCE)[0].split())
+        sent, acknowledged, lost = map(int, load.communicate(timeout=TIMEOUT)[0].split())
         expect(sent == acknowledged > 0 and lost == 0, f"of {sent} records, {acknowledged} were acknowledged, and {lost} of those are lost")
         print(f"  {sent} records are all there")
 
@@ -90,13 +90,13 @@ def ask_solr(path, body=None):
     data = None if body is None else json.dumps(body).encode()
     request = urllib.request.Request(f"http://127.0.0.1:{PORTS[0]}/solr/{path}", data, {"Content-Type": "application/json"})
     try:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=PATIENCE) as reply:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=TIMEOUT) as reply:
             return json.load(reply)
     except OSError:
         return None
 
 
-@trial("applications")
+@test("applications")
 def solr():
     """Two nodes of Solr 9 keep their overseer and all documents, and create collections on either side."""
     with ensemble_of() as ensemble:
@@ -106,11 +106,11 @@ def solr():
             client.create(f"/configs/records/{name}", text.encode(), makepath=True)
         words = []
         for port in PORTS:
-            home = ensemble.folder / f"solr-{port}"
+            home = ensemble.directory / f"solr-{port}"
             home.mkdir()
             (home / "solr.xml").write_text(SOLR_XML.format(port=port, addresses=ensemble.addresses, timeout=SESSION_MS))
             words += [home, port]
-        nodes = java(ensemble, "solr", "solr", f"-Dsolr.install.dir={ensemble.folder}", "SolrNodes", *words)
+        nodes = java(ensemble, "solr", "solr", f"-Dsolr.install.dir={ensemble.directory}", "SolrNodes", *words)
         live = [f"/live_nodes/127.0.0.1:{port}_solr" for port in PORTS]
         until(lambda: nodes.poll() is not None or all(map(client.exists, live)), "Solr starts")
         close(client)

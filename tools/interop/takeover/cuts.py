@@ -1,16 +1,16 @@
-"""Trials with links that are cut in one direction. Each runs in a network namespace of its own, so that no rule touches this machine."""
+"""Tests with links that are cut in one direction. Each runs in a network namespace of its own, so that no rule touches this machine."""
 import os
 import random
 import subprocess
 import time
 
-from hosts import PATIENCE, expect, until
+from hosts import TIMEOUT, expect, until
 from load import Load
-from plan import SEED, ensemble_of, has_own_network, trial
+from plan import SEED, ensemble_of, has_own_network, test
 
 
 def iptables(*words):
-    expect(has_own_network(), "the network is the trial's own")
+    expect(has_own_network(), "the network is the test's own")
     subprocess.run(["iptables", *words], check=True, env=os.environ | {"XTABLES_LOCKFILE": os.devnull})
 
 
@@ -27,7 +27,7 @@ def cut(host, chance):
 
 
 def with_cuts(ensemble, chance, words, who):
-    """Runs a command while links are cut. Then the links are mended, and the command runs again, as an operator would run it."""
+    """Runs a command while links are cut. Then the links are restored, and the command runs again, as an operator would run it."""
     command = ensemble[1].begin(*words)
     before = [host.stage() for host in ensemble.hosts]
     if chance.random() < 0.5:
@@ -45,15 +45,15 @@ def with_cuts(ensemble, chance, words, who):
         if chance.random() < 0.7:
             iptables("-F")
     iptables("-F")
-    text, _ = command.communicate(timeout=3 * PATIENCE)
-    with open(ensemble.folder / "commands.out", "a") as out:
+    text, _ = command.communicate(timeout=3 * TIMEOUT)
+    with open(ensemble.directory / "commands.out", "a") as out:
         out.write(f"$ rookery takeover {words[0]}, while {cuts} were cut\n{text}")
     until(lambda: ensemble.is_served_by(who) or ensemble[1].takeover(*words, code=None) == 0, f"{words[0]} succeeds")
     ensemble.served_by(who)
     return ", ".join(cuts) + ("" if command.returncode == 0 else f" [{text.splitlines()[-1]}]")
 
 
-@trial("own-network", three={"release": "3.9", "rounds": 5}, five={"release": "3.8", "size": 5, "rounds": 3})
+@test("own-network", three={"release": "3.9", "rounds": 5}, five={"release": "3.8", "size": 5, "rounds": 3})
 def cuts(rounds, **arguments):
     """Takeovers and returns in a row lose nothing, whenever links are cut in one direction and replies are lost."""
     chance = random.Random(SEED)
@@ -65,5 +65,5 @@ def cuts(rounds, **arguments):
                 there = with_cuts(ensemble, chance, ["go"], "Rookery")
                 load.works()
                 returned = with_cuts(ensemble, chance, ["return", "--anyway"], "ZooKeeper")
-                print(f"  round {round}: cut {there}; on the way back {returned}; {load.works()} writes are all there")
+                print(f"  round {round}: cut {there}; on the rollback {returned}; {load.works()} writes are all there")
                 ensemble.finish_back()

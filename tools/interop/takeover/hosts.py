@@ -1,4 +1,4 @@
-"""Hosts with a real ZooKeeper server each, and `rookery serve` beside it. All of them are folders and ports of this machine."""
+"""Hosts with a real ZooKeeper server each, and `rookery serve` beside it. All of them are directories and ports of this machine."""
 import json
 import os
 import re
@@ -14,9 +14,9 @@ JARS = {
     "3.8": os.environ["INTEROP_CACHE"] + "/zookeeper-3.8.6",
     "3.9": os.environ["INTEROP_JARS"],
 }
-LOGIN = "rookery:a-password-of-the-trial"
+CREDENTIALS = "rookery:a-password-of-the-test"
 # A hang is what this is for. A busy machine takes many times as long as a quiet one.
-PATIENCE = int(os.environ.get("PATIENCE", 240))
+TIMEOUT = int(os.environ.get("TIMEOUT", 240))
 
 
 class Failed(Exception):
@@ -28,7 +28,7 @@ def expect(holds, what):
         raise Failed(what)
 
 
-def until(holds, what, seconds=PATIENCE):
+def until(holds, what, seconds=TIMEOUT):
     """The state of other processes has no event to await."""
     end = time.monotonic() + seconds
     while not (found := holds()):
@@ -50,18 +50,18 @@ class Host:
     def __init__(self, ensemble, id, port):
         self.ensemble, self.id = ensemble, id
         self.port, self.peer_port, self.election_port, self.admin_port, self.word_port, self.secure_port = range(port, port + 6)
-        self.folder = ensemble.folder / str(id)
-        self.data = self.folder / "data"
-        self.config = self.folder / "zoo.cfg"
+        self.directory = ensemble.directory / str(id)
+        self.data = self.directory / "data"
+        self.config = self.directory / "zoo.cfg"
         self.rookery = None
         self.children = []
 
     def start_zookeeper(self, flags=()):
         ensemble = self.ensemble
         command = ["java", f"-Xmx{ensemble.heap}", *ensemble.jvm, *ensemble.flags, *flags, "-cp", JARS[ensemble.release] + "/*"]
-        with open(self.folder / "zookeeper.out", "a") as out:
+        with open(self.directory / "zookeeper.out", "a") as out:
             main = ["org.apache.zookeeper.server.quorum.QuorumPeerMain", str(self.config)]
-            child = subprocess.Popen(command + main, stdout=out, stderr=out, cwd=self.folder)
+            child = subprocess.Popen(command + main, stdout=out, stderr=out, cwd=self.directory)
         self.children.append(child)
         # As zkServer.sh does. Rookery keeps the file up to date when it starts ZooKeeper.
         (self.data / "zookeeper_server.pid").write_text(str(child.pid))
@@ -81,14 +81,14 @@ class Host:
 
     def serve(self, **variables):
         ports = [f"--takeover-admin-port={self.admin_port}", f"--takeover-word-port={self.word_port}", "--log-level=info"]
-        with open(self.folder / "rookery.out", "a") as out:
+        with open(self.directory / "rookery.out", "a") as out:
             command = [*ROOKERY, "serve", "--config", str(self.config), *ports]
             self.rookery = subprocess.Popen(command, stdout=out, stderr=out, env=self.ensemble.variables | variables)
 
     def stop_rookery(self, how=signal.SIGKILL):
         if self.rookery:
             self.rookery.send_signal(how)
-            return self.rookery.wait(PATIENCE)
+            return self.rookery.wait(TIMEOUT)
 
     def begin(self, *words, **variables):
         command = [*ROOKERY, "takeover", *words, "--config", str(self.config)]
@@ -99,8 +99,8 @@ class Host:
 
     def takeover(self, *words, code=0, says="", **variables):
         child = self.begin(*words, **variables)
-        text, _ = child.communicate(timeout=3 * PATIENCE)
-        with open(self.ensemble.folder / "commands.out", "a") as out:
+        text, _ = child.communicate(timeout=3 * TIMEOUT)
+        with open(self.ensemble.directory / "commands.out", "a") as out:
             out.write(f"$ rookery takeover {' '.join(words)}\n{text}")
         is_right = (code is None or child.returncode == code) and re.search(says, text)
         expect(is_right, f"rookery takeover {' '.join(words)} ended with {child.returncode}:\n{text}")
@@ -112,7 +112,7 @@ class Host:
         mode = re.search(r"^Mode: (.*)", text, re.M)
         return mode and ("Rookery" if "rookery" in text else "ZooKeeper", mode[1])
 
-    def figure(self, name, port=None):
+    def metric(self, name, port=None):
         found = re.search(rf"^zk_{name}\t(\S+)", word(port or self.word_port, "mntr"), re.M)
         return found and float(found[1])
 
@@ -123,7 +123,7 @@ class Host:
             return None
 
     def output(self):
-        return (self.folder / "rookery.out").read_text()
+        return (self.directory / "rookery.out").read_text()
 
     def end(self):
         self.stop_rookery()
@@ -134,10 +134,10 @@ class Host:
 
 
 class Ensemble:
-    def __init__(self, folder, port, release="3.9", size=3, lines=(), own=lambda host: (), observers=(), flags=(), heap="256m"):
-        self.folder, self.release, self.flags, self.heap = folder, release, flags, heap
+    def __init__(self, directory, port, release="3.9", size=3, lines=(), own=lambda host: (), observers=(), flags=(), heap="256m"):
+        self.directory, self.release, self.flags, self.heap = directory, release, flags, heap
         self.jvm = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"] if heap == "256m" else []
-        self.variables = os.environ | {"ROOKERY_TAKEOVER_LOGIN": LOGIN, "SERVER_JVMFLAGS": " ".join(flags)}
+        self.variables = os.environ | {"ROOKERY_TAKEOVER_CREDENTIALS": CREDENTIALS, "SERVER_JVMFLAGS": " ".join(flags)}
         self.hosts = [Host(self, id, port + 6 * (id - 1)) for id in range(1, size + 1)]
         self.addresses = ",".join(f"127.0.0.1:{host.port}" for host in self.hosts)
 
@@ -151,7 +151,7 @@ class Ensemble:
             settings = [
                 "tickTime=2000", "initLimit=30", "syncLimit=5", f"dataDir={host.data}", "maxClientCnxns=0", "maxSessionTimeout=120000",
                 "admin.enableServer=false", "4lw.commands.whitelist=*", "extendedTypesEnabled=true", "preAllocSize=4096",
-                *([f"dataLogDir={host.folder}/log"] if host.id % 2 == 0 else []),
+                *([f"dataLogDir={host.directory}/log"] if host.id % 2 == 0 else []),
                 *(map(line, self.hosts) if size > 1 else [f"clientPort={host.port}", "clientPortAddress=127.0.0.1"]),
                 *lines, *own(host),
             ]
@@ -163,9 +163,9 @@ class Ensemble:
     def __exit__(self, kind, *_):
         for host in self.hosts:
             host.end()
-        for path in sorted(self.folder.glob("**/*.out")) if kind else ():
+        for path in sorted(self.directory.glob("**/*.out")) if kind else ():
             tail = path.read_text().splitlines()[-int(os.environ.get("LINES_SHOWN", 14)):]
-            print(f"--- {path.relative_to(self.folder)}", *[line[:400] for line in tail], sep="\n")
+            print(f"--- {path.relative_to(self.directory)}", *[line[:400] for line in tail], sep="\n")
 
     def __getitem__(self, id):
         return self.hosts[id - 1]
@@ -197,13 +197,13 @@ class Ensemble:
 
     def ready(self):
         for host in self.hosts:
-            until(lambda host=host: host.figure("takeover_following") == 1, f"host {host.id} follows")
+            until(lambda host=host: host.metric("takeover_following") == 1, f"host {host.id} follows")
         until(lambda: self[1].takeover("status", code=None) == 0, "all are ready")
 
     def finish_back(self):
         """Rookery has given the ensemble back. Its processes end by themselves, and its data goes."""
         for host in self.hosts:
-            expect(host.rookery.wait(PATIENCE) == 0, f"Rookery ends on host {host.id} with code {host.rookery.returncode}")
+            expect(host.rookery.wait(TIMEOUT) == 0, f"Rookery ends on host {host.id} with code {host.rookery.returncode}")
         for host in self.hosts:
             host.takeover("finish", says="stays ZooKeeper's")
             left = {path.name for path in host.data.iterdir()} - {"myid", "version-2", "zookeeper_server.pid", "control"}

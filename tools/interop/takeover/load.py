@@ -57,7 +57,7 @@ def fill(ensemble, znodes):
 
 class Load:
     def __init__(self, ensemble):
-        self.folder, self.chance = ensemble.folder, random.Random(SEED)
+        self.directory, self.chance = ensemble.directory, random.Random(SEED)
         self.made, self.times, self.broken = [], [], []
         self.held = {"kazoo": 0, "Curator": 0}
         self.watching = {"kazoo": -1, "Java": -1}
@@ -73,9 +73,9 @@ class Load:
             client.create(f"/load/kazoo-{n}", ephemeral=True)
             client.add_listener(lambda state: state == "LOST" and not self.over.is_set()
                                 and self.broken.append("a session of kazoo's is lost"))
-        classes = f"{self.folder.parent}/classes:{JARS['3.9']}/*"
+        classes = f"{self.directory.parent}/classes:{JARS['3.9']}/*"
         command = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", classes, "Load",
-                   ensemble.addresses, str(self.folder / "curator"), f"{SESSION}000"]
+                   ensemble.addresses, str(self.directory / "curator"), f"{SESSION}000"]
         self.java = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.watch(self.clients[1])
         works = [self.write, self.write, self.lock, self.lock, self.change]
@@ -115,9 +115,9 @@ class Load:
         lock = client.Lock("/load/lock")
         client.retry(lock.acquire)
         try:
-            os.mkdir(self.folder / "holder")
+            os.mkdir(self.directory / "holder")
             time.sleep(0.03)
-            os.rmdir(self.folder / "holder")
+            os.rmdir(self.directory / "holder")
         except FileExistsError:
             self.broken.append("kazoo's lock has two holders")
         client.retry(lock.release)

@@ -1,4 +1,4 @@
-"""The trials of `rookery takeover observe`. trials.py runs them."""
+"""The tests of `rookery takeover observe`. tests.py runs them."""
 import json
 import re
 import shutil
@@ -9,11 +9,11 @@ from pathlib import Path
 from types import SimpleNamespace
 from urllib.request import urlopen
 
-from hosts import JARS, PATIENCE, ROOKERY, expect, until, word
+from hosts import JARS, TIMEOUT, ROOKERY, expect, until, word
 from kazoo.exceptions import BadArgumentsError, BadVersionError, NoAuthError, RolledBackError, RuntimeInconsistency
 from kazoo.security import make_acl, make_digest_acl
 from load import Load, close, connect, everything
-from plan import PORT, WORK, ensemble_of, secured, trial
+from plan import PORT, WORK, ensemble_of, secured, test
 
 # The command of the manual.
 PAGE = (Path(__file__).parents[3] / "apps/docs/pages/takeover.md").read_text()
@@ -22,10 +22,10 @@ TYPED = re.search(r"```sh takeover\nrookery (takeover observe .*)", PAGE)[1].spl
 
 class Observer:
     def __init__(self, ensemble, id=200, config=None, **variables):
-        self.port, self.data, self.log = PORT + 49, ensemble.folder / "observer", ensemble.folder / "observer.out"
+        self.port, self.data, self.log = PORT + 49, ensemble.directory / "observer", ensemble.directory / "observer.out"
         self.address = f"127.0.0.1:{self.port}"
         # What `Load` needs, for clients that know the observer alone.
-        self.alone = SimpleNamespace(folder=ensemble.folder, addresses=self.address)
+        self.alone = SimpleNamespace(directory=ensemble.directory, addresses=self.address)
         own = {"zoo.cfg": config or ensemble[1].config, "200": id, "2281": self.port}
         flags = [f"--data-dir={self.data}", f"--admin-port={PORT + 48}", "--client-port-address=127.0.0.1", "--log-level=info"]
         with open(self.log, "w") as out:
@@ -47,7 +47,7 @@ class Observer:
     def stop(self, release):
         """It ends in order, leaves no data, and has had ZooKeeper's digest all the time."""
         self.process.send_signal(signal.SIGTERM)
-        expect(self.process.wait(PATIENCE) == 0, "the observer stops in order")
+        expect(self.process.wait(TIMEOUT) == 0, "the observer stops in order")
         expect({path.name for path in self.data.iterdir()} <= {"observer.lock", "control"}, "the copy is removed")
         expect(not self.lines("OBSERVER_DIGEST_MISMATCH"), "a digest differs")
         compared = max(line.get("compared", 0) for line in self.lines("ZooKeeper's leader"))
@@ -55,7 +55,7 @@ class Observer:
         return compared
 
     def refuses(self, text):
-        expect(self.process.wait(PATIENCE) == 1 and text in self.log.read_text(), f"the observer ends, and says: {text}")
+        expect(self.process.wait(TIMEOUT) == 1 and text in self.log.read_text(), f"the observer ends, and says: {text}")
 
 
 def reads_the_same(ensemble, observer, top):
@@ -93,7 +93,7 @@ def replies_are_zookeepers(observer):
     client.set("/ann", b"by her login")
     harmful = stranger.create_async("/zookeeper/quota/zookeeper_limits")
     for result, error in ((harmful, BadArgumentsError), (stranger.set_async("/ann", b""), NoAuthError)):
-        expect(result.wait(PATIENCE) and isinstance(result.exception, error),
+        expect(result.wait(TIMEOUT) and isinstance(result.exception, error),
                f"{result.exception!r} comes in the place of {error.__name__}")
     together = client.transaction()
     together.set_data("/ann", b"never")
@@ -104,7 +104,7 @@ def replies_are_zookeepers(observer):
     close(client), close(stranger)
 
 
-@trial("short")
+@test("short")
 def observer_briefly():
     """Clients are served through ZooKeeper's leader, with its replies, and go on across its death."""
     with ensemble_of() as ensemble:
@@ -124,7 +124,7 @@ def observer_briefly():
         observer.stop("3.9")
 
 
-@trial("observer")
+@test("observer")
 def observer_local_sessions():
     """A local session writes through the leader, becomes a global one with its first ephemeral, and moves."""
     with ensemble_of(lines=["localSessionsEnabled=true", "localSessionsUpgradingEnabled=true"]) as ensemble:
@@ -134,9 +134,9 @@ def observer_local_sessions():
         sessions_move(ensemble, observer)
 
 
-@trial("observer", **{release: {"release": release} for release in JARS})
+@test("observer", **{release: {"release": release} for release in JARS})
 def observer_under_load(release):
-    """Clients that know the observer alone lose nothing when leaders die, when it must begin anew, and when it is killed."""
+    """Clients that know the observer alone lose nothing when leaders die, when it must start over, and when it is killed."""
     # A leader then has nothing but its last 500 transactions for a DIFF.
     with ensemble_of(release=release, flags=["-Dzookeeper.snapshotSizeFactor=-1"]) as ensemble:
         ensemble.start()
@@ -179,7 +179,7 @@ def observer_under_load(release):
         print(f"  {count} writes are all there; the last observer has compared {observer.stop(release)} digests")
 
 
-@trial("observer", **{release: {"release": release} for release in ("3.5", "3.9")})
+@test("observer", **{release: {"release": release} for release in ("3.5", "3.9")})
 def observer_joins(release):
     """A state that changes while it is sent ends as ZooKeeper's, in every field."""
     with ensemble_of(release=release) as ensemble:
@@ -201,11 +201,11 @@ def observer_joins(release):
         close(client)
 
 
-@trial("observer", **{release: {"release": release} for release in ("3.5", "3.9")})
+@test("observer", **{release: {"release": release} for release in ("3.5", "3.9")})
 def observer_reconfig(release):
     """A client of the observer changes the members, and reads the new ones. A server that gets the observer's id ends it."""
     with ensemble_of(release=release, lines=["reconfigEnabled=true", "skipACL=yes"]) as ensemble:
-        config = shutil.copy(ensemble[1].config, ensemble.folder / "before.cfg")
+        config = shutil.copy(ensemble[1].config, ensemble.directory / "before.cfg")
         observer = Observer(ensemble, config=config)
         ensemble.start()
         client, changed = connect(observer.serves().address), threading.Event()
@@ -214,7 +214,7 @@ def observer_reconfig(release):
         one = ensemble.followers()[0]
         text, _ = client.reconfig(f"server.{one.id}=localhost:{one.peer_port}:{one.election_port}:observer;127.0.0.1:{one.port}",
                                   None, None)
-        expect(b":observer;" in text and changed.wait(PATIENCE), "the reply has the new members, and the watch fires")
+        expect(b":observer;" in text and changed.wait(TIMEOUT), "the reply has the new members, and the watch fires")
         reads_the_same(ensemble, observer, "/zookeeper/quota")
         close(client)
         client = connect(f"127.0.0.1:{ensemble.leader().port}")
@@ -224,7 +224,7 @@ def observer_reconfig(release):
         close(client)
 
 
-@trial("observer", **{
+@test("observer", **{
     f"{release}-{how}": {"release": release, "how": how} for release in JARS for how in ("tls", "kerberos", "password")
 })
 def observer_secured(release, how):
@@ -234,10 +234,10 @@ def observer_secured(release, how):
         observer = Observer(ensemble).serves()
         replies_are_zookeepers(observer)
         observer.stop(release)
-        bare = ensemble.folder / "bare.cfg"
+        bare = ensemble.directory / "bare.cfg"
         bare.write_text("".join(line for line in open(ensemble[1].config) if not line.startswith(("ssl", "quorum."))))
-        Observer(ensemble, config=bare).refuses("does not let the observer in")
+        Observer(ensemble, config=bare).refuses("rejects the observer")
         if how == "password":
             wrong = WORK / "secrets/wrong.conf"
             wrong.write_text((WORK / "secrets/jaas.conf").read_text().replace('password="', 'password="not '))
-            Observer(ensemble, SERVER_JVMFLAGS=f"-Djava.security.auth.login.config={wrong}").refuses("it refuses the login")
+            Observer(ensemble, SERVER_JVMFLAGS=f"-Djava.security.auth.login.config={wrong}").refuses("it rejects the credentials")

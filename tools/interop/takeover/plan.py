@@ -1,4 +1,4 @@
-"""Which trials there are, the ensembles that they begin with, and how those that were asked for are run."""
+"""Which tests there are, the ensembles that they begin with, and how those that were asked for are run."""
 import os
 import shutil
 import signal
@@ -11,51 +11,51 @@ from hosts import ROOKERY, Ensemble, Failed
 
 WORK, PORT = Path(sys.argv[1]), int(sys.argv[2])
 SEED = int(os.environ.get("SEED", "1"))
-TRIALS = {}
+TESTS = {}
 
 
-def trial(*groups, **variants):
+def test(*groups, **variants):
     def add(function):
         for name, arguments in (variants or {"": {}}).items():
             full = "-".join(filter(None, [function.__name__, name])).replace("_", "-")
-            TRIALS[full] = (function, arguments, (*groups, function.__name__.replace("_", "-"), *arguments.pop("groups", ())))
+            TESTS[full] = (function, arguments, (*groups, function.__name__.replace("_", "-"), *arguments.pop("groups", ())))
         return function
     return add
 
 
 def ensemble_of(**arguments):
-    folder = WORK / "ensemble"
-    shutil.rmtree(folder, ignore_errors=True)
-    return Ensemble(folder, PORT, **arguments)
+    directory = WORK / "ensemble"
+    shutil.rmtree(directory, ignore_errors=True)
+    return Ensemble(directory, PORT, **arguments)
 
 
 def secured(how):
-    folder = WORK / "secrets"
+    directory = WORK / "secrets"
     if how == "tls":
-        subprocess.run([*ROOKERY, "certs", "-d", folder, *[f"--server={n}=localhost,127.0.0.1" for n in range(1, 6)]],
+        subprocess.run([*ROOKERY, "certs", "-d", directory, *[f"--server={n}=localhost,127.0.0.1" for n in range(1, 6)]],
                        check=True, capture_output=True)
-        password = (folder / "password").read_text().strip()
+        password = (directory / "password").read_text().strip()
 
         def stores(host):
             return [f"ssl.quorum.{name}Store.{key}" for name, file in (("key", f"server-{host.id}"), ("trust", "truststore"))
-                    for key in (f"location={folder}/{file}.p12", f"password={password}")]
+                    for key in (f"location={directory}/{file}.p12", f"password={password}")]
 
         return {"lines": ["sslQuorum=true"], "own": stores}
     if how == "kerberos":
-        folder.mkdir(exist_ok=True)
+        directory.mkdir(exist_ok=True)
         module = f'''{{ com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true
             keyTab="{WORK}/kdc/zkquorum.localhost.keytab" principal="zkquorum/localhost@KAZOOTEST.ORG"; }};'''
-        (folder / "jaas.conf").write_text(f"QuorumServer {module}\nQuorumLearner {module}\n")
+        (directory / "jaas.conf").write_text(f"QuorumServer {module}\nQuorumLearner {module}\n")
         lines = [f"quorum.auth.{key}=true" for key in ("enableSasl", "learnerRequireSasl", "serverRequireSasl")]
-        return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={folder}/jaas.conf",
+        return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={directory}/jaas.conf",
                                           f"-Djava.security.krb5.conf={os.environ['KRB5_CONFIG']}"]}
     if how == "password":
-        folder.mkdir(exist_ok=True)
+        directory.mkdir(exist_ok=True)
         module = "org.apache.zookeeper.server.auth.DigestLoginModule required"
-        (folder / "jaas.conf").write_text(f'QuorumServer {{ {module} user_peer="secret"; }};\n'
+        (directory / "jaas.conf").write_text(f'QuorumServer {{ {module} user_peer="secret"; }};\n'
                                           f'QuorumLearner {{ {module} username="peer" password="secret"; }};\n')
         lines = [f"quorum.auth.{key}=true" for key in ("enableSasl", "learnerRequireSasl", "serverRequireSasl")]
-        return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={folder}/jaas.conf", "-Dzookeeper.fips-mode=false"]}
+        return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={directory}/jaas.conf", "-Dzookeeper.fips-mode=false"]}
     return {}
 
 
@@ -66,7 +66,7 @@ def has_own_network():
 
 
 def in_own_network(name):
-    """Runs a trial in a new network namespace. Returns whether it has passed."""
+    """Runs a test in a new network namespace. Returns whether it has passed."""
     env = os.environ | {"NETWORK_LEFT": os.readlink("/proc/self/ns/net"), "ROOKERY_MAIN": ROOKERY[1], "SEED": str(SEED)}
     command = [sys.executable, "-u", *sys.argv[:3], name]
     unshare = ["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
@@ -76,12 +76,12 @@ def in_own_network(name):
 def run():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
     wanted = sys.argv[3:] or ["short"]
-    chosen = [name for name, (_, _, groups) in TRIALS.items() if {name, "all", *groups} & set(wanted)]
+    chosen = [name for name, (_, _, groups) in TESTS.items() if {name, "all", *groups} & set(wanted)]
     if not chosen:
-        sys.exit(f"There is no such trial. These are: {' '.join(TRIALS)}")
+        sys.exit(f"There is no such test. These are: {' '.join(TESTS)}")
     failed = []
     for name in chosen:
-        function, arguments, groups = TRIALS[name]
+        function, arguments, groups = TESTS[name]
         if "own-network" in groups and not has_own_network():
             failed += [] if in_own_network(name) else [name]
             continue
@@ -96,5 +96,5 @@ def run():
             if os.environ.get("KEEP"):
                 break
     if not has_own_network():
-        print(f"takeover: {len(failed)} of {len(chosen)} trials failed", *failed)
+        print(f"takeover: {len(failed)} of {len(chosen)} tests failed", *failed)
     sys.exit(1 if failed else 0)

@@ -7,7 +7,7 @@ import time
 
 from hosts import expect, until
 from load import close, connect, fill
-from plan import ensemble_of, trial
+from plan import ensemble_of, test
 
 COUNTERS = 100
 UNANSWERED_MAX = 2000
@@ -44,7 +44,7 @@ def restart(ensemble, seconds, restarted, over):
             restarted.append(host.id)
 
 
-@trial(million={"znodes": 1_000_000, "rate": 1000, "seconds": 120, "heap": "3g"},
+@test(million={"znodes": 1_000_000, "rate": 1000, "seconds": 120, "heap": "3g"},
        small={"znodes": 20_000, "rate": 150, "seconds": 60, "heap": "256m"})
 def restarts(znodes, rate, seconds, heap):
     """`go` succeeds on a large ensemble under load, while one ZooKeeper server after the other restarts."""
@@ -63,7 +63,7 @@ def restarts(znodes, rate, seconds, heap):
                 thread.start()
             for host in ensemble.hosts:
                 host.serve()
-            until(lambda: restarted and all(host.figure("takeover_following") == 1 for host in ensemble.hosts), "all follow", 30 * seconds)
+            until(lambda: restarted and all(host.metric("takeover_following") == 1 for host in ensemble.hosts), "all follow", 30 * seconds)
             until(lambda: ensemble[1].takeover("go", code=None) == 0, "go succeeds", 30 * seconds)
             ensemble.served_by("Rookery")
             ended = time.monotonic()
@@ -77,7 +77,7 @@ def restarts(znodes, rate, seconds, heap):
         for counter, number in highest.items():
             expect(int(client.retry(client.get, f"/counters/{counter}")[0]) >= number, f"the acknowledged write {number} is lost")
         close(client)
-        expect(ensemble[1].figure("znode_count", ensemble[1].port) > znodes, "znodes are lost")
+        expect(ensemble[1].metric("znode_count", ensemble[1].port) > znodes, "znodes are lost")
         reached = sum(at <= ended for at, _, _ in acknowledged) / (ended - began)
         print(f"  taken over after {ended - began:.0f} s and {len(restarted)} restarts, at {reached:.0f} writes a second")
         expect(reached >= 0.9 * rate, f"this machine is too slow for {rate} writes a second")

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Takes over real ZooKeeper ensembles under load, and gives them back. See README.md.
-# Arguments name trials or groups of them: takeover/run.sh all. Without any, the short form runs.
+# Arguments name tests or groups of them: takeover/run.sh all. Without any, the short form runs.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$interop/sasl/kdc.sh"
 heading "the takeover of a running ZooKeeper ensemble"
@@ -28,4 +28,4 @@ done
 start_kdc "$work/kdc" zkquorum/localhost
 trap 'kill $kdc_pid; [ -n "${KEEP:-}" ] || rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
-INTEROP_CACHE=$cache PYTHONDONTWRITEBYTECODE=1 "$kazoo/python" -u "$interop/takeover/trials.py" "$work" "$(free_ports 50)" "$@"
+INTEROP_CACHE=$cache PYTHONDONTWRITEBYTECODE=1 "$kazoo/python" -u "$interop/takeover/tests.py" "$work" "$(free_ports 50)" "$@"

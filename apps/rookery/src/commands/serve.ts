@@ -40,7 +40,8 @@ export async function serve(request: ServeRequest): Promise<number> {
     complain(obstacle);
     return UNABLE_TO_ACCESS_DATADIR;
   }
-  if (configuration.file !== undefined && configuration.values["takeover.login"] !== undefined)
+  const credentials = configuration.values["takeover.credentials"] ?? configuration.values["takeover.login"];
+  if (configuration.file !== undefined && credentials !== undefined)
     return (await import("../takeover/rejoin.ts")).serveOrRejoin(request, configuration, logger);
   return serveMember(configuration, logger);
 }

@@ -20,7 +20,7 @@ import {
   type Host,
   type Member,
   oldServer,
-  openPeerTrial,
+  openPeerProbe,
   REAL_FILES,
   type Settings,
   TakeoverError,
@@ -37,7 +37,7 @@ import { showProgress } from "./ports.ts";
 import { connectionFactsOf, tryStart } from "./readiness.ts";
 
 const ANSWER_MS = 1500;
-/** Long enough to outlast the way back with a large tree, as far as the servers grant it. */
+/** Long enough to outlast the rollback with a large tree, as far as the servers grant it. */
 const SESSION_MS = 20_000;
 
 /** @param stopping - Resolves when the program is asked to stop. */
@@ -53,7 +53,7 @@ export async function hostOf(
   if ((values.storageEngine ?? DEFAULT_ENGINE) !== DEFAULT_ENGINE)
     throw new TakeoverError(
       "REFUSED",
-      "A takeover needs the default storage engine. Leave storageEngine out, or use `rookery import`.",
+      "A takeover needs the default storage engine. Unset storageEngine, or use `rookery import`.",
     );
   const client = await connectOptionsOf(values["takeover.clientConfig"], process.env).catch((error: Error) => {
     throw new TakeoverError("REFUSED", error.message);
@@ -63,7 +63,7 @@ export async function hostOf(
   else if (values.clientPort === undefined && values.secureClientPort !== undefined) {
     throw new TakeoverError(
       "REFUSED",
-      "ZooKeeper takes clients with TLS alone, and Rookery must be one of them. Name a client's settings in takeover.clientConfig.",
+      "ZooKeeper accepts only TLS clients, and Rookery must connect as one. Set takeover.clientConfig to a client configuration file.",
     );
   }
   const engineOptions = () => ({
@@ -84,23 +84,26 @@ export async function hostOf(
       const read = await configurationOf(request);
       const next = read && settingsOf(read, isSecure);
       if (read === undefined || next === undefined)
-        throw new Error("the settings have become wrong. Rookery's output says how");
+        throw new Error("the configuration is no longer valid. See Rookery's log");
       if (next.dataDir !== settings.dataDir || next.sid !== settings.sid || next.login !== settings.login)
-        throw new Error("dataDir, myid or takeover.login has changed. Restart Rookery");
+        throw new Error("dataDir, myid or takeover.credentials has changed. Restart Rookery");
       [configuration, settings] = [read, next];
     },
     flagsMissing: (command) => flagsMissing(command, configuration),
     openEngine: () => openEngine(undefined, { ...engineOptions(), stateElsewhere: false, logger }),
     hasData: () => ownerOf(settings.dataDir) !== undefined,
     removeData: () => removeLmdbData(settings.dataDir),
-    importBase: (mark, signal) => importElsewhere({ settings, mark, engine: engineOptions() }, signal),
+    importBase: (cutover, signal) => importElsewhere({ settings, cutover, engine: engineOptions() }, signal),
     connect(addresses, signal) {
       const auth = settings.login === undefined ? [] : [{ scheme: "digest", credentials: settings.login }];
       return connect([...addresses], { ...client, auth, sessionTimeoutMs: SESSION_MS, signal });
     },
     ask(address, word) {
-      const [place = { host: address, port: 0 }] = addressesOf(address);
-      return ask(place, word, { timeoutMs: ANSWER_MS, tls: typeof client.tls === "object" ? client.tls : undefined });
+      const [endpoint = { host: address, port: 0 }] = addressesOf(address);
+      return ask(endpoint, word, {
+        timeoutMs: ANSWER_MS,
+        tls: typeof client.tls === "object" ? client.tls : undefined,
+      });
     },
     show: (progress) => showProgress(configuration, progress, logger),
     async offer(engine, commit) {
@@ -108,9 +111,9 @@ export async function hostOf(
       return () => control.close();
     },
     tryStart: () => tryStart(configuration),
-    async openPeerTrial() {
+    async openPeerProbe() {
       const { ensemble, logins } = configuration;
-      return ensemble && openPeerTrial({ ...ensemble, sasl: logins.peers });
+      return ensemble && openPeerProbe({ ...ensemble, sasl: logins.peers });
     },
     startMember: (engine) => startMember(configuration, engine, logger, stopping),
   };
@@ -135,11 +138,12 @@ function settingsOf({ values, ensemble, logins, origins }: ReadSettings, isSecur
         ? { host: values.secureClientPortAddress ?? "*", port: secureClientPort }
         : { host: clientPortAddress, port: clientPort },
     dynamicConfigFile: values.dynamicConfigFile && resolve(values.dynamicConfigFile),
-    login: values["takeover.login"],
+    login: values["takeover.credentials"] ?? values["takeover.login"],
     stopCommand: values["takeover.stopCommand"],
     startCommand: values["takeover.startCommand"],
     jvmFlags,
-    triesLoad: values["takeover.trialLoad"],
+    triesLoad: values["takeover.testLoad"],
+    hasTestLoadSidecar: values["takeover.testLoadSidecar"],
     comparesDigests: values["takeover.compareDigests"] ?? true,
     flushes: values.forceSync !== "no",
     hasTtl: values.extendedTypesEnabled === true && comesFrom("extendedTypesEnabled", "jvm", "file"),
@@ -161,7 +165,7 @@ function flagsMissing(command: readonly string[], { origins }: ReadSettings): re
     const [name = ""] = propertyOf(word) ?? [];
     const bare = name.replace(/^zookeeper\./, "");
     const key = listOfKey(bare) ?? bare;
-    // Rookery has times to live without being told.
+    // Rookery supports TTL znodes by default.
     if (!isSetting(key) || !isPropertyName(name) || origins.has(key) || key === "extendedTypesEnabled") return [];
     return [`-D${name}`];
   });
@@ -183,7 +187,7 @@ export async function startMember(
   const started = new Promise<Started>((resolve) => {
     onStarted = resolve;
   });
-  // A server closes its engine when it stops. The way back reads the log after that, and opening it again would lengthen the pause.
+  // A server closes its engine when it stops. The rollback reads the log after that, and opening it again would lengthen the pause.
   const { close } = engine;
   engine.close = async () => {};
   const attended = {

@@ -1,18 +1,18 @@
-/** Reads ZooKeeper's data in a process of its own. The whole tree is in memory meanwhile, and that memory goes with the process. */
+/** Reads ZooKeeper's data in a process of its own. The full tree is in memory meanwhile, and that memory goes with the process. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { totalmem } from "node:os";
 import type { EngineOptions } from "@rookery/storage";
-import { type Base, importBase, type Mark, type Settings, TakeoverError } from "@rookery/takeover";
+import { type Base, type Cutover, importBase, type Settings, TakeoverError } from "@rookery/takeover";
 import { SEGMENT_BYTES } from "../backup/new-directory.ts";
 import { openEngine } from "../engine.ts";
 
-/** The word behind `rookery takeover` by which the process is started. */
+/** The subcommand with which the process is started. */
 const IMPORTER = "read-for-parent";
 
 interface Request {
   readonly settings: Settings;
-  readonly mark: Mark | "stored" | "end";
+  readonly cutover: Cutover | "stored" | "end";
   readonly engine: EngineOptions;
 }
 
@@ -38,22 +38,22 @@ export async function importElsewhere(request: Request, signal: AbortSignal): Pr
   if (reply === undefined) {
     throw new TakeoverError(
       "REFUSED",
-      `Reading ZooKeeper's data has ended with ${killedBy ?? `code ${code}`}. It needs about 1 GB of memory for a million znodes.`,
+      `Importing ZooKeeper's data failed with ${killedBy ?? `code ${code}`}. It needs about 1 GB of memory for a million znodes.`,
     );
   }
   if ("base" in reply) return reply.base;
   throw Object.assign(new Error(reply.message), { code: reply.code });
 }
 
-/** The other end. It ends with its parent, so that it never holds the folder for nobody. */
+/** The child process. It exits with its parent, so that no orphan locks the directory. */
 export async function importForParent(): Promise<void> {
   if (process.send === undefined) throw new TakeoverError("REFUSED", "Only `rookery serve` starts this command.");
   process.once("disconnect", () => process.exit(1));
-  const [{ settings, mark, engine: options }] = (await once(process, "message")) as [Request];
+  const [{ settings, cutover, engine: options }] = (await once(process, "message")) as [Request];
   const read = async (): Promise<Reply> => {
     // Writes may pause meanwhile. With the usual segments, 200 MB of zeros would be written first.
     await using engine = await openEngine(undefined, { ...options, segmentBytes: SEGMENT_BYTES });
-    return { base: await importBase(engine, settings, mark) };
+    return { base: await importBase(engine, settings, cutover) };
   };
   const reply = await read().catch(({ code, message }: NodeJS.ErrnoException) => ({ code, message }));
   await new Promise((resolve) => process.send?.(reply, resolve));

@@ -1,4 +1,4 @@
-/** `rookery takeover observe`. The folders, the ports and the id in `zoo.cfg` are ZooKeeper's, so the observer's own take their places. */
+/** `rookery takeover observe`. The directories, the ports and the id in `zoo.cfg` are ZooKeeper's, so the observer's own take their places. */
 import { existsSync, realpathSync } from "node:fs";
 import { mkdir, readdir } from "node:fs/promises";
 import { basename, dirname, join, resolve, sep } from "node:path";
@@ -16,7 +16,7 @@ import { exitOnSurprise, firstSignal } from "../serve/signals.ts";
 import { announce } from "../serve/startup-messages.ts";
 import { startMember } from "./host.ts";
 
-export interface Wanted {
+export interface ObserveFlags {
   readonly config?: string;
   readonly myid: number;
   readonly clientPort?: number;
@@ -27,27 +27,27 @@ export interface Wanted {
   readonly logLevel?: string;
 }
 
-/** Marks a data folder as an observer's, whose data may be removed. It also has the lock. */
+/** Marks a data directory as an observer's, whose data may be removed. It also has the lock. */
 const MARKER = "observer.lock";
 
 /** Resolves to the exit code. */
-export async function observeZooKeeper(wanted: Wanted): Promise<number> {
-  const flags = wanted.logLevel === undefined ? {} : { logLevel: wanted.logLevel };
-  const theirs = await configurationOf({ flags, numberedFlags: {}, configPath: wanted.config, isOutsider: true });
+export async function observeZooKeeper(options: ObserveFlags): Promise<number> {
+  const flags = options.logLevel === undefined ? {} : { logLevel: options.logLevel };
+  const theirs = await configurationOf({ flags, numberedFlags: {}, configPath: options.config, isOutsider: true });
   if (theirs === undefined) return INVALID_INVOCATION;
   const { ensemble } = theirs;
   if (ensemble === undefined) {
     complain(
-      "An observer needs the zoo.cfg of an ensemble, with server.N lines. A ZooKeeper that runs alone has no quorum port.",
+      "An observer needs the zoo.cfg of an ensemble, with server.N lines. A standalone ZooKeeper has no quorum port.",
     );
     return INVALID_INVOCATION;
   }
-  if (!hasOwnPorts(wanted, theirs)) return INVALID_INVOCATION;
-  const folder = resolve(wanted.dataDir);
-  const values = ownValues(theirs.values, wanted, folder);
-  const lock = await takeFolder(folder, theirs.values).catch((error) => {
-    const why = codeOf(error) === "LOCKED" ? "Another observer runs on it." : sentence(error);
-    complain(`The data folder ${folder} cannot be used.\n${why} Choose another with --data-dir.`);
+  if (!hasOwnPorts(options, theirs)) return INVALID_INVOCATION;
+  const directory = resolve(options.dataDir);
+  const values = ownValues(theirs.values, options, directory);
+  const lock = await claimDirectory(directory, theirs.values).catch((error) => {
+    const why = codeOf(error) === "LOCKED" ? "Another observer is using it." : sentence(error);
+    complain(`The data directory ${directory} cannot be used.\n${why} Choose another with --data-dir.`);
   });
   if (lock === undefined) return UNABLE_TO_ACCESS_DATADIR;
   const logger = openLog(values.logLevel ?? "warn");
@@ -59,21 +59,27 @@ export async function observeZooKeeper(wanted: Wanted): Promise<number> {
   const { server, engine: engineOptions } = toOptions(values);
   let hasGreeted = false;
   const host: ObserverHost = {
-    id: wanted.myid,
+    id: options.myid,
     ensemble: { ...ensemble, sasl: theirs.logins.peers },
     tickTimeMs: server.tickTimeMs ?? DEFAULT_OPTIONS.tickTimeMs,
     reconfigEnabled: server.reconfigEnabled === true,
     comparesDigests: values["takeover.compareDigests"] ?? true,
     logger,
     async emptyEngine() {
-      await removeLmdbData(folder);
-      return openEngine(undefined, { ...engineOptions, folder, tables: STATE_TABLES, sid: wanted.myid, logger });
+      await removeLmdbData(directory);
+      return openEngine(undefined, {
+        ...engineOptions,
+        folder: directory,
+        tables: STATE_TABLES,
+        sid: options.myid,
+        logger,
+      });
     },
     async startMember(engine, own, peers) {
       const member = await startMember({ ...theirs, values, ensemble: own }, engine, logger, stopping, peers);
       if (typeof member === "number" || hasGreeted) return member;
       hasGreeted = true;
-      const ports = [wanted.clientPort, wanted.secureClientPort && `${wanted.secureClientPort} (TLS)`];
+      const ports = [options.clientPort, options.secureClientPort && `${options.secureClientPort} (TLS)`];
       const where = ports.filter((port) => port !== undefined).join(" and ");
       process.stdout.write(`Rookery observes ZooKeeper, takes clients on port ${where} and stops on Ctrl+C.\n`);
       return member;
@@ -86,18 +92,18 @@ export async function observeZooKeeper(wanted: Wanted): Promise<number> {
     complain(sentence(error));
     return FAILED;
   } finally {
-    await removeLmdbData(folder);
+    await removeLmdbData(directory);
     await lock.release();
   }
 }
 
-function ownValues(theirs: Values, wanted: Wanted, folder: string): Values {
-  const { clientPort, secureClientPort, clientPortAddress, adminPort } = wanted;
+function ownValues(theirs: Values, options: ObserveFlags, directory: string): Values {
+  const { clientPort, secureClientPort, clientPortAddress, adminPort } = options;
   const own = {
     ...theirs,
     ...(clientPortAddress && { clientPortAddress, secureClientPortAddress: clientPortAddress }),
-    myid: wanted.myid,
-    dataDir: folder,
+    myid: options.myid,
+    dataDir: directory,
     dataLogDir: undefined,
     storageEngine: undefined,
     clientPort,
@@ -114,8 +120,11 @@ function ownValues(theirs: Values, wanted: Wanted, folder: string): Values {
   return Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined)) as Values;
 }
 
-/** A ZooKeeper server that restarts on this host must find its ports free. If the answer is false, the operator has been told why. */
-function hasOwnPorts({ clientPort, secureClientPort, adminPort }: Wanted, { values, ensemble }: ReadSettings): boolean {
+/** A ZooKeeper server that restarts on this host must find its ports free. Prints the reason if it returns false. */
+function hasOwnPorts(
+  { clientPort, secureClientPort, adminPort }: ObserveFlags,
+  { values, ensemble }: ReadSettings,
+): boolean {
   if (clientPort === undefined && secureClientPort === undefined) {
     complain("The observer needs a port for clients: give --client-port or --secure-client-port.");
     return false;
@@ -133,21 +142,21 @@ function hasOwnPorts({ clientPort, secureClientPort, adminPort }: Wanted, { valu
     ]),
   ];
   const taken = [clientPort, secureClientPort, adminPort].find((port) => port !== undefined && theirs.includes(port));
-  if (taken !== undefined) complain(`Port ${taken} is ZooKeeper's by its settings. Give the observer another.`);
+  if (taken !== undefined) complain(`Port ${taken} is configured for ZooKeeper. Choose another for the observer.`);
   return taken === undefined;
 }
 
-async function takeFolder(folder: string, { dataDir, dataLogDir }: Values) {
-  const own = join(realOf(folder), sep);
+async function claimDirectory(directory: string, { dataDir, dataLogDir }: Values) {
+  const own = join(realOf(directory), sep);
   const theirs = [dataDir, dataLogDir].flatMap((path) => (path === undefined ? [] : join(realOf(resolve(path)), sep)));
   if (theirs.some((path) => own.startsWith(path))) throw new Error("it is ZooKeeper's");
-  if (theirs.some((path) => path.startsWith(own))) throw new Error("a folder of ZooKeeper's lies in it");
+  if (theirs.some((path) => path.startsWith(own))) throw new Error("it contains a directory of ZooKeeper's");
   // The copy has all data, whatever its ACLs say.
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  const names = (await readdir(folder)).filter((name) => name !== "lost+found");
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  const names = (await readdir(directory)).filter((name) => name !== "lost+found");
   if (names.length > 0 && !names.includes(MARKER)) throw new Error("it is not empty, and no observer has made it");
-  await mkdir(join(folder, MARKER), { recursive: true });
-  return lockFolder(join(folder, MARKER));
+  await mkdir(join(directory, MARKER), { recursive: true });
+  return lockFolder(join(directory, MARKER));
 }
 
 /** The path without links, as far as it exists. */

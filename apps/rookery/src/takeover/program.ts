@@ -1,48 +1,50 @@
-/** The commands below `rookery takeover`, as people see them. `act.ts` does their work. */
+/** The commands below `rookery takeover`: flags and help. `act.ts` implements them. */
 import { type Command, InvalidArgumentError, Option } from "commander";
-import type { Asked, Step } from "./act.ts";
+import type { Flags, Step } from "./act.ts";
 import { addObserve } from "./observe-program.ts";
 
 export function addTakeover(program: Command, done: (code: number) => void): void {
   const takeover = program
     .command("takeover")
-    .description("take over a running ZooKeeper ensemble at its addresses, and give it back")
+    .description("migrate a running ZooKeeper ensemble to Rookery in place, or roll it back")
     .addHelpText("after", NOTES);
   const step = (name: Step, description: string, ...options: readonly Option[]) => {
     const command = takeover.command(name).description(description);
     command.addOption(new Option("-c, --config <file>", "ZooKeeper's zoo.cfg on this host; default: ROOKERY_CONFIG"));
     for (const option of options) command.addOption(option);
-    command.action(async (asked: Asked) => done(await (await import("./act.ts")).act(name, asked)));
+    command.action(async (flags: Flags) => done(await (await import("./act.ts")).act(name, flags)));
   };
-  const without = () => new Option("--without <id>", "leave out a server that is down; can be repeated").argParser(ids);
-  const here = (what: string) =>
-    new Option("--here", `${what} on this host alone, while its \`rookery serve\` is stopped`);
-  step("check", "say whether this host's ZooKeeper can be taken over; changes nothing");
-  step("status", "say how each server does");
+  const without = () => new Option("--without <id>", "exclude a server that is down; can be repeated").argParser(ids);
+  const here = () => new Option("--here", "act on this host only, while its `rookery serve` is stopped");
+  step(
+    "check",
+    "check whether this host's ZooKeeper can be taken over; changes nothing",
+    new Option("--peers", "only test the connections to the other servers; start it on all hosts within 20 s"),
+  );
+  step("status", "show the state of each server");
   step(
     "go",
-    "take all votes; writes pause for about a second",
-    new Option("--dry-run", "take one follower's vote and give it back, to try rights, ports and supervisors"),
+    "cut over to Rookery; writes pause for about a second",
+    new Option("--dry-run", "switch one follower and back, to test permissions, ports and supervisors"),
     without(),
   );
   step(
     "release",
-    "give back votes that were taken, as long as ZooKeeper still has its majority",
-    new Option("--anew", "let all servers make new copies").conflicts("here"),
-    here("do it"),
+    "abort a cutover while ZooKeeper still has a quorum",
+    new Option("--start-over", "make all servers import ZooKeeper's data again").conflicts("here"),
+    new Option("--anew", "deprecated name of --start-over").conflicts("here"),
+    here(),
   );
   step(
     "return",
-    "give the ensemble back to ZooKeeper, with all that was written since",
-    new Option("--dry-run", "only say how long writes will pause, and which sessions may not outlast that").conflicts(
-      "here",
-    ),
-    new Option("--anyway", "go on although sessions may end"),
-    new Option("--at-once", "keep all client ports open to the end; the pause is longer"),
+    "roll back to ZooKeeper, with all writes since the cutover",
+    new Option("--dry-run", "only estimate the pause, and list the sessions that may expire").conflicts("here"),
+    new Option("--anyway", "proceed even if sessions may expire"),
+    new Option("--at-once", "keep all client ports open until the switch; the pause is longer"),
     without(),
-    here("do it"),
+    here(),
   );
-  step("finish", "remove the data of the side that no longer serves", without(), here("do it"));
+  step("finish", "remove the data of the side that no longer serves", without(), here());
   addObserve(takeover, done);
   takeover.command("read-for-parent", { hidden: true }).action(async () => {
     await (await import("./importer.ts")).importForParent();
@@ -55,14 +57,14 @@ function ids(text: string, before: readonly number[] = []): readonly number[] {
 }
 
 const NOTES = `
-Run everything as ZooKeeper's user, with its zoo.cfg and the same ROOKERY_TAKEOVER_LOGIN=rookery:PASSWORD:
+Run everything as ZooKeeper's user, with its zoo.cfg and the same ROOKERY_TAKEOVER_CREDENTIALS=rookery:PASSWORD:
   rookery takeover check --config zoo.cfg        on each host
-  rookery serve --config zoo.cfg                 on each host; follows ZooKeeper, and later takes its place
+  rookery serve --config zoo.cfg                 on each host; follows ZooKeeper, and later replaces it
   rookery takeover go --config zoo.cfg           on one host
-  rookery takeover finish --config zoo.cfg       days later; until then, rookery takeover return goes back
+  rookery takeover finish --config zoo.cfg       days later; until then, rookery takeover return rolls back
 
-A command that was cut off can run again. The servers carry out an order without it.
+An interrupted command can be run again. The servers complete it on their own.
 
 Exit codes:
-  0 done, or ready    1 refused, or not ready    2 wrong flags or settings
+  0 done or ready    1 refused or not ready    2 invalid flags or settings
 `;

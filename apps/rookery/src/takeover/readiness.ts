@@ -1,4 +1,4 @@
-/** What this host can tell before a switch: whether a member would start, and how many clients it could hold. */
+/** What this host can check before a switch: whether a member would start, and how many clients it could hold. */
 
 import { toOptions } from "@rookery/config";
 import { type AdminPort, DEFAULT_OPTIONS, STATE_TABLES, startServer } from "@rookery/server";

@@ -1,13 +1,13 @@
 /** `rookery serve` on Rookery's own data, with ZooKeeper's zoo.cfg and the credentials of a takeover that may be unfinished. */
 import type { RunningServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
-import { MARK_PATH, rejoinTakeover } from "@rookery/takeover";
+import { CONTROL_PATH, rejoinTakeover } from "@rookery/takeover";
 import type { Logger } from "pino";
 import type { ReadSettings, SettingsRequest } from "../read-settings.ts";
 import { serveMember } from "../serve/member.ts";
 import { exitOnSurprise, firstSignal } from "../serve/signals.ts";
 import { hostOf } from "./host.ts";
-import { alone, serveTakeover } from "./serve.ts";
+import { exclusively, serveTakeover } from "./serve.ts";
 
 /** Serves as usual. If the tree shows an unfinished takeover, the member restarts once as a part of it. Resolves to the exit code. */
 export async function serveOrRejoin(
@@ -21,12 +21,12 @@ export async function serveOrRejoin(
   const rejoined = new Promise<"halt">((resolve) => {
     onRejoined = () => resolve("halt");
   });
-  const look = async (server: RunningServer, engine: StorageEngine): Promise<void> => {
+  const poll = async (server: RunningServer, engine: StorageEngine): Promise<void> => {
     await server.serving;
-    if (server.admin.console.znode(MARK_PATH) === undefined) return;
+    if (server.admin.console.znode(CONTROL_PATH) === undefined) return;
     await server.commit();
     const host = await hostOf(request, configuration, logger, stopping);
-    if (await alone(host.settings.dataDir, () => rejoinTakeover(host, engine.state))) onRejoined();
+    if (await exclusively(host.settings.dataDir, () => rejoinTakeover(host, engine.state))) onRejoined();
   };
   const ending = Promise.race([stopping, rejoined]);
   let isRejoining = false;
@@ -34,11 +34,11 @@ export async function serveOrRejoin(
     isRejoining = why === "halt";
   });
   const code = await serveMember(configuration, logger, ending, undefined, (server, engine) => {
-    look(server, engine).catch(({ message: problem }: Error) =>
+    poll(server, engine).catch(({ message: problem }: Error) =>
       logger.warn({ code: "TAKEOVER_BLOCKED", problem }, "the takeover is blocked; retrying"),
     );
   });
   if (code !== 0 || !isRejoining) return code;
-  process.stdout.write("The takeover of this ensemble is not finished. This server takes part in it again.\n");
+  process.stdout.write("The takeover of this ensemble is not finished. This server rejoins it.\n");
   return serveTakeover(request, configuration, logger, stopping);
 }

@@ -25,7 +25,7 @@ export async function serveTakeover(
   await Promise.all([import("@rookery/admin"), import("../backup/snapshots.ts"), import("../backup/replacement.ts")]);
   try {
     const host = await hostOf(request, configuration, logger, stopping);
-    return await alone(host.settings.dataDir, () => runTakeover(host, asked.signal));
+    return await exclusively(host.settings.dataDir, () => runTakeover(host, asked.signal));
   } catch (error) {
     if (codeOf(error) === "") throw error;
     complain(sentence(error));
@@ -36,15 +36,15 @@ export async function serveTakeover(
 }
 
 /** Runs `act` as the only process that changes who has this server's vote. The engine's own lock is not held all the time. */
-export async function alone<T>(dataDir: string, act: () => Promise<T>): Promise<T> {
-  const folder = join(dataDir, TAKEOVER_FOLDER);
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  const lock = await lockFolder(folder);
+export async function exclusively<T>(dataDir: string, act: () => Promise<T>): Promise<T> {
+  const directory = join(dataDir, TAKEOVER_FOLDER);
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  const lock = await lockFolder(directory);
   try {
     return await act();
   } finally {
     await lock.release();
-    // The folder is empty if no takeover is under way.
-    await rmdir(folder).catch(() => {});
+    // The directory is empty if no takeover is under way.
+    await rmdir(directory).catch(() => {});
   }
 }

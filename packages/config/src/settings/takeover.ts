@@ -3,14 +3,23 @@ import * as z from "zod";
 import { kind, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";
 
-const command = kind(z.string().min(1), "a command for a shell", "command");
+const credentials = kind(z.string().regex(/^[^:\s]+:.+$/), "USER:PASSWORD", "user:password");
+const command = kind(z.string().min(1), "a shell command", "command");
 
 export const TAKEOVER = {
-  "takeover.login": setting(kind(z.string().regex(/^[^:\s]+:.+$/), "USER:PASSWORD", "user:password"), {
+  "takeover.credentials": setting(credentials, {
     group: "Takeover",
     to: "program",
     fallback: "none",
-    help: "Who may give orders. It is the same on all hosts. An ensemble with ACLs or with TLS between servers needs it.",
+    help: "Digest credentials that authenticate takeover commands, the same on all hosts. Required if the ensemble has ACLs, or TLS between servers.",
+    secret: true,
+    ours: true,
+  }),
+  "takeover.login": setting(credentials, {
+    group: "Takeover",
+    to: "program",
+    fallback: "none",
+    help: "Deprecated name of takeover.credentials, which has precedence.",
     secret: true,
     ours: true,
   }),
@@ -24,8 +33,8 @@ export const TAKEOVER = {
   "takeover.startCommand": setting(command, {
     group: "Takeover",
     to: "program",
-    fallback: "its process is started as it was found",
-    help: "Starts ZooKeeper on this host when its vote goes back.",
+    fallback: "its recorded command line is run",
+    help: "Starts ZooKeeper on this host for a rollback.",
     ours: true,
   }),
   "takeover.jvmFlags": setting(
@@ -39,11 +48,18 @@ export const TAKEOVER = {
       ours: true,
     },
   ),
-  "takeover.trialLoad": setting(trueOrFalse(), {
+  "takeover.testLoad": setting(trueOrFalse(), {
     group: "Takeover",
     to: "program",
     fallback: "true",
-    help: "Whether ZooKeeper must load the data in a trial, with its recorded command line, before a rollback stops Rookery.",
+    help: "Whether ZooKeeper must pass a test load of the data, with its recorded command line, before a rollback stops Rookery.",
+    ours: true,
+  }),
+  "takeover.testLoadSidecar": setting(trueOrFalse(), {
+    group: "Takeover",
+    to: "program",
+    fallback: "false",
+    help: "Whether a sidecar container with ZooKeeper's image runs the test load. A rollback is aborted if it does not.",
     ours: true,
   }),
   "takeover.clientConfig": setting(kind(z.string().min(1), "the path of a file", "file"), {
@@ -57,14 +73,14 @@ export const TAKEOVER = {
     group: "Takeover",
     to: "program",
     fallback: "true",
-    help: "Whether the copy must have ZooKeeper's digest behind each transaction.",
+    help: "Whether the copy is compared with ZooKeeper's digest after each transaction.",
     ours: true,
   }),
   "takeover.adminPort": setting(wholeNumber("port", 0, 65_535), {
     group: "Takeover",
     to: "program",
     fallback: "none",
-    help: "The admin port while Rookery follows, since ZooKeeper still has its own. /metrics and the console show the distance.",
+    help: "The admin port while Rookery follows, since ZooKeeper still has its own. /metrics and the console show the replication lag.",
     ours: true,
   }),
   "takeover.wordPort": setting(wholeNumber("port", 0, 65_535), {

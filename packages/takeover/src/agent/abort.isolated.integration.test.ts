@@ -9,10 +9,10 @@ import type { StorageEngine } from "@rookery/storage";
 import { KIND } from "@rookery/tree";
 import { readZooKeeper } from "@rookery/zookeeper-files";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { at, MARKED, StoppedHost, written } from "../../test/stopped-host.ts";
+import { at, StoppedHost, WITH_CUTOVER, written } from "../../test/stopped-host.ts";
 import type { Host, Loaded, Member } from "../host.ts";
 import type { Settings } from "../settings.ts";
-import { isFenced, snapshotFolder } from "../zookeeper/fence.ts";
+import { isFenced, snapshotDirectory } from "../zookeeper/fence.ts";
 import { MAIN_CLASSES } from "../zookeeper/launch.ts";
 import { giveBackHere, runTakeover } from "./run.ts";
 import { type Launch, readRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
@@ -22,7 +22,7 @@ vi.mock("node:timers/promises", () => ({ setTimeout: async () => {} }));
 afterEach(() => void vi.useRealTimers());
 
 const SEEDS = Array.from({ length: Number(process.env.ABORT_SEEDS ?? 24) }, (_, at) => at + 1);
-const LOG = [...MARKED, written(at(1, 3))];
+const LOG = [...WITH_CUTOVER, written(at(1, 3))];
 const PROMISED = 2 ** 30;
 const ZOOKEEPERS_EPOCH = `${PROMISED + 1}`;
 
@@ -157,7 +157,7 @@ describe("a rollback after which ZooKeeper does not start", () => {
     let hasVoted = false;
     const vote = () => {
       [host.isZooKeeperRunning, hasVoted] = [true, true];
-      writeFileSync(join(snapshotFolder(host.settings), "acceptedEpoch"), ZOOKEEPERS_EPOCH);
+      writeFileSync(join(snapshotDirectory(host.settings), "acceptedEpoch"), ZOOKEEPERS_EPOCH);
     };
     let [starts, writes] = [0, 0];
     const { write } = host.files;
@@ -228,25 +228,32 @@ describe("the proof before a rollback", () => {
     },
     {
       znode: written(at(1, 3), "/ttl", "", KIND.ttl),
-      says: "/ttl has a time to live",
+      says: "/ttl is a TTL znode",
       flag: "-Dzookeeper.extendedTypesEnabled=true",
     },
   ])("asks ZooKeeper's command line, whatever Rookery's settings allow: $says", async ({ znode, says, flag }) => {
     const launch = launchWith("-Djute.maxbuffer=1000");
-    const host = await serving({ launch }, [...MARKED, znode], { hasTtl: true });
+    const host = await serving({ launch }, [...WITH_CUTOVER, znode], { hasTtl: true });
     await expectRefusal(host, says);
     Object.assign(host, { settings: { ...host.settings, jvmFlags: [flag] } });
     expect(await giveBackHere(host, "return")).toBe("returned");
   });
 
-  // kills mutation: trial-load
+  // kills mutation: test-load
   it.each<{ load: () => Promise<Loaded>; says: string }>([
     { load: () => Promise.reject(new Error("OutOfMemoryError")), says: "OutOfMemoryError" },
     { load: async () => ({ znodes: 5, digest: undefined }), says: "kept 5 of 6 znodes" },
-    { load: async () => ({ znodes: 6, digest: 1n }), says: "another digest" },
-  ])("keeps the vote if ZooKeeper fails its trial: $says", async ({ load, says }) => {
+    { load: async () => ({ znodes: 6, digest: 1n }), says: "digest differed" },
+  ])("keeps the vote if ZooKeeper fails its test load: $says", async ({ load, says }) => {
     const host = await serving({ launch: launchWith() });
     host.old.tryLoad = load;
     await expectRefusal(host, says);
+  });
+
+  // kills mutation: test-load-in-sidecar
+  it("asks the sidecar in a pod, where no command line is known", async () => {
+    const host = await serving({}, LOG, { hasTestLoadSidecar: true });
+    host.old.tryLoadInSidecar = async () => ({ znodes: 5, digest: undefined });
+    await expectRefusal(host, "kept 5 of 6 znodes");
   });
 });

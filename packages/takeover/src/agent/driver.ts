@@ -14,7 +14,7 @@ export class Driver {
 
   /** @param host - The tasks for a stopped server need only its {@link Disks}. */
   constructor(host: Disks & Partial<Host>, signal: AbortSignal = new AbortController().signal) {
-    const capabilities = { checksLinks: host.openPeerTrial !== undefined, seesStart: host.old.isUp !== undefined };
+    const capabilities = { checksLinks: host.openPeerProbe !== undefined, seesStart: host.old.isUp !== undefined };
     this.agent = new AgentState(host.settings, capabilities);
     this.#signal = signal;
     this.#handlers = handlersOf({

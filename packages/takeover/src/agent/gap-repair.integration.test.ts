@@ -5,14 +5,14 @@ import { connect } from "@rookery/client";
 import { startTestServer } from "@rookery/server/testing";
 import { writeLog, type ZkTransaction } from "@rookery/zookeeper-files";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { at, MARKED, StoppedHost, written } from "../../test/stopped-host.ts";
+import { at, StoppedHost, WITH_CUTOVER, written } from "../../test/stopped-host.ts";
 import type { Status } from "../control-messages.ts";
 import { ControlZnodes } from "../control-znodes.ts";
-import { logFolder, snapshotFolder } from "../zookeeper/fence.ts";
+import { logDirectory, snapshotDirectory } from "../zookeeper/fence.ts";
 import { GapRelay, GapRepair } from "./gap-repair.ts";
 import { LiveCopy } from "./live-copy.ts";
 
-const BEFORE = [...MARKED, written(at(1, 3))];
+const BEFORE = [...WITH_CUTOVER, written(at(1, 3))];
 /** It has an election, and a znode that takes several chunks. */
 const MISSED = [written(at(1, 4)), written(at(2, 1), "/large", "x".repeat(2500)), written(at(2, 2))];
 const AFTER = [written(at(2, 3))];
@@ -37,17 +37,17 @@ async function repaired(...logs: (readonly ZkTransaction[] | "silent")[]) {
   await control.open();
   const late = await copyOf(1, BEFORE);
   const { settings } = late.host;
-  writeFileSync(join(snapshotFolder(settings), "snapshot.200000002"), "");
-  await writeFile(join(logFolder(settings), "log.200000003"), writeLog(AFTER));
+  writeFileSync(join(snapshotDirectory(settings), "snapshot.200000002"), "");
+  await writeFile(join(logDirectory(settings), "log.200000003"), writeLog(AFTER));
   await expect(late.copy.readOn(LAST, 0)).rejects.toMatchObject({ code: "STALE" });
   const others = [];
-  for (const [place, log] of logs.entries()) {
-    const other = log === "silent" ? undefined : await copyOf(place + 2, log);
+  for (const [endpoint, log] of logs.entries()) {
+    const other = log === "silent" ? undefined : await copyOf(endpoint + 2, log);
     await other?.copy.readOn(LAST, 0);
     if (other !== undefined) others.push({ ...other, relay: new GapRelay() });
   }
   const statuses = new Map<number, Status>(
-    logs.map((_, place) => [place + 2, { id: place + 2, address: "", stage: "following", relays: true }]),
+    logs.map((_, endpoint) => [endpoint + 2, { id: endpoint + 2, address: "", stage: "following", relays: true }]),
   );
   const repair = (await GapRepair.begin(settings, late.copy, LAST)) as GapRepair;
   for (let nowMs = 0; ; nowMs += 5000) {
@@ -76,13 +76,13 @@ describe("a copy whose ZooKeeper server has taken a snapshot from its leader", (
 
   // kills mutation: relayed-chain
   it("takes nothing from a copy with another history", async () => {
-    const { state, late } = await repaired([...MARKED, written(at(1, 3), "/other"), ...MISSED, ...AFTER]);
+    const { state, late } = await repaired([...WITH_CUTOVER, written(at(1, 3), "/other"), ...MISSED, ...AFTER]);
     expect([state, late.copy.zxid]).toEqual(["failed", at(1, 3)]);
   });
 
   it("asks nobody without credentials", async () => {
     const { host, copy } = await copyOf(1, BEFORE);
-    writeFileSync(join(snapshotFolder(host.settings), "snapshot.200000002"), "");
+    writeFileSync(join(snapshotDirectory(host.settings), "snapshot.200000002"), "");
     expect(await GapRepair.begin({ ...host.settings, login: undefined }, copy, LAST)).toBeUndefined();
   });
 });

@@ -3,8 +3,8 @@ import { existsSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import type { StorageEngine } from "@rookery/storage";
-import { MARK, sessionsOf } from "../control-messages.ts";
-import { ControlZnodes, markText, newSecret, viewOfTree } from "../control-znodes.ts";
+import { CONTROL_PATH, sessionsOf } from "../control-messages.ts";
+import { ControlZnodes, cutoverText, newSecret, viewOfTree } from "../control-znodes.ts";
 import type { AgentState } from "../core/agent-state.ts";
 import { isCopyFresh, progressOf } from "../core/following.ts";
 import type { Event } from "../core/machine.ts";
@@ -18,8 +18,8 @@ import {
   fenceEpoch,
   isBlocked,
   isFenced,
-  logFolder,
-  snapshotFolder,
+  logDirectory,
+  snapshotDirectory,
   unblock,
   unfenceEpoch,
 } from "../zookeeper/fence.ts";
@@ -29,10 +29,10 @@ import { GapRelay, GapRepair } from "./gap-repair.ts";
 import { identityOf } from "./initial-import.ts";
 import { LinkCheck, refusalOfMembers } from "./link-check.ts";
 import { appendRest, LiveCopy, tailBehind } from "./live-copy.ts";
-import { checkStart, findingsFromAfar, findingsOf, needsLogin } from "./preflight.ts";
+import { checkStart, findingsFromAfar, findingsOf, needsCredentials } from "./preflight.ts";
 import {
   areOldFilesAside,
-  emptyFolders,
+  emptyDirectories,
   fingerprintOf,
   makeBarrier,
   type Prepared,
@@ -113,7 +113,7 @@ function zooKeeperHandlers({ host }: Context) {
     unfenceEpoch: (epoch) => unfenceEpoch(host, epoch),
     isFenced: () => isFenced(host.settings),
     readEpoch: (name) => epochOf(host.settings, name),
-    hasEpochFile: () => existsSync(join(snapshotFolder(host.settings), "currentEpoch")),
+    hasEpochFile: () => existsSync(join(snapshotDirectory(host.settings), "currentEpoch")),
     findZooKeeper: async () => (await host.old.find())?.launch,
     isZooKeeperRunning: () => host.old.isRunning(),
     isZooKeeperUp: () => host.old.isUp?.() ?? false,
@@ -136,13 +136,13 @@ function engineHandlers({ host, signal }: Context, held: Held) {
   return {
     hasData: () => host.hasData(),
     removeData: () => host.removeData(),
-    importBase(mark) {
-      if (typeof mark !== "string")
+    importBase(cutover) {
+      if (typeof cutover !== "string")
         host.logger.info(
-          { code: "TAKEOVER_IMPORTING", mark: mark.zxid },
+          { code: "TAKEOVER_IMPORTING", mark: cutover.zxid },
           "importing ZooKeeper's data up to the cutover zxid",
         );
-      return host.importBase(mark, signal);
+      return host.importBase(cutover, signal);
     },
     async openEngine() {
       held.engine = await host.openEngine();
@@ -160,7 +160,7 @@ function engineHandlers({ host, signal }: Context, held: Held) {
       return { belongs, hasPromised, acceptedEpoch, last, appliedIndex: state.applied.index, clusterId };
     },
     stateBytes: () => engine().sizes().stateBytes,
-    needsLogin: () => needsLogin(host.settings, held.engine?.state),
+    needsCredentials: () => needsCredentials(host.settings, held.engine?.state),
     async appendLogTail(currentEpoch, isBehindCopy) {
       const tail = isBehindCopy ? opened(held.copy).tail : await tailBehind(engine(), host.settings);
       await appendRest(engine(), tail, currentEpoch);
@@ -284,7 +284,7 @@ function rollbackHandlers({ host }: Context, held: Held) {
   let barrier: LoadBarrier | undefined;
   return {
     checkOwnVote: () => refuseOthersVote(host.settings, opened(held.engine)),
-    emptyDirectories: () => emptyFolders(host),
+    emptyDirectories: () => emptyDirectories(host),
     areOldFilesAside: () => areOldFilesAside(host.settings),
     removeOldFiles: (isTaken) => removeOld(host, isTaken),
     async writeSnapshot(record) {
@@ -299,7 +299,8 @@ function rollbackHandlers({ host }: Context, held: Held) {
       snapshot = undefined;
     },
     writeLog: () => writeLogFile(host, opened(held.engine), opened(snapshot)),
-    writeAcceptedEpoch: (epoch) => host.files.write(join(snapshotFolder(host.settings), "acceptedEpoch"), `${epoch}`),
+    writeAcceptedEpoch: (epoch) =>
+      host.files.write(join(snapshotDirectory(host.settings), "acceptedEpoch"), `${epoch}`),
     fingerprint: (epochs) => fingerprintOf(host.settings, epochs),
     canMakeBarrier: () => LoadBarrier.isPossible(),
     async makeBarrier() {
@@ -308,7 +309,7 @@ function rollbackHandlers({ host }: Context, held: Held) {
     awaitBarrier: (ms) => opened(barrier).arrival(ms),
     openBarrier: () => barrier?.open(),
     closeBarrier: () => barrier?.close(),
-    removeBarriers: () => LoadBarrier.removeIn(host, logFolder(host.settings)),
+    removeBarriers: () => LoadBarrier.removeIn(host, logDirectory(host.settings)),
   } satisfies Partial<Handlers>;
 }
 
@@ -335,29 +336,29 @@ function ensembleHandlers({ host, signal, deliver }: Context, held: Held) {
     disconnect,
     hasSession: () => held.control !== undefined,
     updateServers: (addresses) => held.control?.client.updateServers(addresses),
-    async readMarkZxid(timeoutMs) {
+    async readCutoverZxid(timeoutMs) {
       const { client } = control();
-      const stat = await client.exists(MARK, { timeoutMs });
-      return { mark: stat?.mzxid, applied: client.lastZxid };
+      const stat = await client.exists(CONTROL_PATH, { timeoutMs });
+      return { cutover: stat?.mzxid, applied: client.lastZxid };
     },
     readControl: (watches) => control().read(watches ? onChange : undefined),
     syncControl: () => control().sync(),
     openControl: () => control().open(),
-    giveOrder: (order, view) => control().give(order, view),
-    renewMark: (view) => control().renew(view),
-    replaceMark: (view, secret) => control().replace(view, markText(secret, ownId(host.settings))),
+    issueCommand: (command, view) => control().issue(command, view),
+    renewCutover: (view) => control().renew(view),
+    replaceCutover: (view, secret) => control().replace(view, cutoverText(secret, ownId(host.settings))),
     publishStatus: (status, view, timeoutMs) => held.control?.say(status, view, timeoutMs),
     examineFromAfar: (srvr) => findingsFromAfar(host.settings, srvr, control().client),
   } satisfies Partial<Handlers>;
 }
 
 async function openSession(host: Host, addresses: readonly string[], signal: AbortSignal): Promise<ControlZnodes> {
-  const patience = new AbortController();
-  const giveUp = () => patience.abort();
+  const deadline = new AbortController();
+  const giveUp = () => deadline.abort();
   const timer = setTimeout(giveUp, CONNECT_MS * addresses.length);
   signal.addEventListener("abort", giveUp);
   try {
-    return new ControlZnodes(await host.connect(addresses, patience.signal), host.settings.login);
+    return new ControlZnodes(await host.connect(addresses, deadline.signal), host.settings.login);
   } finally {
     clearTimeout(timer);
     signal.removeEventListener("abort", giveUp);
@@ -387,6 +388,6 @@ function factsOf({ zxid, compared, tree, atQuestion }: LiveCopy): CopyFacts {
 }
 
 function opened<T>(resource: T | undefined): T {
-  if (resource === undefined) throw new Error("the takeover has used something that it has not opened");
+  if (resource === undefined) throw new Error("the takeover used a resource that is not open");
   return resource;
 }

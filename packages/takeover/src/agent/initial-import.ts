@@ -1,4 +1,4 @@
-/** The state with which a copy begins, and the ensemble that all copies with that state found (T2). */
+/** The initial state of a copy, and the identity of the ensemble that all copies with that state bootstrap (T2). */
 import { createHmac } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { installTree } from "@rookery/backup";
@@ -14,40 +14,42 @@ import {
   type ZkTree,
   zooKeeperFiles,
 } from "@rookery/zookeeper-files";
-import { MARK } from "../control-messages.ts";
-import { markOf, newSecret } from "../control-znodes.ts";
+import { CONTROL_PATH } from "../control-messages.ts";
+import { cutoverOf, newSecret } from "../control-znodes.ts";
 import { type Settings, serversOf, votesText } from "../settings.ts";
 import { codeOf, hex, messageOf, TakeoverError } from "../takeover-error.ts";
-import type { Base, Mark } from "./stage-file.ts";
+import type { Base, Cutover } from "./stage-file.ts";
 
 const CACHE_BYTES = 1 << 20;
 
 /**
  * Fills an empty engine from ZooKeeper's files.
- * @param wanted - `stored`: the mark that the files of a stopped server have. `end`: all that a stopped server has that ran alone.
- * @throws {@link TakeoverError} `STALE` if the files do not lead to the mark, and `DIFFERS`.
+ * @param wanted - `stored`: the cutover zxid that the files of a stopped server have. `end`: everything on a stopped standalone server.
+ * @throws {@link TakeoverError} `STALE` if the files do not lead to the cutover zxid, and `DIFFERS`.
  */
 export async function importBase(
   engine: StorageEngine,
   settings: Settings,
-  wanted: Mark | "stored" | "end",
+  wanted: Cutover | "stored" | "end",
 ): Promise<Base> {
   const asked =
-    wanted === "stored" ? ((await loggedMark(settings)) ?? storedMark((await read(settings, undefined)).tree)) : wanted;
+    wanted === "stored"
+      ? ((await loggedCutover(settings)) ?? storedCutover((await read(settings, undefined)).tree))
+      : wanted;
   const { tree, isDigestRight, warnings } = await read(settings, asked === "end" ? undefined : BigInt(asked.zxid));
   if (asked === "end" && warnings.some((warning) => warning.startsWith("There is no log")) && tree.zxid > 0n)
     throw new TakeoverError(
       "STALE",
       `${settings.dataLogDir ?? settings.dataDir} has no log of ZooKeeper's. Is dataLogDir right?`,
     );
-  if (asked !== "end" && storedMark(tree).secret !== asked.secret)
+  if (asked !== "end" && storedCutover(tree).secret !== asked.secret)
     throw new TakeoverError("STALE", `${settings.dataDir} has the data of another ensemble.`);
-  const mark = asked === "end" ? { zxid: hex(tree.zxid), timeMs: Date.now(), secret: newSecret() } : asked;
+  const cutover = asked === "end" ? { zxid: hex(tree.zxid), timeMs: Date.now(), secret: newSecret() } : asked;
   // A server of an ensemble gives its configuration this version at its start. Its first snapshot is older than that.
   if (asked !== "end") tree.find("/zookeeper/config")?.stored.writeInt32BE(-1, STAT.version);
   await installTree(engine, tree);
-  const base = { mark, digest: await countDigest(engine), hasDigests: isDigestRight !== undefined };
-  // Backups of the copy are told apart by this id.
+  const base = { mark: cutover, digest: await countDigest(engine), hasDigests: isDigestRight !== undefined };
+  // This id identifies backups of the copy.
   await engine.writeMeta({ ...engine.meta, clusterId: identityOf(settings, base).clusterId });
   return base;
 }
@@ -59,13 +61,13 @@ export interface Identity {
   readonly nonce: number;
 }
 
-/** Every server finds the same founders without asking. Servers with another base or other votes found another ensemble, and cannot join. */
-export function identityOf(settings: Settings, { mark, digest }: Base): Identity {
+/** Every server derives the same initial members on its own. One with another base or other votes derives another ensemble, and cannot join. */
+export function identityOf(settings: Settings, { mark: cutover, digest }: Base): Identity {
   const servers = serversOf(settings);
-  // A blank voter cannot know the digest. Under its mark, only the leader's heartbeats compare the states.
-  const state = mark.blank === undefined ? digest : `blank ${mark.blank}`;
+  // A blank voter cannot know the digest. Under its cutover zxid, only the leader's heartbeats compare the states.
+  const state = cutover.blank === undefined ? digest : `blank ${cutover.blank}`;
   const nonceOf = (sid: number): number => {
-    const text = [mark.secret, mark.zxid, state, votesText(servers), sid].join("\n");
+    const text = [cutover.secret, cutover.zxid, state, votesText(servers), sid].join("\n");
     const hash = createHmac("sha256", settings.login ?? "")
       .update(text)
       .digest();
@@ -84,14 +86,14 @@ async function read({ dataDir, dataLogDir, comparesDigests }: Settings, until: b
   return data;
 }
 
-/** The last mark in the logs. Writes may pause meanwhile, and finding it in the tree would mean to read the tree twice. */
-async function loggedMark(settings: Settings): Promise<Mark | undefined> {
+/** The last cutover zxid in the logs. Writes may pause meanwhile, and finding it in the tree would mean to read the tree twice. */
+async function loggedCutover(settings: Settings): Promise<Cutover | undefined> {
   try {
     for (const { path } of (await zooKeeperFiles(settings)).logs.toReversed()) {
-      let last: { readonly mark: Mark | undefined } | undefined;
+      let last: { readonly cutover: Cutover | undefined } | undefined;
       for await (const transaction of readLog(createReadStream(path, { highWaterMark: 1 << 18 }), path))
-        last = changeOfMark(transaction) ?? last;
-      if (last !== undefined) return last.mark;
+        last = changeOfCutover(transaction) ?? last;
+      if (last !== undefined) return last.cutover;
     }
   } catch (error) {
     // The tree may not need that file.
@@ -100,21 +102,25 @@ async function loggedMark(settings: Settings): Promise<Mark | undefined> {
   return undefined;
 }
 
-function changeOfMark(from: ZkTransaction): { readonly mark: Mark | undefined } | undefined {
-  if (!from.body.includes(MARK)) return undefined;
+function changeOfCutover(from: ZkTransaction): { readonly cutover: Cutover | undefined } | undefined {
+  if (!from.body.includes(CONTROL_PATH)) return undefined;
   const { change, timeMs } = fromZooKeeper(from).transaction;
   const last = (change.type === "multi" ? change.operations : [change]).findLast(
-    (one) => (one.type === "create" || one.type === "setData" || one.type === "delete") && one.path === MARK,
+    (one) => (one.type === "create" || one.type === "setData" || one.type === "delete") && one.path === CONTROL_PATH,
   );
-  return last && { mark: "data" in last ? markOf(last.data && Buffer.from(last.data), from.zxid, timeMs) : undefined };
+  return (
+    last && { cutover: "data" in last ? cutoverOf(last.data && Buffer.from(last.data), from.zxid, timeMs) : undefined }
+  );
 }
 
-function storedMark(tree: ZkTree): Mark {
-  const znode = tree.find(MARK)?.as(MARK);
-  const mark =
-    znode && markOf(znode.data, znode.stat.readBigInt64BE(STAT.mzxid), Number(znode.stat.readBigInt64BE(STAT.mtime)));
-  if (mark === undefined) throw new TakeoverError("STALE", `ZooKeeper's files have no mark (${MARK}).`);
-  return mark;
+function storedCutover(tree: ZkTree): Cutover {
+  const znode = tree.find(CONTROL_PATH)?.as(CONTROL_PATH);
+  const cutover =
+    znode &&
+    cutoverOf(znode.data, znode.stat.readBigInt64BE(STAT.mzxid), Number(znode.stat.readBigInt64BE(STAT.mtime)));
+  if (cutover === undefined)
+    throw new TakeoverError("STALE", `ZooKeeper's files have no cutover znode (${CONTROL_PATH}).`);
+  return cutover;
 }
 
 /** A member that had to count the digest after its start would apply entries slowly meanwhile. */

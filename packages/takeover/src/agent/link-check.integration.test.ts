@@ -1,18 +1,21 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { connect } from "@rookery/client";
 import { createAuthority, issue, pemPair, toPem } from "@rookery/credentials";
+import { startTestServer } from "@rookery/server/testing";
 import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { MARKED, membersOf, StoppedHost } from "../../test/stopped-host.ts";
-import { type Answer, objections, type Status } from "../control-messages.ts";
+import { membersOf, StoppedHost, WITH_CUTOVER } from "../../test/stopped-host.ts";
+import { type Answer, blockers, type Status } from "../control-messages.ts";
+import { checkPeers } from "../operator/check-peers.ts";
 import { isFenced } from "../zookeeper/fence.ts";
 import { LinkCheck } from "./link-check.ts";
-import { openPeerTrial, type PeerTrialOptions } from "./peer-trial.ts";
+import { openPeerProbe, type PeerProbeOptions } from "./peer-probe.ts";
 import { runTakeover } from "./run.ts";
 import { readRecord } from "./stage-file.ts";
 
-type Security = Omit<PeerTrialOptions, "sid" | "members" | "listenOnAllIps">;
+type Security = Omit<PeerProbeOptions, "sid" | "members" | "listenOnAllIps">;
 
 const IDS = [1, 2, 3];
 const VALID = { from: new Date(Date.now() - 86_400_000), to: new Date(Date.now() + 86_400_000) };
@@ -40,8 +43,8 @@ async function hostsWith(securityOf: (sid: number) => Security) {
   return Promise.all(
     IDS.map(async (sid) => {
       const security = securityOf(sid);
-      return Object.assign(await StoppedHost.with(MARKED, 1, { sid, members }), {
-        openPeerTrial: () => openPeerTrial({ ...security, sid, members, listenOnAllIps: false }),
+      return Object.assign(await StoppedHost.with(WITH_CUTOVER, 1, { sid, members }), {
+        openPeerProbe: () => openPeerProbe({ ...security, sid, members, listenOnAllIps: false }),
         ask: async (address = "") => `Zxid: 0x1\nMode: ${address === "server-3" ? "leader" : "follower"}\n`,
       });
     }),
@@ -49,30 +52,30 @@ async function hostsWith(securityOf: (sid: number) => Security) {
 }
 
 /** What `go` would object to. @param callMs - How long a failed call is repeated. */
-async function objectionsWith(securityOf: (sid: number) => Security, callMs: number): Promise<readonly string[]> {
+async function blockersWith(securityOf: (sid: number) => Security, callMs: number): Promise<readonly string[]> {
   const hosts = await hostsWith(securityOf);
   const statuses = new Map<number, Status>(
     IDS.map((id) => [id, { id, address: `server-${id}`, stage: "following", checksLinks: true }]),
   );
   // No server calls before all listen, as happens with the time that a real check allows.
-  const trials = await Promise.all(hosts.map((host) => host.openPeerTrial()));
-  await Promise.all(trials.slice(0, 2).map((trial) => trial.listen()));
+  const probes = await Promise.all(hosts.map((host) => host.openPeerProbe()));
+  await Promise.all(probes.slice(0, 2).map((probe) => probe.listen()));
   const checks = hosts.map((host) => new LinkCheck(host, "q", statuses, false, callMs));
-  onTestFinished(async () => void (await Promise.all([...checks, ...trials].map((one) => one.close()))));
+  onTestFinished(async () => void (await Promise.all([...checks, ...probes].map((one) => one.close()))));
   await expect.poll(() => checks.every(({ result }) => result !== undefined), { timeout: 60_000 }).toBe(true);
   for (const [at, { result }] of checks.entries()) {
     const answer = { question: "q", findings: [], links: result?.links } as Partial<Answer> as Answer;
     statuses.set(at + 1, { ...(statuses.get(at + 1) as Status), answer });
   }
-  return objections(hosts[0]?.settings.members ?? [], IDS, statuses, "q");
+  return blockers(hosts[0]?.settings.members ?? [], IDS, statuses, "q");
 }
 
-describe("the trial connections before a cutover", () => {
+describe("the test connections before a cutover", () => {
   it.each([
     { how: "without TLS", securityOf: () => ({}) },
     { how: "with TLS and SASL", securityOf: () => ({ ...tlsFor("127.0.0.1"), ...saslWith("secret") }) },
   ])("leave no objection $how", async ({ securityOf }) => {
-    expect(await objectionsWith(securityOf, 30_000)).toEqual([]);
+    expect(await blockersWith(securityOf, 30_000)).toEqual([]);
   });
 
   const but = (odd: number, security: () => Security, usual: () => Security) => (sid: number) =>
@@ -103,20 +106,63 @@ describe("the trial connections before a cutover", () => {
       says: "server 2 cannot connect to Rookery on server 1",
     },
   ])("object to $what", async ({ securityOf, says }) => {
-    expect((await objectionsWith(securityOf, 0)).join("\n")).toContain(says);
+    expect((await blockersWith(securityOf, 0)).join("\n")).toContain(says);
   });
 
   it("hold the quorum port until the others have answered, and free it for ZooKeeper", async () => {
     const [first, second] = (await hostsWith(() => ({}))) as Awaited<ReturnType<typeof hostsWith>>;
     const check = new LinkCheck(first as StoppedHost, "q", new Map(), true);
     await expect.poll(() => check.result, { timeout: 60_000 }).toEqual({ links: [] });
-    const caller = await second?.openPeerTrial();
+    const caller = await second?.openPeerProbe();
     const other = { id: 2, address: "", stage: "following", checksLinks: true } as const;
     const answered = { ...other, answer: { question: "q" } as Answer };
     expect([check.isOver(new Map([[2, other]])), check.isOver(new Map([[2, answered]]))]).toEqual([false, true]);
     expect(await caller?.call(1, false)).toEqual({ outcome: "connected" });
     await check.close();
     expect(await caller?.call(1, false)).toMatchObject({ outcome: "absent" });
+  });
+});
+
+describe("check --peers", () => {
+  /** The host of server `sid`, whose ZooKeeper has this mode. The other two are followers, and listen. */
+  async function checking(sid: number, mode: string, securityOf: (sid: number) => Security) {
+    const hosts = await hostsWith(securityOf);
+    const server = await startTestServer();
+    onTestFinished(() => server.stop());
+    const others = await Promise.all(hosts.filter((_, at) => at + 1 !== sid).map((host) => host.openPeerProbe()));
+    onTestFinished(async () => void (await Promise.all(others.map((one) => one.close()))));
+    await Promise.all(others.map((one) => one.listen()));
+    const lines: string[] = [];
+    const host = Object.assign(hosts[sid - 1] as StoppedHost, {
+      connect: () => connect(server.connectString),
+      say: (line = "") => void lines.push(line),
+      ask: async (address = "") => `Zxid: 0x1\nMode: ${address === "127.0.0.1:1" ? mode : "follower"}\n`,
+    });
+    const members = host.settings.members.map((line) => ({ ...line, clientPort: line.sid === sid ? 1 : 2 }));
+    Object.assign(host, { settings: { ...host.settings, members } });
+    return { host, server, others, lines };
+  }
+  const { signal } = new AbortController();
+
+  it("passes when this host connects to all others", async () => {
+    const { host, lines } = await checking(3, "leader", () => tlsFor("127.0.0.1"));
+    expect(await checkPeers(host, signal)).toBe(true);
+    expect(lines).toEqual(["ok   connected to Rookery on server 1", "ok   connected to Rookery on server 2"]);
+  });
+
+  it("fails with the reason if another server has a wrong certificate", async () => {
+    const { host, lines } = await checking(3, "leader", (sid) => tlsFor(sid === 2 ? "elsewhere" : "127.0.0.1"));
+    expect(await checkPeers(host, signal, 0)).toBe(false);
+    expect(lines[1]).toMatch(/^stop cannot connect to Rookery on server 2: .*is not for 127.0.0.1/);
+  });
+
+  it("listens beside a follower, and frees the quorum port when ZooKeeper closes its connections", async () => {
+    const { host, server, others } = await checking(1, "follower", () => ({}));
+    const outcome = checkPeers(host, signal, 600_000).catch(({ message }) => message);
+    await expect.poll(() => others[0]?.call(1, false), { timeout: 60_000 }).toEqual({ outcome: "connected" });
+    await server.stop();
+    expect(await outcome).toContain("ZooKeeper closed the connection");
+    expect(await others[0]?.call(1, false)).toMatchObject({ outcome: "absent" });
   });
 });
 
@@ -137,7 +183,7 @@ describe("a stopped server, as in a pod", () => {
 
   it("waits without a vote while it cannot connect to the member before it", async () => {
     const [first, second] = await hostsWith((sid) => tlsFor(sid === 1 ? "elsewhere" : "127.0.0.1"));
-    const member = await first?.openPeerTrial();
+    const member = await first?.openPeerProbe();
     onTestFinished(() => member?.close());
     await member?.listen();
     const stop = new AbortController();

@@ -1,10 +1,11 @@
 /**
  * Proves, for each question, that the Rookery servers can connect to each other while ZooKeeper still serves. ZooKeeper uses the quorum port
- * on its leader alone. So each follower's Rookery listens there for a moment, and every server calls all but the leader.
+ * on its leader alone. So each follower's Rookery listens there briefly, and every server calls all but the leader.
  */
+import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isMember, type Link, type Status } from "../control-messages.ts";
-import type { Host, PeerTrial } from "../host.ts";
+import type { Host, PeerProbe } from "../host.ts";
 import { idOf, ownId } from "../settings.ts";
 import { messageOf, refusal, TakeoverError } from "../takeover-error.ts";
 import { srvrOf } from "../zookeeper/srvr.ts";
@@ -12,8 +13,8 @@ import { srvrOf } from "../zookeeper/srvr.ts";
 /** The servers see a question at different times, so a call is repeated for this long. The command waits longer for the answers. */
 const CALL_MS = 8000;
 const CALL_AGAIN_MS = 150;
-/** ZooKeeper needs the port if this server wins an election, so it is held no longer than this. */
-const LISTEN_MS = 12_000;
+/** ZooKeeper needs the port if this server wins an election, so it is held only this much longer than calls are repeated. */
+const LINGER_MS = 4000;
 
 export interface LinkResult {
   readonly links: readonly Link[];
@@ -25,22 +26,29 @@ export class LinkCheck {
   readonly question: string;
   /** Undefined while calls are under way. */
   result: LinkResult | undefined;
+  readonly finished: Promise<LinkResult>;
+  /** Resolves when the quorum port is free again. */
+  readonly closed: Promise<void>;
   readonly #host: Host;
   readonly #ending = new AbortController();
-  readonly #opening: Promise<PeerTrial | undefined>;
+  readonly #opening: Promise<PeerProbe | undefined>;
   readonly #timer: NodeJS.Timeout;
-  #closing: Promise<void> | undefined;
 
   /** @param listens - False beside ZooKeeper's leader. */
   constructor(host: Host, question: string, statuses: ReadonlyMap<number, Status>, listens: boolean, callMs = CALL_MS) {
     this.question = question;
     this.#host = host;
-    this.#opening = host.openPeerTrial?.() ?? Promise.resolve(undefined);
-    this.#timer = setTimeout(() => void this.close(), LISTEN_MS);
-    void this.#run([...statuses.values()], listens, performance.now() + callMs)
+    this.#opening = host.openPeerProbe?.() ?? Promise.resolve(undefined);
+    this.#timer = setTimeout(() => void this.close(), Math.max(callMs, CALL_MS) + LINGER_MS);
+    this.closed = Promise.all([this.#opening, once(this.#ending.signal, "abort")]).then(
+      ([probe]) => probe?.close(),
+      () => {},
+    );
+    this.finished = this.#run([...statuses.values()], listens, performance.now() + callMs)
       .catch((error): LinkResult => ({ links: [], failure: messageOf(error) }))
       .then((result) => {
         this.result = result;
+        return result;
       });
   }
 
@@ -51,29 +59,24 @@ export class LinkCheck {
     return this.result !== undefined && ![...statuses.values()].some(mayCall);
   }
 
-  /** Resolves when the quorum port is free again. */
   close(): Promise<void> {
     clearTimeout(this.#timer);
     this.#ending.abort();
-    this.#closing ??= this.#opening.then(
-      (trial) => trial?.close(),
-      () => {},
-    );
-    return this.#closing;
+    return this.closed;
   }
 
   async #run(statuses: readonly Status[], listens: boolean, endMs: number): Promise<LinkResult> {
-    const trial = await this.#opening;
-    if (trial === undefined) return { links: [] };
-    if (listens) await trial.listen();
+    const probe = await this.#opening;
+    if (probe === undefined) return { links: [] };
+    if (listens) await probe.listen();
     const own = ownId(this.#host.settings);
     const others = statuses.filter((status) => status.id !== own);
-    const links = await Promise.all(others.map((status) => this.#link(trial, status, endMs)));
+    const links = await Promise.all(others.map((status) => this.#link(probe, status, endMs)));
     return { links: links.filter((link) => link !== undefined) };
   }
 
   /** Undefined for a server that does not listen. */
-  async #link(trial: PeerTrial, status: Status, endMs: number): Promise<Link | undefined> {
+  async #link(probe: PeerProbe, status: Status, endMs: number): Promise<Link | undefined> {
     const { id, address, stage, checksLinks } = status;
     const line = this.#host.settings.members.find((member) => idOf(member) === id);
     const hasVote = isMember(status);
@@ -83,9 +86,9 @@ export class LinkCheck {
     for (; !signal.aborted; await sleep(CALL_AGAIN_MS)) {
       const mode = hasVote ? "member" : (await srvrOf(this.#host, address))?.mode;
       if (mode === "leader") return undefined;
-      const reach = mode === undefined || signal.aborted ? undefined : await trial.call(line.sid, hasVote);
+      const reach = mode === undefined || signal.aborted ? undefined : await probe.call(line.sid, hasVote);
       if (reach?.outcome === "connected") return { id };
-      // A refusal says more than a port that has closed since.
+      // A refusal is more informative than a port that has closed since.
       if (reach !== undefined && (reach.outcome === "refused" || !isRefused)) problem = reach.why;
       isRefused ||= reach?.outcome === "refused";
       if (performance.now() > endMs) break;
@@ -96,11 +99,11 @@ export class LinkCheck {
 
 /** Why these waiting members would not talk to this server. Undefined if one would, or if none listens. */
 export async function refusalOfMembers(host: Host, sids: readonly number[]): Promise<string | undefined> {
-  const trial = await host.openPeerTrial?.();
-  if (trial === undefined) return undefined;
+  const probe = await host.openPeerProbe?.();
+  if (probe === undefined) return undefined;
   const lines = host.settings.members.filter(({ sid }) => sids.includes(sid));
   const calls = lines.map(async (line) => {
-    const reach = await trial.call(line.sid, true);
+    const reach = await probe.call(line.sid, true);
     if (reach.outcome === "connected") return;
     const text = `Rookery cannot connect to Rookery on server ${idOf(line)}: ${reach.why}`;
     throw reach.outcome === "refused" ? refusal(text) : new Error(text);
@@ -110,5 +113,5 @@ export async function refusalOfMembers(host: Host, sids: readonly number[]): Pro
       () => undefined,
       ({ errors }: AggregateError) => errors.find((one) => one instanceof TakeoverError)?.message,
     )
-    .finally(() => trial.close());
+    .finally(() => probe.close());
 }

@@ -33,7 +33,7 @@ export class LiveCopy {
   readonly tree: Tree;
   /** How many transactions have given the digest that ZooKeeper wrote for them. */
   compared = 0;
-  /** What the copy was when the last question was applied. Copies that fit together have the same text. */
+  /** What the copy was when the last question was applied. Identical copies have the same text. */
   atQuestion: { readonly zxid: bigint; readonly fingerprint: string } | undefined;
   readonly #engine: StorageEngine;
   readonly #settings: Settings;
@@ -41,7 +41,7 @@ export class LiveCopy {
   /** ZooKeeper's digest of the tree. Undefined if none are compared. */
   #digest: ZkDigest | undefined;
   #committedMs = 0;
-  /** Reading and committing take turns. */
+  /** Serialises reads and commits. */
   #busy: Promise<unknown> = Promise.resolve();
 
   /** The engine's log must have committed entries alone. */
@@ -76,7 +76,7 @@ export class LiveCopy {
   readOn(applied: bigint, nowMs: number): Promise<boolean> {
     return this.#inTurn(async () => {
       const { tree } = this;
-      if (this.#engine.space !== "ok") throw refusal("the disk has no room for the copy. Make room.");
+      if (this.#engine.space !== "ok") throw refusal("there is not enough disk space for the copy. Free some.");
       const batch = new Batch(this.#engine.log.last);
       try {
         // mutation: copy-only-applied
@@ -143,16 +143,13 @@ export class LiveCopy {
       if (cause instanceof TakeoverError) throw cause;
       throw new TakeoverError(
         "DIFFERS",
-        `ZooKeeper's transaction ${hex(from.zxid)} does not fit the copy: ${messageOf(cause)}.`,
+        `ZooKeeper's transaction ${hex(from.zxid)} cannot be applied to the copy: ${messageOf(cause)}.`,
         { cause },
       );
     }
     if (digest === undefined || this.#digest === undefined) return;
     if (!this.#digest.matches(digest))
-      throw new TakeoverError(
-        "DIFFERS",
-        `Behind ${hex(from.zxid)} the copy has another digest than ZooKeeper has written.`,
-      );
+      throw new TakeoverError("DIFFERS", `After ${hex(from.zxid)} the copy's digest differs from ZooKeeper's.`);
     this.compared++;
   }
 
@@ -225,7 +222,7 @@ class Batch {
 
   /** Returns the new entries, and the digest that ZooKeeper has written. */
   add(from: ZkTransaction): { readonly entries: readonly LogEntry[]; readonly digest: bigint | undefined } {
-    // Votes are counted among the servers that the ensemble had at the mark. A majority of them has such a transaction before any other
+    // Votes are counted among the servers that the ensemble had at the cutover zxid. A majority of them has such a transaction before any other
     // majority counts, and none of these lets its vote be taken.
     // mutation: stop-at-reconfig
     if (from.type === OpCode.reconfig)

@@ -8,17 +8,17 @@ import type { StateReader } from "@rookery/storage";
 import { TABLE } from "@rookery/tree";
 import { LogTail, zooKeeperFiles } from "@rookery/zookeeper-files";
 import type { Finding } from "../control-messages.ts";
-import { MARK } from "../control-messages.ts";
+import { CONTROL_PATH } from "../control-messages.ts";
 import { ControlZnodes } from "../control-znodes.ts";
-import { lacksRight, MAKE_LOGIN } from "../core/remedies.ts";
+import { lacksRight, SET_CREDENTIALS } from "../core/remedies.ts";
 import type { Host, OldProcess } from "../host.ts";
-import { idOf, isAlone, type Settings, votesText } from "../settings.ts";
+import { idOf, isStandalone, type Settings, votesText } from "../settings.ts";
 import { hex, messageOf } from "../takeover-error.ts";
-import { logFolder, snapshotFolder } from "../zookeeper/fence.ts";
+import { logDirectory, snapshotDirectory } from "../zookeeper/fence.ts";
 import { membersOfConfig, type Srvr } from "../zookeeper/srvr.ts";
 
 /** The engine's log with its default limit, the files that are written beforehand, and its reserve. */
-const ROOM_BYTES = 768 << 20;
+const ENGINE_BYTES = 768 << 20;
 /** ZooKeeper's snapshots may be compressed, so a znode counts as at least this much. */
 const ZNODE_BYTES = 250;
 
@@ -39,15 +39,15 @@ export async function findingsOf(
 ): Promise<readonly Finding[]> {
   const { settings } = host;
   const found = await host.old.find();
-  const folders = await checkFolders(settings);
-  const isReadable = folders.level === "ok";
+  const directories = await checkDirectories(settings);
+  const isReadable = directories.level === "ok";
   return [
     checkVersion(srvr),
-    folders,
+    directories,
     ...(isReadable && state === undefined ? [await checkLog(settings, srvr)] : []),
-    ...(isReadable ? [await checkRoom(settings, srvr, state !== undefined)] : []),
+    ...(isReadable ? [await checkDiskSpace(settings, srvr, state !== undefined)] : []),
     checkFlushes(settings, found),
-    ...(isAlone(settings) === (srvr.mode === "standalone")
+    ...(isStandalone(settings) === (srvr.mode === "standalone")
       ? await checkMembers(settings, client)
       : [
           stop(
@@ -68,11 +68,11 @@ export async function findingsOf(
  * @param client - A session at the ensemble.
  */
 export async function findingsFromAfar(settings: Settings, srvr: Srvr, client: Client): Promise<readonly Finding[]> {
-  const folders = await checkFolders(settings);
+  const directories = await checkDirectories(settings);
   return [
     checkVersion(srvr),
-    folders,
-    ...(folders.level === "ok" ? [await checkRoom(settings, srvr, false)] : []),
+    directories,
+    ...(directories.level === "ok" ? [await checkDiskSpace(settings, srvr, false)] : []),
     checkFlushes(settings, undefined),
     ...(await checkMembers(settings, client)),
     ...(await checkRights(settings, client)),
@@ -83,8 +83,8 @@ export async function findingsFromAfar(settings: Settings, srvr: Srvr, client: C
 export async function checkStart(host: Host, onRefusal: (text: string) => Finding = stop): Promise<readonly Finding[]> {
   try {
     await host.tryStart?.();
-    const trial = await host.openPeerTrial?.();
-    const reach = await trial?.callSelf().finally(() => trial.close());
+    const probe = await host.openPeerProbe?.();
+    const reach = await probe?.callSelf().finally(() => probe.close());
     if (reach?.outcome !== "refused") return [];
     return [onRefusal(`Rookery does not accept its own TLS and SASL settings between servers: ${reach.why}`)];
   } catch (error) {
@@ -92,8 +92,8 @@ export async function checkStart(host: Host, onRefusal: (text: string) => Findin
   }
 }
 
-/** Whether orders without a login would let a client do what it cannot do anyway. */
-export function needsLogin(settings: Settings, state: StateReader | undefined): boolean {
+/** Whether unauthenticated commands would let a client do what it cannot do anyway. */
+export function needsCredentials(settings: Settings, state: StateReader | undefined): boolean {
   if (settings.login !== undefined) return false;
   return settings.isQuorumSecure || (state !== undefined && [...schemesIn(state)].some((scheme) => scheme !== "world"));
 }
@@ -106,23 +106,25 @@ function checkVersion({ version }: Srvr): Finding {
   return stop(`ZooKeeper ${version} cannot be taken over while it runs, only 3.5 to 3.9. Use \`rookery import\``);
 }
 
-async function checkFolders(settings: Settings): Promise<Finding> {
+async function checkDirectories(settings: Settings): Promise<Finding> {
   const { dataDir, dataLogDir = dataDir } = settings;
-  for (const folder of [dataDir, dataLogDir, snapshotFolder(settings), logFolder(settings)]) {
+  for (const directory of [dataDir, dataLogDir, snapshotDirectory(settings), logDirectory(settings)]) {
     try {
-      await access(folder, constants.R_OK | constants.W_OK | constants.X_OK);
+      await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
     } catch (error) {
-      return stop(`${folder} cannot be used: ${messageOf(error)}. Run Rookery as ZooKeeper's user, with its zoo.cfg`);
+      return stop(
+        `${directory} cannot be used: ${messageOf(error)}. Run Rookery as ZooKeeper's user, with its zoo.cfg`,
+      );
     }
   }
-  const { uid } = await stat(snapshotFolder(settings));
-  // On the way back, ZooKeeper must be able to read and write what Rookery has made.
+  const { uid } = await stat(snapshotDirectory(settings));
+  // On a rollback, ZooKeeper must be able to read and write what Rookery has made.
   if (process.geteuid !== undefined && uid !== process.geteuid())
-    return stop(`${snapshotFolder(settings)} belongs to the user ${uid}. Run Rookery as that user`);
+    return stop(`${snapshotDirectory(settings)} belongs to the user ${uid}. Run Rookery as that user`);
   return ok("dataDir and dataLogDir can be read and written");
 }
 
-/** A follower's log may lag a moment behind what it has applied. */
+/** A follower's log may lag slightly behind what it has applied. */
 async function checkLog(settings: Settings, { zxid }: Srvr): Promise<Finding> {
   for (let tries = 0; tries < 10; tries++) {
     const { logs, snapshots } = await zooKeeperFiles(settings);
@@ -137,32 +139,32 @@ async function checkLog(settings: Settings, { zxid }: Srvr): Promise<Finding> {
       // The server may be writing a record.
     }
     // No transaction has the first zxid of an epoch.
-    if (tail.last >= zxid || (zxid & 0xffff_ffffn) === 0n) return ok("the folders are those of the running server");
+    if (tail.last >= zxid || (zxid & 0xffff_ffffn) === 0n) return ok("the directories are those of the running server");
     await sleep(200);
   }
   return stop(
-    `the server is at ${hex(zxid)}, and the log in ${logFolder(settings)} is not. Check dataDir and dataLogDir. An observer needs syncEnabled=true`,
+    `the server is at ${hex(zxid)}, and the log in ${logDirectory(settings)} is not. Check dataDir and dataLogDir. An observer needs syncEnabled=true`,
   );
 }
 
-async function checkRoom(settings: Settings, { znodes }: Srvr, hasCopy: boolean): Promise<Finding> {
+async function checkDiskSpace(settings: Settings, { znodes }: Srvr, hasCopy: boolean): Promise<Finding> {
   const newest = (await zooKeeperFiles(settings)).snapshots.at(-1);
   const snapshotBytes = newest === undefined ? 0 : ((await stat(newest.path).catch(() => undefined))?.size ?? 0);
-  // The state takes about twice a snapshot. The way back needs one more snapshot, and ZooKeeper writes another when it starts.
-  const needed = ROOM_BYTES + (hasCopy ? 2 : 4) * Math.max(snapshotBytes, znodes * ZNODE_BYTES);
+  // The state takes about twice a snapshot. The rollback needs one more snapshot, and ZooKeeper writes another when it starts.
+  const needed = ENGINE_BYTES + (hasCopy ? 2 : 4) * Math.max(snapshotBytes, znodes * ZNODE_BYTES);
   const gigabytes = (bytes: number) => (bytes / 1e9).toFixed(1);
   const { dataDir, dataLogDir = dataDir } = settings;
-  for (const [folder, bytes] of [
-    [dataLogDir, ROOM_BYTES],
+  for (const [directory, bytes] of [
+    [dataLogDir, ENGINE_BYTES],
     [dataDir, needed],
   ] as const) {
-    const { bavail, bsize } = await statfs(folder);
+    const { bavail, bsize } = await statfs(directory);
     if (bavail * bsize < bytes)
       return stop(
-        `${folder} has room for ${gigabytes(bavail * bsize)} GB, and ${gigabytes(bytes)} are needed. Make room`,
+        `${directory} has ${gigabytes(bavail * bsize)} GB of free disk space, and ${gigabytes(bytes)} GB are needed. Free some`,
       );
   }
-  return ok(`there is room for Rookery's data and for the way back: ${gigabytes(needed)} GB`);
+  return ok(`there is enough disk space for Rookery's data and for a rollback: ${gigabytes(needed)} GB`);
 }
 
 function checkFlushes({ flushes }: Settings, found: OldProcess | undefined): Finding {
@@ -181,7 +183,9 @@ async function checkMembers(settings: Settings, client: Client): Promise<readonl
   if (dynamicConfigFile !== undefined && existsSync(next))
     return [stop(`a reconfiguration is under way (${next}). Wait until it has ended`)];
   if (members.some((member) => idOf(member) % 256 === 255))
-    return [stop("the sessions of a server with the id 255 cannot be told from times to live. Give it another id")];
+    return [
+      stop("the sessions of a server with the id 255 cannot be distinguished from TTL znodes. Give it another id"),
+    ];
   const config = await client.getConfig({ timeoutMs: 2000 }).catch((error) => {
     if (!isCoordinationError(error, "NO_AUTH")) throw error;
   });
@@ -201,14 +205,14 @@ export async function checkRights(settings: Settings, client: Client): Promise<r
   // mutation: check-system-acl
   if (missing === undefined) return [];
   const text = lacksRight(settings, missing.right, missing.path);
-  return [missing.right === "create" ? stop(text) : note(`\`finish\` cannot remove ${MARK}: ${text}`)];
+  return [missing.right === "create" ? stop(text) : note(`\`finish\` cannot remove ${CONTROL_PATH}: ${text}`)];
 }
 
 function checkProcess(host: Host, found: OldProcess | undefined): readonly Finding[] {
   const { settings, old } = host;
   const starts = old.canStart(found?.launch)
     ? []
-    : [note("on the way back you start ZooKeeper yourself, unless takeover.startCommand says how")];
+    : [note("on a rollback you must start ZooKeeper yourself, unless takeover.startCommand is set")];
   const missing = found === undefined ? [] : host.flagsMissing(found.launch.command);
   const flags =
     missing.length === 0
@@ -218,9 +222,9 @@ function checkProcess(host: Host, found: OldProcess | undefined): readonly Findi
             `ZooKeeper runs with ${missing.join(", ")}, and Rookery would not. Give Rookery the same flags in SERVER_JVMFLAGS`,
           ),
         ];
-  const remedy = "Say in takeover.stopCommand how to stop it for good";
+  const remedy = "Set takeover.stopCommand to a command that stops it permanently";
   if (settings.stopCommand !== undefined)
-    return [ok("takeover.stopCommand is set. `go --dry-run` tries it"), ...starts, ...flags];
+    return [ok("takeover.stopCommand is set. `go --dry-run` tests it"), ...starts, ...flags];
   if (found === undefined) return [stop(`ZooKeeper's process is not found. ${remedy}`), ...starts];
   if (!found.maySignal)
     return [stop(`ZooKeeper's process ${found.pid} is another user's. ${remedy}`), ...starts, ...flags];
@@ -241,13 +245,18 @@ function checkAccess(settings: Settings, state: StateReader | undefined): readon
       ? []
       : [
           stop(
-            `ACLs name the scheme ${unknown.join(", ")}, which Rookery cannot prove with these settings. Give it the login file or a provider`,
+            `ACLs name the scheme ${unknown.join(", ")}, which Rookery cannot authenticate with these settings. Configure the JAAS file or an authentication provider`,
           ),
         ];
-  if (settings.login !== undefined) return [ok("a login guards the orders"), ...schemes];
-  if (needsLogin(settings, state))
-    return [stop(`the ensemble shuts some out, and any client could give orders. ${MAKE_LOGIN}`), ...schemes];
-  return [note(`any client can give orders, which is refused once the tree has ACLs. ${MAKE_LOGIN}`)];
+  if (settings.login !== undefined) return [ok("takeover commands are authenticated"), ...schemes];
+  if (needsCredentials(settings, state))
+    return [
+      stop(`the ensemble restricts access, but any client could issue takeover commands. ${SET_CREDENTIALS}`),
+      ...schemes,
+    ];
+  return [
+    note(`any client can issue takeover commands. Once the tree has ACLs, the takeover is refused. ${SET_CREDENTIALS}`),
+  ];
 }
 
 function schemesIn(state: StateReader): ReadonlySet<string> {

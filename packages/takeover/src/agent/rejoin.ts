@@ -7,8 +7,8 @@ import type { StateStore } from "@rookery/storage";
 import { Tree } from "@rookery/tree";
 import { viewOfTree } from "../control-znodes.ts";
 import type { Disks } from "../host.ts";
-import { isAlone } from "../settings.ts";
-import { snapshotFolder } from "../zookeeper/fence.ts";
+import { isStandalone } from "../settings.ts";
+import { snapshotDirectory } from "../zookeeper/fence.ts";
 import { writeRecord } from "./stage-file.ts";
 
 /**
@@ -19,12 +19,12 @@ export async function rejoinTakeover({ settings, files }: Disks, state: StateSto
   // Without credentials, any client could make the znodes, and then stop the servers with a command.
   if (settings.login === undefined) return false;
   // `finish --here` leaves the znodes, and the fence.
-  if (existsSync(snapshotFolder(settings))) return false;
-  const { mark, order } = viewOfTree(new Tree(state, { cacheBytesMax: 1 << 20 }), settings.login);
+  if (existsSync(snapshotDirectory(settings))) return false;
+  const { cutover, command } = viewOfTree(new Tree(state, { cacheBytesMax: 1 << 20 }), settings.login);
   // Restored data may hold a command that was carried out long ago.
   // mutation: no-rejoin-into-rollback
-  if (mark === undefined || order?.kind === "prepare" || order?.kind === "return" || order?.kind === "finish")
+  if (cutover === undefined || command?.kind === "prepare" || command?.kind === "return" || command?.kind === "finish")
     return false;
-  await writeRecord(files, settings.dataDir, { stage: "taken", isAlone: isAlone(settings) });
+  await writeRecord(files, settings.dataDir, { stage: "taken", isAlone: isStandalone(settings) });
   return true;
 }

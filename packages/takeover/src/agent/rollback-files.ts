@@ -17,26 +17,26 @@ import {
 } from "@rookery/zookeeper-files";
 import { DRAFT_PREFIX } from "../durable-files.ts";
 import type { Disks } from "../host.ts";
-import { isAlone, type Settings, votesText } from "../settings.ts";
+import { isStandalone, type Settings, votesText } from "../settings.ts";
 import { hex, refusal } from "../takeover-error.ts";
-import { epochOf, logFolder, snapshotFolder } from "../zookeeper/fence.ts";
+import { epochOf, logDirectory, snapshotDirectory } from "../zookeeper/fence.ts";
 import type { Capacity } from "../zookeeper/launch.ts";
 import { LoadBarrier } from "../zookeeper/load-barrier.ts";
-import { trialDirectoryOf } from "../zookeeper/server-control.ts";
+import { testLoadDirectoryOf } from "../zookeeper/server-control.ts";
 import { capacityFor, type Written } from "./rollback-proof.ts";
 import type { TakeoverRecord } from "./stage-file.ts";
 
-/** The folder in `version-2` that keeps ZooKeeper's files from before the takeover. Beside `version-2` it could be on another disk. */
+/** The directory in `version-2` that keeps ZooKeeper's files from before the takeover. Beside `version-2` it could be on another disk. */
 const ASIDE = "before-rookery";
-/** A file in that folder. All of the old files are there, so those in `version-2` were written for a way back. */
-const WHOLE = "whole";
+/** A file in that directory. All of the old files are there, so those in `version-2` were written for a rollback. */
+const COMPLETE = "whole";
 /** The type of a transaction without effect. */
 const FAILED = -1;
 const READ = { entriesMax: 4096, bytesMax: 4 << 20 };
 /** ZooKeeper takes a transaction that is so much longer than `jute.maxbuffer`, from 3.5 on. */
 const EXTRA_BYTES = 1024 - 64;
 
-/** A snapshot in ZooKeeper's folder. */
+/** A snapshot in ZooKeeper's directory. */
 export interface Prepared extends Written {
   readonly position: LogPosition;
   /** Keeps the log behind the snapshot. */
@@ -67,9 +67,9 @@ export async function writeSnapshotFile(
   const position = snapshot.applied;
   const pin = engine.log.pin(position.index);
   try {
-    // ZooKeeper checks its whole tree against the digest. A server that writes no digests cannot read one.
+    // ZooKeeper checks its full tree against the digest. A server that writes no digests cannot read one.
     const pieces = writeSnapshot(snapshot, { digest: record.base?.hasDigests === true, anyCharset: true, onZnode });
-    const path = join(snapshotFolder(settings), `snapshot.${zxidOf(position).toString(16)}`);
+    const path = join(snapshotDirectory(settings), `snapshot.${zxidOf(position).toString(16)}`);
     await files.write(path, pieces).finally(() => snapshot.close());
     return { position, pin, capacity, path, znodes, digest };
   } catch (error) {
@@ -90,11 +90,11 @@ export async function writeLogFile(
 export async function makeBarrier({ files, settings }: Disks, { position }: Prepared): Promise<LoadBarrier> {
   // ZooKeeper lists its logs before it opens the first, so the name of the second must be there.
   await files.write(logBehind(settings, position), writeLog([]));
-  return LoadBarrier.make(join(logFolder(settings), `log.${zxidOf(position).toString(16)}`));
+  return LoadBarrier.make(join(logDirectory(settings), `log.${zxidOf(position).toString(16)}`));
 }
 
 export function areOldFilesAside(settings: Settings): boolean {
-  return existsSync(join(snapshotFolder(settings), ASIDE, WHOLE));
+  return existsSync(join(snapshotDirectory(settings), ASIDE, COMPLETE));
 }
 
 /** What ZooKeeper changes when it joins a leader or serves. @param epochs - Accepted and current. Default: those in the files. */
@@ -105,14 +105,14 @@ export async function fingerprintOf(settings: Settings, epochs?: readonly number
     return `${basename(path)} ${found?.size} ${found?.mtimeMs}`;
   });
   const written = async () => [await epochOf(settings, "acceptedEpoch"), await epochOf(settings, "currentEpoch")];
-  return [...(isAlone(settings) ? [] : (epochs ?? (await written()))), ...(await Promise.all(files))].join(", ");
+  return [...(isStandalone(settings) ? [] : (epochs ?? (await written()))), ...(await Promise.all(files))].join(", ");
 }
 
 /** Removes the files that ZooKeeper had before the takeover. @param isTaken - Whether the vote is Rookery's. The fence stays then. */
 export async function removeOld(disks: Disks, isTaken: boolean): Promise<void> {
-  if (isTaken) await emptyFolders(disks, "remove");
-  await disks.files.remove(trialDirectoryOf(disks.settings));
-  for (const folder of foldersOf(disks.settings)) await disks.files.remove(join(folder, ASIDE));
+  if (isTaken) await emptyDirectories(disks, "remove");
+  await disks.files.remove(testLoadDirectoryOf(disks.settings));
+  for (const directory of directoriesOf(disks.settings)) await disks.files.remove(join(directory, ASIDE));
 }
 
 async function* behind({ log }: StorageEngine, { position, capacity }: Prepared): AsyncGenerator<ZkTransaction, void> {
@@ -148,13 +148,13 @@ function ttlIn(payload: Uint8Array): string | undefined {
 
 function noTtl(path: string): Error {
   return refusal(
-    `${path} has a time to live, and ZooKeeper would take it for an ephemeral. Write extendedTypesEnabled=true into zoo.cfg, or remove the znode.`,
+    `${path} is a TTL znode, which ZooKeeper would delete as an ephemeral. Set extendedTypesEnabled=true in zoo.cfg, or remove the znode.`,
   );
 }
 
 /** ZooKeeper counts votes by its settings. So these must name the servers that the log names, and this disk must have its vote. */
 export async function refuseOthersVote(settings: Settings, engine: StorageEngine): Promise<void> {
-  if (isAlone(settings)) return;
+  if (isStandalone(settings)) return;
   const isVoter = settings.members.some(({ sid, role }) => sid === settings.sid && role === "participant");
   if (isVoter && !engine.meta.belongs)
     throw refusal("This server's disk is new and has no vote yet. Try again when it has caught up.");
@@ -167,24 +167,24 @@ export async function refuseOthersVote(settings: Settings, engine: StorageEngine
 }
 
 function logBehind(settings: Settings, position: LogPosition): string {
-  return join(logFolder(settings), `log.${(zxidOf(position) + 1n).toString(16)}`);
+  return join(logDirectory(settings), `log.${(zxidOf(position) + 1n).toString(16)}`);
 }
 
-function foldersOf(settings: Settings): readonly string[] {
-  return [...new Set([logFolder(settings), snapshotFolder(settings)])];
+function directoriesOf(settings: Settings): readonly string[] {
+  return [...new Set([logDirectory(settings), snapshotDirectory(settings)])];
 }
 
-/** Leaves the fence alone in ZooKeeper's folders. The first time, the files go aside. Later ones were written here. */
-export async function emptyFolders({ files, settings }: Disks, old: "keep" | "remove" = "keep"): Promise<void> {
-  const whole = join(snapshotFolder(settings), ASIDE, WHOLE);
-  const isAside = old === "remove" || existsSync(whole);
-  for (const folder of foldersOf(settings)) {
-    for (const name of existsSync(folder) ? await readdir(folder) : []) {
-      const path = join(folder, name);
+/** Leaves the fence alone in ZooKeeper's directories. The first time, the files go aside. Later ones were written here. */
+export async function emptyDirectories({ files, settings }: Disks, old: "keep" | "remove" = "keep"): Promise<void> {
+  const complete = join(snapshotDirectory(settings), ASIDE, COMPLETE);
+  const isAside = old === "remove" || existsSync(complete);
+  for (const directory of directoriesOf(settings)) {
+    for (const name of existsSync(directory) ? await readdir(directory) : []) {
+      const path = join(directory, name);
       if (name.startsWith(DRAFT_PREFIX)) await files.remove(path);
       if (!/^(log|snapshot)\./.test(name) || name === BLOCKING_LOG) continue;
-      await (isAside ? files.remove(path) : files.move(path, join(folder, ASIDE, name)));
+      await (isAside ? files.remove(path) : files.move(path, join(directory, ASIDE, name)));
     }
   }
-  if (!isAside) await files.write(whole, "");
+  if (!isAside) await files.write(complete, "");
 }

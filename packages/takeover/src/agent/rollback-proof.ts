@@ -1,10 +1,10 @@
 /** Whether ZooKeeper can hold what a rollback gives it. ZooKeeper's command line decides, not Rookery's settings. */
 import type { ZkDigest } from "@rookery/zookeeper-files";
-import type { Disks } from "../host.ts";
+import type { Disks, Loaded } from "../host.ts";
 import type { Settings } from "../settings.ts";
 import { refusal } from "../takeover-error.ts";
 import { type Capacity, capacityOf, withFlags } from "../zookeeper/launch.ts";
-import { configOf } from "../zookeeper/trial-load.ts";
+import { configOf } from "../zookeeper/test-load.ts";
 import type { Launch, TakeoverRecord } from "./stage-file.ts";
 
 const UNKNOWN: Launch = { command: [], folder: "", variables: {}, output: undefined, unit: undefined };
@@ -18,14 +18,25 @@ export interface Written {
 
 /** The command line with which ZooKeeper will start. Undefined if this host cannot know it, or cannot run it. */
 function nextLaunch({ jvmFlags, triesLoad, startCommand }: Settings, { launch }: TakeoverRecord): Launch | undefined {
-  // The operator turns the trial off when the start command no longer does what was recorded.
+  // The operator turns the test load off when the start command no longer does what was recorded.
   if (launch === undefined || launch.isContained === true || (triesLoad === false && startCommand !== undefined))
     return undefined;
   return withFlags(launch, jvmFlags);
 }
 
-export function canTryLoad({ settings, old }: Disks, record: TakeoverRecord): boolean {
-  return old.tryLoad !== undefined && settings.triesLoad !== false && nextLaunch(settings, record) !== undefined;
+type Loader = (snapshot: string, signal: AbortSignal) => Promise<Loaded>;
+
+/** Undefined if no ZooKeeper can be started for a test load. */
+function loaderOf({ settings, old }: Disks, record: TakeoverRecord): Loader | undefined {
+  if (settings.triesLoad === false) return undefined;
+  // mutation: test-load-in-sidecar
+  if (settings.hasTestLoadSidecar === true) return old.tryLoadInSidecar?.bind(old);
+  const launch = nextLaunch(settings, record);
+  return launch && old.tryLoad?.bind(old, launch);
+}
+
+export function canTryLoad(disks: Disks, record: TakeoverRecord): boolean {
+  return loaderOf(disks, record) !== undefined;
 }
 
 export async function capacityFor(settings: Settings, record: TakeoverRecord): Promise<Capacity> {
@@ -45,12 +56,13 @@ export async function proveLoad(
   { path, znodes, digest }: Written,
   signal: AbortSignal,
 ): Promise<void> {
-  const { settings, old } = disks;
-  const launch = canTryLoad(disks, record) ? nextLaunch(settings, record) : undefined;
-  const loaded = launch && (await old.tryLoad?.(launch, path, signal));
+  const { settings } = disks;
+  const loaded = await loaderOf(disks, record)?.(path, signal);
   if (loaded === undefined) return;
   if (loaded.znodes !== znodes)
-    throw refusal(`In a trial, ZooKeeper kept ${loaded.znodes} of ${znodes} znodes. Check its flags and its zoo.cfg.`);
+    throw refusal(
+      `In the test load, ZooKeeper kept ${loaded.znodes} of ${znodes} znodes. Check its flags and its zoo.cfg.`,
+    );
   if (settings.comparesDigests && loaded.digest !== undefined && !digest.matches(loaded.digest))
-    throw refusal("In a trial, ZooKeeper's tree had another digest than Rookery's.");
+    throw refusal("In the test load, ZooKeeper's digest differed from Rookery's.");
 }

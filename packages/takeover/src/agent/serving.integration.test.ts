@@ -3,17 +3,17 @@ import { connect } from "@rookery/client";
 import { STATE_TABLES, startServer } from "@rookery/server";
 import { openMemoryEngine } from "@rookery/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { MARKED, StoppedHost } from "../../test/stopped-host.ts";
-import type { Order } from "../control-messages.ts";
+import { StoppedHost, WITH_CUTOVER } from "../../test/stopped-host.ts";
+import type { Command } from "../control-messages.ts";
 import { ControlZnodes } from "../control-znodes.ts";
 import type { Member } from "../host.ts";
-import { isFenced, snapshotFolder } from "../zookeeper/fence.ts";
+import { isFenced, snapshotDirectory } from "../zookeeper/fence.ts";
 import { rejoinTakeover } from "./rejoin.ts";
 import { runTakeover } from "./run.ts";
 import { readRecord } from "./stage-file.ts";
 
 const GOES_ON = new AbortController().signal;
-const PATIENCE = { timeout: 60_000 };
+const TIMEOUT = { timeout: 60_000 };
 
 /** One real server holds the znodes. */
 async function ensemble(maxClientConnections = 0) {
@@ -28,15 +28,15 @@ async function ensemble(maxClientConnections = 0) {
   };
   onTestFinished(() => server.stop());
   const control = new ControlZnodes(await session(), "a:b");
-  const give = async (order: Order) => expect(await control.give(order, await control.read())).toBe(true);
-  return { engine, server, session, control, give };
+  const issue = async (command: Command) => expect(await control.issue(command, await control.read())).toBe(true);
+  return { engine, server, session, control, issue };
 }
 
 describe("a member that prepares a rollback", () => {
   async function attended(early: readonly number[]) {
-    const { session, control, give } = await ensemble();
+    const { session, control, issue } = await ensemble();
     await control.open();
-    const host = Object.assign(await StoppedHost.with(MARKED, 1), { connect: session });
+    const host = Object.assign(await StoppedHost.with(WITH_CUTOVER, 1), { connect: session });
     await runTakeover(host, GOES_ON);
     const stop = new AbortController();
     const engine = await host.openEngine();
@@ -51,24 +51,24 @@ describe("a member that prepares a rollback", () => {
       scaleConnectionLimits: (factor) => void calls.push(`limits × ${factor}`),
       stop: async () => void calls.push("stop"),
     };
-    await give({ kind: "prepare", id: "back", servers: [1, 2, 3], early });
+    await issue({ kind: "prepare", id: "back", servers: [1, 2, 3], early });
     const attending = runTakeover(Object.assign(host, { startMember: async () => member }), stop.signal);
     onTestFinished(async () => {
       stop.abort();
       await attending;
     });
     const own = async () => (await control.read()).statuses.get(1);
-    await expect.poll(async () => (await own())?.isProved, PATIENCE).toBe(true);
+    await expect.poll(async () => (await own())?.isProved, TIMEOUT).toBe(true);
     const say = async (id: number, isProved: boolean) =>
       control.say({ id, address: `server-${id}`, stage: "preparing", order: "back", isProved }, await control.read());
-    return { calls, give, own, say };
+    return { calls, issue, own, say };
   }
 
-  // kills mutation: room-for-moved-clients
-  it("admits the clients of the early servers, and serves on without a restart when it is called off", async () => {
-    const { calls, give, own } = await attended([2, 3]);
-    await give({ kind: "stay", id: "back", why: "" });
-    await expect.poll(async () => (await own())?.stage, PATIENCE).toBe("serving");
+  // kills mutation: limits-for-moved-clients
+  it("admits the clients of the early servers, and serves on without a restart when it is aborted", async () => {
+    const { calls, issue, own } = await attended([2, 3]);
+    await issue({ kind: "stay", id: "back", why: "" });
+    await expect.poll(async () => (await own())?.stage, TIMEOUT).toBe("serving");
     expect(calls).toEqual(["limits × 3", "limits × 1"]);
   });
 
@@ -78,7 +78,7 @@ describe("a member that prepares a rollback", () => {
     await say(3, false);
     expect(calls).not.toContain("close ports");
     await say(3, true);
-    await expect.poll(() => calls, PATIENCE).toContain("close ports");
+    await expect.poll(() => calls, TIMEOUT).toContain("close ports");
   });
 
   it("has a server whose limit of connections grows", async () => {
@@ -91,12 +91,12 @@ describe("a member that prepares a rollback", () => {
 describe("a server whose data directory was replaced or restored", () => {
   const GO = { kind: "go", id: "go", first: [], rest: [], leader: 1, isDry: false } as const;
 
-  async function rejoins(order: Order | undefined, login: string | undefined, isReplaced = true) {
-    const { engine, server, control, give } = await ensemble();
-    if (order !== undefined) await control.open().then(() => give(order));
+  async function rejoins(command: Command | undefined, credentials: string | undefined, isReplaced = true) {
+    const { engine, server, control, issue } = await ensemble();
+    if (command !== undefined) await control.open().then(() => issue(command));
     await server.commit();
-    const host = await StoppedHost.with(MARKED, 1, { login });
-    if (isReplaced) rmSync(snapshotFolder(host.settings), { recursive: true });
+    const host = await StoppedHost.with(WITH_CUTOVER, 1, { login: credentials });
+    if (isReplaced) rmSync(snapshotDirectory(host.settings), { recursive: true });
     return { host, hasRejoined: await rejoinTakeover(host, engine.state) };
   }
 
@@ -108,13 +108,13 @@ describe("a server whose data directory was replaced or restored", () => {
   });
 
   // kills mutation: no-rejoin-into-rollback
-  it.each<[string, Order | undefined, string | undefined, boolean?]>([
+  it.each<[string, Command | undefined, string | undefined, boolean?]>([
     ["without a takeover", undefined, "a:b"],
     ["after `finish --here`", GO, "a:b", false],
     ["without credentials", GO, undefined],
     ["with the command of an old rollback", { kind: "return", id: "back", servers: [1] }, "a:b"],
-  ])("stays an ordinary server %s", async (_, order, login, isReplaced) => {
-    const { host, hasRejoined } = await rejoins(order, login, isReplaced);
+  ])("stays an ordinary server %s", async (_, command, credentials, isReplaced) => {
+    const { host, hasRejoined } = await rejoins(command, credentials, isReplaced);
     expect([hasRejoined, await readRecord(host.settings.dataDir)]).toEqual([false, undefined]);
   });
 });

@@ -1,18 +1,18 @@
-/** What a server has written down of its takeover. After a crash, it finds its step from this and from its engine's meta record. */
+/** The durable state of a server's takeover. After a crash, it finds its step from this and from its engine's meta record. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Files } from "../durable-files.ts";
 import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 
-/** The folder in the data folder. */
-export const TAKEOVER_FOLDER = "takeover";
+/** A subdirectory of the data directory. */
+export const TAKEOVER_DIRECTORY = "takeover";
 
 export type Stage =
   /** ZooKeeper did not run at the first look, and its files are being read. Nothing is decided. */
   | "reading"
   /** The vote is ZooKeeper's. Rookery's data is a copy, and has only what ZooKeeper has committed. */
   | "following"
-  /** ZooKeeper does not run and may be fenced, while this server makes the mark through the others. No member has run. */
+  /** ZooKeeper does not run and may be fenced, while this server sets the cutover zxid through the others. No member has run. */
   | "marking"
   /** ZooKeeper may have been stopped. The vote is Rookery's if the meta record says that the disk belongs. */
   | "taking"
@@ -36,20 +36,20 @@ const STAGES: readonly Stage[] = [
   "returned",
 ];
 
-/** The point in ZooKeeper's history at which all copies begin. */
-export interface Mark {
+/** The cutover zxid: the point in ZooKeeper's history at which all copies begin. */
+export interface Cutover {
   /** In hexadecimal digits behind `0x`. */
   readonly zxid: string;
   readonly timeMs: number;
-  /** Random. The identities of the founders' disks follow from it. */
+  /** Random. The identities of the initial members' disks are derived from it. */
   readonly secret: string;
-  /** The id of the server that has made the mark in order to be a blank voter. */
+  /** The id of the server that has set the cutover zxid in order to be a blank voter. */
   readonly blank?: number | undefined;
 }
 
 /** The state with which a copy has begun. */
 export interface Base {
-  readonly mark: Mark;
+  readonly mark: Cutover;
   /** Rookery's own digest of that state. Undefined for a blank voter, which has no copy and gets the state from its first leader. */
   readonly digest: number | undefined;
   /** Whether ZooKeeper writes digests. */
@@ -71,18 +71,18 @@ export interface Launch {
 
 export interface TakeoverRecord {
   readonly stage: Stage;
-  /** Whether the server runs alone. With other settings, it would count its votes wrongly. */
+  /** Whether the server is standalone. With other settings, it would count its votes wrongly. */
   readonly isAlone: boolean;
   /** Undefined while there is no copy. A member without one has begun with an empty disk. */
   readonly base?: Base | undefined;
-  /** In the stage `marking`: that of the mark which this server makes. It is removed before the fence is lifted. */
+  /** In the stage `marking`: that of the cutover zxid which this server makes. It is removed before the fence is lifted. */
   readonly secret?: string | undefined;
-  /** Where the other servers take clients, as they have said it. */
+  /** The client addresses that the other servers have published. */
   readonly addresses?: readonly string[] | undefined;
   readonly launch?: Launch | undefined;
-  /** The order under which the vote was taken. Undefined if it was taken without one. */
+  /** The command under which the vote was taken. Undefined if it was taken without one. */
   readonly order?: string | undefined;
-  /** An order that this server is done with. */
+  /** A command that this server is done with. */
   readonly doneWith?: string | undefined;
   /** In the stage `returning`: a fingerprint of ZooKeeper's files as they were handed over. */
   readonly handedOver?: string | undefined;
@@ -90,7 +90,7 @@ export interface TakeoverRecord {
   readonly isReclaiming?: boolean | undefined;
 }
 
-/** Undefined if no takeover has begun in this data folder. */
+/** Undefined if no takeover has begun in this data directory. */
 export async function readRecord(dataDir: string): Promise<TakeoverRecord | undefined> {
   const path = pathIn(dataDir);
   try {
@@ -100,7 +100,7 @@ export async function readRecord(dataDir: string): Promise<TakeoverRecord | unde
   } catch (error) {
     if (codeOf(error) === "ENOENT") return undefined;
     throw refusal(
-      `${path} cannot be read: ${messageOf(error)}. It says whether this server's vote is ZooKeeper's or Rookery's, so nothing is started.`,
+      `${path} cannot be read: ${messageOf(error)}. It records whether ZooKeeper or Rookery holds this server's vote, so Rookery cannot start without it.`,
     );
   }
 }
@@ -115,5 +115,5 @@ export function removeRecord(files: Files, dataDir: string): Promise<void> {
 }
 
 function pathIn(dataDir: string): string {
-  return join(dataDir, TAKEOVER_FOLDER, "stage.json");
+  return join(dataDir, TAKEOVER_DIRECTORY, "stage.json");
 }

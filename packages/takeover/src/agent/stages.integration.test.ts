@@ -10,21 +10,21 @@ import { reservePorts } from "@rookery/testkit/ports";
 import { type Change, KIND } from "@rookery/tree";
 import { BLOCKING_LOG, readLog, readZooKeeper, type ZkTransaction, zxidOf } from "@rookery/zookeeper-files";
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { at, MARKED, membersOf, StoppedHost, transactionOf, written } from "../../test/stopped-host.ts";
-import { MARK } from "../control-messages.ts";
-import { ControlZnodes, markText } from "../control-znodes.ts";
+import { at, membersOf, StoppedHost, transactionOf, WITH_CUTOVER, written } from "../../test/stopped-host.ts";
+import { CONTROL_PATH } from "../control-messages.ts";
+import { ControlZnodes, cutoverText } from "../control-znodes.ts";
 import { abandon, giveBack, loadEarly, prepare } from "../core/rollback.ts";
 import type { Settings } from "../settings.ts";
-import { isFenced, logFolder, snapshotFolder } from "../zookeeper/fence.ts";
+import { isFenced, logDirectory, snapshotDirectory } from "../zookeeper/fence.ts";
 import { Driver } from "./driver.ts";
 import { LiveCopy } from "./live-copy.ts";
 import { finishHere, giveBackHere, runTakeover } from "./run.ts";
-import { type Mark, readRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
+import { type Cutover, readRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
 
 const GOES_ON = new AbortController().signal;
 /** With this signal `serve` ends where it would begin to follow. */
 const STOPPED = AbortSignal.abort();
-const LOG = [...MARKED, written(at(1, 3)), written(at(2, 1))];
+const LOG = [...WITH_CUTOVER, written(at(1, 3)), written(at(2, 1))];
 
 const serve = (host: StoppedHost, signal = GOES_ON) => runTakeover(host, signal);
 const recordOf = async ({ settings }: StoppedHost) => (await readRecord(settings.dataDir)) as TakeoverRecord;
@@ -87,30 +87,33 @@ async function memberOf(host: StoppedHost, members: readonly EnsembleMember[]): 
 describe("a vote that is taken", () => {
   it("gives the same disk wherever the power is cut", async () => {
     const diskOf = ({ engine }: StoppedHost) => ({ meta: engine?.disk.meta, last: engine?.log.last });
-    const whole = await taken(LOG, 3);
-    expect(diskOf(whole)).toMatchObject({ meta: { belongs: true, acceptedLeader: 0 }, last: { epoch: 3, counter: 0 } });
+    const complete = await taken(LOG, 3);
+    expect(diskOf(complete)).toMatchObject({
+      meta: { belongs: true, acceptedLeader: 0 },
+      last: { epoch: 3, counter: 0 },
+    });
     const writes = await atEachWrite(
       () => StoppedHost.with(LOG, 3),
       serve,
       async (host) => {
         await serve(host);
         await expectOneOwner(host);
-        expect(diskOf(host)).toEqual(diskOf(whole));
+        expect(diskOf(host)).toEqual(diskOf(complete));
         expect(host.epochText("currentEpoch")).toMatch(/^0 .* in epoch 3/);
       },
     );
     expect(writes).toBeGreaterThan(6);
   });
 
-  it("begins at the last mark of the log, and at none that was removed", async () => {
-    const renewal = { type: "setData", path: MARK, data: Buffer.from("6".repeat(32)), version: 1 } as const;
-    const renewed = [...LOG, transactionOf(at(2, 2), renewal), written(at(2, 3), `${MARK}/order`)];
+  it("begins at the last cutover zxid of the log, and at none that was removed", async () => {
+    const renewal = { type: "setData", path: CONTROL_PATH, data: Buffer.from("6".repeat(32)), version: 1 } as const;
+    const renewed = [...LOG, transactionOf(at(2, 2), renewal), written(at(2, 3), `${CONTROL_PATH}/order`)];
     expect((await recordOf(await taken(renewed, 2))).base?.mark).toMatchObject({ zxid: "0x200000002" });
-    const removed = [...LOG, transactionOf(at(2, 2), { type: "delete", path: MARK } as Change)];
-    await expect(taken(removed, 2)).rejects.toThrow("have no mark");
+    const removed = [...LOG, transactionOf(at(2, 2), { type: "delete", path: CONTROL_PATH } as Change)];
+    await expect(taken(removed, 2)).rejects.toThrow("have no cutover znode");
   });
 
-  it("keeps a server that ran alone from starting, wherever the power is cut", async () => {
+  it("keeps a standalone server from starting, wherever the power is cut", async () => {
     const log = [written(1n), written(2n)];
     await atEachWrite(
       () => StoppedHost.with(log, 0, { members: [] }),
@@ -134,7 +137,7 @@ describe("a vote that is taken", () => {
     expect((await taken(LOG, 2)).engine?.meta.acceptedEpoch).toBeGreaterThan(1_000_000);
   });
 
-  it("founds another ensemble with another state at the mark, other votes or another login", async () => {
+  it("bootstraps another ensemble with another state at the cutover zxid, other votes or other credentials", async () => {
     const others = [
       await taken([written(at(1, 1), "/other"), ...LOG.slice(1)], 2),
       await taken(LOG, 2, { members: membersOf([1, 2, 3]).map((member) => ({ ...member, weight: member.sid })) }),
@@ -160,24 +163,24 @@ describe("a vote that is taken", () => {
       says: "members of the ensemble have changed",
     },
     { what: "a state that it lacks", log: LOG, snapshot: "snapshot.200000009", says: "has a later state" },
-  ])("goes back at once when the log has $what behind the mark", async ({ log, snapshot, says }) => {
+  ])("goes back at once when the log has $what behind the cutover zxid", async ({ log, snapshot, says }) => {
     const host = await StoppedHost.with(log, 2);
-    if (snapshot !== undefined) writeFileSync(join(snapshotFolder(host.settings), snapshot), "");
+    if (snapshot !== undefined) writeFileSync(join(snapshotDirectory(host.settings), snapshot), "");
     await expect(serve(host)).rejects.toThrow(says);
     expect([await isFenced(host.settings), host.epochText("currentEpoch"), host.starts]).toEqual([false, "2", 1]);
     expect(host.engine?.disk.meta?.belongs).toBe(false);
   });
 
-  it("is not taken without a mark, with other server lines, or a second time after its data was removed", async () => {
-    const unmarked = await StoppedHost.with([written(at(1, 1))], 1);
-    await expect(serve(unmarked)).rejects.toThrow("rookery import");
-    expect([await readRecord(unmarked.settings.dataDir), await isFenced(unmarked.settings)]).toEqual([
+  it("is not taken without a cutover zxid, with other server lines, or a second time after its data was removed", async () => {
+    const withoutCutover = await StoppedHost.with([written(at(1, 1))], 1);
+    await expect(serve(withoutCutover)).rejects.toThrow("rookery import");
+    expect([await readRecord(withoutCutover.settings.dataDir), await isFenced(withoutCutover.settings)]).toEqual([
       undefined,
       false,
     ]);
     const host = await taken(LOG, 2);
-    const alone = Object.assign(await StoppedHost.with(LOG, 2), { settings: { ...host.settings, members: [] } });
-    await expect(serve(alone)).rejects.toThrow("was one of an ensemble");
+    const exclusively = Object.assign(await StoppedHost.with(LOG, 2), { settings: { ...host.settings, members: [] } });
+    await expect(serve(exclusively)).rejects.toThrow("was part of an ensemble");
     rmSync(join(host.settings.dataDir, "takeover"), { recursive: true });
     await expect(serve(host)).rejects.toThrow("must not vote again");
   });
@@ -196,7 +199,7 @@ describe("the votes of a majority", () => {
       const { ports, release } = await reservePorts(3);
       onTestFinished(release);
       const members = membersOf(ports);
-      const common = [...MARKED, written(at(1, 3))];
+      const common = [...WITH_CUTOVER, written(at(1, 3))];
       const hosts = [
         await taken([...common, written(at(1, 4))], 1, { members, sid: 1 }),
         await taken([...common, ...second], 2, { members, sid: 2 }),
@@ -216,16 +219,16 @@ describe("the votes of a majority", () => {
   );
 });
 
-describe("a stopped server without the mark, while the others serve", () => {
-  const UNMARKED = [written(at(1, 1))];
+describe("a stopped server without the cutover zxid, while the others serve", () => {
+  const WITHOUT_CUTOVER = [written(at(1, 1))];
   /** It plays ZooKeeper's other servers. */
   let others: TestEnsemble;
   let control: ControlZnodes;
   const session = () => connect(others.connectString, { auth: [{ scheme: "digest", credentials: "a:b" }] });
   const srvr = (version = "3.9.5") => `Zookeeper version: ${version}\nZxid: 0x1\nMode: follower\n`;
-  const markNow = async () => {
+  const cutoverNow = async () => {
     await control.client.sync();
-    return (await control.read()).mark;
+    return (await control.read()).cutover;
   };
 
   beforeAll(async () => {
@@ -238,7 +241,7 @@ describe("a stopped server without the mark, while the others serve", () => {
   });
   beforeEach(() => control.remove());
 
-  async function pod(settings: Partial<Settings> = {}, log: readonly ZkTransaction[] = UNMARKED) {
+  async function pod(settings: Partial<Settings> = {}, log: readonly ZkTransaction[] = WITHOUT_CUTOVER) {
     return Object.assign(await StoppedHost.with(log, 1, settings), { connect: session, ask: async () => srvr() });
   }
 
@@ -252,27 +255,27 @@ describe("a stopped server without the mark, while the others serve", () => {
   }
 
   /** T4. */
-  async function expectFencedUnderItsMark(host: StoppedHost): Promise<void> {
-    const [record, mark] = [await readRecord(host.settings.dataDir), await markNow()];
-    if (mark === undefined || ![record?.secret, record?.base?.mark.secret].includes(mark.secret)) return;
+  async function expectFencedUnderItsCutover(host: StoppedHost): Promise<void> {
+    const [record, cutover] = [await readRecord(host.settings.dataDir), await cutoverNow()];
+    if (cutover === undefined || ![record?.secret, record?.base?.mark.secret].includes(cutover.secret)) return;
     expect(host.epochText("currentEpoch")).toMatch(/^0 .* in epoch 1/);
-    expect(readdirSync(logFolder(host.settings))).toContain(BLOCKING_LOG);
+    expect(readdirSync(logDirectory(host.settings))).toContain(BLOCKING_LOG);
   }
 
   // kills mutation: fence-before-cutover
-  it("is fenced before it makes the mark, and is a founder with an empty log, wherever the power is cut", async () => {
+  it("is fenced before it sets the cutover zxid, and is an initial member with an empty log, wherever the power is cut", async () => {
     const writes = await atEachWrite(
       () => control.remove().then(() => pod()),
       serve,
       async (host) => {
-        await expectFencedUnderItsMark(host);
-        const before = await markNow();
+        await expectFencedUnderItsCutover(host);
+        const before = await cutoverNow();
         await serve(host);
         await expectOneOwner(host);
-        await expectFencedUnderItsMark(host);
-        const mark = await markNow();
-        expect(mark).toMatchObject({ ...before, blank: 1 });
-        expect((await recordOf(host)).base?.mark).toEqual(mark);
+        await expectFencedUnderItsCutover(host);
+        const cutover = await cutoverNow();
+        expect(cutover).toMatchObject({ ...before, blank: 1 });
+        expect((await recordOf(host)).base?.mark).toEqual(cutover);
         expect([host.engine?.disk.meta?.belongs, host.engine?.log.last.index]).toEqual([true, 0]);
       },
     );
@@ -280,7 +283,7 @@ describe("a stopped server without the mark, while the others serve", () => {
   });
 
   // kills mutation: forget-cutover
-  it("forgets a mark that it gives up before ZooKeeper can start again, wherever the power is cut", async () => {
+  it("forgets a cutover zxid that it gives up before ZooKeeper can start again, wherever the power is cut", async () => {
     const failing = async () => {
       await control.remove();
       const host = await pod();
@@ -292,28 +295,32 @@ describe("a stopped server without the mark, while the others serve", () => {
       (host) => serve(host).catch((error) => (error.code === "REFUSED" ? undefined : Promise.reject(error))),
       async (host) => {
         last = host;
-        await expectFencedUnderItsMark(host);
+        await expectFencedUnderItsCutover(host);
       },
     );
     const host = Object.assign(last as StoppedHost, { ask: async () => srvr() });
     expect([await isFenced(host.settings), host.epochText("currentEpoch")]).toEqual([false, "1"]);
-    const given = await markNow();
+    const given = await cutoverNow();
     await serve(host);
     expect([given?.blank, (await recordOf(host)).base?.mark.secret === given?.secret]).toEqual([1, false]);
   });
 
-  it("serves with a server that has the mark, and gets from it all that was written", async () => {
+  it("serves with a server that has the cutover zxid, and gets from it all that was written", async () => {
     const { ports, release } = await reservePorts(3);
     onTestFinished(release);
     const members = membersOf(ports);
     const blank = await pod({ members, sid: 3 });
     await serve(blank);
-    const { zxid, secret } = (await markNow()) as Mark;
+    const { zxid, secret } = (await cutoverNow()) as Cutover;
     const [epoch, counter] = [Number(BigInt(zxid) >> 32n), Number(BigInt(zxid) & 0xffff_ffffn)];
     const before = Array.from({ length: counter - 1 }, (_, n) => written(at(epoch, n + 1)));
-    const log = [...before, written(BigInt(zxid), MARK, markText(secret, 3)), written(at(epoch, counter + 1), "/last")];
-    const marked = await taken(log, epoch, { members, sid: 1 });
-    const servers = await Promise.all([blank, marked].map((host) => memberOf(host, members)));
+    const log = [
+      ...before,
+      written(BigInt(zxid), CONTROL_PATH, cutoverText(secret, 3)),
+      written(at(epoch, counter + 1), "/last"),
+    ];
+    const readActive = await taken(log, epoch, { members, sid: 1 });
+    const servers = await Promise.all([blank, readActive].map((host) => memberOf(host, members)));
     await Promise.all(servers.map(({ serving }) => serving));
     await using zk = await connect(`127.0.0.1:${servers[0]?.address.port}`);
     const { children } = await retry(() => zk.getChildren("/"));
@@ -321,7 +328,7 @@ describe("a stopped server without the mark, while the others serve", () => {
   });
 
   // kills mutation: own-cutover-only
-  it("is the only blank voter, though another makes a mark at the same moment", async () => {
+  it("is the only blank voter, though another sets a cutover zxid at the same time", async () => {
     const host = await pod();
     const { stop } = host.old;
     host.old.stop = async () => {
@@ -332,44 +339,44 @@ describe("a stopped server without the mark, while the others serve", () => {
     };
     const members = membersOf([1, 2, 3]).map((member) => ({ ...member, clientPort: member.sid }));
     Object.assign(host, { settings: { ...host.settings, members } });
-    expect(await waiting(host)).toContain("another server has made the mark");
-    expect((await markNow())?.blank).toBe(2);
+    expect(await waiting(host)).toContain("another server has set the cutover zxid");
+    expect((await cutoverNow())?.blank).toBe(2);
   });
 
-  it("sets no mark over one that has come since it looked", async () => {
+  it("sets no cutover zxid over one that has come since it looked", async () => {
     for (const begin of [() => control.remove(), () => control.open()]) {
       await begin();
       const view = await control.read();
-      await control.replace(view, markText("1".repeat(32), 1));
-      await control.replace(view, markText("2".repeat(32), 2));
-      expect((await markNow())?.blank).toBe(1);
+      await control.replace(view, cutoverText("1".repeat(32), 1));
+      await control.replace(view, cutoverText("2".repeat(32), 2));
+      expect((await cutoverNow())?.blank).toBe(1);
     }
   });
 
-  it("leaves a mark alone on which another server follows, and replaces one that nobody uses", async () => {
+  it("leaves a cutover zxid alone on which another server follows, and replaces one that nobody uses", async () => {
     await control.open();
     await control.say({ id: 2, address: "127.0.0.1:2", stage: "following" }, await control.read());
-    expect(await waiting(await pod())).toContain("another server has made the mark");
-    await control.client.delete(`${MARK}/server-2`);
-    await serve(await pod({}, MARKED));
-    expect((await markNow())?.blank).toBe(1);
+    expect(await waiting(await pod())).toContain("another server has set the cutover zxid");
+    await control.client.delete(`${CONTROL_PATH}/server-2`);
+    await serve(await pod({}, WITH_CUTOVER));
+    expect((await cutoverNow())?.blank).toBe(1);
   });
 
   it.each([
-    { settings: { login: undefined }, says: "takeover.login is not set" },
+    { settings: { login: undefined }, says: "takeover.credentials is not set" },
     {
       settings: { members: membersOf([1, 2, 3]).map((member) => ({ ...member, weight: member.sid === 1 ? 3 : 1 })) },
       says: "its vote alone is a majority",
     },
   ])("waits without a vote if $says", async ({ settings, says }) => {
     expect(await waiting(await pod(settings))).toContain(says);
-    expect(await markNow()).toBeUndefined();
+    expect(await cutoverNow()).toBeUndefined();
   });
 
   it("is refused with other server lines than ZooKeeper has, and leaves nothing behind", async () => {
     const host = await pod({ members: membersOf([1, 2, 3, 4, 5]) });
     await expect(serve(host)).rejects.toThrow("ZooKeeper counts other votes");
-    const left = [await readRecord(host.settings.dataDir), await isFenced(host.settings), await markNow()];
+    const left = [await readRecord(host.settings.dataDir), await isFenced(host.settings), await cutoverNow()];
     expect(left).toEqual([undefined, false, undefined]);
   });
 
@@ -416,7 +423,7 @@ describe("a copy", () => {
   it("is given up at the first transaction behind which ZooKeeper has another digest", async () => {
     const last = written(at(1, 3));
     const host = await StoppedHost.with(
-      [...MARKED, { ...last, body: Buffer.concat([last.body, Buffer.from("000000020000000000000007", "hex")]) }],
+      [...WITH_CUTOVER, { ...last, body: Buffer.concat([last.body, Buffer.from("000000020000000000000007", "hex")]) }],
       1,
     );
     await host.importBase({ zxid: "0x100000002", timeMs: 0, secret: "5".repeat(32) }, GOES_ON);
@@ -448,7 +455,7 @@ describe("a vote that is released", () => {
     );
   });
 
-  it.each(["release", "return"] as const)("leaves no trace in a folder that has no takeover: %s", async (how) => {
+  it.each(["release", "return"] as const)("leaves no trace in a directory that has no takeover: %s", async (how) => {
     const host = await StoppedHost.with(LOG, 2);
     await expect(giveBackHere(host, how)).rejects.toThrow("No takeover has begun");
     expect(host.hasData()).toBe(false);
@@ -466,7 +473,7 @@ describe("a vote that is returned", () => {
   const member = async (log = LOG) => promised(await taken(log, 3), 2 ** 30);
 
   // kills mutation: record-rollback-first
-  it("brings ZooKeeper the whole log and both epochs, wherever the power is cut", async () => {
+  it("brings ZooKeeper the full log and both epochs, wherever the power is cut", async () => {
     await atEachWrite(
       member,
       (host) => giveBackHere(host, "return"),
@@ -476,7 +483,7 @@ describe("a vote that is returned", () => {
         expect([host.epochText("currentEpoch"), host.epochText("acceptedEpoch")]).toEqual(["3", `${2 ** 30}`]);
         expect(await pathsFor(host)).toEqual(["100000001", "100000003", "200000001"]);
         expect([await isFenced(host.settings), host.starts]).toEqual([false, 1]);
-        expect(readdirSync(join(logFolder(host.settings), "before-rookery"))).toEqual(["log.100000001"]);
+        expect(readdirSync(join(logDirectory(host.settings), "before-rookery"))).toEqual(["log.100000001"]);
         await expect(serve(host)).rejects.toThrow("rookery takeover finish");
       },
     );
@@ -486,7 +493,7 @@ describe("a vote that is returned", () => {
     const host = await member();
     await giveBackHere(host, "return");
     const zxids = [];
-    for await (const { zxid } of readLog(createReadStream(join(logFolder(host.settings), "log.100000003")), "log"))
+    for await (const { zxid } of readLog(createReadStream(join(logDirectory(host.settings), "log.100000003")), "log"))
       zxids.push(zxid);
     expect(zxids).toEqual([at(1, 2), at(1, 3), at(2, 1)]);
   });
@@ -494,7 +501,7 @@ describe("a vote that is returned", () => {
   it("leaves ZooKeeper's files alone once ZooKeeper may have gone on", async () => {
     const host = await member();
     await giveBackHere(host, "return");
-    writeFileSync(join(snapshotFolder(host.settings), "acceptedEpoch"), "2000000000");
+    writeFileSync(join(snapshotDirectory(host.settings), "acceptedEpoch"), "2000000000");
     await writeRecord(host.files, host.settings.dataDir, { ...(await recordOf(host)), stage: "returning" });
     await serve(host);
     expect(host.epochText("acceptedEpoch")).toBe("2000000000");
@@ -502,7 +509,7 @@ describe("a vote that is returned", () => {
 
   it("is refused with a time to live that ZooKeeper would not know, and stays the member's", async () => {
     const host = await member([...LOG, written(at(2, 2), "/ttl", "", KIND.ttl)]);
-    await expect(giveBackHere(host, "return")).rejects.toThrow("/ttl has a time to live");
+    await expect(giveBackHere(host, "return")).rejects.toThrow("/ttl is a TTL znode");
     expect((await recordOf(host)).stage).toBe("taken");
     await expectOneOwner(host);
   });
@@ -517,7 +524,7 @@ describe("a vote that is returned", () => {
       await driver.run(agent.engine());
       onTestFinished(() => driver.run(agent.closeEngine()));
       await driver.run(prepare(agent));
-      const barrier = join(logFolder(host.settings), "log.100000002");
+      const barrier = join(logDirectory(host.settings), "log.100000002");
       let read: Promise<unknown> = Promise.resolve();
       host.old.start = async () => {
         host.isZooKeeperRunning = true;
@@ -533,8 +540,8 @@ describe("a vote that is returned", () => {
       await driver.run(loadEarly(agent));
       expect(await isFenced(host.settings)).toBe(true);
       await driver.run(end === "abandoned" ? abandon(agent) : giveBack(agent));
-      const whole = { length: 16, runs: true, epoch: "3", paths: ["100000001", "100000003", "200000001"] };
-      expect(await read).toEqual(end === "abandoned" ? { length: 0, runs: false } : whole);
+      const complete = { length: 16, runs: true, epoch: "3", paths: ["100000001", "100000003", "200000001"] };
+      expect(await read).toEqual(end === "abandoned" ? { length: 0, runs: false } : complete);
       expect(existsSync(barrier)).toBe(false);
     },
   );
@@ -544,7 +551,7 @@ describe("the end of a takeover", () => {
   it("removes ZooKeeper's old files and keeps it from starting, and the vote can still go back", async () => {
     const host = await promised(await taken(LOG, 3), 2 ** 30);
     expect(await finishHere(host)).toBe("Rookery");
-    expect(readdirSync(snapshotFolder(host.settings)).sort()).toEqual(["acceptedEpoch", "currentEpoch"]);
+    expect(readdirSync(snapshotDirectory(host.settings)).sort()).toEqual(["acceptedEpoch", "currentEpoch"]);
     expect(await isFenced(host.settings)).toBe(true);
     await giveBackHere(host, "return");
     expect(await finishHere(host)).toBe("ZooKeeper");

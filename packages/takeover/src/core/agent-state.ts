@@ -2,7 +2,7 @@
 import { isCoordinationError } from "@rookery/client";
 import type { TakeoverRecord } from "../agent/stage-file.ts";
 import type { Answer, Missing, Status, View } from "../control-messages.ts";
-import { isAlone, othersAddresses, ownAddress, ownId, type Settings } from "../settings.ts";
+import { isStandalone, othersAddresses, ownAddress, ownId, type Settings } from "../settings.ts";
 import { messageOf } from "../takeover-error.ts";
 import { type Observed, perform, type Task, waitUntil } from "./machine.ts";
 import type { EngineFacts } from "./operations.ts";
@@ -39,7 +39,7 @@ export class AgentState implements Observed {
   readonly copy: CopyProgress = { applied: 0n, levelMs: 0, isImporting: false };
   /** Of the snapshot that ZooKeeper is known to take. */
   snapshotIndex: number | undefined;
-  /** What is in the way, as the other hosts are told. */
+  /** What blocks the takeover, as published to the other hosts. */
   problem: string | undefined;
   /** Why the vote that was taken last went back by itself. */
   failure: string | undefined;
@@ -51,7 +51,7 @@ export class AgentState implements Observed {
   constructor(settings: Settings, capabilities: Capabilities) {
     this.settings = settings;
     this.capabilities = capabilities;
-    this.record = { stage: "reading", isAlone: isAlone(settings) };
+    this.record = { stage: "reading", isAlone: isStandalone(settings) };
   }
 
   get id(): number {
@@ -61,8 +61,9 @@ export class AgentState implements Observed {
   /** Where the other servers take clients. */
   get others(): readonly string[] {
     const { settings } = this;
-    const said = this.record.addresses ?? [];
-    const all = said.length >= settings.members.length - 1 ? said : [...said, ...othersAddresses(settings)];
+    const published = this.record.addresses ?? [];
+    const all =
+      published.length >= settings.members.length - 1 ? published : [...published, ...othersAddresses(settings)];
     const own = ownAddress(settings);
     return [...new Set(all)].filter((address) => address !== own);
   }
@@ -94,17 +95,28 @@ export class AgentState implements Observed {
     return yield* perform("canStartZooKeeper", this.record.launch);
   }
 
-  /** Tells the other hosts how this server does, and notes where they are. */
-  *publish(stage: Status["stage"], order: string | undefined, view: View, timeoutMs?: number): Task<void> {
+  /** Publishes this server's status, and records the other hosts' addresses. */
+  *publish(stage: Status["stage"], command: string | undefined, view: View, timeoutMs?: number): Task<void> {
     const { id, problem, answer, isProved, missing } = this;
     const { checksLinks } = this.capabilities;
     const address = ownAddress(this.settings);
-    const status = { id, address, stage, order, problem, answer, checksLinks, isProved, relays: true, missing };
+    const status = {
+      id,
+      address,
+      stage,
+      order: command,
+      problem,
+      answer,
+      checksLinks,
+      isProved,
+      relays: true,
+      missing,
+    };
     yield* perform("publishStatus", status, view, timeoutMs);
     const known = this.record.addresses ?? [];
-    const said = [...view.statuses.values()].filter((status) => status.id !== id).map((status) => status.address);
-    if (said.every((one) => known.includes(one))) return;
-    yield* this.write({ addresses: [...new Set([...said, ...known])].slice(0, this.settings.members.length - 1) });
+    const published = [...view.statuses.values()].filter((status) => status.id !== id).map((status) => status.address);
+    if (published.every((one) => known.includes(one))) return;
+    yield* this.write({ addresses: [...new Set([...published, ...known])].slice(0, this.settings.members.length - 1) });
   }
 
   /** Logs each problem once. */

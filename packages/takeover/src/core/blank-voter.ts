@@ -1,12 +1,12 @@
 /**
- * The stage `marking`: a stopped server makes the mark through the servers that still serve, and becomes a blank voter. That is a founder with
- * an empty log. Its own files can never have the mark, and it needs none of them.
+ * The stage `marking`: a stopped server sets the cutover zxid through the servers that still serve, and becomes a blank voter. That is an initial member with
+ * an empty log. Its own files can never have the cutover zxid, and it needs none of them.
  *
- * **Invariant** (T4): a blank voter was fenced before its mark was made, has seen that mark committed, and has been fenced since. So all that it
- * has acknowledged lies below the mark, and each later write is on a quorum without it. Every quorum with it has a log with all of these.
+ * **Invariant** (T4): a blank voter was fenced before its cutover zxid was made, has seen that cutover zxid committed, and has been fenced since. So all that it
+ * has acknowledged lies below the cutover zxid, and each later write is on a quorum without it. Every quorum with it has a log with all of these.
  */
 import { isCoordinationError } from "@rookery/client";
-import type { Mark } from "../agent/stage-file.ts";
+import type { Cutover } from "../agent/stage-file.ts";
 import type { Finding, View } from "../control-messages.ts";
 import { isQuorum, othersAddresses, serversOf } from "../settings.ts";
 import { refusal } from "../takeover-error.ts";
@@ -20,7 +20,7 @@ import { liftFence, stopForGood } from "./take-vote.ts";
 const TRIES = 5;
 const RETRY_MS = 200;
 
-/** What the other servers say to `srvr`. Undefined stands for one that does not serve. */
+/** The other servers' replies to `srvr`. Undefined stands for one that does not serve. */
 export type Others = readonly (Srvr | undefined)[];
 
 export function askOthers({ settings }: AgentState): Task<Others> {
@@ -43,73 +43,77 @@ export function areAllZooKeeper(others: Others): boolean {
 }
 
 /**
- * Enters the stage, if this server may make the mark. Otherwise the result is the reason why not.
+ * Enters the stage, if this server may set the cutover zxid. Otherwise the result is the reason why not.
  * @throws {@link TakeoverError} `REFUSED` if the ensemble cannot be taken over.
  */
 export function* beginMarking(agent: AgentState, others: Others): Task<string | undefined> {
   const { settings } = agent;
   const srvr = others.find((one) => one !== undefined);
   if (srvr === undefined) return "no other server serves";
-  // Nothing has read the ACLs, so nothing shows that any client may give orders.
-  if (settings.login === undefined) return "takeover.login is not set";
+  // The ACLs have not been read, so unauthenticated commands cannot be assumed to be harmless.
+  if (settings.login === undefined) return "takeover.credentials is not set";
   if (isQuorum(serversOf(settings), [agent.id])) return "its vote alone is a majority";
   try {
-    if (!isFree(agent, yield* readControl(agent), others)) return "another server has made the mark";
+    if (!isFree(agent, yield* readControl(agent), others)) return "another server has set the cutover zxid";
     yield* refuseObstacles(agent, srvr);
   } catch (error) {
     if (isCoordinationError(error, "NO_AUTH")) throw refusal(deniedText(settings, error));
     if (!isUnanswered(error)) throw error;
-    return "no other server gives a session";
+    return "no other server accepts a session";
   }
   yield* agent.write({ stage: "marking", secret: yield* perform("newSecret") });
   return undefined;
 }
 
 /** Leaves the stage for `taking`, or for `reading` with the fence lifted. */
-export function* makeMark(agent: AgentState): Task<void> {
+export function* makeCutover(agent: AgentState): Task<void> {
   const { secret } = agent.record;
-  let mark: Mark | undefined;
+  let cutover: Cutover | undefined;
   try {
     if (secret !== undefined) {
       // mutation: fence-before-cutover
       yield* stopForGood();
-      mark = yield* committedMark(agent, secret);
+      cutover = yield* committedCutover(agent, secret);
     }
   } finally {
-    if (mark === undefined) {
-      // The secret goes first. A mark with it may still come, and must not count once ZooKeeper could have run here.
+    if (cutover === undefined) {
+      // The secret goes first. A cutover zxid with it may still come, and must not count once ZooKeeper could have run here.
       // mutation: forget-cutover
       yield* agent.write({ secret: undefined });
       yield* liftFence();
       yield* agent.write({ stage: "reading" });
     }
   }
-  if (mark === undefined) return;
+  if (cutover === undefined) return;
   yield* perform("removeData");
-  yield* agent.write({ stage: "taking", secret: undefined, base: { mark, digest: undefined, hasDigests: false } });
+  yield* agent.write({
+    stage: "taking",
+    secret: undefined,
+    base: { mark: cutover, digest: undefined, hasDigests: false },
+  });
   yield* perform(
     "say",
-    `Rookery has the vote of server ${agent.id}. It serves when a majority of the servers is Rookery's.`,
+    `Rookery has the vote of server ${agent.id}. It serves once a majority of the servers run Rookery.`,
   );
 }
 
-/** The mark with this secret. Undefined if another server was first, or if no answer comes. */
-function* committedMark(agent: AgentState, secret: string): Task<Mark | undefined> {
+/** The cutover zxid with this secret. Undefined if another server was first, or if no answer comes. */
+function* committedCutover(agent: AgentState, secret: string): Task<Cutover | undefined> {
   for (let tries = 0; tries < TRIES && !agent.isStopping; tries++) {
     try {
       let view = yield* readControl(agent);
       const others = yield* askOthers(agent);
       const srvr = others.find((one) => one !== undefined);
       if (srvr !== undefined) {
-        if (view.mark?.secret !== secret && isFree(agent, view, others)) {
-          yield* perform("replaceMark", view, secret);
+        if (view.cutover?.secret !== secret && isFree(agent, view, others)) {
+          yield* perform("replaceCutover", view, secret);
           view = yield* readControl(agent);
         }
         // mutation: own-cutover-only
-        if (view.mark?.secret !== secret) return undefined;
-        // The members may have changed since the first look. A change behind the mark shows in the others' logs.
+        if (view.cutover?.secret !== secret) return undefined;
+        // The members may have changed since the first look. A change behind the cutover zxid shows in the others' logs.
         if (!srvr.isRookery) yield* refuseObstacles(agent, srvr);
-        return view.mark;
+        return view.cutover;
       }
     } catch (error) {
       if (!isUnanswered(error)) throw error;
@@ -119,10 +123,10 @@ function* committedMark(agent: AgentState, secret: string): Task<Mark | undefine
   return undefined;
 }
 
-/** Whether a new mark would make no other server's copy or vote useless. */
-function isFree({ id }: AgentState, { mark, statuses }: View, others: Others): boolean {
+/** Whether a new cutover zxid would make no other server's copy or vote useless. */
+function isFree({ id }: AgentState, { cutover, statuses }: View, others: Others): boolean {
   if (others.some((one) => one?.isRookery === true)) return false;
-  return mark === undefined || (areAllZooKeeper(others) && [...statuses.keys()].every((one) => one === id));
+  return cutover === undefined || (areAllZooKeeper(others) && [...statuses.keys()].every((one) => one === id));
 }
 
 function* readControl(agent: AgentState): Task<View> {
@@ -138,5 +142,5 @@ function* refuseObstacles(agent: AgentState, srvr: Srvr): Task<void> {
 
 export function refuseStops(findings: readonly Finding[]): void {
   const stops = findings.filter(({ level }) => level === "stop");
-  if (stops.length > 0) throw refusal(`No vote is taken:\n${stops.map(({ text }) => `  ${text}`).join("\n")}`);
+  if (stops.length > 0) throw refusal(`The takeover is refused:\n${stops.map(({ text }) => `  ${text}`).join("\n")}`);
 }

@@ -1,13 +1,13 @@
-/** What `go` and `return` decide from the servers' answers. `operator/` asks the servers, gives the order, and watches. */
+/** What `go` and `return` decide from the servers' answers. `operator/` asks the servers, issues the command, and watches. */
 import {
   type Answer,
+  blockers,
   earlyOnes,
-  fitOnEarly,
+  earlyServersHoldAll,
   type Go,
   holdAllClients,
   isMember,
   leads,
-  objections,
   type Prepare,
   pauseOfReturn,
   plan,
@@ -27,13 +27,13 @@ export interface Survey {
   readonly present: readonly number[];
   readonly view: View;
   readonly question: string;
-  /** For the new order. */
+  /** For the new command. */
   readonly id: string;
   /** Takes the lines for the operator. */
   readonly say: (line: string) => void;
 }
 
-export interface ReturnWishes {
+export interface ReturnOptions {
   readonly dryRun?: boolean | undefined;
   readonly atOnce?: boolean | undefined;
   readonly anyway?: boolean | undefined;
@@ -46,25 +46,25 @@ export interface ReturnWishes {
 export function planGo(survey: Survey, dryRun: boolean): Go | undefined {
   const { present, view, question, say } = survey;
   const servers = serversOf(survey.settings);
-  const found = [...objections(servers, present, view.statuses, question)];
+  const found = [...blockers(servers, present, view.statuses, question)];
   const answers = answersTo(view, present, question);
   const leader = present.find((id) => !isMember(view.statuses.get(id)) && leads(answers.get(id)));
   if (found.length === 0 && leader === undefined)
-    found.push("none of these servers leads. Stop ZooKeeper on those that are left out");
+    found.push("none of these servers is the leader. Stop ZooKeeper on the excluded ones");
   if (leader === undefined || found.length > 0)
-    throw refusal(`No vote is taken:\n${found.map((one) => `  ${one}`).join("\n")}`);
+    throw refusal(`The takeover is refused:\n${found.map((one) => `  ${one}`).join("\n")}`);
   const short = sessionsBelow((answers.get(leader) as Answer).sessions, 4000);
-  if (short > 0) say(`note ${count(short, "session")} with a timeout below 4 s may not outlast the pause.`);
+  if (short > 0) say(`note ${count(short, "session")} with a timeout below 4 s may expire during the pause.`);
   const taken = present.filter((id) => isMember(view.statuses.get(id)));
-  const whole = plan(servers, present, taken, leader);
-  const tried = whole.first.find((id) => !taken.includes(id) && answers.get(id)?.canStart === true);
+  const full = plan(servers, present, taken, leader);
+  const tried = full.first.find((id) => !taken.includes(id) && answers.get(id)?.canStart === true);
   if (dryRun && tried === undefined) {
     const why =
-      whole.first.length > taken.length ? "takeover.startCommand is not set" : "ZooKeeper needs every one of them";
-    say(`All servers are ready. No vote is taken on trial, since ${why}.`);
+      full.first.length > taken.length ? "takeover.startCommand is not set" : "ZooKeeper needs every one of them";
+    say(`All servers are ready. The dry run switches no server, since ${why}.`);
     return undefined;
   }
-  const steps = dryRun ? { first: [tried as number], rest: [], leader: undefined } : whole;
+  const steps = dryRun ? { first: [tried as number], rest: [], leader: undefined } : full;
   return { kind: "go", id: survey.id, ...steps, isDry: dryRun };
 }
 
@@ -72,7 +72,7 @@ export function planGo(survey: Survey, dryRun: boolean): Go | undefined {
  * Undefined for a dry run.
  * @throws {@link TakeoverError} `REFUSED`.
  */
-export function planReturn(survey: Survey, wishes: ReturnWishes): Prepare | undefined {
+export function planReturn(survey: Survey, options: ReturnOptions): Prepare | undefined {
   const { present, view, question, say } = survey;
   const servers = serversOf(survey.settings);
   refuseProblems(view, present);
@@ -81,15 +81,15 @@ export function planReturn(survey: Survey, wishes: ReturnWishes): Prepare | unde
   const leader = present.find((id) => leads(answers.get(id)));
   if (silent.length > 0) {
     throw refusal(
-      `Server ${silent.join(", ")} does not answer. Start it, or leave it out with --without, and later run \`rookery takeover return --here\` there.`,
+      `Server ${silent.join(", ")} does not answer. Start it, or exclude it with --without, and later run \`rookery takeover return --here\` there.`,
     );
   }
   if (leader === undefined || !isQuorum(servers, present))
     throw refusal(`The servers ${present.join(", ")} lack the leader or a majority.`);
-  const wanted = wishes.atOnce === true ? [] : earlyOnes(servers, present, leader);
+  const wanted = options.atOnce === true ? [] : earlyOnes(servers, present, leader);
   const early = holdAllClients(answers, wanted) ? wanted : [];
   if (early.length < wanted.length)
-    say("All servers keep their ports open to the end, since fewer cannot hold all clients.");
+    say("All servers keep their client ports open until the switch, since fewer cannot hold all clients.");
   const facts = answers.get(leader) as Answer;
   const pauseMs = pauseOfReturn(facts, early.length > 0);
   const meanwhile =
@@ -100,27 +100,29 @@ export function planReturn(survey: Survey, wishes: ReturnWishes): Prepare | unde
     `With ${count(facts.znodes, "znode")}, writes will pause for about ${Math.ceil(pauseMs / 1000)} s, and longer on a busy host.${meanwhile}`,
   );
   const byHand = present.filter((id) => answers.get(id)?.canStart !== true);
-  if (byHand.length > 0) say(`You start ZooKeeper yourself on server ${byHand.join(", ")}. This command says when.`);
+  if (byHand.length > 0) say(`You must start ZooKeeper on server ${byHand.join(", ")} when this command asks for it.`);
   const untried = present.filter((id) => answers.get(id)?.triesLoad !== true);
   if (untried.length > 0)
     say(
-      `note No ZooKeeper loads the data in a trial on server ${untried.join(", ")}. Only the settings are checked there.`,
+      `note There is no test load on server ${untried.join(", ")}. Only the settings are checked there. In a pod, see takeover.testLoadSidecar.`,
     );
   const limitMs = pauseMs + RECONNECT_MS;
   const short = sessionsBelow(facts.sessions, limitMs);
   const named = facts.sessions.shortest.filter(([, ms]) => ms < limitMs).map(([id, ms]) => `${id} (${ms / 1000} s)`);
-  const isCrowded = early.length > 0 && !fitOnEarly(answers, early);
+  const isCrowded = early.length > 0 && !earlyServersHoldAll(answers, early);
   if (isCrowded) {
     say(
-      "Sessions may end: maxClientCnxns or maxCnxns leaves no place for some clients until the last ZooKeeper has started. Raise the limit in zoo.cfg.",
+      "Sessions may expire: maxClientCnxns or maxCnxns would reject some clients until the last ZooKeeper has started. Raise the limit in zoo.cfg.",
     );
   }
   if (short === 0 && !isCrowded) say(`All ${count(sessionsBelow(facts.sessions), "session")} have longer timeouts.`);
   else if (short > 0)
-    say(`${count(short, "session")} may not outlast that: ${named.join(", ")}${short > named.length ? " …" : ""}`);
-  if (wishes.dryRun === true) return undefined;
-  if ((short > 0 || isCrowded) && wishes.anyway !== true)
-    throw refusal(`Nothing is changed. Raise ${short > 0 ? "their timeouts" : "the limit"}, or go on with --anyway.`);
+    say(`${count(short, "session")} may expire: ${named.join(", ")}${short > named.length ? " …" : ""}`);
+  if (options.dryRun === true) return undefined;
+  if ((short > 0 || isCrowded) && options.anyway !== true)
+    throw refusal(
+      `Nothing was changed. Raise ${short > 0 ? "their timeouts" : "the limit"}, or proceed with --anyway.`,
+    );
   return { kind: "prepare", id: survey.id, servers: present, early };
 }
 

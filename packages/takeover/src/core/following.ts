@@ -1,6 +1,6 @@
 /** The stage `following`: keeps a copy of the ZooKeeper server of this host, answers questions, and waits for its turn. */
 import { isCoordinationError } from "@rookery/client";
-import type { Launch, Mark } from "../agent/stage-file.ts";
+import type { Cutover, Launch } from "../agent/stage-file.ts";
 import {
   type Answer,
   type Finding,
@@ -20,30 +20,30 @@ import { ignoringFailure, perform, type Task } from "./machine.ts";
 import type { CopyFacts } from "./operations.ts";
 
 /** How often the log is read, in milliseconds: usually, and while votes are taken. */
-const LOOK_MS = 100;
-const LOOK_MS_ORDERED = 10;
+const POLL_MS = 100;
+const POLL_MS_CUTOVER = 10;
 const RETRY_MS = 1000;
 const IMPORT_AGAIN_MS = 10_000;
 /** While votes are taken, a server that does not serve for so long has lost its quorum. */
 const FENCED_MS = 1500;
 /** When ZooKeeper serves again, a server whose vote has gone back meanwhile has this long to take `go` back. */
 const TAKE_BACK_MS = 5000;
-/** A damaged record is one that is being written, unless it stays so for this long. */
-const DAMAGED_MS = 10_000;
-/** Each new mark makes all servers read everything again. So a server that fails with it waits this long, and then twice as long each time. */
+/** A corrupt record is one that is being written, unless it stays so for this long. */
+const CORRUPT_MS = 10_000;
+/** Each new cutover zxid makes all servers read everything again. So a server that fails with it waits this long, and then twice as long each time. */
 const RENEW_MS = 2000;
 const RENEW_MS_MAX = 3_600_000;
 /** A copy that has held for so long shows that the trouble before it is over. */
 const HELD_MS = 60_000;
-/** A copy that is further behind is worth a look. */
+/** A copy with more lag is reported as unhealthy. */
 const BEHIND_MS = 5000;
 
 /** How following has ended. */
 export type Followed =
   | { readonly next: "stop" }
   /** It is this server's turn. */
-  | { readonly next: "take"; readonly order: Go; readonly view: View }
-  /** The others are Rookery's, and no order has named this server. */
+  | { readonly next: "take"; readonly command: Go; readonly view: View }
+  /** The others are Rookery's, and no command has named this server. */
   | { readonly next: "join" };
 
 export class Following {
@@ -54,8 +54,8 @@ export class Following {
   #openedMs = 0;
   /** The first reply since the server was last down, or since following has begun. */
   #resumed: { readonly zxid: bigint; readonly atMs: number } | undefined;
-  #damagedMs: number | undefined;
-  /** A mark from which this server cannot follow. */
+  #corruptMs: number | undefined;
+  /** A cutover zxid from which this server cannot follow. */
   #useless: string | undefined;
   #renewals = 0;
   #renewMs = 0;
@@ -63,8 +63,8 @@ export class Following {
   #importMs = 0;
   #differences = 0;
   #isOpen = false;
-  #hasSaid = false;
-  /** The answer that waits for the trial connections. */
+  #hasReported = false;
+  /** The answer that waits for the test connections. */
   #pending: Answer | undefined;
   /** While another server sends what ZooKeeper's log lacks: the error that ends the copy if none can. */
   #gap: Error | undefined;
@@ -83,7 +83,7 @@ export class Following {
       while (!agent.isStopping) {
         let outcome: Followed | number;
         try {
-          outcome = yield* this.#look();
+          outcome = yield* this.#poll();
         } catch (error) {
           outcome = yield* this.#failed(error);
         }
@@ -100,29 +100,29 @@ export class Following {
   }
 
   /** The result is the pause before the next look, or the end of following. */
-  *#look(): Task<Followed | number> {
+  *#poll(): Task<Followed | number> {
     const agent = this.#agent;
     if (!this.#hasCopy && agent.record.base !== undefined) yield* this.#openCopy();
     // The session is at this host's server alone. So the zxid of a reply is one that this server has applied, and its log has nothing else below.
     yield* perform("connect", [localAddress(agent.settings)]);
-    const { mark, applied } = yield* perform("readMarkZxid", FENCED_MS);
+    const { cutover, applied } = yield* perform("readCutoverZxid", FENCED_MS);
     this.#heardMs = agent.nowMs;
     this.#resumed ??= { zxid: applied, atMs: agent.nowMs };
     agent.copy.applied = applied;
-    if (mark === undefined || !this.#isOpen) {
+    if (cutover === undefined || !this.#isOpen) {
       yield* perform("openControl");
       this.#isOpen = true;
       return 0;
     }
-    if (!this.#hasCopy || hex(mark) !== agent.record.base?.mark.zxid) return yield* this.#begin();
+    if (!this.#hasCopy || hex(cutover) !== agent.record.base?.mark.zxid) return yield* this.#begin();
     if (this.#gap !== undefined) return yield* this.#repairGap(this.#gap);
     if (yield* this.#readLog(applied)) return 0;
-    this.#damagedMs = undefined;
+    this.#corruptMs = undefined;
     const { zxid } = yield* perform("copyFacts");
     // A leader shows the first zxid of its epoch, which no transaction has.
     const isLevel = zxid >= applied || (applied & 0xffff_ffffn) === 0n;
     // Under load a follower's log is always a little behind what it has applied.
-    if (!isLevel && !(zxid >> 32n === applied >> 32n && applied - zxid < 1000n)) return LOOK_MS;
+    if (!isLevel && !(zxid >> 32n === applied >> 32n && applied - zxid < 1000n)) return POLL_MS;
     agent.copy.levelMs = this.#heardMs;
     return yield* this.#act();
   }
@@ -148,74 +148,74 @@ export class Following {
     if (state === "failed") throw gap;
     agent.problem = undefined;
     yield* agent.publish("following", this.#passed, view);
-    return state === "waiting" ? LOOK_MS / 2 : 0;
+    return state === "waiting" ? POLL_MS / 2 : 0;
   }
 
   *#act(): Task<Followed | number> {
     const agent = this.#agent;
     const view = yield* perform("copyView");
     agent.problem = undefined;
-    if (!this.#hasSaid) {
+    if (!this.#hasReported) {
       yield* this.#noteLaunch();
       yield* perform("say", progressOf(agent, yield* perform("copyFacts"), agent.nowMs).text);
     }
-    this.#hasSaid = true;
+    this.#hasReported = true;
     if (agent.nowMs - this.#openedMs > HELD_MS) [this.#renewals, this.#differences] = [0, 0];
-    const order = yield* this.#orderFor(view);
+    const command = yield* this.#commandFor(view);
     const failure = this.#failureOf(view);
     if (failure !== undefined) yield* this.#cancel(view, failure);
     else if (isOverdue(view, agent.dateMs)) yield* this.#cancel(view, OVERDUE);
-    if (order === undefined && view.question !== undefined && agent.answer?.question !== view.question)
+    if (command === undefined && view.question !== undefined && agent.answer?.question !== view.question)
       yield* this.#answer(view, view.question);
-    if (this.#pending !== undefined && (order !== undefined || (yield* perform("linkCheck", view.statuses)).isOver))
+    if (this.#pending !== undefined && (command !== undefined || (yield* perform("linkCheck", view.statuses)).isOver))
       yield* perform("endLinkCheck");
     yield* agent.publish("following", this.#passed, view);
     yield* perform("relayEntries", view.statuses);
-    if (order === undefined) return LOOK_MS;
-    // mutation: hold-old-order
-    if (this.#mayBeTakenBack(view)) return LOOK_MS;
-    if (isDue(order, agent.id, serversOf(agent.settings), view.statuses)) return { next: "take", order, view };
-    return LOOK_MS_ORDERED;
+    if (command === undefined) return POLL_MS;
+    // mutation: hold-old-command
+    if (this.#mayBeTakenBack(view)) return POLL_MS;
+    if (isDue(command, agent.id, serversOf(agent.settings), view.statuses)) return { next: "take", command, view };
+    return POLL_MS_CUTOVER;
   }
 
-  /** The last order under which the vote was taken, and went back without a failure. */
+  /** The last command under which the vote was taken, and went back without a failure. */
   get #passed(): string | undefined {
     const { failure, record } = this.#agent;
     return failure === undefined ? record.doneWith : undefined;
   }
 
   /** Why the standing `go` cannot be carried out here any more. The votes of the others must then go back, too. */
-  #failureOf({ order }: View): string | undefined {
+  #failureOf({ command }: View): string | undefined {
     const { record, failure } = this.#agent;
-    if (order?.kind !== "go" || order.id !== record.doneWith) return undefined;
+    if (command?.kind !== "go" || command.id !== record.doneWith) return undefined;
     // The reason is lost in a restart, and `release --here` has none.
     // mutation: cancel-after-release
-    return failure ?? (order.isDry ? undefined : "its vote has gone back to ZooKeeper");
+    return failure ?? (command.isDry ? undefined : "its vote has gone back to ZooKeeper");
   }
 
-  /** Whether the order is from before an outage that has just ended. The statuses that make it due may be as old, and a vote may have gone back. */
-  #mayBeTakenBack({ orderZxid }: View): boolean {
+  /** Whether the command is from before an outage that has just ended. The statuses that make it due may be as old, and a vote may have gone back. */
+  #mayBeTakenBack({ commandZxid }: View): boolean {
     const resumed = this.#resumed;
-    return resumed !== undefined && orderZxid <= resumed.zxid && this.#agent.nowMs - resumed.atMs < TAKE_BACK_MS;
+    return resumed !== undefined && commandZxid <= resumed.zxid && this.#agent.nowMs - resumed.atMs < TAKE_BACK_MS;
   }
 
-  *#orderFor(view: View): Task<Go | undefined> {
-    const { order } = view;
+  *#commandFor(view: View): Task<Go | undefined> {
+    const { command } = view;
     const { id, record, dateMs } = this.#agent;
-    if (order?.kind !== "go" || order.id === record.doneWith || !serversIn(order).includes(id)) return undefined;
-    return isOverdue(view, dateMs) || (yield* perform("needsLogin")) ? undefined : order;
+    if (command?.kind !== "go" || command.id === record.doneWith || !serversIn(command).includes(id)) return undefined;
+    return isOverdue(view, dateMs) || (yield* perform("needsCredentials")) ? undefined : command;
   }
 
   *#cancel(view: View, why: string): Task<void> {
-    if (view.order?.kind === "go")
+    if (view.command?.kind === "go")
       yield* perform(
-        "giveOrder",
-        { kind: "release", id: view.order.id, why: `server ${this.#agent.id}: ${why}` },
+        "issueCommand",
+        { kind: "release", id: view.command.id, why: `server ${this.#agent.id}: ${why}` },
         view,
       );
   }
 
-  /** Is called with each look until the trial connections have ended. */
+  /** Is called with each look until the test connections have ended. */
   *#answer(view: View, question: string): Task<void> {
     const agent = this.#agent;
     if (this.#pending?.question !== question) yield* this.#examine(view, question);
@@ -224,7 +224,8 @@ export class Following {
     const { result } = yield* perform("linkCheck", view.statuses);
     if (result === undefined) return;
     const { failure } = result;
-    const stops = failure === undefined ? [] : [{ level: "stop", text: `no trial connections: ${failure}` } as const];
+    const stops =
+      failure === undefined ? [] : [{ level: "stop", text: `the connection test cannot run: ${failure}` } as const];
     const links = agent.capabilities.checksLinks ? result.links : undefined;
     agent.answer = { ...answer, findings: [...answer.findings, ...stops], links };
   }
@@ -275,43 +276,48 @@ export class Following {
     return agent.record.launch;
   }
 
-  /** Makes a copy from the mark, or sets a new mark. */
+  /** Makes a copy from the cutover zxid, or sets a new cutover zxid. */
   *#begin(): Task<number> {
     const agent = this.#agent;
     yield* this.#drop();
     const view = yield* perform("readControl", false);
-    const { mark, order } = view;
+    const { cutover, command } = view;
     // An ensemble that was given back has a new history.
-    if (mark === undefined || mark.zxid === this.#useless || order?.kind === "return" || order?.kind === "finish") {
+    if (
+      cutover === undefined ||
+      cutover.zxid === this.#useless ||
+      command?.kind === "return" ||
+      command?.kind === "finish"
+    ) {
       yield* agent.publish("importing", this.#passed, view);
       if (agent.nowMs < this.#renewMs) return RETRY_MS;
       // The votes that are Rookery's must go back first. Nobody could join them any more.
-      if (order?.kind === "go" && !(order.isDry && order.id === this.#passed))
+      if (command?.kind === "go" && !(command.isDry && command.id === this.#passed))
         yield* this.#cancel(view, agent.failure ?? agent.problem ?? "it has no copy");
-      else if (yield* perform("renewMark", view)) {
+      else if (yield* perform("renewCutover", view)) {
         this.#renewMs = agent.nowMs + Math.min(RENEW_MS * 2 ** this.#renewals++, RENEW_MS_MAX);
       }
-      return LOOK_MS;
+      return POLL_MS;
     }
     if (agent.nowMs < this.#importMs) return RETRY_MS;
     // An import that has failed may well fail again.
     if (this.#importMs === 0) agent.problem = undefined;
     yield* agent.publish("importing", this.#passed, view);
-    yield* this.#import(mark);
+    yield* this.#import(cutover);
     return 0;
   }
 
-  *#import(mark: Mark): Task<void> {
+  *#import(cutover: Cutover): Task<void> {
     const agent = this.#agent;
     agent.copy.isImporting = true;
     try {
       yield* agent.reread();
       yield* perform("removeData");
-      yield* agent.write({ base: yield* perform("importBase", mark) });
+      yield* agent.write({ base: yield* perform("importBase", cutover) });
       this.#importMs = 0;
     } catch (error) {
-      if (codeOf(error) === "STALE" || codeOf(error) === "DIFFERS") this.#useless = mark.zxid;
-      // Another mark would not help against a full disk, and reading everything at once again would only load the host.
+      if (codeOf(error) === "STALE" || codeOf(error) === "DIFFERS") this.#useless = cutover.zxid;
+      // Another cutover zxid would not help against a full disk, and reading everything at once again would only load the host.
       else this.#importMs = agent.nowMs + IMPORT_AGAIN_MS;
       throw error;
     } finally {
@@ -326,7 +332,7 @@ export class Following {
     this.#hasCopy = true;
     this.#openedMs = agent.nowMs;
     agent.copy.levelMs = agent.nowMs;
-    this.#hasSaid = false;
+    this.#hasReported = false;
     yield* perform("offerCopy", true);
   }
 
@@ -348,22 +354,22 @@ export class Following {
     if (isUnanswered(error)) return yield* this.#unanswered();
     const code = codeOf(error);
     if (code === "DAMAGED") {
-      this.#damagedMs ??= agent.nowMs;
-      if (agent.nowMs - this.#damagedMs < DAMAGED_MS) return LOOK_MS;
+      this.#corruptMs ??= agent.nowMs;
+      if (agent.nowMs - this.#corruptMs < CORRUPT_MS) return POLL_MS;
     }
     if (code === "DIFFERS" && ++this.#differences >= 2) {
       throw refusal(
-        `${messageOf(error)} That is the second time. ZooKeeper goes on as it is, and Rookery's copy stays in ${agent.settings.dataDir} for a report. ` +
-          "If ZooKeeper's own digest is wrong (digest_mismatches_count in its mntr), takeover.compareDigests=false goes on without.",
+        `${messageOf(error)} This is the second mismatch. ZooKeeper is unaffected, and Rookery's copy stays in ${agent.settings.dataDir} for a bug report. ` +
+          "If ZooKeeper's own digest is wrong (digest_mismatches_count in its mntr), set takeover.compareDigests=false.",
       );
     }
     yield* agent.trouble(error);
     if (["STALE", "DIFFERS", "DAMAGED"].includes(code ?? ""))
       this.#useless = agent.record.base?.mark.zxid ?? this.#useless;
-    // An engine that has failed must be opened anew, and a copy is quickly made again.
+    // An engine that has failed must be opened again, and a copy is quickly made again.
     if (["STALE", "DIFFERS", "DAMAGED", "FAILED", "CORRUPT", "FULL"].includes(code ?? "")) yield* this.#drop();
     if (!isCoordinationError(error)) yield* ignoringFailure(this.#publishProblem());
-    return code === "STALE" ? LOOK_MS : RETRY_MS;
+    return code === "STALE" ? POLL_MS : RETRY_MS;
   }
 
   *#publishProblem(): Task<void> {
@@ -375,12 +381,12 @@ export class Following {
   /** The server beside this one does not serve. It may restart, or its ensemble may be Rookery's. */
   *#unanswered(): Task<Followed | number> {
     const agent = this.#agent;
-    if (agent.nowMs - this.#heardMs < FENCED_MS) return LOOK_MS;
+    if (agent.nowMs - this.#heardMs < FENCED_MS) return POLL_MS;
     this.#resumed = undefined;
     if (this.#hasCopy) {
       const view = yield* perform("copyView");
-      const order = yield* this.#orderFor(view);
-      if (order?.isDry === false) return { next: "take", order, view };
+      const command = yield* this.#commandFor(view);
+      if (command?.isDry === false) return { next: "take", command, view };
     }
     if (yield* perform("isEnsembleOurs", agent.others)) return { next: "join" };
     yield* agent.trouble(`ZooKeeper does not serve at ${localAddress(agent.settings)}. Rookery waits for it.`);
@@ -398,7 +404,7 @@ export function progressOf(agent: AgentState, copy: CopyFacts | undefined, nowMs
   const { applied, levelMs, isImporting } = agent.copy;
   if (copy === undefined) {
     const text = isImporting
-      ? `Rookery reads the data of ZooKeeper's server ${id}.`
+      ? `Rookery is importing the data of ZooKeeper's server ${id}.`
       : `Rookery has no copy of ZooKeeper's server ${id} yet.`;
     return {
       text: problem === undefined ? text : `${text} ${problem}`,
@@ -409,8 +415,7 @@ export function progressOf(agent: AgentState, copy: CopyFacts | undefined, nowMs
   const behindMs = Math.round(nowMs - levelMs);
   const isSameEpoch = copy.zxid >> 32n === applied >> 32n;
   const behind = Math.max(0, Number(isSameEpoch ? applied - copy.zxid : applied & 0xffff_ffffn));
-  const compared =
-    copy.compared === 0 ? "" : `; ${copy.compared.toLocaleString("en")} transactions compared, all alike`;
+  const compared = copy.compared === 0 ? "" : `; ${copy.compared.toLocaleString("en")} digests compared, all equal`;
   const text = `Rookery follows ZooKeeper's server ${id} at zxid ${hex(copy.zxid)}, ${(behindMs / 1000).toFixed(1)} s behind${compared}.`;
   return {
     text: problem === undefined ? text : `${text} ${problem}`,

@@ -3,8 +3,8 @@
  * and the simulator on a model. A write is durable when its result arrives.
  */
 import type { LinkResult } from "../agent/link-check.ts";
-import type { Base, Launch, Mark, TakeoverRecord } from "../agent/stage-file.ts";
-import type { Finding, Missing, Order, Sessions, Status, View } from "../control-messages.ts";
+import type { Base, Cutover, Launch, TakeoverRecord } from "../agent/stage-file.ts";
+import type { Command, Finding, Missing, Sessions, Status, View } from "../control-messages.ts";
 import type { ConnectionFacts } from "../host.ts";
 import type { Settings } from "../settings.ts";
 import type { Srvr } from "../zookeeper/srvr.ts";
@@ -82,13 +82,13 @@ interface EngineOperations {
   hasData(): boolean;
   /** These two need a closed engine. */
   removeData(): void;
-  importBase(mark: Mark | "stored" | "end"): Base;
+  importBase(cutover: Cutover | "stored" | "end"): Base;
   openEngine(): void;
   closeEngine(): void;
   engineFacts(): EngineFacts;
   stateBytes(): number;
   /** Whether commands without credentials would let a client do what it cannot do anyway. */
-  needsLogin(): boolean;
+  needsCredentials(): boolean;
   /** Appends the rest of the stopped server's log. @param isBehindCopy - Whether to go on where the live copy has stopped reading. */
   appendLogTail(currentEpoch: number, isBehindCopy: boolean): void;
   /** Makes the disk that of an initial member. */
@@ -143,7 +143,7 @@ export interface MemberReport extends ConnectionFacts {
   readonly znodes: number;
   readonly connections: number;
   readonly sessions: Sessions;
-  /** Whether a real ZooKeeper can load a snapshot in a trial. */
+  /** Whether a real ZooKeeper can load a snapshot in a test load. */
   readonly triesLoad: boolean;
 }
 
@@ -205,14 +205,14 @@ interface EnsembleOperations {
   hasSession(): boolean;
   updateServers(addresses: readonly string[]): void;
   /** `applied` is the zxid of the reply. */
-  readMarkZxid(timeoutMs: number): { readonly mark: bigint | undefined; readonly applied: bigint };
+  readCutoverZxid(timeoutMs: number): { readonly cutover: bigint | undefined; readonly applied: bigint };
   /** @param watches - Whether the next change comes as the input `changed`. */
   readControl(watches: boolean): View;
   syncControl(): void;
   openControl(): void;
-  giveOrder(order: Order, view: View): boolean;
-  renewMark(view: View): boolean;
-  replaceMark(view: View, secret: string): void;
+  issueCommand(command: Command, view: View): boolean;
+  renewCutover(view: View): boolean;
+  replaceCutover(view: View, secret: string): void;
   /** Does nothing without a session. */
   publishStatus(status: Status, view: View, timeoutMs?: number): void;
   /** The preflight checks of a stopped server, through the session at another. */

@@ -3,7 +3,7 @@
  * ZooKeeper's own election then compares the logs.
  */
 import type { TakeoverRecord } from "../agent/stage-file.ts";
-import { isAlone } from "../settings.ts";
+import { isStandalone } from "../settings.ts";
 import { interruption, refusal } from "../takeover-error.ts";
 import type { AgentState } from "./agent-state.ts";
 import { perform, type Task } from "./machine.ts";
@@ -29,7 +29,7 @@ export function* prepare(agent: AgentState, cancellation = NEVER): Task<void> {
   if (cancellation.isCancelled) throw interruption();
   try {
     const index = yield* perform("writeSnapshot", agent.record);
-    // mutation: trial-load
+    // mutation: test-load
     yield* perform("proveLoad", agent.record);
     agent.snapshotIndex = index;
   } catch (error) {
@@ -53,7 +53,7 @@ export function* loadEarly(agent: AgentState, cancellation = NEVER): Task<void> 
     const failure = isOwnStart ? yield* perform("startFailure") : undefined;
     if (failure !== undefined) throw refusal(`ZooKeeper did not start: ${failure}.`);
     const runs = yield* perform("isZooKeeperRunning");
-    if (hasRun && !runs) throw refusal("ZooKeeper has ended while it loaded the data. Its log says why.");
+    if (hasRun && !runs) throw refusal("ZooKeeper exited while loading the data. See its log.");
     if (agent.nowMs > endMs) throw refusal("ZooKeeper has not loaded the data within ten minutes.");
     hasRun = runs;
   }
@@ -92,7 +92,7 @@ export function* giveBack(agent: AgentState, change: Partial<TakeoverRecord> = {
     // mutation: record-rollback-first
     yield* agent.write({ ...change, stage: "returning", handedOver });
     // mutation: hand-over-promise
-    if (!isAlone(agent.settings)) yield* perform("writeAcceptedEpoch", accepted);
+    if (!isStandalone(agent.settings)) yield* perform("writeAcceptedEpoch", accepted);
     yield* liftFence(last.epoch);
     yield* perform("openBarrier");
   }

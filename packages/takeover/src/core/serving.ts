@@ -1,27 +1,27 @@
 /** The stage `taken`: runs beside a member until the takeover is finished. It answers requests, and carries out a rollback. */
-import { areProved, isOverdue, type Order, OVERDUE, type Prepare, type View } from "../control-messages.ts";
+import { areProved, type Command, isOverdue, OVERDUE, type Prepare, type View } from "../control-messages.ts";
 import { isQuorum, localAddress, serversOf } from "../settings.ts";
 import { hex, interruption, messageOf } from "../takeover-error.ts";
 import { type AgentState, isUnanswered } from "./agent-state.ts";
 import { fork, perform, type Task, waitUntil } from "./machine.ts";
 import type { EngineFacts } from "./operations.ts";
-import { MAKE_LOGIN } from "./remedies.ts";
+import { SET_CREDENTIALS } from "./remedies.ts";
 import { abandon, loadEarly, prepare } from "./rollback.ts";
 
-/** How often the orders are read without a reason, in milliseconds: usually, and while something is under way. Watches tell of changes. */
-const LOOK_MS = 5000;
-const LOOK_MS_BUSY = 100;
-/** A member whose ports are closed decides by itself when it has not reached the orders for this long. */
+/** How often the commands are read without a reason, in milliseconds: usually, and while something is under way. Watches report changes. */
+const POLL_MS = 5000;
+const POLL_MS_BUSY = 100;
+/** A member whose ports are closed decides by itself when it has not reached the commands for this long. */
 const CUT_OFF_MS = 8000;
 /** A member that has promised nothing gives its vote back when neither side has served for this long. */
 const NO_QUORUM_MS = 30_000;
-/** A preparation is called off when one of its servers is missing for this long. */
+/** A preparation is aborted when one of its servers is missing for this long. */
 const MISSING_MS = 60_000;
 /** Clients that were sent away have this long to find another server, before ZooKeeper opens the port and lets them wait there. */
 const MOVE_MS = 2500;
 /**
- * The others learn of the order to return in this time, before they lose their leader. They stop a little later than the leader, so that no log
- * has more than theirs: ZooKeeper would send the whole state to its server.
+ * The others learn of the command to return in this time, before they lose their leader. They stop a little later than the leader, so that no log
+ * has more than theirs: ZooKeeper would send the full state to its server.
  */
 const SPREAD_MS = { leader: 80, others: 130 };
 /** How often the other hosts are asked whether a ZooKeeper server runs there. */
@@ -34,10 +34,10 @@ export type Served =
   | { readonly next: "restart" }
   /** `why` is there if no command has asked for it. */
   | { readonly next: "release"; readonly why?: string }
-  | { readonly next: "return"; readonly order: string };
+  | { readonly next: "return"; readonly command: string };
 
 interface Preparation {
-  readonly order: Prepare;
+  readonly command: Prepare;
   isCancelled: boolean;
   /** Its task runs while it is `preparing`. */
   state: "preparing" | "prepared" | "failed";
@@ -48,7 +48,7 @@ interface Preparation {
 
 export class Serving {
   readonly #agent: AgentState;
-  /** Orders up to this zxid are from before the vote was taken. */
+  /** Commands up to this zxid are from before the vote was taken. */
   readonly #takenAt: bigint;
   #preparation: Preparation | undefined;
   #hasClosedPorts = false;
@@ -73,7 +73,7 @@ export class Serving {
         agent.hasNews = false;
         let outcome: Served | number;
         try {
-          outcome = yield* this.#look();
+          outcome = yield* this.#poll();
         } catch (error) {
           outcome = yield* this.#failed(error);
         }
@@ -100,7 +100,7 @@ export class Serving {
     return [...(this.#hasClosedPorts ? [] : [localAddress(this.#agent.settings)]), ...this.#agent.others];
   }
 
-  *#look(): Task<Served | number> {
+  *#poll(): Task<Served | number> {
     const agent = this.#agent;
     yield* perform("connect", this.#addresses());
     const view = yield* perform("readControl", true);
@@ -108,42 +108,42 @@ export class Serving {
     const isServing = (yield* perform("memberMode")) !== undefined;
     const isPromised = (yield* agent.engine()).hasPromised;
     if (!isPromised && (yield* this.#isReleased(view))) return { next: "release" };
-    if (isServing && (view.mark === undefined || !this.#isOpen)) {
+    if (isServing && (view.cutover === undefined || !this.#isOpen)) {
       yield* perform("openControl");
       this.#isOpen = true;
       return 0;
     }
-    if (view.mark === undefined) return LOOK_MS;
+    if (view.cutover === undefined) return POLL_MS;
     const preparation = this.#preparation;
     if (preparation === undefined) agent.problem = undefined;
-    const order = yield* this.#trusted(view.order);
-    if (order?.kind === "go" && !isPromised && isOverdue(view, agent.dateMs))
-      yield* perform("giveOrder", { kind: "release", id: order.id, why: OVERDUE }, view);
-    if (order?.kind === "finish" && (yield* this.#finish())) return { next: "finish" };
-    if (order?.kind === "return" && order.id === agent.record.doneWith) yield* this.#stay(view, order.id);
-    else if (order?.kind === "return" && isPromised) {
+    const command = yield* this.#trusted(view.command);
+    if (command?.kind === "go" && !isPromised && isOverdue(view, agent.dateMs))
+      yield* perform("issueCommand", { kind: "release", id: command.id, why: OVERDUE }, view);
+    if (command?.kind === "finish" && (yield* this.#finish())) return { next: "finish" };
+    if (command?.kind === "return" && command.id === agent.record.doneWith) yield* this.#stay(view, command.id);
+    else if (command?.kind === "return" && isPromised) {
       yield* agent.pause((yield* perform("memberMode")) === "leader" ? SPREAD_MS.leader : SPREAD_MS.others);
-      return { next: "return", order: order.id };
+      return { next: "return", command: command.id };
     }
-    if (preparation !== undefined && (order?.kind !== "prepare" || order.id !== preparation.order.id))
+    if (preparation !== undefined && (command?.kind !== "prepare" || command.id !== preparation.command.id))
       return this.#hasClosedPorts ? { next: "restart" } : yield* this.#callOff(preparation);
-    if (order?.kind === "prepare" && isServing && order.servers.includes(agent.id)) {
-      if (preparation === undefined) yield* this.#beginPreparation(order);
+    if (command?.kind === "prepare" && isServing && command.servers.includes(agent.id)) {
+      if (preparation === undefined) yield* this.#beginPreparation(command);
       else yield* this.#goOn(view, preparation);
     }
     if (view.question !== undefined && agent.answer?.question !== view.question) yield* this.#answer(view.question);
     const state = this.#preparation?.state;
     const stage = state === undefined || state === "failed" ? (isServing ? "serving" : "member") : state;
-    yield* agent.publish(stage, order?.id, view);
+    yield* agent.publish(stage, command?.id, view);
     if (state === undefined && isServing) yield* this.#guard();
-    return state === undefined && isServing ? LOOK_MS : LOOK_MS_BUSY;
+    return state === undefined && isServing ? POLL_MS : POLL_MS_BUSY;
   }
 
-  /** The tree may have got ACLs since a takeover without a login. */
-  *#trusted(order: Order | undefined): Task<Order | undefined> {
+  /** The tree may have got ACLs since a takeover without credentials. */
+  *#trusted(command: Command | undefined): Task<Command | undefined> {
     const agent = this.#agent;
-    if (this.#preparation !== undefined || !(yield* perform("needsLogin"))) return order;
-    agent.problem = `it takes no orders, since any client could give them. ${MAKE_LOGIN}, and restart Rookery.`;
+    if (this.#preparation !== undefined || !(yield* perform("needsCredentials"))) return command;
+    agent.problem = `it ignores takeover commands, since any client could issue them. ${SET_CREDENTIALS}, and restart Rookery.`;
     return undefined;
   }
 
@@ -160,12 +160,12 @@ export class Serving {
     }
   }
 
-  /** This member could not carry out the order to return. If a majority could not, the order is dead. */
+  /** This member could not carry out the command to return. If a majority could not, the command is dead. */
   *#stay(view: View, id: string): Task<void> {
     const agent = this.#agent;
     agent.problem = agent.failure ?? "its vote could not be given back";
     const staying = [...view.statuses.values()].filter(
-      ({ stage, order, problem }) => stage === "serving" && order === id && problem !== undefined,
+      ({ stage, order: command, problem }) => stage === "serving" && command === id && problem !== undefined,
     );
     if (
       isQuorum(
@@ -173,24 +173,24 @@ export class Serving {
         staying.map((status) => status.id),
       )
     )
-      yield* perform("giveOrder", { kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
+      yield* perform("issueCommand", { kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
   }
 
-  /** Whether ZooKeeper goes on without this server, and no order wants its vote. */
+  /** Whether ZooKeeper goes on without this server, and no command wants its vote. */
   *#isReleased(first: View): Task<boolean> {
     const { base, order: takenUnder } = this.#agent.record;
-    const isOver = ({ mark, order, orderZxid }: View): boolean => {
+    const isOver = ({ cutover, command, commandZxid }: View): boolean => {
       if (base === undefined) return false;
-      if (mark?.zxid !== base.mark.zxid) return true;
-      if (order?.kind === "go") return false;
-      // A vote that was taken without an order waits for one. Any other order shows that the ensemble has been Rookery's, or is.
+      if (cutover?.zxid !== base.mark.zxid) return true;
+      if (command?.kind === "go") return false;
+      // A vote that was taken without a command waits for one. Any other command shows that the ensemble has been Rookery's, or is.
       return takenUnder === undefined
-        ? order?.kind === "release" && orderZxid > this.#takenAt
-        : order === undefined || order.kind === "release";
+        ? command?.kind === "release" && commandZxid > this.#takenAt
+        : command === undefined || command.kind === "release";
     };
-    const { order } = first;
-    if (order?.kind === "go" && order.isDry && order.id === takenUnder) return true;
-    if (order?.kind === "return" && base !== undefined) return true;
+    const { command } = first;
+    if (command?.kind === "go" && command.isDry && command.id === takenUnder) return true;
+    if (command?.kind === "return" && base !== undefined) return true;
     if (!isOver(first)) return false;
     // The server that has answered may be behind.
     yield* perform("syncControl");
@@ -202,7 +202,7 @@ export class Serving {
     const report = yield* perform("describeMember", agent.record);
     const { mode } = report;
     const zxid = hex(report.zxid);
-    const role = mode === undefined ? "and waits for a majority" : mode === "standalone" ? "alone" : `as ${mode}`;
+    const role = mode === undefined ? "and waits for a majority" : mode === "standalone" ? "standalone" : `as ${mode}`;
     agent.answer = {
       ...report,
       question,
@@ -215,14 +215,14 @@ export class Serving {
     };
   }
 
-  *#beginPreparation(order: Prepare): Task<void> {
-    const { servers, early } = order;
+  *#beginPreparation(command: Prepare): Task<void> {
+    const { servers, early } = command;
     this.#agent.isProved = false;
     // The clients of the early servers come here, and each of those servers had limits of its own.
-    // mutation: room-for-moved-clients
+    // mutation: limits-for-moved-clients
     yield* perform("scaleConnectionLimits", Math.ceil(servers.length / (servers.length - early.length)));
     this.#preparation = {
-      order,
+      command,
       isCancelled: false,
       state: "preparing",
       missingSinceMs: undefined,
@@ -245,12 +245,12 @@ export class Serving {
 
   *#prepare(preparation: Preparation): Task<void> {
     const agent = this.#agent;
-    yield* perform("say", "Rookery writes its data for ZooKeeper, and serves meanwhile.");
+    yield* perform("say", "Rookery is writing a snapshot for ZooKeeper, and keeps serving.");
     yield* agent.reread();
     yield* perform("commitMember");
     yield* prepare(agent, preparation);
     agent.isProved = true;
-    if (!preparation.order.early.includes(agent.id) || !(yield* perform("canMakeBarrier"))) return;
+    if (!preparation.command.early.includes(agent.id) || !(yield* perform("canMakeBarrier"))) return;
     // mutation: all-proved-before-ports
     yield* waitUntil(() => preparation.areAllProved || preparation.isCancelled);
     if (preparation.isCancelled) throw interruption();
@@ -265,21 +265,21 @@ export class Serving {
     agent.problem = undefined;
   }
 
-  /** Any server turns the order into the next one. The first change of the znode decides between going and staying. */
+  /** Any server turns the command into the next one. The first change of the znode decides between going and staying. */
   *#goOn(view: View, preparation: Preparation): Task<void> {
     const agent = this.#agent;
-    const { id, servers } = preparation.order;
+    const { id, servers } = preparation.command;
     const missing = servers.filter((one) => !view.statuses.has(one));
     preparation.missingSinceMs = missing.length === 0 ? undefined : (preparation.missingSinceMs ?? agent.nowMs);
     const isPrepared = (one: number) =>
       view.statuses.get(one)?.stage === "prepared" && view.statuses.get(one)?.order === id;
-    if (areProved(preparation.order, view.statuses)) preparation.areAllProved = true;
+    if (areProved(preparation.command, view.statuses)) preparation.areAllProved = true;
     if (preparation.state === "failed") {
-      yield* perform("giveOrder", { kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
+      yield* perform("issueCommand", { kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
     } else if (agent.nowMs - (preparation.missingSinceMs ?? Number.POSITIVE_INFINITY) > MISSING_MS) {
-      yield* perform("giveOrder", { kind: "stay", id, why: `server ${missing.join(", ")} does not answer` }, view);
+      yield* perform("issueCommand", { kind: "stay", id, why: `server ${missing.join(", ")} does not answer` }, view);
     } else if (preparation.state === "prepared" && servers.every(isPrepared)) {
-      yield* perform("giveOrder", { kind: "return", id, servers }, view);
+      yield* perform("issueCommand", { kind: "return", id, servers }, view);
     }
   }
 
@@ -292,13 +292,13 @@ export class Serving {
     if (yield* this.#isToAbort())
       return { next: "release", why: `Rookery had no quorum within ${NO_QUORUM_MS / 1000} s` };
     const preparation = this.#preparation;
-    if (preparation === undefined || agent.nowMs - this.#heardMs < CUT_OFF_MS) return LOOK_MS_BUSY;
+    if (preparation === undefined || agent.nowMs - this.#heardMs < CUT_OFF_MS) return POLL_MS_BUSY;
     // With a leader, the servers whose ports are open have failed, and clients need these ports. Without one, the others have gone back.
-    if ((yield* perform("memberMode")) !== undefined) return this.#hasClosedPorts ? { next: "restart" } : LOOK_MS_BUSY;
-    return preparation.state === "prepared" ? { next: "return", order: preparation.order.id } : { next: "restart" };
+    if ((yield* perform("memberMode")) !== undefined) return this.#hasClosedPorts ? { next: "restart" } : POLL_MS_BUSY;
+    return preparation.state === "prepared" ? { next: "return", command: preparation.command.id } : { next: "restart" };
   }
 
-  /** No quorum can call the takeover off then, so each host decides alone. That is safe as long as its disk has promised no epoch. */
+  /** No quorum can abort the takeover then, so each host decides alone. That is safe as long as its disk has promised no epoch. */
   *#isToAbort(): Task<boolean> {
     const agent = this.#agent;
     // A vote that was taken without a command is a pod's, or waits for one on purpose.

@@ -1,9 +1,9 @@
-/** One server's way through a takeover: finds its stage from its directory, and goes from each stage to the next. */
+/** One server's takeover: finds its stage from its directory, and goes from each stage to the next. */
 import type { Base, Stage, TakeoverRecord } from "../agent/stage-file.ts";
-import { isAlone, othersAddresses } from "../settings.ts";
+import { isStandalone, othersAddresses } from "../settings.ts";
 import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 import type { AgentState } from "./agent-state.ts";
-import { areAllZooKeeper, askOthers, beginMarking, makeMark, refusalOfMembers, refuseStops } from "./blank-voter.ts";
+import { areAllZooKeeper, askOthers, beginMarking, makeCutover, refusalOfMembers, refuseStops } from "./blank-voter.ts";
 import { Following } from "./following.ts";
 import { ignoringFailure, perform, type Task } from "./machine.ts";
 import { abandon, giveBack } from "./rollback.ts";
@@ -13,11 +13,11 @@ import { reclaim } from "./zookeeper-start.ts";
 
 /** How often a server without a vote looks at the others, in milliseconds. */
 const WAIT_MS = 500;
-/** The command that has given the order to release sees the status of a server in this time. */
-const TOLD_MS = 2000;
+/** `release` sees the status of a server within this time. */
+const REPORT_MS = 2000;
 
 const RETURNED =
-  "The vote of this server is ZooKeeper's again, and Rookery's data here is out of date. `rookery takeover finish` removes it. After that a new takeover can begin.";
+  "This server was rolled back to ZooKeeper, and Rookery's data here is out of date. `rookery takeover finish` removes it. After that a new takeover can begin.";
 
 /** `rookery serve` on the data of a ZooKeeper server. The result is the exit code. */
 export function* serve(agent: AgentState): Task<number> {
@@ -67,7 +67,7 @@ export function* finishStopped(agent: AgentState): Task<"Rookery" | "ZooKeeper">
   agent.record = record;
   const isTaken = record.stage === "taken";
   if (!isTaken && mayBeTaken(record))
-    throw refusal(`This server was stopped between two steps (${record.stage}). Run \`rookery serve\` first.`);
+    throw refusal(`This server was stopped in the middle of a step (${record.stage}). Run \`rookery serve\` first.`);
   if (isTaken) {
     const { hasPromised } = yield* agent.engine();
     yield* agent.closeEngine();
@@ -92,8 +92,8 @@ function* loadRecord(agent: AgentState): Task<boolean> {
   const { settings } = agent;
   const record = yield* perform("readRecord");
   if (record === undefined) return false;
-  if (record.isAlone !== isAlone(settings)) {
-    const was = record.isAlone ? "ran alone" : "was one of an ensemble";
+  if (record.isAlone !== isStandalone(settings)) {
+    const was = record.isAlone ? "was standalone" : "was part of an ensemble";
     throw refusal(
       `The server of ${settings.dataDir} ${was} when its takeover began. Start it with the same zoo.cfg until \`rookery takeover finish\`.`,
     );
@@ -110,7 +110,7 @@ function* runStage(agent: AgentState): Task<number | undefined> {
       yield* begin(agent);
       return agent.isStopping && agent.record.stage === "reading" ? 0 : undefined;
     case "marking":
-      yield* makeMark(agent);
+      yield* makeCutover(agent);
       return agent.isStopping && agent.record.stage === "reading" ? 0 : undefined;
     case "following":
       return yield* follow(agent);
@@ -150,7 +150,7 @@ function* begin(agent: AgentState): Task<void> {
   // In a StatefulSet, this keeps the next pod from being replaced.
   // mutation: start-before-vote
   refuseStops(yield* perform("checkStart"));
-  if (isAlone(settings)) {
+  if (isStandalone(settings)) {
     if (!(yield* perform("hasEpochFile"))) return yield* beginTaking(agent);
     throw refusal(
       `${dataDir} has the data of a server of an ensemble, and the settings name no other servers. Give it the ensemble's zoo.cfg, or use \`rookery import\`.`,
@@ -170,7 +170,7 @@ function* begin(agent: AgentState): Task<void> {
   }
 }
 
-/** Files without a mark are read to their end, too. So a tree that is too large shows on the first server, while ZooKeeper has a majority. */
+/** Files without a cutover zxid are read to their end, too. So a tree that is too large shows on the first server, while ZooKeeper has a majority. */
 function* importStored(): Task<Base | string> {
   try {
     return yield* perform("importBase", "stored");
@@ -187,14 +187,14 @@ function* importStored(): Task<Base | string> {
 function* choose(agent: AgentState, stored: Base | string): Task<boolean> {
   const { dataDir } = agent.settings;
   const addresses = othersAddresses(agent.settings);
-  // ZooKeeper may have been started meanwhile. Only its replies tell whether the mark counts.
+  // ZooKeeper may have been started meanwhile. Only its replies tell whether the cutover zxid counts.
   if (yield* perform("isZooKeeperRunning")) {
     yield* agent.write({ stage: "following" });
     return true;
   }
   const others = yield* askOthers(agent);
   if (typeof stored !== "string") {
-    // A mark that nobody uses may be so old that the others' files no longer lead from it.
+    // A cutover zxid that nobody uses may be so old that the others' files no longer lead from it.
     if (areAllZooKeeper(others) && (yield* beginMarking(agent, others)) === undefined) return true;
     const refused = yield* refusalOfMembers(agent, others);
     if (refused === undefined) yield* beginTaking(agent, { base: stored });
@@ -211,11 +211,11 @@ function* choose(agent: AgentState, stored: Base | string): Task<boolean> {
   if (others.every((one) => one === undefined) && !(yield* perform("doesAnyAnswer", addresses))) {
     throw refusal(
       `${dataDir} holds the data of a ZooKeeper ensemble that does not run. ${stored}\n` +
-        `Start ZooKeeper, and Rookery follows it. Or move with a pause: rookery import ${dataDir} --data-dir NEW, or ZOO_IMPORT_FROM in the image.`,
+        `Start ZooKeeper, and Rookery follows it. Or migrate with downtime: rookery import ${dataDir} --data-dir NEW, or ZOO_IMPORT_FROM in the image.`,
     );
   }
   yield* agent.trouble(
-    `${stored} This server cannot make a mark: ${why}. It waits without a vote, until ZooKeeper is started here or the others are Rookery's.`,
+    `${stored} This server cannot set the cutover zxid: ${why}. It waits without a vote, until ZooKeeper is started here or the others run Rookery.`,
   );
   return false;
 }
@@ -229,22 +229,22 @@ function* follow(agent: AgentState): Task<number | undefined> {
     yield* joinEmpty(agent);
     return undefined;
   }
-  const { order, view } = followed;
+  const { command, view } = followed;
   agent.failure = undefined;
   agent.answer = undefined;
   try {
     yield* perform("commitCopy");
-    yield* beginTaking(agent, { order: order.id });
+    yield* beginTaking(agent, { order: command.id });
   } catch (error) {
-    return yield* giveUp(agent, error, { order: order.id });
+    return yield* giveUp(agent, error, { order: command.id });
   }
-  yield* ignoringFailure(agent.publish("taking", order.id, view, 300));
+  yield* ignoringFailure(agent.publish("taking", command.id, view, 300));
   return yield* take(agent, true);
 }
 
 /** A late server may be a copy of one that has promised things since. So it gets a new disk, whose vote the leader exchanges for the old one. */
 function* joinEmpty(agent: AgentState): Task<void> {
-  yield* perform("say", "The other servers are Rookery's. This one stops ZooKeeper, and takes the data from them.");
+  yield* perform("say", "The other servers run Rookery. Stopping ZooKeeper here, and synchronising from them.");
   yield* agent.closeEngine();
   yield* beginTaking(agent, { base: undefined, order: undefined });
 }
@@ -255,7 +255,7 @@ function* take(agent: AgentState, isBehindCopy: boolean): Task<number | undefine
     if (!hasVote) yield* stopForGood();
     if (agent.record.base === undefined) {
       yield* perform("removeData");
-      if (isAlone(agent.settings)) yield* agent.write({ base: yield* perform("importBase", "end") });
+      if (isStandalone(agent.settings)) yield* agent.write({ base: yield* perform("importBase", "end") });
       // The new disk must not be removed again once it has promised something.
       else yield* agent.write({ stage: "taken" });
     }
@@ -263,7 +263,7 @@ function* take(agent: AgentState, isBehindCopy: boolean): Task<number | undefine
     if (base !== undefined) yield* bootstrap(agent, base, isBehindCopy);
   } catch (error) {
     // Without a copy there is nothing to follow with. An engine that does not open may have promised something.
-    if (agent.isStopping || (agent.record.base === undefined ? !isAlone(agent.settings) : !agent.isEngineOpen))
+    if (agent.isStopping || (agent.record.base === undefined ? !isStandalone(agent.settings) : !agent.isEngineOpen))
       throw error;
     yield* giveUp(agent, error);
     if (agent.record.doneWith !== undefined) return undefined;
@@ -272,7 +272,7 @@ function* take(agent: AgentState, isBehindCopy: boolean): Task<number | undefine
   return yield* attend(agent);
 }
 
-/** The vote could not be taken. It goes back, and the others are told why. */
+/** The vote could not be taken. It goes back, and the reason is published. */
 function* giveUp(agent: AgentState, error: unknown, change: Partial<TakeoverRecord> = {}): Task<undefined> {
   yield* agent.trouble(error);
   agent.failure = messageOf(error);
@@ -291,7 +291,7 @@ function* attend(agent: AgentState): Task<number | undefined> {
   const code = yield* perform("startMember");
   if (code !== undefined) {
     if (agent.isStopping || (yield* agent.engine()).hasPromised || agent.record.order === undefined) return code;
-    return yield* giveUp(agent, refusal("Rookery's server did not start. Its output says why."));
+    return yield* giveUp(agent, refusal("Rookery's server did not start. See its log."));
   }
   let outcome: Served;
   try {
@@ -311,23 +311,23 @@ function* attend(agent: AgentState): Task<number | undefined> {
     agent.failure = outcome.why ?? agent.failure;
     yield* release(agent);
     yield* perform("say", "The vote is ZooKeeper's again. Rookery follows it.");
-    if (!(yield* agent.canStartZooKeeper())) yield* ignoringFailure(tellReleased(agent));
-  } else if (outcome.next === "return") yield* goBack(agent, outcome.order);
+    if (!(yield* agent.canStartZooKeeper())) yield* ignoringFailure(reportReleased(agent));
+  } else if (outcome.next === "return") yield* goBack(agent, outcome.command);
   else if (outcome.next !== "finish") yield* abandon(agent);
   return outcome.next === "end" || outcome.next === "finish" ? yield* perform("awaitMember") : undefined;
 }
 
-/** A server that follows speaks through its own ZooKeeper. In a pod none will come before the image changes. */
-function* tellReleased(agent: AgentState): Task<void> {
+/** A server that follows publishes its status through its own ZooKeeper. In a pod none will come before the image changes. */
+function* reportReleased(agent: AgentState): Task<void> {
   if (!(yield* perform("hasSession"))) return;
   agent.problem = "start ZooKeeper on this host";
   yield* agent.publish("following", agent.record.doneWith, yield* perform("readControl", false));
-  yield* agent.pause(TOLD_MS);
+  yield* agent.pause(REPORT_MS);
 }
 
-function* goBack(agent: AgentState, order: string): Task<void> {
+function* goBack(agent: AgentState, command: string): Task<void> {
   try {
-    yield* handOver(agent, { doneWith: order });
+    yield* handOver(agent, { doneWith: command });
   } catch (error) {
     // A write that has failed may still have reached the disk.
     const written = yield* perform("readRecord");
@@ -336,7 +336,7 @@ function* goBack(agent: AgentState, order: string): Task<void> {
     agent.failure = messageOf(error);
     yield* perform("logFailedRollback", agent.failure);
     yield* abandon(agent);
-    yield* agent.write({ doneWith: order });
+    yield* agent.write({ doneWith: command });
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Takes the vote of one ZooKeeper server, and releases it again. **Invariant** (T1): a vote is ZooKeeper's or Rookery's, never both.
- * The stage is written down before each change of the owner, so a crash between any two steps is met again and finds the same.
+ * The stage is durable before each change of the owner, so a crash between any two steps is met again and finds the same.
  */
 import { firstEpoch } from "@rookery/backup";
 import type { Base, TakeoverRecord } from "../agent/stage-file.ts";
@@ -78,11 +78,11 @@ export function* release(agent: AgentState, change: Partial<TakeoverRecord> = {}
   }
   yield* liftFence();
   yield* startZooKeeper(agent);
-  const { base, order } = agent.record;
-  // ZooKeeper may now acknowledge writes behind the mark, so this server can never be blank under it again (T4).
+  const { base, order: command } = agent.record;
+  // ZooKeeper may now acknowledge writes behind the cutover zxid, so this server can never be blank under it again (T4).
   // mutation: blank-is-no-copy
   const kept = isBlank(base) ? undefined : base;
-  yield* agent.write({ stage: "following", base: kept, secret: undefined, order: undefined, doneWith: order });
+  yield* agent.write({ stage: "following", base: kept, secret: undefined, order: undefined, doneWith: command });
 }
 
 /** Starts ZooKeeper, unless it runs. A start that fails is the operator's to fix: the vote is ZooKeeper's in any case. */

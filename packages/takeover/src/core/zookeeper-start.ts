@@ -3,14 +3,14 @@
  * **Invariant** (T5): a vote comes back only if ZooKeeper's files are as they were handed over. ZooKeeper writes an epoch or a transaction
  * before it acknowledges it, so it has then promised nothing that Rookery's disk lacks.
  */
-import { isAlone } from "../settings.ts";
+import { isStandalone } from "../settings.ts";
 import { interruption, TakeoverError } from "../takeover-error.ts";
 import type { AgentState } from "./agent-state.ts";
 import { perform, type Task } from "./machine.ts";
 import { liftFence, startZooKeeper } from "./take-vote.ts";
 
 const ATTEMPTS = 3;
-const LOOK_MS = 250;
+const POLL_MS = 250;
 /** How long ZooKeeper may load, and how long a start command may take to bring forth a process that this host can see. */
 const LOAD_MS = 600_000;
 const APPEAR_MS = 120_000;
@@ -67,11 +67,11 @@ function* startOnce(agent: AgentState): Task<string | undefined> {
     const runs = (yield* perform("findZooKeeper")) !== undefined;
     if (hasRun && !runs) return (isOwnStart ? yield* perform("startFailure") : undefined) ?? "its process has ended";
     // A standalone server shows that it has loaded only by its files.
-    if (runs && handedOver === undefined && isAlone(agent.settings)) return undefined;
+    if (runs && handedOver === undefined && isStandalone(agent.settings)) return undefined;
     hasRun = runs;
     const limitMs = isVisible && !runs ? APPEAR_MS : LOAD_MS;
     if (agent.nowMs - beganMs > limitMs) throw notStarted(`it was not up within ${limitMs / 1000} s`);
-    yield* agent.pause(LOOK_MS);
+    yield* agent.pause(POLL_MS);
     if (agent.isStopping) throw interruption();
   }
 }

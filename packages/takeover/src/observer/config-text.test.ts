@@ -18,8 +18,8 @@ describe("the text of /zookeeper/config", () => {
     ["the leader has 0.0.0.0 in its own line", text("0"), text("0", "0.0.0.0"), STATIC],
     ["a change is only proposed", text("100000000"), text("200000001", "c"), DYNAMIC],
     ["a transaction has brought a newer one", text("100000005", "c"), text("100000000"), DYNAMIC],
-  ])("stays when %s", (_, held, told, joined) => {
-    expect(trueText(held, told, joined)).toBe(held);
+  ])("stays when %s", (_, held, reported, joined) => {
+    expect(trueText(held, reported, joined)).toBe(held);
   });
 
   it("names the servers", () => {

@@ -1,5 +1,5 @@
 /**
- * The text of `/zookeeper/config`. Each ZooKeeper server writes it for itself, and only a reconfiguration is a transaction. A leader tells
+ * The text of `/zookeeper/config`. Each ZooKeeper server writes it for itself, and only a reconfiguration is a transaction. A leader sends
  * the newest text that it has seen to each learner that joins.
  */
 import type { EnsembleMember } from "@rookery/server";
@@ -17,11 +17,11 @@ export interface Joined {
   readonly isDynamic: boolean;
 }
 
-/** The text that clients must read. It is `held` unless the leader has `told` something that no transaction has said or will say. */
-export function trueText(held: string, told: string, { epoch, zxid, isDynamic }: Joined): string {
+/** The text that clients must read. It is `held` unless the leader has `reported` something that no transaction carries. */
+export function trueText(held: string, reported: string, { epoch, zxid, isDynamic }: Joined): string {
   const start = BigInt(epoch) << 32n;
   // Older leaders give a static configuration the zxid of their start, and show that to learners alone.
-  const text = !isDynamic && versionIn(told) === start ? told.replace(/^version=.*/m, "version=0") : told;
+  const text = !isDynamic && versionIn(reported) === start ? reported.replace(/^version=.*/m, "version=0") : reported;
   const version = versionIn(text);
   const isProposed = version > zxid && version > start;
   if (isProposed || version < versionIn(held)) return held;
@@ -48,11 +48,11 @@ export function serversIn(text: string): readonly EnsembleMember[] {
 function haveSameLines(one: string, other: string): boolean {
   const [ours, theirs] = [linesIn(one), linesIn(other)];
   const isOwn = (value: string) => isEveryAddress(value.split(":", 1)[0] ?? "") || /^\[[0:]+\]/.test(value);
-  const fits = ([key, value]: readonly [string, string]) => {
+  const matches = ([key, value]: readonly [string, string]) => {
     const their = theirs.get(key);
     return their !== undefined && (their === value || isOwn(their) || isOwn(value));
   };
-  return ours.size === theirs.size && [...ours].every(fits);
+  return ours.size === theirs.size && [...ours].every(matches);
 }
 
 function linesIn(text: string): ReadonlyMap<string, string> {

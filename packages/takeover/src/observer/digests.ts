@@ -44,7 +44,7 @@ export class Digests {
           "the observer's digest differs from that of ZooKeeper's leader",
         );
       if (this.#differences >= DIFFERENCES_MAX)
-        throw new TakeoverError("DIFFERS", `Behind ${hex(zxid)} the observer still has another digest than ZooKeeper.`);
+        throw new TakeoverError("DIFFERS", `After ${hex(zxid)} the observer's digest still differs from ZooKeeper's.`);
     };
   }
 }

@@ -10,7 +10,7 @@ import { ZOOKEEPER } from "./joining.ts";
 
 const CACHE_BYTES = 1 << 20;
 
-/** Fills an empty engine. @param nonce - Random, so that backups of two lives are told apart. */
+/** Fills an empty engine. @param nonce - Random, so that backups of two runs differ. */
 export async function installState(engine: StorageEngine, from: ZkTree, nonce: number): Promise<void> {
   await installTree(engine, from);
   // A member serves only in an epoch that its own leader has opened.

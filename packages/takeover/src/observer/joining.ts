@@ -1,5 +1,5 @@
 /**
- * An observer's way from the leader's first answer until it is up to date. **Invariant**: nothing of it counts before UPTODATE. A leader
+ * An observer's synchronisation, from the leader's first answer until it is up to date. **Invariant**: nothing of it counts before UPTODATE. A leader
  * without a quorum sends its log, too, and the end of that log may still be cut.
  */
 
@@ -11,7 +11,7 @@ import { CONFIG, idsIn, trueText, versionIn } from "./config-text.ts";
 import { ack, PACKET, type Packet, ping, transactionIn } from "./packets.ts";
 import { reconfigIn } from "./requests.ts";
 
-/** The id by which the member knows the whole ensemble. ZooKeeper keeps it from its servers where znodes have times to live. */
+/** The id by which the member knows the whole ensemble. ZooKeeper keeps it from its servers where znodes have TTLs. */
 export const ZOOKEEPER = 255;
 /** How many bytes of transactions may wait for the member. The leader's own queue has no bound, so an observer hangs up instead. */
 export const BACKLOG_BYTES_MAX = 256 << 20;
@@ -26,7 +26,7 @@ export interface Held {
   readonly config: string;
 }
 
-/** What it has got: the whole state, which is exact, or the transactions that it lacked. */
+/** What it has got: the full state, which is exact, or the transactions that it lacked. */
 export type Brought = Held & ({ readonly tree: ZkTree } | { readonly missed: readonly ZkTransaction[] });
 
 export interface Joiner {
@@ -44,7 +44,7 @@ export class Joining {
   readonly #joiner: Joiner;
   #zxid: bigint;
   #config: string;
-  #told = "";
+  #reported = "";
   #tree: ZkTree | undefined;
   readonly #missed: ZkTransaction[] = [];
   #bytes = 0;
@@ -66,7 +66,7 @@ export class Joining {
 
   /**
    * Takes any packet but SNAP. Returns what was brought when the observer is up to date.
-   * @throws {@link TakeoverError} `STALE` if only the whole state helps, and `REFUSED` if a server has the observer's id.
+   * @throws {@link TakeoverError} `STALE` if only the full state helps, and `REFUSED` if a server has the observer's id.
    */
   onPacket(packet: Packet): Brought | undefined {
     const { say, id, held } = this.#joiner;
@@ -90,11 +90,11 @@ export class Joining {
         return undefined;
       case PACKET.ping:
         // The leader takes the next packet for the answer to NEWLEADER, whatever it is.
-        if (this.#told !== "") say(ping(packet.zxid));
+        if (this.#reported !== "") say(ping(packet.zxid));
         return undefined;
       case PACKET.newLeader:
-        this.#told = packet.data.toString();
-        refuseTaken(id, idsIn(this.#told));
+        this.#reported = packet.data.toString();
+        refuseTaken(id, idsIn(this.#reported));
         say(ack(packet.zxid));
         return undefined;
       case PACKET.upToDate:
@@ -119,7 +119,7 @@ export class Joining {
 
   #end(): Brought {
     const [tree, zxid] = [this.#tree, this.#zxid];
-    const config = trueText(this.#config, this.#told, { ...this.#joiner, zxid });
+    const config = trueText(this.#config, this.#reported, { ...this.#joiner, zxid });
     if (tree === undefined) {
       if (config !== this.#config) throw new TakeoverError("STALE", "the leader has other server lines than before");
       return { zxid, config, missed: this.#missed };

@@ -3,16 +3,16 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import type { JuteReader } from "@rookery/protocol/client";
 import { ByteSource } from "@rookery/zookeeper-files";
-import type { Place } from "../settings.ts";
+import type { HostPort } from "../settings.ts";
 import { PACKET_BYTES_MAX, type Packet, packetIn } from "./packets.ts";
 
-/** A host that is down may say nothing, and may be the leader soon after. */
+/** A host that is down may not respond, and may be the leader soon after. */
 const CONNECT_MS = 2000;
 /** The member holds back its clients long before. Only their identities, which go with each request, can add up to this. */
 const UNSENT_BYTES_MAX = 64 << 20;
 
 export class Link {
-  readonly place: Place;
+  readonly endpoint: HostPort;
   readonly source = new ByteSource(this.#pieces());
   #socket: Socket;
   readonly #plain: Socket;
@@ -21,9 +21,9 @@ export class Link {
   #why: Error | undefined;
 
   /** Begins to connect. */
-  constructor(place: Place) {
-    this.place = place;
-    this.#plain = connect({ ...place, noDelay: true }).on("error", () => {});
+  constructor(endpoint: HostPort) {
+    this.endpoint = endpoint;
+    this.#plain = connect({ ...endpoint, noDelay: true }).on("error", () => {});
     this.#socket = this.#plain;
     this.beSilentFor(CONNECT_MS);
   }
@@ -38,14 +38,14 @@ export class Link {
     this.#socket = await upgrade(this.#plain);
   }
 
-  /** The connection ends when the other side has said nothing for so long. */
+  /** The connection ends when the other side has sent nothing for this long. */
   beSilentFor(ms: number): void {
     clearTimeout(this.#silence);
     if (this.#why !== undefined) return;
     this.#silence = setTimeout(() => {
       const heard = this.#heard;
       // What has arrived during a pause of this process is read first.
-      setImmediate(() => heard === this.#heard && this.close(new Error(`it has said nothing for ${ms} ms`)));
+      setImmediate(() => heard === this.#heard && this.close(new Error(`it has sent nothing for ${ms} ms`)));
     }, ms);
   }
 
@@ -58,7 +58,7 @@ export class Link {
     return this.read(packetIn, PACKET_BYTES_MAX);
   }
 
-  /** All that is said at once leaves in one write. */
+  /** Packets of one event-loop iteration leave in one write. */
   readonly say = (bytes: Buffer): void => {
     const socket = this.#socket;
     if (this.#why !== undefined) return;
@@ -71,7 +71,7 @@ export class Link {
   };
 
   /** Whoever waits for the connection gets this error. */
-  close(why: Error = new Error("the observer has hung up")): void {
+  close(why: Error = new Error("the observer has disconnected")): void {
     this.#why ??= why;
     clearTimeout(this.#silence);
     this.#socket.destroy(this.#why);

@@ -24,10 +24,10 @@ async function observing(own: Partial<ObserverHost> = {}, others: readonly numbe
   const stop = new AbortController();
   const members = membersOf([...others, leader.port]);
   const ensemble = { ...ENSEMBLE_DEFAULTS, sid: 0, members, initLimit: 600, syncLimit: 600 };
-  const tell = (fields: object, message: string) => void events.emit(message, fields);
+  const emit = (fields: object, message: string) => void events.emit(message, fields);
   const host: ObserverHost = {
     ...{ id: 200, ensemble, tickTimeMs: 100, reconfigEnabled: false, comparesDigests: true },
-    logger: { ...SILENT, info: tell, warn: tell },
+    logger: { ...SILENT, info: emit, warn: emit },
     emptyEngine: async () => openMemoryEngine({ tables: STATE_TABLES, sid: 200 }),
     async startMember(engine, ensemble, peers) {
       const options = { ensemble, clientPort, tickTimeMs: 100, maxSessionTimeoutMs: 600_000 };
@@ -156,7 +156,7 @@ describe("an observer of ZooKeeper's", () => {
     ["a TRUNC", (call) => call.say(PACKET.trunc, at(1, 1))],
     ["a gap", (call) => call.inform(setData(at(1, 9), "/a", ""))],
     ["other server lines", (call) => call.upToDate(LINES.replace("3888", "3889"))],
-  ])("begins anew after %s", async (_, disturb) => {
+  ])("starts over after %s", async (_, disturb) => {
     const observer = await observing();
     const first = await observer.joined();
     const { client, session } = await observer.client(first, at(1, 2));
@@ -189,7 +189,7 @@ describe("an observer of ZooKeeper's", () => {
     expect((await leader.greet(1)).asksFrom).toBe(at(1, 1));
   });
 
-  it("begins anew when its digest stays another than ZooKeeper's, and ends the second time", async () => {
+  it("starts over when its digest stays another than ZooKeeper's, and ends the second time", async () => {
     const observer = await observing();
     const sum = (path: string, data: string, longs: readonly bigint[], version = 0) => {
       const stat = bytesOf((out) => {

@@ -1,6 +1,6 @@
 /**
  * A server that observes a running ZooKeeper ensemble, and serves clients through its leader. It has no vote, and its data is disposable:
- * whenever the leader sends its whole state, the member stops and a new one begins with that.
+ * whenever the leader sends its full state, the member stops and a new one begins with that.
  */
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,12 +9,12 @@ import { addressesOf, RUNTIME } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { readSentState, type ZkTree } from "@rookery/zookeeper-files";
 import type { Member } from "../host.ts";
-import { idOf, isEveryAddress, type Place, placeText } from "../settings.ts";
+import { formatHostPort, type HostPort, idOf, isEveryAddress } from "../settings.ts";
 import { codeOf, hex, messageOf, refusal } from "../takeover-error.ts";
 import { serversIn } from "./config-text.ts";
 import { Digests } from "./digests.ts";
-import { type Entrance, openEntrance } from "./entrance.ts";
 import { digestIn, ensembleOf, installState } from "./first-state.ts";
+import { type Handshake, openHandshake } from "./handshake.ts";
 import { BACKLOG_BYTES_MAX, type Brought, type Held, Joining, refuseTaken, ZOOKEEPER } from "./joining.ts";
 import type { Link } from "./link.ts";
 import { ackEpoch, PACKET, SIGNATURE } from "./packets.ts";
@@ -47,8 +47,8 @@ export interface ObserverHost {
 const REFUSALS_MAX = 3;
 /** A join costs the leader work. So the pause doubles while connections to one leader last less than the longest pause. */
 const PAUSE_MS = { least: 100, most: 10_000 };
-const TELL_EVERY_MS = 30_000;
-const TELL_AFTER_MS = 5000;
+const WARN_EVERY_MS = 30_000;
+const WARN_AFTER_MS = 5000;
 
 /**
  * Resolves to an exit code when the signal has come, or when the member has ended by itself.
@@ -58,8 +58,8 @@ export async function observe(host: ObserverHost, signal: AbortSignal): Promise<
   const { id, ensemble, logger } = host;
   if (!Number.isInteger(id) || id < 1 || id >= ZOOKEEPER) throw refusal("The observer's id must be from 1 to 254.");
   refuseTaken(id, ensemble.members.map(idOf));
-  const entrance = await openEntrance(ensemble, logger);
-  const observer = new Observer(host, entrance);
+  const handshake = await openHandshake(ensemble, logger);
+  const observer = new Observer(host, handshake);
   const stop = () => observer.end(0);
   signal.addEventListener("abort", stop);
   if (signal.aborted) stop();
@@ -67,17 +67,17 @@ export async function observe(host: ObserverHost, signal: AbortSignal): Promise<
     return await observer.run();
   } finally {
     signal.removeEventListener("abort", stop);
-    entrance.close();
+    handshake.close();
   }
 }
 
 class Observer {
   readonly #host: ObserverHost;
-  readonly #entrance: Entrance;
+  readonly #handshake: Handshake;
   /** Its reason is the exit code, or an error. */
   readonly #over = new AbortController();
   #link: Link | undefined;
-  /** Undefined while the whole state is needed. */
+  /** Undefined while the full state is needed. */
   #peer: ZooKeeperPeer | undefined;
   /** Resolves when the newest member has started or failed, to the function that stops it. */
   #life: Promise<() => Promise<void>> = Promise.resolve(async () => {});
@@ -86,9 +86,9 @@ class Observer {
   #servers: readonly EnsembleMember[];
   #hasDiffered = false;
 
-  constructor(host: ObserverHost, entrance: Entrance) {
+  constructor(host: ObserverHost, handshake: Handshake) {
     this.#host = host;
-    this.#entrance = entrance;
+    this.#handshake = handshake;
     this.#servers = host.ensemble.members;
   }
 
@@ -126,30 +126,30 @@ class Observer {
       .map((server) => addressesOf(server).map(({ host, peerPort }) => ({ host, port: peerPort })));
     const refusals = new Map<string, number>();
     let problem = "no server listens on its quorum port";
-    const tell = () => {
+    const warn = () => {
       logger.warn(
-        { code: "OBSERVER_NO_LEADER", problem, called: servers.flat().map(placeText) },
+        { code: "OBSERVER_NO_LEADER", problem, called: servers.flat().map(formatHostPort) },
         "the observer cannot find ZooKeeper's leader",
       );
-      timer = setTimeout(tell, TELL_EVERY_MS);
+      timer = setTimeout(warn, WARN_EVERY_MS);
     };
-    let timer = setTimeout(tell, TELL_AFTER_MS);
-    const onTurnedAway = (place: Place, why: string) => {
-      const name = placeText(place);
+    let timer = setTimeout(warn, WARN_AFTER_MS);
+    const onRejected = (endpoint: HostPort, why: string) => {
+      const name = formatHostPort(endpoint);
       problem = `${name}: ${why}`;
       refusals.set(name, (refusals.get(name) ?? 0) + 1);
       if (this.#epoch > 0 || refusals.get(name) !== REFUSALS_MAX) return;
       throw refusal(
-        `The server at ${name} does not let the observer in: ${why}. Its log says more. The observer needs that server's sslQuorum, ` +
+        `The server at ${name} rejects the observer: ${why}. See its log. The observer needs that server's sslQuorum, ` +
           "ssl.quorum.* and quorum.auth.*, also those among the flags of its JVM (SERVER_JVMFLAGS).",
       );
     };
-    // A deposed leader gives up within syncLimit. One that stays longer leads an ensemble that has begun anew.
+    // A deposed leader gives up within syncLimit. One that stays longer leads an ensemble that has started over.
     const accepts = (epoch: number) =>
       epoch >= this.#epoch || performance.now() - begunMs > 2 * ensemble.syncLimit * tickTimeMs;
-    const patienceMs = ensemble.initLimit * tickTimeMs;
+    const timeoutMs = ensemble.initLimit * tickTimeMs;
     try {
-      const search = { id, servers, entrance: this.#entrance, patienceMs, accepts, onTurnedAway };
+      const search = { id, servers, handshake: this.#handshake, timeoutMs, accepts, onRejected };
       return await findLeader(search, this.#over.signal);
     } finally {
       clearTimeout(timer);
@@ -159,7 +159,7 @@ class Observer {
   /** Resolves when the connection has ended. */
   async #follow({ link, epoch }: Leader): Promise<void> {
     const { ensemble, tickTimeMs, logger } = this.#host;
-    const leader = placeText(link.place);
+    const leader = formatHostPort(link.endpoint);
     this.#link = link;
     if (epoch < this.#epoch) this.#peer = undefined;
     let peer: ZooKeeperPeer | undefined;
@@ -206,17 +206,17 @@ class Observer {
     const { zxid, config } = brought;
     const by = "tree" in brought ? "SNAP" : "DIFF";
     logger.info(
-      { code: "OBSERVER_JOINED", leader: placeText(link.place), epoch, zxid: hex(zxid), by },
+      { code: "OBSERVER_JOINED", leader: formatHostPort(link.endpoint), epoch, zxid: hex(zxid), by },
       "the observer has joined ZooKeeper's leader",
     );
     this.#epoch = epoch;
-    const peer = "tree" in brought ? this.#beginAnew(brought.tree, { zxid, config }) : (before as ZooKeeperPeer);
+    const peer = "tree" in brought ? this.#startOver(brought.tree, { zxid, config }) : (before as ZooKeeperPeer);
     peer.onJoined(epoch, "missed" in brought ? brought.missed : [], link.say);
     return peer;
   }
 
   /** The leader is read and answered while the new member is made. */
-  #beginAnew(tree: ZkTree, held: Held): ZooKeeperPeer {
+  #startOver(tree: ZkTree, held: Held): ZooKeeperPeer {
     const { id, backlogBytesMax = BACKLOG_BYTES_MAX } = this.#host;
     const onFailure = (error: Error) => {
       const isAgain = this.#hasDiffered && codeOf(error) === "DIFFERS";
@@ -260,9 +260,9 @@ class Observer {
   /** Only where the members can change are the leader's lines newer than those of the settings. */
   #learnServers(config: string): void {
     if (!this.#host.reconfigEnabled) return;
-    const told = serversIn(config).flatMap((server) =>
+    const reported = serversIn(config).flatMap((server) =>
       isEveryAddress(server.host) ? this.#servers.filter(({ sid }) => sid === server.sid) : [server],
     );
-    if (told.length > 0) this.#servers = told;
+    if (reported.length > 0) this.#servers = reported;
   }
 }

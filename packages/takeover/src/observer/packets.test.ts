@@ -10,8 +10,8 @@ const INFORM =
   bytes(`00000008 0000000100000004 00000056 01000050b6870000 00000001 0000000100000004 000001a28513d014 0000000f
   00000002 2f65 00000000 00000001 0000001f 00000005 776f726c64 00000006 616e796f6e65 01 00000002 00000002 000000025de1f69e ffffffff`);
 
-async function* inPieces(whole: Buffer, size: number) {
-  for (let at = 0; at < whole.length; at += size) yield whole.subarray(at, at + size);
+async function* inPieces(complete: Buffer, size: number) {
+  for (let at = 0; at < complete.length; at += size) yield complete.subarray(at, at + size);
 }
 
 describe("packets of the quorum port", () => {
@@ -29,7 +29,7 @@ describe("packets of the quorum port", () => {
       bytes(`00000001 ffffffffffffffff 00000012 fffffffffffffffe 00000001 0000000f abcd
         00000001 00000002 6970 00000003 3a3a31`),
     );
-    expect(packets.loginStep(bytes("ab"))).toEqual(bytes("5f2435013501edcc 00000000 00000001 ab"));
+    expect(packets.saslStep(bytes("ab"))).toEqual(bytes("5f2435013501edcc 00000000 00000001 ab"));
   });
 
   it("answer a ping with empty data, and never with null", () => {
@@ -57,16 +57,16 @@ describe("packets of the quorum port", () => {
       identities: [{ scheme: "a", id: "b" }],
     });
     const all = [INFORM, withIdentity, packets.ack(7n)];
-    const whole = Buffer.concat(all);
-    for (let size = 1; size <= whole.length; size++) {
-      const source = new ByteSource(inPieces(whole, size));
+    const complete = Buffer.concat(all);
+    for (let size = 1; size <= complete.length; size++) {
+      const source = new ByteSource(inPieces(complete, size));
       for (const one of all)
         expect(await source.record(packets.packetIn, 1000)).toEqual(packets.packetIn(new JuteReader(one)));
     }
   });
 
   it("are refused when they are cut, too long, or have lengths that cannot be", async () => {
-    const read = (whole: Buffer) => new ByteSource(inPieces(whole, 7)).record(packets.packetIn, 1000);
+    const read = (complete: Buffer) => new ByteSource(inPieces(complete, 7)).record(packets.packetIn, 1000);
     for (let length = 0; length < INFORM.length; length++)
       await expect(read(INFORM.subarray(0, length))).rejects.toMatchObject({ code: "TRUNCATED" });
     await expect(read(packets.ping(0n, Array(100).fill([1n, 1])))).rejects.toMatchObject({ code: "TRUNCATED" });

@@ -33,7 +33,7 @@ export const PACKET_BYTES_MAX = 128 << 20;
 export const SIGNATURE = "BenWasHere";
 const PROTOCOL = 0x1_0000;
 const NO_BYTES = Buffer.alloc(0);
-/** Room for most packets. */
+/** Enough for most packets. */
 const SLAB_BYTES = 256;
 
 export interface Packet {
@@ -79,7 +79,7 @@ export function observerInfo(id: number): Buffer {
   });
 }
 
-/** The epoch −1 keeps a new leader from counting this learner, and from comparing logs with it. Zxid 0 asks for the whole state. */
+/** The epoch −1 keeps a new leader from counting this learner, and from comparing logs with it. Zxid 0 asks for the full state. */
 export function ackEpoch(zxid: bigint): Buffer {
   return packet(PACKET.ackEpoch, zxid, (out) => out.int(-1));
 }
@@ -88,7 +88,7 @@ export function ack(zxid: bigint): Buffer {
   return packet(PACKET.ack, zxid, undefined);
 }
 
-/** Tells of sessions that were heard. A leader hangs up on null data, so there are always bytes, if only zero of them. */
+/** Reports the sessions that were active. A leader hangs up on null data, so there are always bytes, if only zero of them. */
 export function ping(zxid: bigint, heard: readonly (readonly [session: bigint, timeoutMs: number])[] = []): Buffer {
   return packet(PACKET.ping, zxid, (out) => {
     for (const [session, timeoutMs] of heard) {
@@ -124,23 +124,23 @@ export function request({ session, cxid, opcode, body, identities }: Request): B
   return packet(PACKET.request, -1n, data, identities);
 }
 
-// ── The login, before the first packet ───────────────────────────────────────────────────────────────────────
+// ── SASL, before the first packet ────────────────────────────────────────────────────────────────────────────
 
-const LOGIN_MAGIC = 0x5f24_3501_3501_edccn;
-export const LOGIN = { goingOn: 0, done: 1, refused: -1 } as const;
+const SASL_MAGIC = 0x5f24_3501_3501_edccn;
+export const SASL_STATUS = { goingOn: 0, done: 1, refused: -1 } as const;
 export const TOKEN_BYTES_MAX = 1 << 16;
 
 /** Layout: magic long, status int, token buffer. */
-export function loginStep(token: Uint8Array): Buffer {
+export function saslStep(token: Uint8Array): Buffer {
   const out = new JuteWriter(SLAB_BYTES);
-  out.long(LOGIN_MAGIC);
-  out.int(LOGIN.goingOn);
+  out.long(SASL_MAGIC);
+  out.int(SASL_STATUS.goingOn);
   out.buffer(token);
   return out.take();
 }
 
-export function loginStepIn(input: JuteReader): { readonly status: number; readonly token: Buffer } {
-  if (input.long() !== LOGIN_MAGIC) throw new ProtocolError("BAD_TYPE", "the answer is no step of a login");
+export function saslStepIn(input: JuteReader): { readonly status: number; readonly token: Buffer } {
+  if (input.long() !== SASL_MAGIC) throw new ProtocolError("BAD_TYPE", "the reply is not a SASL packet");
   return { status: input.int(), token: bytesIn(input) };
 }
 

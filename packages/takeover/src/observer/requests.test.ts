@@ -29,9 +29,9 @@ describe("a write on its way to ZooKeeper's leader", () => {
   });
 
   it("is kept back when it is cut anywhere", () => {
-    const whole = create("/a");
-    for (let length = 0; length < whole.length; length++)
-      expect(objectionTo(OpCode.create, whole.subarray(0, length))).toBe(ErrorCode.MARSHALLINGERROR);
+    const complete = create("/a");
+    for (let length = 0; length < complete.length; length++)
+      expect(objectionTo(OpCode.create, complete.subarray(0, length))).toBe(ErrorCode.MARSHALLINGERROR);
   });
 
   it("is kept back when ZooKeeper would die of it, or would never answer it", () => {

@@ -3,9 +3,9 @@
  * epoch is it: a leader that hangs takes connections, too.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Place } from "../settings.ts";
+import type { HostPort } from "../settings.ts";
 import { messageOf } from "../takeover-error.ts";
-import type { Entrance } from "./entrance.ts";
+import type { Handshake } from "./handshake.ts";
 import { Link } from "./link.ts";
 import { observerInfo, PACKET } from "./packets.ts";
 
@@ -15,14 +15,14 @@ const PAUSE_MS = { absent: 100, failed: 1000 };
 export interface Search {
   readonly id: number;
   /** The addresses of each server. */
-  readonly servers: readonly (readonly Place[])[];
-  readonly entrance: Entrance;
+  readonly servers: readonly (readonly HostPort[])[];
+  readonly handshake: Handshake;
   /** How long a leader may wait for its quorum. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** Whether the leader of this epoch may be followed. */
   accepts(epoch: number): boolean;
   /** A server has taken the call, and has not led. An error of this function ends the search. */
-  onTurnedAway(place: Place, why: string): void;
+  onRejected(endpoint: HostPort, why: string): void;
 }
 
 export interface Leader {
@@ -39,10 +39,10 @@ export async function findLeader(search: Search, signal: AbortSignal): Promise<L
     over.abort();
     for (const link of calls) link.close();
   };
-  const callAgainAndAgain = async (places: readonly Place[]): Promise<Leader> => {
+  const callAgainAndAgain = async (endpoints: readonly HostPort[]): Promise<Leader> => {
     for (let turn = 0; ; turn++) {
       over.signal.throwIfAborted();
-      const link = new Link(places[turn % places.length] as Place);
+      const link = new Link(endpoints[turn % endpoints.length] as HostPort);
       calls.add(link);
       let pauseMs = PAUSE_MS.absent;
       try {
@@ -53,7 +53,7 @@ export async function findLeader(search: Search, signal: AbortSignal): Promise<L
         link.close();
         calls.delete(link);
         over.signal.throwIfAborted();
-        if (pauseMs === PAUSE_MS.failed) search.onTurnedAway(link.place, messageOf(error));
+        if (pauseMs === PAUSE_MS.failed) search.onRejected(link.endpoint, messageOf(error));
       }
       await sleep(pauseMs);
     }
@@ -71,9 +71,9 @@ export async function findLeader(search: Search, signal: AbortSignal): Promise<L
   }
 }
 
-async function introduce(link: Link, { id, entrance, patienceMs, accepts }: Search): Promise<number> {
-  link.beSilentFor(patienceMs);
-  await entrance.pass(link);
+async function introduce(link: Link, { id, handshake, timeoutMs, accepts }: Search): Promise<number> {
+  link.beSilentFor(timeoutMs);
+  await handshake.pass(link);
   link.say(observerInfo(id));
   const { type, zxid } = await link.packet();
   if (type !== PACKET.leaderInfo) throw new Error("it does not speak ZooKeeper's quorum protocol");

@@ -31,8 +31,8 @@ const BATCH = { entries: 1024, bytes: 1 << 20 };
 /** How many bytes the member may have that are not on its disk yet. */
 const UNSTORED_BYTES_MAX = 32 << 20;
 const HEARTBEAT_MS = 50;
-/** How soon the tree is looked at again, if the member needs several turns for a batch. */
-const LOOK_MS = 1;
+/** How soon the tree is polled again, if the member needs several time slices for a batch. */
+const POLL_MS = 1;
 /** The leader sees numbers of ours from here on, in the place of the clients' xids. Clients use theirs again on each connection. */
 export const CXID_MIN = 2 ** 30;
 const SYNC = { session: 0n, cxid: 0, opcode: OpCode.sync, body: Buffer.from("000000012f", "hex"), identities: [] };
@@ -50,18 +50,18 @@ export interface PeerSetup {
 }
 
 /** A request on its way through the leader. */
-interface Asked {
+interface Pending {
   /** As the member counts. */
   readonly number: number;
   readonly session: bigint;
   readonly cxid: number;
   readonly opcode: number;
   /** The client's error, if the leader has got a stand-in. */
-  readonly objection: number | undefined;
+  readonly rejection: number | undefined;
 }
 
 type Waiting =
-  | { readonly type: "transaction"; readonly transaction: ZkTransaction; readonly asked: Asked | undefined }
+  | { readonly type: "transaction"; readonly transaction: ZkTransaction; readonly asked: Pending | undefined }
   | { readonly type: "epoch"; readonly epoch: number }
   | { readonly type: "synced"; readonly id: number };
 
@@ -72,7 +72,7 @@ class Term {
   readonly backlog = new Fifo<Waiting>();
   backlogBytes = 0;
   backlogTransactions = 0;
-  readonly requests = new Fifo<Asked>();
+  readonly requests = new Fifo<Pending>();
   readonly syncs = new Set<number>();
   readonly questions = new Fifo<{ readonly id: number; readonly session: bigint }>();
   /** Of the sessions that have been here. A touch without the timeout would change it. */
@@ -107,7 +107,7 @@ export class ZooKeeperPeer implements OwnPeers {
   #cxid: number;
   #isTurnDue = false;
   #heartbeats: Timer | undefined;
-  #look: Timer | undefined;
+  #poll: Timer | undefined;
 
   constructor(setup: PeerSetup) {
     this.#setup = setup;
@@ -273,10 +273,10 @@ export class ZooKeeperPeer implements OwnPeers {
       const session = sessionIdOf(forwarded);
       this.#cxid = (this.#cxid + 1) % CXID_MIN;
       const cxid = CXID_MIN + this.#cxid;
-      const objection = objectionTo(opcode, body);
+      const rejection = objectionTo(opcode, body);
       if (opcode === OpCode.createSession) term.timeouts.set(session, Buffer.from(body).readInt32BE());
-      term.requests.push({ number: first + at, session, cxid, opcode, objection });
-      const sent = objection === undefined ? { opcode, body } : STAND_IN;
+      term.requests.push({ number: first + at, session, cxid, opcode, rejection });
+      const sent = rejection === undefined ? { opcode, body } : STAND_IN;
       term.say(request({ session, cxid, ...sent, identities: lists[identity] ?? [] }));
     }
   }
@@ -331,12 +331,12 @@ export class ZooKeeperPeer implements OwnPeers {
     if (messages.length > 0) this.handlers.onTurnEnd();
     // The member's turn is due first, and mostly applies the whole batch.
     if (isLevel && this.#batch !== undefined) this.#schedule();
-    else if (!isLevel && term.isLed) this.#lookAgain();
+    else if (!isLevel && term.isLed) this.#pollAgain();
   };
 
-  #lookAgain(): void {
-    this.#look?.stop();
-    this.#look = this.#setup.runtime.after(LOOK_MS, () => this.#schedule());
+  #pollAgain(): void {
+    this.#poll?.stop();
+    this.#poll = this.#setup.runtime.after(POLL_MS, () => this.#schedule());
   }
 
   #giveBatch(term: Term, member: { readonly tree: () => Tree; last: LogPosition }): void {
@@ -389,13 +389,13 @@ export class ZooKeeperPeer implements OwnPeers {
 }
 
 /** No other server has this log, so its entries may hold what only this member's clients need. */
-function changeFor(from: ZkTransaction, canonical: Change, asked: Asked | undefined): Change {
+function changeFor(from: ZkTransaction, canonical: Change, asked: Pending | undefined): Change {
   if (from.type === OpCode.reconfig) return reconfigIn(from);
   if (asked === undefined) return canonical;
-  return asked.objection === undefined ? withResults(from, canonical) : { type: "failure", code: asked.objection };
+  return asked.rejection === undefined ? withResults(from, canonical) : { type: "failure", code: asked.rejection };
 }
 
-function replyTo({ number, opcode }: Asked, change: Change, index: number): PeerMessage {
+function replyTo({ number, opcode }: Pending, change: Change, index: number): PeerMessage {
   const code = endingOf(opcode, change);
   const outcome = code === undefined ? { indexes: [index], codes: [] } : { indexes: [0], codes: [code] };
   return { type: "forwardReply", first: number, ...outcome };

@@ -1,6 +1,6 @@
-/** A command's session at the ensemble: asks the servers, gives orders, and watches what they do. It outlasts elections and lost replies. */
+/** An operator's session at the ensemble: asks the servers, issues commands, and watches what they do. It outlasts elections and lost replies. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { mostAnswered, type Order, type Status, type View } from "../control-messages.ts";
+import { type Command, mostAnswered, type Status, type View } from "../control-messages.ts";
 import type { ControlZnodes } from "../control-znodes.ts";
 import { isUnanswered } from "../core/agent-state.ts";
 import type { Host } from "../host.ts";
@@ -8,18 +8,18 @@ import { idOf, serversOf } from "../settings.ts";
 import { refusal } from "../takeover-error.ts";
 import { srvrOf } from "../zookeeper/srvr.ts";
 
-export const LOOK_MS = 50;
+export const POLL_MS = 50;
 const PROBE_MS = 20;
 /** A server that has not answered in this time is behind. */
 export const ANSWER_MS = 15_000;
 
-export interface Wishes {
+export interface CommandOptions {
   /** Servers that are down, and are left out. */
   readonly without?: readonly number[] | undefined;
   readonly dryRun?: boolean | undefined;
 }
 
-export class Watcher {
+export class CommandSession {
   readonly host: Host;
   readonly signal: AbortSignal;
   readonly control: ControlZnodes;
@@ -72,26 +72,26 @@ export class Watcher {
     return Math.max(longestMs, performance.now() - lastMs);
   }
 
-  /** Says what `tell` makes of each server's status, whenever that changes, until the end has come. */
+  /** Prints what `describe` makes of each server's status, whenever that changes, until `isEnd` holds. */
   async watch(
     isEnd: (view: View) => boolean,
-    tell: (status: Status) => string | undefined,
+    describe: (status: Status) => string | undefined,
     stillMs = this.stillMs,
   ): Promise<View> {
-    const told = new Map<number, string>();
-    for (let movedMs = performance.now(); ; await sleep(LOOK_MS, undefined, { signal: this.signal })) {
+    const reported = new Map<number, string>();
+    for (let movedMs = performance.now(); ; await sleep(POLL_MS, undefined, { signal: this.signal })) {
       const view = await this.read();
       for (const status of view.statuses.values()) {
-        const text = tell(status);
-        if (text === undefined || told.get(status.id)?.slice(0, 20) === text.slice(0, 20)) continue;
-        told.set(status.id, text);
+        const text = describe(status);
+        if (text === undefined || reported.get(status.id)?.slice(0, 20) === text.slice(0, 20)) continue;
+        reported.set(status.id, text);
         movedMs = performance.now();
         this.host.say(`server ${status.id}  ${text}`);
       }
       if (isEnd(view)) return view;
       if (performance.now() - movedMs > stillMs)
         throw refusal(
-          `Nothing has happened for ${stillMs / 1000} s. The order stands. \`rookery takeover status\` says who is missing.`,
+          `No progress for ${stillMs / 1000} s. The command is still pending. \`rookery takeover status\` shows which server is missing.`,
         );
     }
   }
@@ -101,17 +101,17 @@ export class Watcher {
    * Servers answer only the last question. So `question` may be a later one, which another command has asked.
    */
   async ask(ids: readonly number[]): Promise<{ readonly view: View; readonly question: string }> {
-    const asked = await this.patiently(() => this.control.ask());
+    const asked = await this.withRetries(() => this.control.ask());
     const endMs = performance.now() + ANSWER_MS;
     const isSettled = (status: Status | undefined, question: string) =>
       status === undefined ||
       status.stage === "importing" ||
       status.problem !== undefined ||
       status.answer?.question === question;
-    const isEnd = ({ statuses, orderZxid }: View) => {
+    const isEnd = ({ statuses, commandZxid }: View) => {
       const question = mostAnswered(statuses, asked);
-      // Servers that carry out an order need not answer.
-      if (orderZxid > BigInt(asked) || performance.now() > endMs) return true;
+      // Servers that carry out a command need not answer.
+      if (commandZxid > BigInt(asked) || performance.now() > endMs) return true;
       return ids.every((id) => isSettled(statuses.get(id), question));
     };
     const view = await this.watch(isEnd, () => undefined);
@@ -125,34 +125,34 @@ export class Watcher {
     return ids.filter((id) => !without.includes(id));
   }
 
-  /** Resolves to false if another command has just given such an order. That one stands then. */
-  async give(order: Order, view: View): Promise<boolean> {
-    if (await this.patiently(() => this.control.give(order, view))) return true;
-    const { order: standing, orderZxid } = await this.readNewest();
+  /** Resolves to false if another operator has just issued such a command. That one stands then. */
+  async issue(command: Command, view: View): Promise<boolean> {
+    if (await this.withRetries(() => this.control.issue(command, view))) return true;
+    const { command: standing, commandZxid } = await this.readNewest();
     // After a lost reply the second try meets the first.
-    if (standing?.id === order.id) return true;
-    if (standing?.kind === order.kind && orderZxid !== view.orderZxid) return false;
+    if (standing?.id === command.id) return true;
+    if (standing?.kind === command.kind && commandZxid !== view.commandZxid) return false;
     throw refusal(
-      "Somebody else has given an order meanwhile, or the servers have begun anew. See `rookery takeover status`.",
+      "Another command was issued meanwhile, or the copies have started over. See `rookery takeover status`.",
     );
   }
 
-  async marked(): Promise<View> {
+  async readActive(): Promise<View> {
     const view = await this.read();
-    if (view.mark === undefined)
+    if (view.cutover === undefined)
       throw refusal(
         "No takeover is under way. It begins with `rookery serve` beside each ZooKeeper server. " +
-          "After `finish`, the way back is `rookery takeover return --here` on each stopped server.",
+          "After `finish`, roll back with `rookery takeover return --here` on each stopped server.",
       );
     return view;
   }
 
   async read(): Promise<View> {
-    const view = await this.patiently(() => this.control.read());
-    const said = [...view.statuses.values()].map(({ address }) => address);
-    if (said.some((address) => !this.#addresses.includes(address))) {
-      const isAll = said.length >= serversOf(this.host.settings).length;
-      this.#addresses = isAll ? said : [...new Set([...this.#addresses, ...said])];
+    const view = await this.withRetries(() => this.control.read());
+    const published = [...view.statuses.values()].map(({ address }) => address);
+    if (published.some((address) => !this.#addresses.includes(address))) {
+      const isAll = published.length >= serversOf(this.host.settings).length;
+      this.#addresses = isAll ? published : [...new Set([...this.#addresses, ...published])];
       this.control.client.updateServers(this.#addresses);
     }
     return view;
@@ -160,13 +160,13 @@ export class Watcher {
 
   /** Like `read`, also if the server that answers is behind. */
   async readNewest(): Promise<View> {
-    await this.patiently(() => this.control.sync());
+    await this.withRetries(() => this.control.sync());
     return this.read();
   }
 
   /** Tries again while no server answers. */
-  async patiently<T>(call: () => Promise<T>): Promise<T> {
-    for (const endMs = performance.now() + this.stillMs; ; await sleep(LOOK_MS, undefined, { signal: this.signal })) {
+  async withRetries<T>(call: () => Promise<T>): Promise<T> {
+    for (const endMs = performance.now() + this.stillMs; ; await sleep(POLL_MS, undefined, { signal: this.signal })) {
       try {
         return await call();
       } catch (error) {
@@ -184,7 +184,7 @@ export class Watcher {
 
 export function nobodyAt(addresses: readonly string[]): string {
   return (
-    `No server gives a session at ${addresses.join(", ")}. Start the servers that are down: each goes on with its step. ` +
-    "If clients need TLS or a login, takeover.clientConfig names their settings. With --here, a stopped server gives its vote back without the others."
+    `No server accepts a session at ${addresses.join(", ")}. Start the servers that are down: each resumes its step. ` +
+    "If clients need TLS or SASL, set takeover.clientConfig. With --here, a stopped server gives its vote back without the others."
   );
 }

@@ -1,10 +1,10 @@
 import { CoordinationError, connect } from "@rookery/client";
 import { startTestServer } from "@rookery/server/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { MARKED, StoppedHost } from "../../test/stopped-host.ts";
-import type { Answer, Order, Status, View } from "../control-messages.ts";
+import { StoppedHost, WITH_CUTOVER } from "../../test/stopped-host.ts";
+import type { Answer, Command, Status, View } from "../control-messages.ts";
 import { ControlZnodes } from "../control-znodes.ts";
-import { Watcher } from "./command-session.ts";
+import { CommandSession } from "./command-session.ts";
 import { Commands, check } from "./commands.ts";
 import { go } from "./go.ts";
 import { giveBack } from "./return.ts";
@@ -25,11 +25,11 @@ async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") 
   const session = () => connect(server.connectString, { auth: [{ scheme: "digest", credentials: "a:b" }] });
   const control = new ControlZnodes(await session(), "a:b");
   await control.open();
-  const said: string[] = [];
-  const play = { part: first, sideOf: (_address: string): string | undefined => side, control, said };
-  const host = Object.assign(await StoppedHost.with(MARKED, 1), {
+  const printed: string[] = [];
+  const play = { part: first, sideOf: (_address: string): string | undefined => side, control, printed };
+  const host = Object.assign(await StoppedHost.with(WITH_CUTOVER, 1), {
     connect: session,
-    say: (line: string) => void said.push(line),
+    say: (line: string) => void printed.push(line),
     async ask(address: string) {
       const now = play.sideOf(address);
       if (now === undefined) throw new Error("nobody answers");
@@ -42,7 +42,7 @@ async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") 
   const act = async () => {
     if (isOver) return;
     const view = await control.read(again);
-    for (const id of view.mark === undefined ? [] : IDS) {
+    for (const id of view.cutover === undefined ? [] : IDS) {
       const own = controls[id - 1] as ControlZnodes;
       const part = play.part(id, view);
       if (part === undefined) await own.client.delete(`/zookeeper/rookery/server-${id}`).catch(() => {});
@@ -72,15 +72,15 @@ async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") 
       again();
       await acting;
     },
-    async watcher(stillMs?: number, addresses = IDS.map(addressOf)) {
+    async session(stillMs?: number, addresses = IDS.map(addressOf)) {
       const own = new ControlZnodes(await session(), "a:b");
       // The played addresses have no server.
       own.client.updateServers = () => {};
       onTestFinished(() => own.close());
-      return new Watcher(host, GOES_ON, own, addresses, stillMs);
+      return new CommandSession(host, GOES_ON, own, addresses, stillMs);
     },
-    async give(order: Order) {
-      expect(await control.give(order, await control.read())).toBe(true);
+    async issue(command: Command) {
+      expect(await control.issue(command, await control.read())).toBe(true);
     },
     /** Runs `act` as the program does. `change` may give its session faults. */
     command<T>(act: (commands: Commands) => Promise<T>, change: (client: ControlZnodes["client"]) => void = () => {}) {
@@ -91,8 +91,8 @@ async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") 
       };
       return Commands.run(Object.assign(Object.create(host), { connect: changed }), GOES_ON, act);
     },
-    hasSaid: (words: string, times = 1) =>
-      expect.poll(() => said.filter((line) => line.includes(words)).length, { timeout: 60_000 }).toBe(times),
+    hasReported: (words: string, times = 1) =>
+      expect.poll(() => printed.filter((line) => line.includes(words)).length, { timeout: 60_000 }).toBe(times),
   });
 }
 
@@ -102,19 +102,19 @@ function answerOf(id: number, question: string): Answer {
   return { question, mode, zxid: "0x1", clusterId: "c", text: "", findings: [], canStart: true, ...sizes };
 }
 
-/** Lets both commands give their orders in the same moment: neither does so before the other is about to. */
-function together(...watchers: Watcher[]): void {
+/** Lets both commands give their commands at the same time: neither does so before the other is about to. */
+function together(...watchers: CommandSession[]): void {
   let meet = () => {};
   const met = new Promise<void>((resolve) => {
     meet = resolve;
   });
   let waiting = 0;
   for (const { control } of watchers) {
-    const give = control.give.bind(control);
-    control.give = async (...all) => {
+    const issue = control.issue.bind(control);
+    control.issue = async (...all) => {
       if (++waiting === watchers.length) meet();
       await met;
-      return give(...all);
+      return issue(...all);
     };
   }
 }
@@ -139,129 +139,129 @@ function losingReplies(client: ControlZnodes["client"]): void {
 describe("a dry run", () => {
   const DRY = { kind: "go", id: "dry", first: [1], rest: [], leader: undefined, isDry: true } as const;
   const back = (more: Partial<Status>): Part => {
-    return (id, { order }) => (id === 1 && order !== undefined ? { order: order.id, ...more } : {});
+    return (id, { command }) => (id === 1 && command !== undefined ? { order: command.id, ...more } : {});
   };
 
-  it("passes for both of two operators who ask for it in the same moment", async () => {
+  it("passes for both of two operators who ask for it at the same time", async () => {
     const play = await played(following);
-    const watchers = [await play.watcher(), await play.watcher()];
+    const watchers = [await play.session(), await play.session()];
     together(...watchers);
-    const both = Promise.all(watchers.map((watcher) => go(watcher, { dryRun: true })));
-    await Promise.race([both, play.hasSaid("An order has been given before")]);
+    const both = Promise.all(watchers.map((session) => go(session, { dryRun: true })));
+    await Promise.race([both, play.hasReported("A cutover is already in progress")]);
     await play.become(back({ stage: "following" }));
     await both;
-    await play.hasSaid("The dry run has passed.", 2);
+    await play.hasReported("The dry run has passed.", 2);
   });
 
   it("passes for an operator who looks only after another has ended it", async () => {
     const play = await played(following);
-    await play.give(DRY);
-    const dry = go(await play.watcher(), { dryRun: true });
-    await play.hasSaid("An order has been given before");
-    await play.give({ kind: "release", id: DRY.id, why: "the dry run is over" });
+    await play.issue(DRY);
+    const dry = go(await play.session(), { dryRun: true });
+    await play.hasReported("A cutover is already in progress");
+    await play.issue({ kind: "release", id: DRY.id, why: "the dry run is over" });
     await dry;
-    expect(play.said.at(-1)).toBe("The dry run has passed.");
+    expect(play.printed.at(-1)).toBe("The dry run has passed.");
   });
 
-  it("says so when another order has replaced it", async () => {
+  it("says so when another command has replaced it", async () => {
     const play = await played(following);
-    await play.give(DRY);
-    const dry = go(await play.watcher(30_000), { dryRun: true });
-    await play.hasSaid("An order has been given before");
-    await play.give({ ...DRY, id: "real", isDry: false });
-    await expect(dry).rejects.toThrow("The order was replaced");
+    await play.issue(DRY);
+    const dry = go(await play.session(30_000), { dryRun: true });
+    await play.hasReported("A cutover is already in progress");
+    await play.issue({ ...DRY, id: "real", isDry: false });
+    await expect(dry).rejects.toThrow("Another command has replaced this one");
   });
 
-  it("ends with the server's words when its import fails again and again", async () => {
+  it("ends with the server's error when its import fails again and again", async () => {
     const play = await played(back({ stage: "importing", problem: "no space left on device" }));
-    await expect(go(await play.watcher(1000), { dryRun: true })).rejects.toThrow(
+    await expect(go(await play.session(1000), { dryRun: true })).rejects.toThrow(
       "The new copies are not ready:\n  server 1 is not ready: no space left on device",
     );
   });
 });
 
 describe("a takeover", () => {
-  it("is carried out for both of two operators who order it in the same moment", async () => {
+  it("is carried out for both of two operators who issue it at the same time", async () => {
     const play = await played(following);
-    const watchers = [await play.watcher(), await play.watcher()];
+    const watchers = [await play.session(), await play.session()];
     together(...watchers);
-    const both = Promise.all(watchers.map((watcher) => go(watcher, {})));
-    await Promise.race([both, play.hasSaid("An order has been given before")]);
+    const both = Promise.all(watchers.map((session) => go(session, {})));
+    await Promise.race([both, play.hasReported("A cutover is already in progress")]);
     await play.become(serving);
     await both;
-    await play.hasSaid("The ensemble is Rookery's. To go back", 2);
+    await play.hasReported("The ensemble is Rookery's. To roll back", 2);
   });
 
-  it("is not called done because a new order stands where its own was called off", async () => {
+  it("is not called done because a new command stands where its own was aborted", async () => {
     const play = await played(following);
-    const order = { kind: "go", id: "first", first: [1], rest: [2], leader: 3, isDry: false } as const;
-    await play.give(order);
-    const watcher = await play.watcher();
-    const measured = watcher.measured.bind(watcher);
-    watcher.measured = async (act) => {
-      watcher.measured = measured;
-      await play.give({ kind: "release", id: order.id, why: "" });
+    const command = { kind: "go", id: "first", first: [1], rest: [2], leader: 3, isDry: false } as const;
+    await play.issue(command);
+    const session = await play.session();
+    const measured = session.measured.bind(session);
+    session.measured = async (act) => {
+      session.measured = measured;
+      await play.issue({ kind: "release", id: command.id, why: "" });
       const pauseMs = await measured(act);
-      await play.give({ ...order, id: "second" });
-      await watcher.control.sync();
+      await play.issue({ ...command, id: "second" });
+      await session.control.sync();
       return pauseMs;
     };
-    await expect(go(watcher, {})).rejects.toThrow("The order was replaced");
+    await expect(go(session, {})).rejects.toThrow("Another command has replaced this one");
   });
 
-  it("is told by `status` as it is, when its order comes while `status` asks", async () => {
+  it("is reported by `status` as it is, when its command comes while `status` asks", async () => {
     const play = await played(() => ({ answer: undefined }));
     const status = play.command((commands) => commands.status());
     await expect.poll(async () => (await play.control.read()).question).toBeDefined();
-    await play.give({ kind: "go", id: "go", first: [1], rest: [2], leader: 3, isDry: false });
-    expect([await status, play.said]).toEqual([
+    await play.issue({ kind: "go", id: "go", first: [1], rest: [2], leader: 3, isDry: false });
+    expect([await status, play.printed]).toEqual([
       false,
-      ["An order has just been given. Ask again when it is carried out."],
+      ["A command has just been issued. Ask again when it is complete."],
     ]);
   });
 
-  it("is refused when an order of another kind comes in the last moment", async () => {
+  it("is refused when a command of another kind comes in the last moment", async () => {
     const play = await played(following);
-    const watcher = await play.watcher();
-    const give = watcher.control.give.bind(watcher.control);
-    watcher.control.give = (...all) => play.give({ kind: "release", id: "r", why: "" }).then(() => give(...all));
-    await expect(go(watcher, {})).rejects.toThrow("Somebody else has given an order meanwhile");
-    expect((await play.control.read()).order?.kind).toBe("release");
+    const session = await play.session();
+    const issue = session.control.issue.bind(session.control);
+    session.control.issue = (...all) => play.issue({ kind: "release", id: "r", why: "" }).then(() => issue(...all));
+    await expect(go(session, {})).rejects.toThrow("Another command was issued meanwhile");
+    expect((await play.control.read()).command?.kind).toBe("release");
   });
 });
 
-describe("the way back", () => {
+describe("the rollback", () => {
   const RETURN = { kind: "return", id: "back", servers: IDS } as const;
 
-  it("is watched by both of two operators who order it in the same moment", async () => {
+  it("is watched by both of two operators who issue it at the same time", async () => {
     const play = await played(serving, "Rookery");
-    const watchers = [await play.watcher(), await play.watcher()];
+    const watchers = [await play.session(), await play.session()];
     together(...watchers);
-    const both = Promise.all(watchers.map((watcher) => giveBack(watcher, {})));
-    await play.become((_, { order }) => ({ stage: order === undefined ? "serving" : "prepared" }));
-    await Promise.race([both, play.hasSaid("server 3  is prepared", 2)]);
-    await play.give({ ...RETURN, id: (await play.control.read()).order?.id as string });
+    const both = Promise.all(watchers.map((session) => giveBack(session, {})));
+    await play.become((_, { command }) => ({ stage: command === undefined ? "serving" : "prepared" }));
+    await Promise.race([both, play.hasReported("server 3  is prepared", 2)]);
+    await play.issue({ ...RETURN, id: (await play.control.read()).command?.id as string });
     play.sideOf = () => "ZooKeeper";
     await both;
-    await play.hasSaid("The ensemble is ZooKeeper's.", 2);
+    await play.hasReported("The ensemble is ZooKeeper's.", 2);
   });
 
-  it("ends with the reason when it is called off while a second command waits", async () => {
+  it("ends with the reason when it is aborted while a second command waits", async () => {
     const play = await played(() => undefined, "Rookery");
-    await play.give(RETURN);
-    const second = giveBack(await play.watcher(), {});
-    await play.hasSaid("All members stop");
-    await play.give({ kind: "stay", id: RETURN.id, why: "server 2: its disk is full" });
-    await expect(second).rejects.toThrow("called off, and Rookery goes on: server 2: its disk is full");
+    await play.issue(RETURN);
+    const second = giveBack(await play.session(), {});
+    await play.hasReported("All members stop");
+    await play.issue({ kind: "stay", id: RETURN.id, why: "server 2: its disk is full" });
+    await expect(second).rejects.toThrow("aborted, and Rookery keeps serving: server 2: its disk is full");
   });
 
   it("counts a server once, though it is known by two addresses", async () => {
     const play = await played((id) => (id === 1 ? { stage: "serving", address: "first:1" } : undefined));
     play.sideOf = (address) => (address === addressOf(3) ? undefined : "ZooKeeper");
-    await play.give(RETURN);
-    const watcher = await play.watcher();
-    await watcher.read();
-    expect([watcher.addresses.length, await watcher.countZooKeepers()]).toEqual([4, 2]);
+    await play.issue(RETURN);
+    const session = await play.session();
+    await session.read();
+    expect([session.addresses.length, await session.countZooKeepers()]).toEqual([4, 2]);
   });
 });
 
@@ -283,19 +283,19 @@ function before(act: () => Promise<unknown>): (client: ControlZnodes["client"]) 
 describe("a second `finish`", () => {
   const finish = (commands: Commands) => commands.finish({});
 
-  it("succeeds when the first has removed the znodes just before its order", async () => {
+  it("succeeds when the first has removed the znodes just before its command", async () => {
     const play = await played(serving, "Rookery");
     const first = () => play.become(() => undefined).then(() => play.control.remove());
     expect(await play.command(finish, before(first))).toBe(true);
   });
 
-  it("succeeds when the first gives the order while it waits for a server", async () => {
+  it("succeeds when the first issues the command while it waits for a server", async () => {
     const play = await played((id) => (id === 2 ? undefined : { stage: "serving" }), "Rookery");
     const second = play.command(finish, (client) => {
       const exists = client.exists.bind(client);
       let reads = 0;
       client.exists = (async (...all: Parameters<typeof exists>) => {
-        if (++reads === 2) await play.give({ kind: "finish", id: "first" }).then(() => play.become(() => undefined));
+        if (++reads === 2) await play.issue({ kind: "finish", id: "first" }).then(() => play.become(() => undefined));
         return exists(...all);
       }) as typeof exists;
     });
@@ -303,30 +303,33 @@ describe("a second `finish`", () => {
   });
 });
 
-describe("`release --anew`", () => {
-  it("is refused, and claims no new copies, when another order comes in the last moment", async () => {
+describe("`release --start-over`", () => {
+  it("is refused, and claims no new copies, when another command comes in the last moment", async () => {
     const play = await played(following);
-    const late = before(() => play.give({ kind: "release", id: "other", why: "" }));
+    const late = before(() => play.issue({ kind: "release", id: "other", why: "" }));
     const release = play.command(
       (commands) => commands.release(true),
       (client) => before(async () => late(client))(client),
     );
-    await expect(release).rejects.toThrow("No new copies are made");
-    expect((await play.control.read()).versions.mark).toBe(0);
+    await expect(release).rejects.toThrow("The copies do not start over");
+    expect((await play.control.read()).versions.cutover).toBe(0);
   });
 });
 
 describe("a command whose replies are lost", () => {
   it("finishes the takeover", async () => {
-    const play = await played((_, { order }) => (order === undefined ? { stage: "serving" } : undefined), "Rookery");
+    const play = await played(
+      (_, { command }) => (command === undefined ? { stage: "serving" } : undefined),
+      "Rookery",
+    );
     expect(await play.command((commands) => commands.finish({}), losingReplies)).toBe(true);
-    expect((await play.control.read()).mark).toBeUndefined();
+    expect((await play.control.read()).cutover).toBeUndefined();
   });
 
-  it("lets the servers begin anew, once", async () => {
+  it("lets the servers start over, once", async () => {
     const play = await played(following);
     await play.command((commands) => commands.release(true), losingReplies);
-    expect((await play.control.read()).versions.mark).toBe(1);
+    expect((await play.control.read()).versions.cutover).toBe(1);
   });
 });
 
@@ -343,13 +346,13 @@ describe("an ensemble whose system znodes have ACLs", () => {
       connect(server.connectString, { auth: [{ scheme: "digest", credentials }] });
     await using admin = await session("super:secret");
     await admin.setAcl(path, [ADMIN, anyone(perms)]);
-    const said: string[] = [];
-    const host = Object.assign(await StoppedHost.with(MARKED, 1), {
+    const printed: string[] = [];
+    const host = Object.assign(await StoppedHost.with(WITH_CUTOVER, 1), {
       connect: () => session(),
-      say: (line: string) => void said.push(line),
+      say: (line: string) => void printed.push(line),
       ask: async () => "Zookeeper version: 3.9.5\nZxid: 0x100000002\nMode: follower\n",
     });
-    return { host, session, lines: (word: string) => said.filter((line) => line.includes(word)) };
+    return { host, session, lines: (word: string) => printed.filter((line) => line.includes(word)) };
   }
 
   it.each([
@@ -380,8 +383,10 @@ describe("an ensemble whose system znodes have ACLs", () => {
 describe("a server that has missed a rollback", () => {
   it("is named by `status`, with the command that helps", async () => {
     const play = await played((id) => (id === 2 ? { stage: "member" } : undefined));
-    await play.give({ kind: "prepare", id: "back", servers: IDS, early: [] });
+    await play.issue({ kind: "prepare", id: "back", servers: IDS, early: [] });
     expect(await play.command((commands) => commands.status())).toBe(false);
-    expect(play.said.filter((line) => line.includes("return --here"))).toEqual([expect.stringContaining("Server 2")]);
+    expect(play.printed.filter((line) => line.includes("return --here"))).toEqual([
+      expect.stringContaining("Server 2"),
+    ]);
   });
 });

@@ -14,43 +14,43 @@ import { answersTo, planGo, RECONNECT_MS } from "../core/commands.ts";
 import { hasVote, idOf, serversOf } from "../settings.ts";
 import { refusal } from "../takeover-error.ts";
 import { whoServes } from "../zookeeper/srvr.ts";
-import type { Watcher, Wishes } from "./command-session.ts";
+import type { CommandOptions, CommandSession } from "./command-session.ts";
 
 const ASK_AGAIN_MS = 500;
 const DRY_RUN_OVER = "the dry run is over";
 
-export async function go(watcher: Watcher, { without = [], dryRun = false }: Wishes): Promise<void> {
-  const { say, settings } = watcher.host;
-  const present = watcher.present(without);
-  const { order: standing, orderZxid } = await watcher.marked();
+export async function go(session: CommandSession, { without = [], dryRun = false }: CommandOptions): Promise<void> {
+  const { say, settings } = session.host;
+  const present = session.present(without);
+  const { command: standing, commandZxid } = await session.readActive();
   if (standing?.kind === "go" && !(standing.isDry && !dryRun)) {
-    say("An order has been given before, and is being carried out.");
-    return watchGo(watcher, standing, undefined);
+    say("A cutover is already in progress.");
+    return watchGo(session, standing, undefined);
   }
-  if ((await whoServes(watcher.host, watcher.addresses)) === "Rookery")
+  if ((await whoServes(session.host, session.addresses)) === "Rookery")
     return say("The ensemble is Rookery's already.");
-  const { view, question } = await watcher.ask(present);
-  // Somebody else has given an order meanwhile.
-  if (view.orderZxid !== orderZxid) return go(watcher, { without, dryRun });
+  const { view, question } = await session.ask(present);
+  // Another command was issued meanwhile.
+  if (view.commandZxid !== commandZxid) return go(session, { without, dryRun });
   const answers = answersTo(view, present, question);
-  const order = planGo({ settings, present, view, question, id: randomUUID(), say }, dryRun);
-  if (order === undefined) return;
-  if (await watcher.give(order, view)) await watchGo(watcher, order, [...answers.values()]);
-  else await go(watcher, { without, dryRun });
+  const command = planGo({ settings, present, view, question, id: randomUUID(), say }, dryRun);
+  if (command === undefined) return;
+  if (await session.issue(command, view)) await watchGo(session, command, [...answers.values()]);
+  else await go(session, { without, dryRun });
 }
 
-async function watchGo(watcher: Watcher, order: Go, before: readonly Answer[] | undefined): Promise<void> {
-  const { say, settings } = watcher.host;
+async function watchGo(session: CommandSession, command: Go, before: readonly Answer[] | undefined): Promise<void> {
+  const { say, settings } = session.host;
   const servers = serversOf(settings);
-  const ids = serversIn(order);
+  const ids = serversIn(command);
   const isBack = (status: Status | undefined) =>
-    (status?.stage === "following" || status?.stage === "importing") && status.order === order.id;
+    (status?.stage === "following" || status?.stage === "importing") && status.order === command.id;
   const isDone = ({ statuses }: View) =>
-    ids.every((id) => (order.isDry ? isBack(statuses.get(id)) : statuses.get(id)?.stage === "serving"));
-  const isOff = (view: View) => view.order?.kind !== "go" || view.order.id !== order.id;
+    ids.every((id) => (command.isDry ? isBack(statuses.get(id)) : statuses.get(id)?.stage === "serving"));
+  const isOff = (view: View) => view.command?.kind !== "go" || view.command.id !== command.id;
   const taken: number[] = [];
-  const pauseMs = await watcher.measured(() =>
-    watcher.watch(
+  const pauseMs = await session.measured(() =>
+    session.watch(
       (view) => isDone(view) || isOff(view),
       ({ id, stage }) => {
         if (stage !== "member" && stage !== "serving") return undefined;
@@ -63,21 +63,22 @@ async function watchGo(watcher: Watcher, order: Go, before: readonly Answer[] | 
       },
     ),
   );
-  const view = await watcher.read();
+  const view = await session.read();
   // Another command that has watched the dry run may have ended it.
-  const isEnded = view.order?.kind === "release" && view.order.id === order.id && view.order.why === DRY_RUN_OVER;
-  if (view.order?.kind === "release" && !isEnded)
-    throw refusal(`The takeover was called off, and the votes go back to ZooKeeper: ${view.order.why}`);
-  if (isEnded || (order.isDry && isDone(view) && (view.order === undefined || view.order.id === order.id)))
-    return endDryRun(watcher, order, view);
-  if (view.order === undefined)
-    throw refusal("The servers make their copies anew. Go on when `rookery takeover status` says that all are ready.");
-  if (isOff(view)) throw refusal("The order was replaced. See `rookery takeover status`.");
+  const isEnded =
+    view.command?.kind === "release" && view.command.id === command.id && view.command.why === DRY_RUN_OVER;
+  if (view.command?.kind === "release" && !isEnded)
+    throw refusal(`The takeover was aborted, and the votes go back to ZooKeeper: ${view.command.why}`);
+  if (isEnded || (command.isDry && isDone(view) && (view.command === undefined || view.command.id === command.id)))
+    return endDryRun(session, command, view);
+  if (view.command === undefined)
+    throw refusal("The copies are starting over. Try again when `rookery takeover status` shows that all are ready.");
+  if (isOff(view)) throw refusal("Another command has replaced this one. See `rookery takeover status`.");
   // The server's status has changed again since the watch has ended.
-  if (order.isDry) return watchGo(watcher, order, before);
+  if (command.isDry) return watchGo(session, command, before);
   if (before !== undefined) {
-    await sleep(RECONNECT_MS, undefined, { signal: watcher.signal });
-    const asked = await watcher.ask(ids);
+    await sleep(RECONNECT_MS, undefined, { signal: session.signal });
+    const asked = await session.ask(ids);
     const now = [...answersTo(asked.view, ids, asked.question).values()];
     const sessions = (all: readonly Answer[]) => Math.max(0, ...all.map((one) => sessionsBelow(one.sessions)));
     const connections = (all: readonly Answer[]) => all.reduce((sum, one) => sum + one.connections, 0);
@@ -86,35 +87,37 @@ async function watchGo(watcher: Watcher, order: Go, before: readonly Answer[] | 
         `Connections: ${connections(before)} before, ${connections(now)} now.`,
     );
   }
-  say("The ensemble is Rookery's. To go back: rookery takeover return. When you are sure: rookery takeover finish.");
+  say("The ensemble is Rookery's. To roll back: rookery takeover return. When you are sure: rookery takeover finish.");
 }
 
-/** The server has its vote again. If it has missed more writes than the leader keeps, all copies begin anew, and `go` needs them. */
-async function endDryRun(watcher: Watcher, order: Go, view: View): Promise<void> {
-  const { say } = watcher.host;
-  const [tried] = serversIn(order) as [number];
+/** The server has its vote again. If it has missed more writes than the leader keeps, all copies start over, and `go` needs them. */
+async function endDryRun(session: CommandSession, command: Go, view: View): Promise<void> {
+  const { say } = session.host;
+  const [tried] = serversIn(command) as [number];
   const ids = [...view.statuses.keys()];
-  // A new mark takes the order away, too.
-  if (view.order?.kind === "go")
-    await watcher.patiently(() => watcher.control.give({ kind: "release", id: order.id, why: DRY_RUN_OVER }, view));
+  // A new cutover zxid takes the command away, too.
+  if (view.command?.kind === "go")
+    await session.withRetries(() =>
+      session.control.issue({ kind: "release", id: command.id, why: DRY_RUN_OVER }, view),
+    );
   say(`Server ${tried} was Rookery's, and is ZooKeeper's again.`);
   const { stage, problem } = view.statuses.get(tried) ?? {};
-  if (view.order === undefined || stage === "importing" || problem !== undefined) {
-    say(`Its copy cannot go on, so the servers make their copies anew.${problem === undefined ? "" : ` ${problem}`}`);
-    await awaitCopies(watcher, ids);
+  if (view.command === undefined || stage === "importing" || problem !== undefined) {
+    say(`Its copy cannot continue, so all copies start over.${problem === undefined ? "" : ` ${problem}`}`);
+    await awaitCopies(session, ids);
   }
   say("The dry run has passed.");
 }
 
 /** Reading a large tree takes minutes. So only a server that is missing or held up ends the wait. */
-async function awaitCopies(watcher: Watcher, ids: readonly number[]): Promise<void> {
-  for (let movedMs = performance.now(); ; await sleep(ASK_AGAIN_MS, undefined, { signal: watcher.signal })) {
-    const { view, question } = await watcher.ask(ids);
+async function awaitCopies(session: CommandSession, ids: readonly number[]): Promise<void> {
+  for (let movedMs = performance.now(); ; await sleep(ASK_AGAIN_MS, undefined, { signal: session.signal })) {
+    const { view, question } = await session.ask(ids);
     const answers = answersTo(view, ids, question);
     if (answers.size === ids.length) return;
     const isReading = ({ stage, problem }: Status) => stage === "importing" && problem === undefined;
     if ([...view.statuses.values()].some(isReading)) movedMs = performance.now();
-    if (performance.now() - movedMs < watcher.stillMs) continue;
+    if (performance.now() - movedMs < session.stillMs) continue;
     const lines = ids.flatMap((id) => (answers.has(id) ? [] : `  server ${id} ${silenceOf(view.statuses.get(id))}`));
     throw refusal(`The new copies are not ready:\n${lines.join("\n")}`);
   }

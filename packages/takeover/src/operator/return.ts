@@ -1,91 +1,91 @@
 /** The command `return`. `core/rollback.ts` has what each server does for it. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Order, pauseOfReturn, type Status, type View } from "../control-messages.ts";
+import { type Command, pauseOfReturn, type Status, type View } from "../control-messages.ts";
 import { planReturn } from "../core/commands.ts";
 import { refusal } from "../takeover-error.ts";
 import { srvrOf, whoServes } from "../zookeeper/srvr.ts";
-import { LOOK_MS, type Watcher, type Wishes } from "./command-session.ts";
+import { type CommandOptions, type CommandSession, POLL_MS } from "./command-session.ts";
 
 export async function giveBack(
-  watcher: Watcher,
-  wishes: Wishes & { readonly atOnce?: boolean | undefined; readonly anyway?: boolean | undefined },
+  session: CommandSession,
+  options: CommandOptions & { readonly atOnce?: boolean | undefined; readonly anyway?: boolean | undefined },
 ): Promise<void> {
-  const { say, settings } = watcher.host;
-  const present = watcher.present(wishes.without ?? []);
-  const { order: standing, orderZxid } = await watcher.marked();
+  const { say, settings } = session.host;
+  const present = session.present(options.without ?? []);
+  const { command: standing, commandZxid } = await session.readActive();
   if (standing?.kind === "prepare" || standing?.kind === "return")
-    return wishes.dryRun === true ? say("The way back has begun already.") : watchReturn(watcher, standing);
+    return options.dryRun === true ? say("A rollback is already in progress.") : watchReturn(session, standing);
   if (standing?.kind === "finish")
     throw refusal("The takeover is being finished. After that, use `--here` on each stopped server.");
-  if ((await whoServes(watcher.host, watcher.addresses)) !== "Rookery")
+  if ((await whoServes(session.host, session.addresses)) !== "Rookery")
     throw refusal("The ensemble is ZooKeeper's. Votes that were taken go back with `rookery takeover release`.");
-  const { view, question } = await watcher.ask(present);
-  if (view.orderZxid !== orderZxid) return giveBack(watcher, wishes);
-  const order = planReturn({ settings, present, view, question, id: randomUUID(), say }, wishes);
-  if (order === undefined) return;
-  if (await watcher.give(order, view)) await watchReturn(watcher, order);
-  else await giveBack(watcher, wishes);
+  const { view, question } = await session.ask(present);
+  if (view.commandZxid !== commandZxid) return giveBack(session, options);
+  const command = planReturn({ settings, present, view, question, id: randomUUID(), say }, options);
+  if (command === undefined) return;
+  if (await session.issue(command, view)) await watchReturn(session, command);
+  else await giveBack(session, options);
 }
 
 async function watchReturn(
-  watcher: Watcher,
-  { id, servers }: Extract<Order, { kind: "prepare" | "return" }>,
+  session: CommandSession,
+  { id, servers }: Extract<Command, { kind: "prepare" | "return" }>,
 ): Promise<void> {
-  const { say } = watcher.host;
-  const first = await watcher.read();
-  const places = servers.flatMap((one) =>
+  const { say } = session.host;
+  const first = await session.read();
+  const endpoints = servers.flatMap((one) =>
     first.statuses.has(one) ? [[one, first.statuses.get(one)?.address as string] as const] : [],
   );
-  const pauseMs = await watcher.measured(async () => {
-    const tell = ({ stage, problem }: Status) =>
+  const pauseMs = await session.measured(async () => {
+    const describe = ({ stage, problem }: Status) =>
       stage === "prepared"
         ? "is prepared"
         : stage === "preparing"
           ? (problem ?? "writes its data for ZooKeeper, and checks it")
           : undefined;
-    const view = await watcher
-      .watch(({ order }) => order?.kind !== "prepare", tell, Number.POSITIVE_INFINITY)
+    const view = await session
+      .watch(({ command }) => command?.kind !== "prepare", describe, Number.POSITIVE_INFINITY)
       .catch(async (error) => {
-        if (!watcher.signal.aborted) throw error;
+        if (!session.signal.aborted) throw error;
         // Servers with closed ports must not wait for an operator who has left.
-        const now = await watcher.control.read();
-        if (now.order?.kind === "prepare")
-          await watcher.control.give({ kind: "stay", id, why: "the command was stopped" }, now);
+        const now = await session.control.read();
+        if (now.command?.kind === "prepare")
+          await session.control.issue({ kind: "stay", id, why: "the command was interrupted" }, now);
         throw error;
       });
     refuseStay(view);
     say("All members stop. Start ZooKeeper now wherever Rookery cannot.");
     const endMs =
       performance.now() +
-      watcher.stillMs +
+      session.stillMs +
       10 * pauseOfReturn(first.statuses.get(servers[0] ?? 0)?.answer ?? { znodes: 0, stateBytes: 0 }, false);
-    for (let left = places; left.length > 0; await sleep(4 * LOOK_MS, undefined, { signal: watcher.signal })) {
-      const all = await Promise.all(left.map(([, address]) => srvrOf(watcher.host, address)));
+    for (let left = endpoints; left.length > 0; await sleep(4 * POLL_MS, undefined, { signal: session.signal })) {
+      const all = await Promise.all(left.map(([, address]) => srvrOf(session.host, address)));
       for (const [at, [one]] of left.entries())
         if (all[at]?.isRookery === false) say(`server ${one}  is ZooKeeper, and serves`);
       left = left.filter((_, at) => all[at]?.isRookery !== false);
-      if (all.some((one) => one?.isRookery === true)) refuseStay(await watcher.control.read().catch(() => view));
+      if (all.some((one) => one?.isRookery === true)) refuseStay(await session.control.read().catch(() => view));
       if (left.length > 0 && performance.now() > endMs)
         throw refusal(
           `ZooKeeper does not serve on server ${left.map(([one]) => one).join(", ")}. Look at its log there, and at Rookery's.`,
         );
     }
     // Members that had stopped before this command began have no status any more.
-    while (places.length < servers.length && (await watcher.countZooKeepers()) < servers.length) {
-      refuseStay(await watcher.control.read().catch(() => view));
+    while (endpoints.length < servers.length && (await session.countZooKeepers()) < servers.length) {
+      refuseStay(await session.control.read().catch(() => view));
       if (performance.now() > endMs) {
         throw refusal(
-          `ZooKeeper serves at fewer than ${servers.length} of ${watcher.eachOnce.join(", ")}. Start it where it does not run.`,
+          `ZooKeeper serves at fewer than ${servers.length} of ${session.eachOnce.join(", ")}. Start it where it does not run.`,
         );
       }
-      await sleep(4 * LOOK_MS, undefined, { signal: watcher.signal });
+      await sleep(4 * POLL_MS, undefined, { signal: session.signal });
     }
   });
   say(`Writes paused for ${(pauseMs / 1000).toFixed(1)} s.`);
   say("The ensemble is ZooKeeper's. `rookery takeover finish` on each host removes Rookery's data.");
 }
 
-function refuseStay({ order }: View): void {
-  if (order?.kind === "stay") throw refusal(`The way back was called off, and Rookery goes on: ${order.why}`);
+function refuseStay({ command }: View): void {
+  if (command?.kind === "stay") throw refusal(`The rollback was aborted, and Rookery keeps serving: ${command.why}`);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Launch } from "../agent/stage-file.ts";
-import { capacityOf, configPathOf, MAIN_CLASSES, trialConfigOf, trialLaunchOf, withFlags } from "./launch.ts";
+import { capacityOf, configPathOf, MAIN_CLASSES, testLoadConfigOf, testLoadLaunchOf, withFlags } from "./launch.ts";
 
 const [MAIN = ""] = MAIN_CLASSES;
 const TTL = "-Dzookeeper.extendedTypesEnabled";
@@ -45,13 +45,13 @@ describe("what ZooKeeper can hold", () => {
   });
 });
 
-describe("a trial load", () => {
+describe("a test load", () => {
   it("keeps the JVM's flags, and names no file or port of the real server", () => {
     expect([configPathOf(launchOf([])), configPathOf(launchOf([], {}, ["2181", "/data"]))]).toEqual([
       "/opt/conf/zoo.cfg",
       undefined,
     ]);
-    const { command } = trialLaunchOf(launchOf(["-Xmx1g"], {}, ["2181", "/data"]), "/trial/zoo.cfg");
+    const { command } = testLoadLaunchOf(launchOf(["-Xmx1g"], {}, ["2181", "/data"]), "/trial/zoo.cfg");
     expect(command).toEqual(["java", "-Xmx1g", expect.stringContaining("checkIntervalMs"), MAIN, "/trial/zoo.cfg"]);
     const real = [
       "dataDir=/real",
@@ -63,7 +63,7 @@ describe("a trial load", () => {
       "metricsProvider.httpPort=2181",
       "digest.enabled=false",
     ];
-    const config = trialConfigOf(real.join("\n"), "/a b", 5);
+    const config = testLoadConfigOf(real.join("\n"), "/a b", 5);
     expect(config).not.toMatch(/real|2181|^ +2/m);
     expect(config.split("\n")).toEqual(
       expect.arrayContaining(["dataDir=/a\\u0020b", "clientPort=5", "digest.enabled=false"]),

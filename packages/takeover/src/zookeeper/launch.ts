@@ -19,11 +19,11 @@ export interface Capacity {
 const FRAME_BYTES_DEFAULT = 0xfffff;
 
 /** Keys that name the ensemble, other ports or other files of the real server. */
-const NOT_FOR_A_TRIAL =
+const OMITTED_KEYS =
   /^((server|group|weight|metricsProvider|autopurge)\..*|dynamicConfigFile|dataLogDir|secureClientPort(Address)?|peerType|oraclePath|observerMasterPort)$/;
 
 function mainAt({ command }: Launch): number {
-  const at = command.findIndex((word) => MAIN_CLASSES.includes(word));
+  const at = command.findIndex((arg) => MAIN_CLASSES.includes(arg));
   return at < 0 ? command.length : at;
 }
 
@@ -56,13 +56,13 @@ export function capacityOf(launch: Launch, config: string): Capacity {
 }
 
 /** The same JVM with the same flags, on another zoo.cfg. It collects no container and no TTL znode. */
-export function trialLaunchOf(launch: Launch, configPath: string): Launch {
+export function testLoadLaunchOf(launch: Launch, configPath: string): Launch {
   const { command } = withFlags(launch, [`-Dznode.container.checkIntervalMs=${2 ** 31 - 1}`]);
   return { ...launch, command: [...command.slice(0, mainAt(launch) + 2), configPath] };
 }
 
 /** The server's zoo.cfg for a standalone server on loopback, with a data directory of its own. */
-export function trialConfigOf(config: string, dataDir: string, port: number): string {
+export function testLoadConfigOf(config: string, dataDir: string, port: number): string {
   const own = {
     dataDir: dataDir.replace(/[^\w/.-]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`),
     clientPort: port,
@@ -77,7 +77,7 @@ export function trialConfigOf(config: string, dataDir: string, port: number): st
     "admin.enableServer": false,
     "audit.enable": false,
   };
-  const kept = entriesOf(config).filter(({ key }) => !NOT_FOR_A_TRIAL.test(key) && !(key in own));
+  const kept = entriesOf(config).filter(({ key }) => !OMITTED_KEYS.test(key) && !(key in own));
   return [...Object.entries(own).map((pair) => pair.join("=")), ...kept.map(({ text }) => text), ""].join("\n");
 }
 

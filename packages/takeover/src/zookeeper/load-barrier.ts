@@ -12,7 +12,7 @@ import { writeLog } from "@rookery/zookeeper-files";
 import type { Disks } from "../host.ts";
 import { codeOf } from "../takeover-error.ts";
 
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 export class LoadBarrier {
   readonly #path: string;
@@ -31,14 +31,14 @@ export class LoadBarrier {
     return new LoadBarrier(path);
   }
 
-  /** Resolves to whether the folder had a barrier. */
-  static async removeIn({ files }: Pick<Disks, "files">, folder: string): Promise<boolean> {
-    const entries = existsSync(folder) ? await readdir(folder, { withFileTypes: true }) : [];
+  /** Resolves to whether the directory had a barrier. */
+  static async removeIn({ files }: Pick<Disks, "files">, directory: string): Promise<boolean> {
+    const entries = existsSync(directory) ? await readdir(directory, { withFileTypes: true }) : [];
     const barriers = entries.filter((entry) => entry.isFIFO());
     for (const { name } of barriers) {
       // A server that waits at a pipe would go on waiting when the name is gone. It reads the end of the file when this writer closes.
-      const writer = await open(join(folder, name), constants.O_RDWR | constants.O_NONBLOCK);
-      await files.remove(join(folder, name)).finally(() => writer.close());
+      const writer = await open(join(directory, name), constants.O_RDWR | constants.O_NONBLOCK);
+      await files.remove(join(directory, name)).finally(() => writer.close());
     }
     return barriers.length > 0;
   }
@@ -49,12 +49,12 @@ export class LoadBarrier {
 
   /** Resolves to whether the server has come to the barrier within this time. */
   async arrival(ms: number): Promise<boolean> {
-    for (let left = ms; this.#writer === undefined; left -= LOOK_MS) {
+    for (let left = ms; this.#writer === undefined; left -= POLL_MS) {
       if (left <= 0) return false;
-      // A pipe cannot be opened for writing in this way before somebody reads it. No event tells of that.
+      // A pipe cannot be opened for writing in this way before somebody reads it. There is no event for that.
       this.#writer = await open(this.#path, constants.O_WRONLY | constants.O_NONBLOCK).catch((error) => {
         if (codeOf(error) !== "ENXIO") throw error;
-        return sleep(LOOK_MS, undefined);
+        return sleep(POLL_MS, undefined);
       });
     }
     return true;

@@ -1,4 +1,4 @@
-/** Finds the process of a ZooKeeper server by its data folder, as Linux shows it in /proc. Other systems show none. */
+/** Finds the process of a ZooKeeper server by its data directory, as Linux shows it in /proc. Other systems show none. */
 import { execFile } from "node:child_process";
 import { readdir, readFile, readlink, stat } from "node:fs/promises";
 import { basename, isAbsolute, join } from "node:path";
@@ -8,25 +8,26 @@ import { MAIN_CLASSES } from "./launch.ts";
 
 const SUPERVISORS = /^(supervisord|runsv|s6-supervise|supervise|daemon|circusd)$/;
 
-/** The pids of the servers whose `dataDir` is this folder. One within another program is not found, and so never killed. */
+/** The pids of the servers whose `dataDir` is this directory. One within another program is not found, and so never killed. */
 export async function serversOn(dataDir: string): Promise<readonly number[]> {
   const own = await identityOf(dataDir);
   const found: number[] = [];
   for (const [pid, command] of await javaProcesses()) {
-    const main = command.findIndex((word) => MAIN_CLASSES.includes(word));
+    const main = command.findIndex((arg) => MAIN_CLASSES.includes(arg));
     if (main < 0) continue;
-    // The arguments are a file of settings, or a port and a folder.
+    // The arguments are a file of settings, or a port and a directory.
     const [first = "", second] = command.slice(main + 1);
     const settings = second === undefined ? await textOf(seenBy(pid, first)) : "";
-    const folder = second ?? [...settings.matchAll(/^[ \t]*dataDir[ \t]*[=:][ \t]*(.*?)\s*$/gm)].at(-1)?.[1];
-    if (folder !== undefined && own !== undefined && (await identityOf(seenBy(pid, folder))) === own) found.push(pid);
+    const directory = second ?? [...settings.matchAll(/^[ \t]*dataDir[ \t]*[=:][ \t]*(.*?)\s*$/gm)].at(-1)?.[1];
+    if (directory !== undefined && own !== undefined && (await identityOf(seenBy(pid, directory))) === own)
+      found.push(pid);
   }
   return found;
 }
 
-/** Whether a Java program has a file in this folder open. A server keeps its newest log open. */
-export async function isOpenInJava(folder: string): Promise<boolean> {
-  const own = await identityOf(folder);
+/** Whether a Java program has a file in this directory open. A server keeps its newest log open. */
+export async function isOpenInJava(directory: string): Promise<boolean> {
+  const own = await identityOf(directory);
   for (const [pid] of await javaProcesses()) {
     for (const descriptor of await readdir(`/proc/${pid}/fd`).catch(() => [])) {
       const target = await readlink(`/proc/${pid}/fd/${descriptor}`).catch(() => "");
@@ -38,16 +39,16 @@ export async function isOpenInJava(folder: string): Promise<boolean> {
 }
 
 export async function describeProcess(pid: number): Promise<OldProcess | undefined> {
-  const [, ...words] = wordsOf(await textOf(`/proc/${pid}/cmdline`));
+  const [, ...args] = splitAtNul(await textOf(`/proc/${pid}/cmdline`));
   const link = (name: string) => readlink(`/proc/${pid}/${name}`).catch(() => "");
-  const variables = wordsOf(await textOf(`/proc/${pid}/environ`)).map((word) => word.split(/=(.*)/s, 2));
+  const variables = splitAtNul(await textOf(`/proc/${pid}/environ`)).map((entry) => entry.split(/=(.*)/s, 2));
   const output = await link("fd/1");
   const status = await textOf(`/proc/${pid}/status`);
   const parent = Number(/^PPid:\s*(\d+)/m.exec(status)?.[1] ?? 0);
   const unit = await unitOf(pid, parent);
   const launch = {
     // Java may have been upgraded since its start.
-    command: [(await link("exe")).replace(/ \(deleted\)$/, ""), ...words],
+    command: [(await link("exe")).replace(/ \(deleted\)$/, ""), ...args],
     folder: await link("cwd"),
     variables: Object.fromEntries(variables) as Record<string, string>,
     output: (await stat(output).catch(() => undefined))?.isFile() ? output : undefined,
@@ -95,7 +96,7 @@ async function javaProcesses(): Promise<readonly (readonly [pid: number, command
   const pids = (await readdir("/proc").catch(() => [])).filter((name) => /^\d+$/.test(name));
   const found: (readonly [number, readonly string[]])[] = [];
   for (const pid of pids) {
-    const command = wordsOf(await textOf(`/proc/${pid}/cmdline`));
+    const command = splitAtNul(await textOf(`/proc/${pid}/cmdline`));
     if (basename(command[0] ?? "") === "java") found.push([Number(pid), command]);
   }
   return found;
@@ -116,6 +117,6 @@ function textOf(path: string): Promise<string> {
   return readFile(path, "utf8").catch(() => "");
 }
 
-function wordsOf(text: string): readonly string[] {
+function splitAtNul(text: string): readonly string[] {
   return text.split("\0").slice(0, -1);
 }

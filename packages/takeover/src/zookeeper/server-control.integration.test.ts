@@ -24,7 +24,7 @@ async function running(stopCommand: string, startCommand?: string) {
 }
 
 describe("a stop command that fails", () => {
-  it("refuses with the end of its words while ZooKeeper runs on", async () => {
+  it("refuses with the end of its output while ZooKeeper runs on", async () => {
     const { old } = await running(`echo ${"x".repeat(2000)} user NOT in sudoers >&2; exit 3`);
     await expect(old.stop(true)).rejects.toThrow(/stopCommand ended with code 3: x{1,300} user NOT in sudoers$/);
   });
@@ -39,26 +39,26 @@ describe("a stop command that fails", () => {
 describe("a start command that fails", () => {
   async function failureOf(command: string): Promise<string | undefined> {
     const { old } = await running("true", command);
-    let told: string | undefined;
+    let reported: string | undefined;
     await old.start(undefined, (why) => {
-      told = why;
+      reported = why;
     });
-    return told;
+    return reported;
   }
 
-  it("is told with the end of its words before the start has ended, though a child of it lives on", async () => {
+  it("is reported with the end of its output before the start has ended, though a child of it lives on", async () => {
     const why = await failureOf(`sleep 2 & echo ${"x".repeat(2000)} unit is masked >&2; exit 4`);
     expect(why).toMatch(/startCommand ended with code 4: x{1,300} unit is masked$/);
   });
 
-  it("tells nothing of a line that is cut, since the name of a secret may be what is missing", async () => {
+  it("quotes nothing of a line that is cut, since the name of a secret may be what is missing", async () => {
     const line = `-Dkey.password=${"s".repeat(20)} -Dtrust.password=${"x".repeat(8160)}`;
     expect(await failureOf(`echo ${line} >&2; echo no >&2; exit 4`)).toMatch(/ended with code 4: no$/);
     const { old } = await running(`echo ${line} >&2; exit 3`);
     await expect(old.stop(true)).rejects.toThrow(/stopCommand ended with code 3\.$/);
   });
 
-  it("may open /dev/stderr, and its passwords are not told", async () => {
+  it("may open /dev/stderr, and its passwords are hidden", async () => {
     const why = await failureOf(
       "set -e; echo A=java -Dssl.keyStore.password=two words >>/dev/stderr; echo failed >&2; exit 4",
     );

@@ -17,21 +17,22 @@ import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
 import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Launch, TAKEOVER_FOLDER } from "../agent/stage-file.ts";
+import { type Launch, TAKEOVER_DIRECTORY } from "../agent/stage-file.ts";
 import type { OldServer } from "../host.ts";
-import { isEveryAddress, ownLine, type Place, placeText, type Settings } from "../settings.ts";
+import { formatHostPort, type HostPort, isEveryAddress, ownLine, type Settings } from "../settings.ts";
 import { codeOf, messageOf, refusal } from "../takeover-error.ts";
-import { logFolder } from "./fence.ts";
+import { logDirectory } from "./fence.ts";
 import { withFlags } from "./launch.ts";
 import { describeProcess, isAlive, isOpenInJava, serversOn } from "./processes.ts";
-import { trialLoad } from "./trial-load.ts";
+import { sidecarRunner } from "./sidecar.ts";
+import { processRunner, testLoad } from "./test-load.ts";
 
 const STOP_MS = 30_000;
-const LOOK_MS = 5;
-/** How much of a failed command's words is kept, how much is told, and how long they are waited for. */
-const HEARD_MAX = 8192;
-const SAID_CHARS_MAX = 300;
-const SAID_MS = 500;
+const POLL_MS = 5;
+/** How much of a failed command's output is kept, how much is quoted, and how long it is awaited. */
+const OUTPUT_BYTES_MAX = 8192;
+const QUOTED_CHARS_MAX = 300;
+const OUTPUT_WAIT_MS = 500;
 const OWN_FILES = "/proc/self/fd";
 /** `zkServer.sh stop` reads it. */
 const PID_FILE = "zookeeper_server.pid";
@@ -41,11 +42,11 @@ const PID_FILE = "zookeeper_server.pid";
  * @param isSecret - Whether the value of a setting, flag or variable with this name must not be shown.
  */
 export function oldServer(settings: () => Settings, isSecret: (name: string) => boolean): OldServer {
-  const words = (said: string) => wordsOf(said, isSecret);
+  const quote = (output: string) => quoteOutput(output, isSecret);
   const isRunning = async (): Promise<boolean> => {
     const now = settings();
     if ((await serversOn(now.dataDir)).length > 0 || (await takenPort(now)) !== undefined) return true;
-    return isOpenInJava(logFolder(now));
+    return isOpenInJava(logDirectory(now));
   };
   return {
     async find() {
@@ -57,21 +58,21 @@ export function oldServer(settings: () => Settings, isSecret: (name: string) => 
       const now = settings();
       const endMs = Date.now() + STOP_MS;
       let pids = await serversOn(now.dataDir);
-      const failure = now.stopCommand === undefined ? undefined : await run(now.stopCommand, words);
+      const failure = now.stopCommand === undefined ? undefined : await run(now.stopCommand, quote);
       // A command may also fail because the server has stopped already.
       if (failure !== undefined && mayRefuse && (await isRunning()))
-        throw refusal(`ZooKeeper runs on, since takeover.stopCommand ${failure}`);
+        throw refusal(`ZooKeeper is still running, since takeover.stopCommand ${failure}`);
       for (;;) {
         // ZooKeeper has no orderly end: all that it has acknowledged is on its disk.
         for (const pid of pids) kill(pid);
-        while (Date.now() < endMs && (await Promise.all(pids.map(isAlive))).includes(true)) await sleep(LOOK_MS);
+        while (Date.now() < endMs && (await Promise.all(pids.map(isAlive))).includes(true)) await sleep(POLL_MS);
         const taken = await takenPort(now);
         if (taken === undefined && Date.now() < endMs) return;
         if (Date.now() >= endMs) {
-          const what = taken === undefined ? "its process goes on" : `${placeText(taken)} is still taken`;
+          const what = taken === undefined ? "its process is still running" : `${formatHostPort(taken)} is still taken`;
           throw refusal(`ZooKeeper has not stopped within ${STOP_MS / 1000} s: ${what}. Check takeover.stopCommand.`);
         }
-        await sleep(LOOK_MS);
+        await sleep(POLL_MS);
         // A supervisor may have started it again.
         pids = await serversOn(now.dataDir);
       }
@@ -85,7 +86,7 @@ export function oldServer(settings: () => Settings, isSecret: (name: string) => 
     async start(launch, onFailure) {
       const { startCommand, dataDir, jvmFlags } = settings();
       if (startCommand === undefined) return relaunch(withFlags(launch as Launch, jvmFlags), dataDir, onFailure);
-      const child = startDetached(startCommand, words, onFailure);
+      const child = startDetached(startCommand, quote, onFailure);
       // A supervisor may end the command together with this process. It may also be the server itself, and never end.
       const hasEnded = () => child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
       for (const endMs = Date.now() + STOP_MS; !hasEnded() && Date.now() < endMs; await sleep(50))
@@ -99,18 +100,21 @@ export function oldServer(settings: () => Settings, isSecret: (name: string) => 
         accepts({ host: isEveryAddress(line.host) ? "127.0.0.1" : line.host, port: line.electionPort })
       );
     },
-    tryLoad: (launch, snapshot, signal) => trialLoad(launch, snapshot, trialDirectoryOf(settings()), words, signal),
+    tryLoad: (launch, snapshot, signal) =>
+      testLoad(processRunner(launch), snapshot, testLoadDirectoryOf(settings()), quote, signal),
+    tryLoadInSidecar: (snapshot, signal) =>
+      testLoad(sidecarRunner(), snapshot, testLoadDirectoryOf(settings()), quote, signal),
   };
 }
 
 /** A crash may leave it behind. */
-export function trialDirectoryOf({ dataDir }: Settings): string {
-  return join(dataDir, TAKEOVER_FOLDER, "trial");
+export function testLoadDirectoryOf({ dataDir }: Settings): string {
+  return join(dataDir, TAKEOVER_DIRECTORY, "test-load");
 }
 
-function accepts(place: Place): Promise<boolean> {
+function accepts(endpoint: HostPort): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ ...place, timeout: SAID_MS }, () => {
+    const socket = connect({ ...endpoint, timeout: OUTPUT_WAIT_MS }, () => {
       resolve(true);
       socket.destroy();
     });
@@ -120,7 +124,7 @@ function accepts(place: Place): Promise<boolean> {
 }
 
 /** Whether something listens there. Only this host's addresses can be tried. */
-async function isTaken({ host, port }: Place): Promise<boolean> {
+async function isTaken({ host, port }: HostPort): Promise<boolean> {
   const tried = (address: string | undefined) =>
     new Promise<string | undefined>((resolve) => {
       const server = createServer().once("error", (error) => resolve(codeOf(error)));
@@ -134,10 +138,13 @@ async function isTaken({ host, port }: Place): Promise<boolean> {
 }
 
 /** ZooKeeper has no lock file. But every server listens for clients, and every member for elections. */
-async function takenPort(settings: Settings): Promise<Place | undefined> {
+async function takenPort(settings: Settings): Promise<HostPort | undefined> {
   const line = ownLine(settings);
-  const places = [settings.clientPlace, ...(line === undefined ? [] : [{ host: line.host, port: line.electionPort }])];
-  for (const place of places) if (await isTaken(place)) return place;
+  const endpoints = [
+    settings.clientPlace,
+    ...(line === undefined ? [] : [{ host: line.host, port: line.electionPort }]),
+  ];
+  for (const endpoint of endpoints) if (await isTaken(endpoint)) return endpoint;
   return undefined;
 }
 
@@ -150,11 +157,11 @@ function kill(pid: number): void {
   }
 }
 
-/** Makes the end of a sentence of what a command has said. */
-type Words = (said: string) => string;
+/** Makes the end of a sentence from a command's output. */
+type Quoter = (output: string) => string;
 
-/** Resolves to how the command has failed, with the end of what it said. */
-function run(command: string, words: Words): Promise<string | undefined> {
+/** Resolves to how the command has failed, with the end of its output. */
+function run(command: string, quote: Quoter): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, {
       shell: true,
@@ -162,35 +169,37 @@ function run(command: string, words: Words): Promise<string | undefined> {
       timeout: STOP_MS,
       env: ownVariables(),
     });
-    let [said, isCut] = ["", false];
+    let [output, isCut] = ["", false];
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      isCut ||= said.length + text.length > HEARD_MAX;
-      said = (said + text).slice(-HEARD_MAX);
+      isCut ||= output.length + text.length > OUTPUT_BYTES_MAX;
+      output = (output + text).slice(-OUTPUT_BYTES_MAX);
     });
     child.once("error", reject);
     child.once("exit", async (code, signal) => {
       // A child of the command may keep the pipe open.
-      if (code !== 0) await finished(child.stderr, { signal: AbortSignal.timeout(SAID_MS) }).catch(() => {});
+      if (code !== 0) await finished(child.stderr, { signal: AbortSignal.timeout(OUTPUT_WAIT_MS) }).catch(() => {});
       child.stderr.destroy();
       resolve(
-        code === 0 ? undefined : `ended with ${signal ?? `code ${code}`}${words(isCut ? wholeLines(said) : said)}`,
+        code === 0
+          ? undefined
+          : `ended with ${signal ?? `code ${code}`}${quote(isCut ? completeLines(output) : output)}`,
       );
     });
   });
 }
 
 /** The command may be the server itself and outlive this process, so its errors go to a file without a name, and not into a pipe. */
-function startDetached(command: string, words: Words, onFailure: (why: string) => void): ChildProcess {
+function startDetached(command: string, quote: Quoter, onFailure: (why: string) => void): ChildProcess {
   const errors = namelessFile();
   const child = detached(command, [], { shell: true, env: ownVariables() }, "ignore", errors ?? "ignore");
   watch(child, "takeover.startCommand", (why) =>
-    onFailure(`${why}${words(errors === undefined ? "" : endOf(errors))}`),
+    onFailure(`${why}${quote(errors === undefined ? "" : endOf(errors))}`),
   );
   if (errors !== undefined) child.once("close", () => closeSync(errors));
   return child;
 }
 
-/** Returns undefined if no file can be made. A failure is then told without the command's words. */
+/** Returns undefined if no file can be made. A failure is then reported without the command's output. */
 function namelessFile(): number | undefined {
   const path = join(tmpdir(), `rookery-start-${randomUUID()}`);
   try {
@@ -203,35 +212,39 @@ function namelessFile(): number | undefined {
 }
 
 function endOf(descriptor: number): string {
-  const end = Buffer.alloc(HEARD_MAX);
+  const end = Buffer.alloc(OUTPUT_BYTES_MAX);
   const from = Math.max(0, fstatSync(descriptor).size - end.length);
-  const said = end.toString("utf8", 0, readSync(descriptor, end, 0, end.length, from));
-  return from > 0 ? wholeLines(said) : said;
+  const output = end.toString("utf8", 0, readSync(descriptor, end, 0, end.length, from));
+  return from > 0 ? completeLines(output) : output;
 }
 
 /** Drops the line whose beginning is cut off. The name of a secret may have stood there. */
-function wholeLines(end: string): string {
+function completeLines(end: string): string {
   return end.replace(/^[^\n]*/, "");
 }
 
-/** The end of what a command has said. Passwords are hidden, since a shell with `set -x` prints the flags of the JVM. */
-function wordsOf(said: string, isSecret: (name: string) => boolean): string {
-  const masked = said.replace(/^.*$/gm, (line) => {
+/** The end of a command's output. Passwords are hidden, since a shell with `set -x` prints the flags of the JVM. */
+function quoteOutput(output: string, isSecret: (name: string) => boolean): string {
+  const masked = output.replace(/^.*$/gm, (line) => {
     // A value may have blanks, so the rest of its line goes with it.
     const secret = [...line.matchAll(/(?<![\w.-])([\w.-]+)=/g)].find(([, name = ""]) => isSecret(name));
     return secret === undefined ? line : `${line.slice(0, secret.index)}${secret[0]}(hidden)`;
   });
-  const words = masked.replace(/\s+/g, " ").trim().slice(-SAID_CHARS_MAX);
-  return words === "" ? "." : `: ${words}`;
+  const quote = masked.replace(/\s+/g, " ").trim().slice(-QUOTED_CHARS_MAX);
+  return quote === "" ? "." : `: ${quote}`;
 }
 
-function relaunch({ command, folder, variables, output }: Launch, dataDir: string, onFailure: (why: string) => void) {
-  const [program = "", ...words] = command;
+function relaunch(
+  { command, folder: directory, variables, output }: Launch,
+  dataDir: string,
+  onFailure: (why: string) => void,
+) {
+  const [program = "", ...quote] = command;
   try {
     const to = openSync(output ?? devNull, "a");
     let child: ChildProcess;
     try {
-      child = detached(program, words, { cwd: folder, env: variables }, to, to);
+      child = detached(program, quote, { cwd: directory, env: variables }, to, to);
     } finally {
       closeSync(to);
     }
@@ -246,15 +259,15 @@ function relaunch({ command, folder, variables, output }: Launch, dataDir: strin
 type Output = number | "ignore";
 
 /** Starts a program that outlives this process. */
-function detached(program: string, words: readonly string[], options: SpawnOptions, output: Output, errors: Output) {
+function detached(program: string, quote: readonly string[], options: SpawnOptions, output: Output, errors: Output) {
   const nothing = openSync(devNull, "r+");
   const stdio: Output[] = ["ignore", output, errors];
-  // LMDB lets children inherit its file, whose room would then stay taken after its removal.
+  // LMDB lets children inherit its file, whose disk space would then stay in use after its removal.
   for (const name of existsSync(OWN_FILES) ? readdirSync(OWN_FILES) : [])
     if (existsSync(join(OWN_FILES, name)) && readlinkSync(join(OWN_FILES, name)).includes(".mdb"))
       stdio[Number(name)] = nothing;
   try {
-    return spawn(program, words, { ...options, detached: true, stdio: Array.from(stdio, (one) => one ?? "ignore") });
+    return spawn(program, quote, { ...options, detached: true, stdio: Array.from(stdio, (one) => one ?? "ignore") });
   } finally {
     closeSync(nothing);
   }
@@ -268,7 +281,7 @@ function watch(child: ChildProcess, name: string, onFailure: (why: string) => vo
   child.unref();
 }
 
-/** The operator's commands do not need the login. */
+/** The operator's commands do not need the credentials. */
 function ownVariables(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("ROOKERY_")));
 }

@@ -1,4 +1,4 @@
-/** What a server says of itself to the word `srvr`, which every ZooKeeper and every Rookery answers. */
+/** A server's reply to the four-letter word `srvr`, which every ZooKeeper and every Rookery answers. */
 import { membersIn } from "@rookery/server/internal";
 import type { Host, Network } from "../host.ts";
 import { ownLine } from "../settings.ts";
@@ -46,9 +46,9 @@ export async function isEnsembleOurs(host: Host, addresses: readonly string[]): 
   for (const address of own === undefined ? [] : addresses) {
     const srvr = await srvrOf(host, address);
     if (srvr?.isRookery !== true || srvr.mode === "standalone") continue;
-    const patience = new AbortController();
-    const timer = setTimeout(() => patience.abort(), CONFIG_MS);
-    const members = await membersAt(host, address, patience.signal).catch(() => []);
+    const deadline = new AbortController();
+    const timer = setTimeout(() => deadline.abort(), CONFIG_MS);
+    const members = await membersAt(host, address, deadline.signal).catch(() => []);
     clearTimeout(timer);
     // A server often names itself 0.0.0.0, so hosts cannot be compared.
     const isSame = ({ sid, peerPort }: (typeof members)[number]) =>

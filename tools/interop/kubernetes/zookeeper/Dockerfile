@@ -10,7 +10,9 @@ RUN mkdir -p /usr/share/man/man1 \
  && install -d -o zookeeper -g zookeeper /conf /data /datalog
 COPY --from=jars . /jars
 COPY docker-entrypoint.sh /
+COPY zkServer.sh /usr/local/bin/
 ENV ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog
 USER 1000:1000
 VOLUME /data /datalog
 ENTRYPOINT ["/docker-entrypoint.sh"]
+CMD ["zkServer.sh", "start-foreground"]

@@ -41,8 +41,8 @@ export class SimulatedChecker implements Checker {
   onVoting({ host, side, disk }: Server): void {
     this.afterWrite(host);
     const promised = this.#promised.get(host) ?? 0;
-    // A disk without a vote promises anew before it gets one.
-    if (!this.#world.isAlone && host.votes && disk.belongs && disk.acceptedEpoch < promised)
+    // A disk without a vote promises again before it gets one.
+    if (!this.#world.isStandalone && host.votes && disk.belongs && disk.acceptedEpoch < promised)
       this.fail("T5", `${side} votes on host ${host.id} without its promise of epoch ${promised}`);
   }
 
@@ -56,10 +56,10 @@ export class SimulatedChecker implements Checker {
     const { plan } = this.#world;
     if (plan.rookeryFault === "links" && call.name === "stopZooKeeper")
       this.fail("prove-first", `host ${host.id} stops ZooKeeper, although Rookery's servers cannot connect`);
-    const { order } = host.disk?.applied.view ?? {};
+    const { command } = host.disk?.applied.view ?? {};
     const isSwitch = call.name === "closePorts" || (call.name === "writeRecord" && call.args[0].stage === "returning");
     if (plan.zooKeeperFault !== "load" || !isSwitch) return;
-    const servers = call.name === "closePorts" && order?.kind === "prepare" ? order.servers : [host.id];
+    const servers = call.name === "closePorts" && command?.kind === "prepare" ? command.servers : [host.id];
     const failing = servers.find((id) => plan.faultyHosts.includes(id));
     if (failing !== undefined && !this.#world.isZooKeeperRepaired)
       this.fail(

@@ -1,6 +1,6 @@
 /** After the faults, one side must come to serve. An operator may help only where the hosts cannot safely decide by themselves. */
 import { giveBackStopped } from "@rookery/takeover/internal";
-import { ORDER_MS } from "./faults.ts";
+import { COMMAND_MS } from "./faults.ts";
 import type { Host, Script, World } from "./parts.ts";
 
 /** Longer than the automatic abort takes, so that a side which serves this long is not about to be stopped. */
@@ -16,9 +16,9 @@ export function* expectOneSideServes(world: World): Script<void> {
       return fail(world, "remedy", "neither side serves after the commands that `status` prints");
   }
   const leftOut = () => world.hosts.find((host) => host.server?.mode === undefined && !mayBeLeftOut(host));
-  // A host that has returned its vote by hand has no process that could take `go` back. The order then ends by its age.
+  // A host that has returned its vote by hand has no process that could take `go` back. The command then ends by its age.
   if (leftOut() !== undefined && world.hosts.some(({ record }) => record?.stage === "returned")) {
-    world.stepDate(ORDER_MS);
+    world.stepDate(COMMAND_MS);
     yield STABLE_MS;
   }
   const left = leftOut();
@@ -62,8 +62,8 @@ function mayBeLeftOut(host: Host): boolean {
   if (zooKeeper.cannotStart || host.image === "Rookery") return true;
   if (isTaken(host) && disk?.hasPromised !== true) return record?.order === undefined;
   if (isTaken(host)) {
-    const { order } = world.zooKeepers.term?.committed.view ?? {};
-    return order?.kind !== "return" || order.id === record?.doneWith;
+    const { command } = world.zooKeepers.term?.committed.view ?? {};
+    return command?.kind !== "return" || command.id === record?.doneWith;
   }
   // ZooKeeper's leader admits a server with a higher promise only after its next election.
   return zooKeeper.files.acceptedEpoch > (world.zooKeepers.term?.epoch ?? 0);

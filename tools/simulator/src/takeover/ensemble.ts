@@ -23,7 +23,7 @@ class SimulatedServer implements Server {
 
   get mode(): string | undefined {
     if (this.term === undefined || !this.isAlive) return undefined;
-    if (this.host.world.isAlone) return "standalone";
+    if (this.host.world.isStandalone) return "standalone";
     return this.term.leader === this ? "leader" : "follower";
   }
 
@@ -118,7 +118,7 @@ export class SimulatedEnsemble implements Ensemble {
       .find((servers) => this.#isQuorum(servers) && new Set(servers.map(({ disk }) => disk.clusterId)).size === 1);
     if (group === undefined) return;
     const leader = group.filter(({ host }) => host.votes).reduce((best, one) => (isAhead(one, best) ? one : best));
-    const hasEpochs = this.side === "Rookery" || !world.isAlone;
+    const hasEpochs = this.side === "Rookery" || !world.isStandalone;
     const epoch = hasEpochs ? Math.max(...group.map(({ disk }) => disk.acceptedEpoch)) + 1 : leader.disk.last.epoch;
     let followers = [leader, ...group.filter((one) => one !== leader)];
     for (const advance of [

@@ -4,7 +4,7 @@ import type { Faults, Host, Script, World } from "./parts.ts";
 import type { Fault } from "./plan.ts";
 
 /** A command is taken back when it is older than ten minutes. */
-export const ORDER_MS = 660_000;
+export const COMMAND_MS = 660_000;
 
 export class SimulatedFaults implements Faults {
   readonly #world: World;
@@ -64,7 +64,7 @@ export class SimulatedFaults implements Faults {
         this.#partition();
         break;
       case "date":
-        if (dice.happens(0.3)) world.stepDate(ORDER_MS);
+        if (dice.happens(0.3)) world.stepDate(COMMAND_MS);
         break;
     }
   }

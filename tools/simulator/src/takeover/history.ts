@@ -1,6 +1,6 @@
 /** Transactions of the modelled ensembles. Each points to the one before it, so a log is its last transaction, and a fork shows at once. */
-import type { Mark } from "@rookery/takeover";
-import { hex, type Order, type Status, type View } from "@rookery/takeover/internal";
+import type { Cutover } from "@rookery/takeover";
+import { type Command, hex, type Status, type View } from "@rookery/takeover/internal";
 
 /** The session of an ephemeral znode. */
 export interface Owner {
@@ -25,13 +25,13 @@ export interface Transaction extends Znodes {
 export type Change = (before: Znodes, zxid: bigint, timeMs: number) => Znodes | undefined;
 
 const NO_ZNODES: View = {
-  mark: undefined,
-  order: undefined,
-  orderZxid: 0n,
-  orderMs: 0,
+  cutover: undefined,
+  command: undefined,
+  commandZxid: 0n,
+  commandMs: 0,
   question: undefined,
   statuses: new Map(),
-  versions: { mark: 0, order: 0 },
+  versions: { cutover: 0, command: 0 },
 };
 
 export const GENESIS: Transaction = {
@@ -60,33 +60,36 @@ export function contains(last: Transaction, transaction: Transaction): boolean {
 
 export const CLIENT_WRITE: Change = (before) => before;
 
-export const ASK: Change = ({ view, owners }, zxid) => view.mark && { owners, view: { ...view, question: hex(zxid) } };
+export const ASK: Change = ({ view, owners }, zxid) =>
+  view.cutover && { owners, view: { ...view, question: hex(zxid) } };
 
-export function createMark(mark: Pick<Mark, "secret" | "blank">): Change {
+export function createCutover(cutover: Pick<Cutover, "secret" | "blank">): Change {
   return ({ view, owners }, zxid, timeMs) =>
-    view.mark === undefined ? { owners, view: { ...view, mark: { ...mark, zxid: hex(zxid), timeMs } } } : undefined;
+    view.cutover === undefined
+      ? { owners, view: { ...view, cutover: { ...cutover, zxid: hex(zxid), timeMs } } }
+      : undefined;
 }
 
-export function renewMark(mark: Pick<Mark, "secret" | "blank">, seen: View): Change {
+export function renewCutover(cutover: Pick<Cutover, "secret" | "blank">, seen: View): Change {
   return ({ view, owners }, zxid, timeMs) => {
     if (!isUnchanged(view, seen)) return undefined;
-    const versions = { mark: view.versions.mark + 1, order: view.versions.order + 1 };
-    const order = { order: undefined, orderZxid: zxid, orderMs: timeMs };
-    return { owners, view: { ...view, ...order, versions, mark: { ...mark, zxid: hex(zxid), timeMs } } };
+    const versions = { cutover: view.versions.cutover + 1, command: view.versions.command + 1 };
+    const command = { command: undefined, commandZxid: zxid, commandMs: timeMs };
+    return { owners, view: { ...view, ...command, versions, cutover: { ...cutover, zxid: hex(zxid), timeMs } } };
   };
 }
 
-export function giveOrder(order: Order, seen: View): Change {
-  return ({ view, owners }, orderZxid, orderMs) => {
+export function issueCommand(command: Command, seen: View): Change {
+  return ({ view, owners }, commandZxid, commandMs) => {
     if (!isUnchanged(view, seen)) return undefined;
-    const versions = { ...view.versions, order: view.versions.order + 1 };
-    return { owners, view: { ...view, order, orderZxid, orderMs, versions } };
+    const versions = { ...view.versions, command: view.versions.command + 1 };
+    return { owners, view: { ...view, command, commandZxid, commandMs, versions } };
   };
 }
 
 export function setStatus(status: Status, owner: Owner): Change {
   return ({ view, owners }) =>
-    view.mark && {
+    view.cutover && {
       view: { ...view, statuses: new Map(view.statuses).set(status.id, status) },
       owners: new Map(owners).set(status.id, owner),
     };
@@ -97,6 +100,8 @@ export function removeStatus(id: number): Change {
   return ({ view, owners }) => ({ view: { ...view, statuses: without(view.statuses) }, owners: without(owners) });
 }
 
-function isUnchanged({ mark, versions }: View, seen: View): boolean {
-  return mark !== undefined && versions.mark === seen.versions.mark && versions.order === seen.versions.order;
+function isUnchanged({ cutover, versions }: View, seen: View): boolean {
+  return (
+    cutover !== undefined && versions.cutover === seen.versions.cutover && versions.command === seen.versions.command
+  );
 }

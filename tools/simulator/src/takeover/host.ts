@@ -36,7 +36,7 @@ export class SimulatedHost implements Host {
     this.address = `host-${id}:${CLIENT_PORT}`;
     this.votes = id <= plan.voters;
     this.image = plan.story === "pods" ? "ZooKeeper" : "both";
-    const members = Array.from({ length: world.isAlone ? 0 : plan.voters + plan.observers }, (_, at) => ({
+    const members = Array.from({ length: world.isStandalone ? 0 : plan.voters + plan.observers }, (_, at) => ({
       sid: at + 1,
       role: at < plan.voters ? ("participant" as const) : ("observer" as const),
       host: `host-${at + 1}`,

@@ -1,7 +1,7 @@
 /** The core's operations, performed on the model of a host. `packages/takeover/src/agent/handlers.ts` has the real ones. */
-import type { Base, Launch, Mark } from "@rookery/takeover";
+import type { Base, Cutover, Launch } from "@rookery/takeover";
 import { hex, type Operations, TakeoverError } from "@rookery/takeover/internal";
-import { contains, createMark, GENESIS, giveOrder, renewMark, type Transaction, upTo } from "./history.ts";
+import { contains, createCutover, GENESIS, issueCommand, renewCutover, type Transaction, upTo } from "./history.ts";
 import type { Host, Program, Replica, Script, Session } from "./parts.ts";
 import { SimulatedSession } from "./session.ts";
 
@@ -63,18 +63,18 @@ function zooKeeperHandlers({ host }: Program) {
     },
     isBlocked: () => zooKeeper.isBlocked,
     fenceEpoch() {
-      zooKeeper.isEpochFenced = !world.isAlone;
+      zooKeeper.isEpochFenced = !world.isStandalone;
     },
     unfenceEpoch(epoch) {
       if (zooKeeper.isEpochFenced && epoch !== undefined) zooKeeper.files.currentEpoch = epoch;
       zooKeeper.isEpochFenced = false;
     },
     isFenced: () => zooKeeper.isFenced,
-    readEpoch: (name) => (world.isAlone ? 0 : zooKeeper.files[name]),
-    hasEpochFile: () => !world.isAlone,
+    readEpoch: (name) => (world.isStandalone ? 0 : zooKeeper.files[name]),
+    hasEpochFile: () => !world.isStandalone,
     findZooKeeper: () => zooKeeper.process && LAUNCH,
     isZooKeeperRunning: () => zooKeeper.process !== undefined,
-    isZooKeeperUp: () => !world.isAlone && zooKeeper.server !== undefined,
+    isZooKeeperUp: () => !world.isStandalone && zooKeeper.server !== undefined,
     stopZooKeeper: () => zooKeeper.kill("stopped by Rookery"),
     canStartZooKeeper: (launch) => launch !== undefined && !world.plan.manual.includes(host.id),
     startZooKeeper() {
@@ -109,14 +109,14 @@ function engineHandlers({ host }: Program) {
       expectOpen(false);
       yield world.dice.between(10, 2000);
       const end = { zxid: hex(files.last.zxid), timeMs: world.dateMs, secret: world.newId() };
-      const mark = wanted === "end" ? end : wanted === "stored" ? files.last.view.mark : wanted;
-      const at = mark && upTo(files.last, BigInt(mark.zxid));
+      const cutover = wanted === "end" ? end : wanted === "stored" ? files.last.view.cutover : wanted;
+      const at = cutover && upTo(files.last, BigInt(cutover.zxid));
       const isInGap =
         at !== undefined && files.gap !== undefined && at.index > files.gap.from && at.index < files.gap.to;
-      if (mark === undefined || at?.zxid !== BigInt(mark.zxid) || isInGap)
-        throw new TakeoverError("STALE", "ZooKeeper's files do not lead to a mark.");
-      host.disk = { ...emptyDisk(), last: at, applied: at, currentEpoch: at.epoch, clusterId: clusterOf(mark) };
-      return { mark, digest: 1, hasDigests: true };
+      if (cutover === undefined || at?.zxid !== BigInt(cutover.zxid) || isInGap)
+        throw new TakeoverError("STALE", "ZooKeeper's files do not lead to a cutover zxid.");
+      host.disk = { ...emptyDisk(), last: at, applied: at, currentEpoch: at.epoch, clusterId: clusterOf(cutover) };
+      return { mark: cutover, digest: 1, hasDigests: true };
     },
     openEngine() {
       expectOpen(false);
@@ -139,13 +139,13 @@ function engineHandlers({ host }: Program) {
       };
     },
     stateBytes: () => 0,
-    needsLogin: () => false,
+    needsCredentials: () => false,
     appendLogTail(currentEpoch) {
       disk().last = readOn(host, disk().last, files.last);
       disk().currentEpoch = Math.max(currentEpoch, files.last.epoch);
     },
-    grantVote({ mark }, acceptedEpoch) {
-      Object.assign(disk(), { clusterId: clusterOf(mark), acceptedEpoch, hasPromised: false, belongs: true });
+    grantVote({ mark: cutover }, acceptedEpoch) {
+      Object.assign(disk(), { clusterId: clusterOf(cutover), acceptedEpoch, hasPromised: false, belongs: true });
     },
     revokeVote() {
       disk().belongs = false;
@@ -189,7 +189,7 @@ function copyHandlers({ host }: Program) {
     },
     copyView: () => disk().applied.view,
     examineCopy: () => [],
-    describeCopy: ({ mark }) => ({ clusterId: clusterOf(mark), sessions: NO_SESSIONS }),
+    describeCopy: ({ mark: cutover }) => ({ clusterId: clusterOf(cutover), sessions: NO_SESSIONS }),
     beginRepair: () => files.gap !== undefined,
     repairGap(statuses) {
       const { last, clusterId } = disk();
@@ -280,7 +280,7 @@ function rollbackHandlers(program: Program) {
     *proveLoad(): Script<void> {
       yield* work();
       if (world.plan.zooKeeperFault === "load" && zooKeeper.cannotStart)
-        throw new TakeoverError("REFUSED", "In a trial, ZooKeeper ended.");
+        throw new TakeoverError("REFUSED", "In the test load, ZooKeeper ended.");
     },
     cancelSnapshot() {
       isCancelled = true;
@@ -293,7 +293,7 @@ function rollbackHandlers(program: Program) {
       files.acceptedEpoch = epoch;
     },
     fingerprint(epochs = [files.acceptedEpoch, files.currentEpoch]) {
-      return [...(world.isAlone ? [] : epochs), files.last.zxid, zooKeeper.snapshots].join();
+      return [...(world.isStandalone ? [] : epochs), files.last.zxid, zooKeeper.snapshots].join();
     },
     canMakeBarrier: () => true,
     makeBarrier() {
@@ -332,8 +332,8 @@ function ensembleHandlers(program: Program) {
     const other = world.hostAt(address);
     return host.reaches(other) && other.server?.takesClients === true ? other.server : undefined;
   };
-  function* open(mark: Pick<Mark, "secret" | "blank">): Script<void> {
-    yield* session().write(createMark(mark));
+  function* open(cutover: Pick<Cutover, "secret" | "blank">): Script<void> {
+    yield* session().write(createCutover(cutover));
   }
   return {
     askSrvr: (addresses) =>
@@ -360,9 +360,9 @@ function ensembleHandlers(program: Program) {
     updateServers(addresses) {
       if (program.session !== undefined) program.session.addresses = addresses;
     },
-    *readMarkZxid(timeoutMs) {
-      const { mark } = yield* session().read(timeoutMs);
-      return { mark: mark && BigInt(mark.zxid), applied: session().lastZxid };
+    *readCutoverZxid(timeoutMs) {
+      const { cutover } = yield* session().read(timeoutMs);
+      return { cutover: cutover && BigInt(cutover.zxid), applied: session().lastZxid };
     },
     *readControl(watches) {
       const view = yield* session().read();
@@ -371,17 +371,17 @@ function ensembleHandlers(program: Program) {
     },
     syncControl: () => session().sync(),
     openControl: () => open({ secret: world.newId() }),
-    *giveOrder(order, view) {
-      return (yield* session().write(giveOrder(order, view))) !== undefined;
+    *issueCommand(command, view) {
+      return (yield* session().write(issueCommand(command, view))) !== undefined;
     },
-    *renewMark(view) {
-      return (yield* session().write(renewMark({ secret: world.newId() }, view))) !== undefined;
+    *renewCutover(view) {
+      return (yield* session().write(renewCutover({ secret: world.newId() }, view))) !== undefined;
     },
-    *replaceMark(view, secret) {
-      const mark = { secret, blank: host.id };
-      yield* open(mark);
+    *replaceCutover(view, secret) {
+      const cutover = { secret, blank: host.id };
+      yield* open(cutover);
       const now = yield* session().read();
-      if (now.mark?.zxid === view.mark?.zxid) yield* session().write(renewMark(mark, now));
+      if (now.cutover?.zxid === view.cutover?.zxid) yield* session().write(renewCutover(cutover, now));
     },
     publishStatus: (status, view, timeoutMs) => program.session?.publish(status, view, timeoutMs),
     examineFromAfar: () => [],
@@ -411,6 +411,6 @@ function emptyDisk(): Replica {
   };
 }
 
-function clusterOf({ zxid, secret }: Mark): string {
+function clusterOf({ zxid, secret }: Cutover): string {
   return `${zxid} ${secret}`;
 }

@@ -1,17 +1,17 @@
-/** A person at a terminal. The real `planGo` and `planReturn` decide what each command orders. */
+/** A person at a terminal. The real `planGo` and `planReturn` decide what each command commands. */
 import { isCoordinationError } from "@rookery/client";
 import {
+  type Command,
   finishStopped,
   giveBackStopped,
   hex,
-  type Order,
   planGo,
   planReturn,
   type Survey,
   TakeoverError,
   type View,
 } from "@rookery/takeover/internal";
-import { ASK, giveOrder } from "./history.ts";
+import { ASK, issueCommand } from "./history.ts";
 import type { Host, Script, Session, World } from "./parts.ts";
 import { SimulatedSession } from "./session.ts";
 
@@ -19,7 +19,7 @@ const ATTEMPTS = 5;
 const ANSWER_MS = 6000;
 const READY_MS = 20_000;
 
-type Command = (session: Session, host: Host) => Script<boolean>;
+type Action = (session: Session, host: Host) => Script<boolean>;
 
 export class Operator {
   readonly #world: World;
@@ -82,15 +82,15 @@ export class Operator {
     }
   }
 
-  *#try(command: Command): Script<void> {
+  *#try(command: Action): Script<void> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       yield this.#world.dice.between(500, 4000);
       if (yield* this.#once(command)) return;
     }
   }
 
-  /** The result says whether the command has given its order, or need not. */
-  *#once(command: Command): Script<boolean> {
+  /** The result says whether the command was issued, or need not. */
+  *#once(command: Action): Script<boolean> {
     const world = this.#world;
     const host = world.dice.one(world.hosts);
     const session = new SimulatedSession(
@@ -108,34 +108,36 @@ export class Operator {
 
   *#go(session: Session, host: Host, isDry: boolean): Script<boolean> {
     const before = yield* session.read();
-    const { order: standing } = before;
+    const { command: standing } = before;
     if (standing?.kind === "go" && !(standing.isDry && !isDry)) return true;
     if ((yield* session.connect()).side === "Rookery") return true;
     const survey = yield* this.#survey(session, host, before);
-    const order = survey && planGo(survey, isDry);
-    return survey !== undefined && (order === undefined || (yield* this.#give(session, order, survey.view)));
+    const command = survey && planGo(survey, isDry);
+    return survey !== undefined && (command === undefined || (yield* this.#issue(session, command, survey.view)));
   }
 
   *#return(session: Session, host: Host): Script<boolean> {
     const { dice } = this.#world;
     const before = yield* session.read();
-    if (["prepare", "return", "finish"].includes(before.order?.kind ?? "")) return true;
+    if (["prepare", "return", "finish"].includes(before.command?.kind ?? "")) return true;
     if ((yield* session.connect()).side !== "Rookery") return false;
     const survey = yield* this.#survey(session, host, before);
-    const order = survey && planReturn(survey, { atOnce: host.image === "Rookery" || dice.happens(0.4), anyway: true });
-    if (survey === undefined || order === undefined || !(yield* this.#give(session, order, survey.view))) return false;
+    const command =
+      survey && planReturn(survey, { atOnce: host.image === "Rookery" || dice.happens(0.4), anyway: true });
+    if (survey === undefined || command === undefined || !(yield* this.#issue(session, command, survey.view)))
+      return false;
     if (!dice.happens(0.15)) return true;
     // Ctrl-C.
     yield dice.around(3000);
     const view = yield* session.read();
-    if (view.order?.kind === "prepare")
-      yield* this.#give(session, { kind: "stay", id: order.id, why: "stopped" }, view);
+    if (view.command?.kind === "prepare")
+      yield* this.#issue(session, { kind: "stay", id: command.id, why: "stopped" }, view);
     return false;
   }
 
   *#release(session: Session): Script<boolean> {
     if ((yield* session.connect()).side === "Rookery") return true;
-    return yield* this.#give(
+    return yield* this.#issue(
       session,
       { kind: "release", id: this.#world.newId(), why: "asked" },
       yield* session.read(),
@@ -145,12 +147,12 @@ export class Operator {
   *#finish(session: Session): Script<boolean> {
     const view = yield* session.read();
     const isServing = ({ id }: Host) => view.statuses.get(id)?.stage === "serving";
-    if (view.order?.kind === "prepare" || view.order?.kind === "return" || !this.#world.hosts.every(isServing))
+    if (view.command?.kind === "prepare" || view.command?.kind === "return" || !this.#world.hosts.every(isServing))
       return false;
-    return yield* this.#give(session, { kind: "finish", id: this.#world.newId() }, view);
+    return yield* this.#issue(session, { kind: "finish", id: this.#world.newId() }, view);
   }
 
-  /** Undefined if another order has come meanwhile. Now and then, servers that are down are left out with `--without`. */
+  /** Undefined if another command has come meanwhile. Now and then, servers that are down are left out with `--without`. */
   *#survey(session: Session, { settings }: Host, before: View): Script<Survey | undefined> {
     const world = this.#world;
     const asked = yield* session.write(ASK);
@@ -160,14 +162,14 @@ export class Operator {
     for (const endMs = world.now + ANSWER_MS; ; yield 250) {
       const view = yield* session.read();
       const question = view.question ?? hex(asked.zxid);
-      if (view.orderZxid !== before.orderZxid) return undefined;
+      if (view.commandZxid !== before.commandZxid) return undefined;
       if (world.now > endMs || present.every((id) => view.statuses.get(id)?.answer?.question === question))
         return { settings, present, view, question, id: world.newId(), say: () => {} };
     }
   }
 
-  *#give(session: Session, order: Order, view: View): Script<boolean> {
-    this.#world.note(`the operator orders ${JSON.stringify(order)}`);
-    return (yield* session.write(giveOrder(order, view))) !== undefined;
+  *#issue(session: Session, command: Command, view: View): Script<boolean> {
+    this.#world.note(`the operator commands ${JSON.stringify(command)}`);
+    return (yield* session.write(issueCommand(command, view))) !== undefined;
   }
 }

@@ -42,7 +42,7 @@ export interface Process {
 export interface World {
   readonly plan: Plan;
   readonly dice: Stream;
-  readonly isAlone: boolean;
+  readonly isStandalone: boolean;
   readonly hosts: readonly Host[];
   readonly checker: Checker;
   readonly faults: Faults;

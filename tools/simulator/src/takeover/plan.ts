@@ -32,7 +32,7 @@ export interface Plan {
   readonly manual: readonly number[];
   /** `links` shows in the checks before `go`. The others show only afterwards. None is ever repaired. */
   readonly rookeryFault: "none" | "links" | "links-later" | "start-later";
-  /** `load` shows in the trial load, and `start-later` only after the handover. */
+  /** `load` shows in the test load, and `start-later` only after the handover. */
   readonly zooKeeperFault: "none" | "load" | "start-later";
   readonly faultyHosts: readonly number[];
   readonly faults: readonly Fault[];

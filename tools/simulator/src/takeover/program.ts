@@ -26,7 +26,7 @@ const DISK_WRITES: readonly (keyof Operations)[] = [
 const WRITES: ReadonlySet<keyof Operations> = new Set<keyof Operations>([
   ...DISK_WRITES,
   ...(["stopZooKeeper", "startZooKeeper", "startMember", "stopMember", "closePorts", "openBarrier"] as const),
-  ...(["importBase", "writeSnapshot", "giveOrder", "renewMark", "replaceMark"] as const),
+  ...(["importBase", "writeSnapshot", "issueCommand", "renewCutover", "replaceCutover"] as const),
 ]);
 
 const IO_ERROR = Object.assign(new Error("i/o error"), { code: "EIO" });
@@ -141,5 +141,5 @@ function isScript(value: unknown): value is Script<unknown> {
 function describe(call: Call): string {
   if (call.name === "writeRecord")
     return `writeRecord ${call.args[0].stage}${call.args[0].isReclaiming ? ", reclaiming" : ""}`;
-  return call.name === "giveOrder" ? `giveOrder ${JSON.stringify(call.args[0])}` : call.name;
+  return call.name === "issueCommand" ? `giveOrder ${JSON.stringify(call.args[0])}` : call.name;
 }

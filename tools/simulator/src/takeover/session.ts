@@ -18,7 +18,7 @@ export class SimulatedSession implements Session, Owner {
   #server: Server | undefined;
   #heardMs: number;
   #isEnded = false;
-  #said: Status | undefined;
+  #published: Status | undefined;
 
   constructor(host: Host, addresses: readonly string[]) {
     this.#host = host;
@@ -81,10 +81,10 @@ export class SimulatedSession implements Session, Owner {
   }
 
   *publish(status: Status, view: View, timeoutMs?: number): Script<void> {
-    if (view.statuses.has(status.id) && isSame(status, this.#said)) return;
+    if (view.statuses.has(status.id) && isSame(status, this.#published)) return;
     if ((yield* this.write(setStatus(status, this), timeoutMs)) === undefined)
       throw new CoordinationError("NO_NODE", "the control znodes are missing");
-    this.#said = status;
+    this.#published = status;
   }
 
   #reconnect(): Server | undefined {

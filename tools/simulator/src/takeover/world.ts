@@ -28,7 +28,7 @@ const EVENTS_MAX = 2_000_000;
 export class SimulatedWorld implements World {
   readonly plan: Plan;
   readonly dice: Stream;
-  readonly isAlone: boolean;
+  readonly isStandalone: boolean;
   readonly hosts: readonly Host[];
   readonly checker: SimulatedChecker = new SimulatedChecker(this);
   readonly faults: SimulatedFaults = new SimulatedFaults(this);
@@ -51,7 +51,7 @@ export class SimulatedWorld implements World {
   constructor(plan: Plan, trace?: (line: string) => void) {
     this.plan = plan;
     this.dice = stream(plan.seed, "takeover");
-    this.isAlone = plan.voters === 1;
+    this.isStandalone = plan.voters === 1;
     this.hosts = Array.from({ length: plan.voters + plan.observers }, (_, at) => new SimulatedHost(this, at + 1));
     this.#trace = trace;
   }

@@ -73,7 +73,7 @@ export class SimulatedZooKeeper implements ZooKeeper {
     yield world.latency();
     if (this.isEpochFenced) return this.kill("currentEpoch is no number");
     // A standalone server writes a snapshot before it serves.
-    if (world.isAlone) this.snapshots++;
+    if (world.isStandalone) this.snapshots++;
     process.server = world.zooKeepers.add(host, this.files);
     host.note("ZooKeeper votes");
     world.checker.onVoting(process.server);

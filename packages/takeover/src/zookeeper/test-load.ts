@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { constants, createReadStream } from "node:fs";
-import { copyFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { type AddressInfo, connect as connectSocket, createServer } from "node:net";
 import { basename, join } from "node:path";
 import type { Writable } from "node:stream";
@@ -12,15 +12,37 @@ import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/zookeeper-files
 import type { Launch } from "../agent/stage-file.ts";
 import type { Loaded } from "../host.ts";
 import { messageOf, refusal } from "../takeover-error.ts";
-import { configPathOf, trialConfigOf, trialLaunchOf } from "./launch.ts";
+import { configPathOf, testLoadConfigOf, testLoadLaunchOf } from "./launch.ts";
 
 const LOAD_MS = 600_000;
-const LOOK_MS = 100;
+const POLL_MS = 100;
 const ANSWER_MS = 2000;
 const SESSION_MS = 60_000;
 const OUTPUT_CHARS_MAX = 16_384;
 /** The JVM takes the shell's place. It is killed when descriptor 3 closes without a line, so it never outlives a Rookery that crashes. */
 const GUARDED = '{ read -r _ <&3 || kill -9 $$; } >/dev/null 2>&1 & exec "$@" 3<&-';
+
+/** Starts the ZooKeeper of a test load. Both methods get its directory. */
+export interface TestLoadRunner {
+  /** The text of ZooKeeper's own zoo.cfg. */
+  config(directory: string, signal: AbortSignal): Promise<string>;
+  /** The directory has the test's zoo.cfg by then. */
+  start(directory: string): TestLoadServer;
+}
+
+interface TestLoadServer {
+  /** Undefined while it runs. */
+  ending(): Promise<{ readonly how: string; readonly output: string } | undefined>;
+  stop(): Promise<void>;
+}
+
+/** Runs the recorded command line as a child process. */
+export function processRunner(launch: Launch): TestLoadRunner {
+  return {
+    config: () => configOf(launch),
+    start: (directory) => new Jvm(testLoadLaunchOf(launch, join(directory, "zoo.cfg"))),
+  };
+}
 
 /** The text of the zoo.cfg that the launch names. */
 export async function configOf(launch: Launch): Promise<string> {
@@ -32,47 +54,60 @@ export async function configOf(launch: Launch): Promise<string> {
 }
 
 /**
- * @param directory - Is created for the trial, and removed afterwards.
+ * @param directory - Is created for the test, and removed afterwards.
  * @param quote - Makes the end of a sentence from the JVM's output.
  * @throws {@link TakeoverError} `REFUSED` if ZooKeeper does not come to serve.
  */
-export async function trialLoad(
-  launch: Launch,
+export async function testLoad(
+  runner: TestLoadRunner,
   snapshot: string,
   directory: string,
   quote: (output: string) => string,
   signal: AbortSignal,
 ): Promise<Loaded> {
-  await rm(directory, { recursive: true, force: true });
+  // A server in a sidecar may still write there.
+  const remove = () => rm(directory, { recursive: true, force: true, maxRetries: 5 });
+  let server: TestLoadServer | undefined;
+  await remove();
   await mkdir(join(directory, "version-2"), { recursive: true, mode: 0o700 });
   try {
     // No link: a standalone server writes over the snapshot that it has loaded.
     await copyFile(snapshot, join(directory, "version-2", basename(snapshot)), constants.COPYFILE_FICLONE);
-    const [port, configPath] = [await freePort(), join(directory, "zoo.cfg")];
-    await writeFile(configPath, trialConfigOf(await configOf(launch), directory, port), "latin1");
-    await using jvm = new Jvm(trialLaunchOf(launch, configPath));
-    for (const endMs = performance.now() + LOAD_MS; ; await sleep(LOOK_MS, undefined, { signal })) {
+    const config = await runner.config(directory, signal);
+    const port = await freePort();
+    await writeFile(join(directory, "zoo.draft"), testLoadConfigOf(config, directory, port), "latin1");
+    await rename(join(directory, "zoo.draft"), join(directory, "zoo.cfg"));
+    server = runner.start(directory);
+    for (const endMs = performance.now() + LOAD_MS; ; await sleep(POLL_MS, undefined, { signal })) {
       const [, count] = /^Node count: (\d+)$/m.exec(await askSrvr(port)) ?? [];
       // ZooKeeper counts the root twice.
       if (count !== undefined) return { znodes: Number(count) - 1, digest: await digestAt(port, directory, signal) };
-      if (jvm.end !== undefined) throw refusal(`In a trial, ZooKeeper ended with ${jvm.end}${quote(jvm.lastError)}`);
-      if (performance.now() > endMs) throw refusal("In a trial, ZooKeeper did not load the data within ten minutes.");
+      const ending = await server.ending();
+      if (ending !== undefined)
+        throw refusal(`In the test load, ZooKeeper exited with ${ending.how}${quote(lastErrorIn(ending.output))}`);
+      if (performance.now() > endMs)
+        throw refusal("In the test load, ZooKeeper did not load the data within ten minutes.");
     }
   } finally {
-    await rm(directory, { recursive: true, force: true });
+    await server?.stop();
+    await remove();
   }
 }
 
-class Jvm implements AsyncDisposable {
+function lastErrorIn(output: string): string {
+  return output.split("\n").findLast((line) => /^\S.*(Exception|Error)\b/.test(line)) ?? output;
+}
+
+class Jvm implements TestLoadServer {
   /** How it has ended. Undefined while it runs. */
-  end: string | undefined;
+  #end: string | undefined;
   readonly #child: ChildProcess;
   readonly #ended: Promise<void>;
   #output = "";
 
-  constructor({ command, folder, variables }: Launch) {
+  constructor({ command, folder: directory, variables }: Launch) {
     const child = spawn("/bin/sh", ["-c", GUARDED, "sh", ...command], {
-      cwd: folder,
+      cwd: directory,
       env: variables,
       stdio: ["ignore", "pipe", "pipe", "pipe"],
     });
@@ -86,19 +121,19 @@ class Jvm implements AsyncDisposable {
     const guard = child.stdio[3] as Writable | undefined;
     guard?.on("error", () => {});
     this.#ended = new Promise<string>((resolve) => {
-      child.once("error", (error) => resolve(`${error.message} in ${folder}`));
+      child.once("error", (error) => resolve(`${error.message} in ${directory}`));
       child.once("exit", (code, signal) => resolve(signal ?? `code ${code}`));
     }).then((end) => {
       guard?.end("\n");
-      this.end = end;
+      this.#end = end;
     });
   }
 
-  get lastError(): string {
-    return this.#output.split("\n").findLast((line) => /^\S.*(Exception|Error)\b/.test(line)) ?? this.#output;
+  async ending(): ReturnType<TestLoadServer["ending"]> {
+    return this.#end === undefined ? undefined : { how: this.#end, output: this.#output };
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  async stop(): Promise<void> {
     this.#child.kill("SIGKILL");
     await this.#ended;
   }
@@ -111,7 +146,7 @@ async function digestAt(port: number, dataDir: string, stop: AbortSignal): Promi
   await client.close({ timeoutMs: ANSWER_MS }).catch(() => {});
   for (const { path } of (await zooKeeperFiles({ dataDir })).logs)
     for await (const transaction of readLog(createReadStream(path), path)) return fromZooKeeper(transaction).digest;
-  throw refusal("In a trial, ZooKeeper opened a session and did not log it.");
+  throw refusal("In the test load, ZooKeeper opened a session and did not log it.");
 }
 
 /** Empty if no server answers. */

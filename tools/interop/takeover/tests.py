@@ -9,13 +9,13 @@ import time
 import urllib.request
 from pathlib import Path
 
-import applications  # noqa: F401 (its trials are among these)
-import cuts  # noqa: F401 (its trials are among these)
-import observer  # noqa: F401 (its trials are among these)
-import restarts  # noqa: F401 (its trials are among these)
-from hosts import JARS, LOGIN, PATIENCE, ROOKERY, expect, until, word
+import applications  # noqa: F401 (its tests are among these)
+import cuts  # noqa: F401 (its tests are among these)
+import observer  # noqa: F401 (its tests are among these)
+import restarts  # noqa: F401 (its tests are among these)
+from hosts import JARS, CREDENTIALS, TIMEOUT, ROOKERY, expect, until, word
 from load import Load, close, connect, everything, fill
-from plan import SEED, WORK, ensemble_of, run, secured, trial
+from plan import SEED, WORK, ensemble_of, run, secured, test
 
 
 def go(ensemble, *flags):
@@ -31,23 +31,23 @@ def back(ensemble, *flags):
 
 def digest_is_right(ensemble):
     """ZooKeeper has compared its tree with the digest in Rookery's snapshot. Only the leader's count tells: a follower also counts the
-    differences that it sees while it takes a whole state from a leader that goes on."""
+    differences that it sees while it takes a full state from a leader that goes on."""
     leader = ensemble.leader()
-    expect(not leader.figure("digest_mismatches_count", leader.port), "ZooKeeper finds a wrong digest")
+    expect(not leader.metric("digest_mismatches_count", leader.port), "ZooKeeper finds a wrong digest")
 
 
 def there_and_back(ensemble, load, *flags):
     there = load.the_same_across(lambda: go(ensemble))
     load.works()
     returned = load.the_same_across(lambda: back(ensemble, *flags))
-    print(f"  writes paused for {there:.2f} s, and for {returned:.2f} s on the way back; "
+    print(f"  writes paused for {there:.2f} s, and for {returned:.2f} s on the rollback; "
                   f"{load.works()} are all there")
     ensemble.finish_back()
 
 
-@trial("short")
+@test("short")
 def the_manual():
-    """from-zookeeper.md is followed word for word, with an election meanwhile, the way back, and a second takeover to its end."""
+    """from-zookeeper.md is followed word for word, with an election meanwhile, the rollback, and a second takeover to its end."""
     page = (Path(__file__).parents[3] / "apps/docs/pages/from-zookeeper.md").read_text()
     blocks = re.findall(r"```sh takeover\n(.*?)```", page, re.S)
     expect(len(blocks) == 5, "the page has its five blocks")
@@ -61,18 +61,18 @@ def the_manual():
             script = script.replace("/etc/zookeeper/conf/zoo.cfg", str(host.config))
             env = os.environ | {"PATH": f"{WORK}/bin:{os.environ['PATH']}", "ROOKERY_TAKEOVER_WORD_PORT": str(host.word_port),
                                 "ROOKERY_TAKEOVER_ADMIN_PORT": str(host.admin_port)}
-            with open(host.folder / "rookery.out", "a") as out:
+            with open(host.directory / "rookery.out", "a") as out:
                 return subprocess.Popen(["bash", "-c", script], env=env, stdout=out, stderr=out)
 
         def typed(host, block):
-            expect(shell(host, block).wait(3 * PATIENCE) == 0, f"this fails: {block}")
+            expect(shell(host, block).wait(3 * TIMEOUT) == 0, f"this fails: {block}")
 
         def follow():
             for host in ensemble.hosts:
                 host.rookery = shell(host, "exec " + blocks[1])
             ensemble.ready()
 
-        ensemble.variables["ROOKERY_TAKEOVER_LOGIN"] = re.search(r"LOGIN=(\S+)", blocks[0])[1]
+        ensemble.variables["ROOKERY_TAKEOVER_CREDENTIALS"] = re.search(r"CREDENTIALS=(\S+)", blocks[0])[1]
         ensemble.start()
         with Load(ensemble) as load:
             for host in ensemble.hosts:
@@ -84,14 +84,14 @@ def the_manual():
             ensemble.served_by("ZooKeeper")
             load.works()
             ensemble.ready()
-            expect(all(host.figure("takeover_digests_compared") > 0 for host in ensemble.hosts), "digests are compared")
+            expect(all(host.metric("takeover_digests_compared") > 0 for host in ensemble.hosts), "digests are compared")
             metrics = urllib.request.urlopen(f"http://127.0.0.1:{ensemble[1].admin_port}/metrics").read().decode()
             expect(re.search(r"^takeover_behind_ms \d+$", metrics, re.M), "/metrics has the distance")
             load.the_same_across(lambda: typed(ensemble[1], blocks[2]))
             ensemble.served_by("Rookery")
             load.works()
             old = ensemble[2].start_zookeeper(["-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory"])
-            expect(old.wait(PATIENCE) != 0, "ZooKeeper does not start on a folder whose vote is taken")
+            expect(old.wait(TIMEOUT) != 0, "ZooKeeper does not start on a directory whose vote is taken")
             load.the_same_across(lambda: typed(ensemble[1], blocks[3]))
             ensemble.served_by("ZooKeeper")
             load.works()
@@ -99,10 +99,10 @@ def the_manual():
             follow()
             print(f"  writes paused for {load.the_same_across(lambda: go(ensemble)):.2f} s")
             typed(ensemble[1], blocks[4])
-            expect(not load.own.retry(load.own.exists, "/zookeeper/rookery"), "the mark is gone")
+            expect(not load.own.retry(load.own.exists, "/zookeeper/rookery"), "the cutover zxid is gone")
             for host in ensemble.hosts:
-                expect(not list(host.folder.glob("**/snapshot.*")), "the old files are gone")
-                expect("LOGIN" not in host.output() and ensemble.variables["ROOKERY_TAKEOVER_LOGIN"][8:] not in host.output(),
+                expect(not list(host.directory.glob("**/snapshot.*")), "the old files are gone")
+                expect("CREDENTIALS" not in host.output() and ensemble.variables["ROOKERY_TAKEOVER_CREDENTIALS"][8:] not in host.output(),
                        "no secret is in the log")
             ensemble[3].stop_rookery()
             ensemble[3].serve()
@@ -110,7 +110,7 @@ def the_manual():
             print(f"  {load.works()} writes are all there")
 
 
-@trial("kinds", **{
+@test("kinds", **{
     f"{release}-{size}{'-' + how if how else ''}": {"release": release, "size": size, "how": how}
     for release in JARS for size, how in ((3, ""), (5, ""), (3, "tls"), (3, "kerberos"))
 })
@@ -123,7 +123,7 @@ def release(how, **arguments):
             there_and_back(ensemble, load)
 
 
-@trial("kinds", observer={"size": 4, "observers": [4]}, two={"size": 2}, alone={"size": 1},
+@test("kinds", observer={"size": 4, "observers": [4]}, two={"size": 2}, alone={"size": 1},
        weights={"size": 4, "lines": ["group.1=1:2:3:4", "weight.1=3", "weight.2=1", "weight.3=1", "weight.4=2"]},
        without_digests={"flags": ["-Dzookeeper.digest.enabled=false"]},
        snappy={"flags": ["-Dzookeeper.snapshot.compression.method=snappy"], "lines": ["snapCount=200", "autopurge.purgeInterval=1"]})
@@ -137,7 +137,7 @@ def shape(**arguments):
 
 
 def with_kills(ensemble, chance, words, who):
-    """Runs a command while processes are killed at random moments. Then it does what an operator would: start them, and run it again."""
+    """Runs a command while processes are killed at random times. Then it does what an operator would: start them, and run it again."""
     command = ensemble[1].begin(*words)
     # The servers begin when the command has printed something, or soon after its start.
     time.sleep(chance.uniform(0.8, 2.5 if who == "Rookery" else 9))
@@ -160,15 +160,15 @@ def with_kills(ensemble, chance, words, who):
             for one in victims:
                 one.serve()
         time.sleep(chance.expovariate(1 / 0.4))
-    text, _ = command.communicate(timeout=3 * PATIENCE)
-    with open(ensemble.folder / "commands.out", "a") as out:
+    text, _ = command.communicate(timeout=3 * TIMEOUT)
+    with open(ensemble.directory / "commands.out", "a") as out:
         out.write(f"$ rookery takeover {words[0]}, while {killed} were killed\n{text}")
     until(lambda: ensemble.is_served_by(who) or ensemble[1].takeover(*words, code=None) == 0, f"{words[0]} succeeds")
     ensemble.served_by(who)
     return ", ".join(killed)
 
 
-@trial(short={"release": "3.5", "rounds": 1, "groups": ["short"]},
+@test(short={"release": "3.5", "rounds": 1, "groups": ["short"]},
        twenty={"release": "3.9", "rounds": 20}, five={"release": "3.8", "size": 5, "rounds": 5}, old={"release": "3.5", "rounds": 5})
 def kills(rounds, **arguments):
     """Takeovers and returns in a row lose nothing, whenever processes are killed."""
@@ -181,15 +181,15 @@ def kills(rounds, **arguments):
                 there = with_kills(ensemble, chance, ["go"], "Rookery")
                 load.works()
                 returned = with_kills(ensemble, chance, ["return", "--anyway"], "ZooKeeper")
-                print(f"  round {round}: killed {there}; on the way back {returned}; {load.works()} writes are all there")
+                print(f"  round {round}: killed {there}; on the rollback {returned}; {load.works()} writes are all there")
                 for host in ensemble.hosts:
                     # A process that was started again may have found the vote given back.
-                    if host.rookery.wait(PATIENCE) == 3 and "is ZooKeeper's again" in host.output().splitlines()[-1]:
+                    if host.rookery.wait(TIMEOUT) == 3 and "is ZooKeeper's again" in host.output().splitlines()[-1]:
                         host.rookery.returncode = 0
                 ensemble.finish_back()
 
 
-@trial("ways")
+@test("ways")
 def refusals():
     """Each obstacle refuses the takeover with its remedy, and ZooKeeper goes on."""
     with ensemble_of(lines=["reconfigEnabled=true", "skipACL=yes"]) as ensemble:
@@ -204,9 +204,9 @@ def refusals():
         ensemble[1].takeover("check", code=1, says=r"(?s)stop with forceSync=no.*stop ZooKeeper runs with -Djute.maxbuffer")
         ensemble[2].takeover("check", code=1, says="runsv would start ZooKeeper again.*takeover.stopCommand")
         ensemble[2].takeover("check", ROOKERY_TAKEOVER_STOP_COMMAND="true", says="Rookery can take over")
-        (ensemble[3].folder / "zoo.cfg.dynamic.next").touch()
+        (ensemble[3].directory / "zoo.cfg.dynamic.next").touch()
         ensemble[3].takeover("check", code=1, says="a reconfiguration is under way")
-        (ensemble[3].folder / "zoo.cfg.dynamic.next").unlink()
+        (ensemble[3].directory / "zoo.cfg.dynamic.next").unlink()
         shutil.copytree(ensemble[3].data, WORK / "copy", dirs_exist_ok=True)
         client = connect(ensemble.addresses)
         client.create("/later")
@@ -217,7 +217,7 @@ def refusals():
             host.start_zookeeper()
             ensemble.served_by("ZooKeeper")
             host.serve()
-            until(lambda host=host: host.figure("takeover_following") == 1, "it follows")
+            until(lambda host=host: host.metric("takeover_following") == 1, "it follows")
         ensemble[1].takeover("go", code=1, says="server 3 does not follow")
         ensemble[3].serve()
         ensemble.ready()
@@ -225,30 +225,30 @@ def refusals():
         ensemble[1].takeover("go", code=1, says="server 3 (is behind|does not follow)")
         ensemble[3].rookery.send_signal(signal.SIGCONT)
         ensemble.ready()
-        # Without ACLs anybody can write the order. It counts only with the proof of the login.
-        ensemble[1].takeover("release", ROOKERY_TAKEOVER_LOGIN="eve:guess", code=None)
+        # Without ACLs anybody can write the command. It counts only if it is authenticated.
+        ensemble[1].takeover("release", ROOKERY_TAKEOVER_CREDENTIALS="eve:guess", code=None)
         client.retry(client.set, "/zookeeper/rookery/order", b'0\n{"kind":"go","id":"x","first":[1,2,3],"rest":[]}')
         ensemble.ready()
         ensemble.served_by("ZooKeeper")
-        # The members change. All servers begin anew, and count the new votes.
-        mark = client.retry(client.exists, "/zookeeper/rookery").mzxid
+        # The members change. All servers start over, and count the new votes.
+        cutover = client.retry(client.exists, "/zookeeper/rookery").mzxid
         third = ensemble[3]
         client.reconfig(f"server.3=localhost:{third.peer_port}:{third.election_port}:observer;127.0.0.1:{third.port}", None, None)
-        until(lambda: client.retry(client.exists, "/zookeeper/rookery").mzxid != mark, "a new mark")
+        until(lambda: client.retry(client.exists, "/zookeeper/rookery").mzxid != cutover, "a new cutover zxid")
         ensemble.ready()
         go(ensemble)
         expect(third.server() == ("Rookery", "observer"), "the server that became an observer is one")
         ensemble[1].takeover("release", code=1, says="Use `rookery takeover return`")
         short = connect(ensemble.addresses, 4)
-        ensemble[1].takeover("return", code=1, says=rf"(?s)may not outlast that: {short.client_id[0]:#x} \(4 s\).*--anyway")
+        ensemble[1].takeover("return", code=1, says=rf"(?s)may expire: {short.client_id[0]:#x} \(4 s\).*--anyway")
         back(ensemble)
         expect(client.retry(client.exists, "/later"), "the data is there")
         close(short), close(client)
 
 
-@trial("ways")
+@test("ways")
 def failing_stop():
-    """A stop command that fails calls the dry run and the takeover off with its own words, and kills nothing."""
+    """A stop command that fails calls the dry run and the takeover off with its own output, and kills nothing."""
     with ensemble_of(release="3.5") as ensemble:
         ensemble.start()
         pids = [host.zookeeper_pid() for host in ensemble.hosts]
@@ -256,29 +256,29 @@ def failing_stop():
             host.serve(ROOKERY_TAKEOVER_STOP_COMMAND="echo user NOT in sudoers >&2; exit 1")
         for flags in (["--dry-run"], []):
             ensemble.ready()
-            ensemble[1].takeover("go", *flags, code=1, says="called off.*stopCommand ended with code 1: user NOT in sudoers")
+            ensemble[1].takeover("go", *flags, code=1, says="aborted.*stopCommand ended with code 1: user NOT in sudoers")
         ensemble.ready()
         expect([host.zookeeper_pid() for host in ensemble.hosts] == pids, "the same processes of ZooKeeper run")
-        expect(not list(ensemble.folder.glob("**/log.7fffffffffffffff")), "no fence is left")
+        expect(not list(ensemble.directory.glob("**/log.7fffffffffffffff")), "no fence is left")
 
 
-@trial("short", "ways")
+@test("short", "ways")
 def busy_dry_run():
-    """A dry run whose server comes back with the leader's whole state passes, and its copy gets what it lacks from another."""
+    """A dry run whose server comes back with the leader's full state passes, and its copy gets what it lacks from another."""
     with ensemble_of(release="3.5", flags=["-Dzookeeper.forceSnapshotSync=true"]) as ensemble:
         ensemble.start()
         with Load(ensemble) as load:
             ensemble.follow()
-            mark = load.own.exists("/zookeeper/rookery").mzxid
+            cutover = load.own.exists("/zookeeper/rookery").mzxid
             ensemble[1].takeover("go", "--dry-run", says="The dry run has passed")
             ensemble.ready()
             expect(any("TAKEOVER_FETCHING" in host.output() for host in ensemble.hosts), "a copy has had a gap")
-            expect(load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid == mark, "no copy has started over")
+            expect(load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid == cutover, "no copy has started over")
             go(ensemble)
             print(f"  {load.works()} writes are all there")
 
 
-@trial("ways")
+@test("ways")
 def late_finish():
     """`finish` waits for a server that is starting, and refuses one that stays away."""
     with ensemble_of(release="3.5") as ensemble:
@@ -288,14 +288,14 @@ def late_finish():
         expect(ensemble[3].stop_rookery(signal.SIGTERM) == 0, "it stops in order")
         ensemble[1].takeover("finish", code=1, says="Server 3 does not serve")
         command = ensemble[1].begin("finish")
-        until(lambda: ensemble[1].figure("global_sessions", ensemble[1].port) == 3, "the command has a session")
+        until(lambda: ensemble[1].metric("global_sessions", ensemble[1].port) == 3, "the command has a session")
         ensemble[3].serve()
-        expect("The takeover is finished" in command.communicate(timeout=PATIENCE)[0], "finish waits for the server")
+        expect("The takeover is finished" in command.communicate(timeout=TIMEOUT)[0], "finish waits for the server")
 
 
-@trial("ways")
+@test("ways")
 def dead_before():
-    """A ZooKeeper server that was dead when its vote was taken is started on the way back. A second `return` waits for all servers, too."""
+    """A ZooKeeper server that was dead when its vote was taken is started on the rollback. A second `return` waits for all servers, too."""
     with ensemble_of(release="3.5") as ensemble:
         ensemble.start()
         ensemble.follow()
@@ -303,40 +303,40 @@ def dead_before():
         dead.kill_zookeeper()
         others[0].takeover("go", "--without", str(dead.id), says="The ensemble is Rookery's")
         ensemble.served_by("Rookery")
-        until(lambda: ensemble.leader().figure("disks_replaced", ensemble.leader().port) == 1, "the new disk gets the vote")
+        until(lambda: ensemble.leader().metric("disks_replaced", ensemble.leader().port) == 1, "the new disk gets the vote")
         until(lambda: others[0].takeover("return", "--dry-run", code=None) == 0, "all answer")
         back(ensemble)
         dead.kill_zookeeper()
         ensemble.served_by("ZooKeeper", others)
-        client = connect(f"127.0.0.1:{others[0].port}", login=LOGIN)
+        client = connect(f"127.0.0.1:{others[0].port}", login=CREDENTIALS)
         until(lambda: not any("server-" in name for name in client.retry(client.get_children, "/zookeeper/rookery")),
               "the members' sessions end")
         close(client)
         again = others[0].begin("return")
-        expect(any("All members stop" in line for line in again.stdout), "the order stands")
+        expect(any("All members stop" in line for line in again.stdout), "the command is pending")
         dead.start_zookeeper()
-        expect(again.wait(PATIENCE) == 0 and dead.server(), "return ends before all servers serve")
+        expect(again.wait(TIMEOUT) == 0 and dead.server(), "return ends before all servers serve")
 
 
-@trial("ways")
-def login():
-    """An ensemble with ACLs is taken over only with a login, and only with the right one."""
+@test("ways")
+def credentials():
+    """An ensemble with ACLs is taken over only with the right credentials."""
     with ensemble_of() as ensemble:
-        del ensemble.variables["ROOKERY_TAKEOVER_LOGIN"]
+        del ensemble.variables["ROOKERY_TAKEOVER_CREDENTIALS"]
         ensemble.start()
         ensemble.follow()
         with Load(ensemble) as load:
             until(lambda: ensemble[1].takeover("status", code=None) == 1, "ACLs come")
-            ensemble[1].takeover("go", code=1, says="any client could give orders.*takeover.login")
-            ensemble.variables["ROOKERY_TAKEOVER_LOGIN"] = "rookery:right"
+            ensemble[1].takeover("go", code=1, says="any client could issue takeover commands.*takeover.credentials")
+            ensemble.variables["ROOKERY_TAKEOVER_CREDENTIALS"] = "rookery:right"
             for host in ensemble.hosts:
                 expect(host.stop_rookery(signal.SIGTERM) == 0, "it stops in order")
             ensemble.follow()
-            ensemble[1].takeover("go", code=1, ROOKERY_TAKEOVER_LOGIN="rookery:wrong", says="belongs to another login")
+            ensemble[1].takeover("go", code=1, ROOKERY_TAKEOVER_CREDENTIALS="rookery:wrong", says="belongs to other credentials")
             there_and_back(ensemble, load)
 
 
-@trial("ways")
+@test("ways")
 def away():
     """A server that has taken the full state from its leader keeps its copy. One that is down is left out and joins later, both ways."""
     with ensemble_of(release="3.5", lines=["snapCount=300"],
@@ -344,7 +344,7 @@ def away():
         ensemble.start()
         with Load(ensemble) as load:
             ensemble.follow()
-            mark = load.own.exists("/zookeeper/rookery").mzxid
+            cutover = load.own.exists("/zookeeper/rookery").mzxid
             late = ensemble.followers()[-1] if ensemble.followers()[-1].id != 1 else ensemble.followers()[0]
             late.kill_zookeeper()
             count = len(load.made)
@@ -352,7 +352,7 @@ def away():
             late.start_zookeeper()
             until(lambda: "TAKEOVER_FETCHING" in late.output(), "the copy finds its gap")
             ensemble.ready()
-            expect(load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid == mark, "no copy has started over")
+            expect(load.own.retry(load.own.exists, "/zookeeper/rookery").mzxid == cutover, "no copy has started over")
             others = [host for host in ensemble.hosts if host is not late]
             late.stop_rookery(), late.kill_zookeeper()
             others[0].takeover("go", "--without", str(late.id), says="The ensemble is Rookery's")
@@ -361,7 +361,7 @@ def away():
             until(lambda: "TAKEOVER_STRAY_ZOOKEEPER" in others[0].output(), "the old server is noticed")
             late.serve()
             ensemble.served_by("Rookery")
-            until(lambda: others[0].figure("disks_replaced", others[0].port) == 1, "the new disk gets the vote")
+            until(lambda: others[0].metric("disks_replaced", others[0].port) == 1, "the new disk gets the vote")
             load.works()
             late.stop_rookery()
             ensemble.served_by("Rookery", others)
@@ -373,25 +373,25 @@ def away():
             ensemble.finish_back()
 
 
-@trial("ways")
+@test("ways")
 def by_hand():
-    """Votes move without orders: `serve` on a stopped server's folder, and `--here`. Old servers from copies turn clients away."""
+    """Votes move without commands: `serve` on a stopped server's directory, and `--here`. Old servers from copies turn clients away."""
     with ensemble_of() as ensemble:
         ensemble.start()
         with Load(ensemble) as load:
             for host in ensemble.hosts:
                 host.kill_zookeeper()
             ensemble[1].serve()
-            expect(ensemble[1].rookery.wait(PATIENCE) == 3 and "rookery import" in ensemble[1].output(), "without a mark it is refused")
+            expect(ensemble[1].rookery.wait(TIMEOUT) == 3 and "rookery import" in ensemble[1].output(), "without a cutover zxid it is refused")
             ensemble.start()
             first, second, third = ensemble.followers() + [ensemble.leader()]
             third.serve()
-            until(lambda: third.figure("takeover_following") == 1, "the mark is set")
+            until(lambda: third.metric("takeover_following") == 1, "the cutover zxid is set")
             load.works()
             first.kill_zookeeper()
             first.serve()
             until(lambda: "listens on" in first.output(), "the vote is taken")
-            expect(first.start_zookeeper().wait(PATIENCE) != 0, "ZooKeeper does not start")
+            expect(first.start_zookeeper().wait(TIMEOUT) != 0, "ZooKeeper does not start")
             until(lambda: "Rookery has the vote" in third.takeover("status", code=1), "status tells of it")
             first.takeover("release", "--here", code=1, says="Stop it first")
             first.stop_rookery(signal.SIGTERM)
@@ -405,7 +405,7 @@ def by_hand():
             for host in ensemble.hosts:
                 host.kill_zookeeper()
             for host in ensemble.hosts:
-                shutil.copytree(host.folder, WORK / f"volume-{host.id}", dirs_exist_ok=True)
+                shutil.copytree(host.directory, WORK / f"volume-{host.id}", dirs_exist_ok=True)
                 host.serve()
             ensemble.served_by("Rookery")
             load.works()
@@ -417,20 +417,20 @@ def by_hand():
             load.works()
             for host in ensemble.hosts:
                 host.kill_zookeeper()
-                shutil.rmtree(host.folder)
-                shutil.move(WORK / f"volume-{host.id}", host.folder)
+                shutil.rmtree(host.directory)
+                shutil.move(WORK / f"volume-{host.id}", host.directory)
             count = len(load.made)
             ensemble.start()
             fresh = connect(ensemble.addresses)
             fresh.create("/new-clients-are-served")
-            until(lambda: sum(host.figure("connection_request_count", host.port) for host in ensemble.hosts) > 100, "the old clients try")
+            until(lambda: sum(host.metric("connection_request_count", host.port) for host in ensemble.hosts) > 100, "the old clients try")
             expect(len(load.made) <= count + 3, "old servers serve clients that have been at Rookery")
             close(fresh)
             for host in ensemble.hosts:
                 host.kill_zookeeper()
 
 
-@trial("ways")
+@test("ways")
 def strangers():
     """Neither another Rookery at a server's address nor a restored backup misleads a server that follows."""
     with ensemble_of(release="3.5") as ensemble:
@@ -439,7 +439,7 @@ def strangers():
         client.create("/precious")
         ensemble.follow()
         for host in ensemble.hosts:
-            for old in host.folder.glob("*/version-2"):
+            for old in host.directory.glob("*/version-2"):
                 shutil.copytree(old, old.with_name("backup"))
         client.delete("/precious")
         close(client)
@@ -452,9 +452,9 @@ def strangers():
         until(third.server, "another Rookery serves")
         time.sleep(6)
         other.kill(), other.wait()
-        expect(not list(ensemble.folder.glob("**/log.7fffffffffffffff")), "a vote was taken for a stranger")
+        expect(not list(ensemble.directory.glob("**/log.7fffffffffffffff")), "a vote was taken for a stranger")
         for host in ensemble.hosts:
-            for old in list(host.folder.glob("*/version-2")):
+            for old in list(host.directory.glob("*/version-2")):
                 shutil.rmtree(old)
                 old.with_name("backup").rename(old)
         ensemble.start()
@@ -465,9 +465,9 @@ def strangers():
         close(client)
 
 
-@trial("ways")
-def hard_way_back():
-    """A way back that fails is called off with its reason. One with an entry that was never committed leaves the same tree everywhere."""
+@test("ways")
+def hard_rollback():
+    """A rollback that fails is aborted with its reason. One with an entry that was never committed leaves the same tree everywhere."""
     with ensemble_of() as ensemble:
         ensemble.start()
         ensemble.follow()
@@ -475,7 +475,7 @@ def hard_way_back():
         early = ensemble.followers()[0]
         command = ensemble[1].begin("return", "--anyway")
         os.kill(until(early.zookeeper_pid, "ZooKeeper starts early"), signal.SIGKILL)
-        expect("called off" in command.communicate(timeout=PATIENCE)[0], "the death of ZooKeeper calls the way back off")
+        expect("aborted" in command.communicate(timeout=TIMEOUT)[0], "the death of ZooKeeper calls the rollback off")
         ensemble.served_by("Rookery")
         leader, followers = ensemble.leader(), ensemble.followers()
         client = connect(f"127.0.0.1:{leader.port}")
@@ -501,7 +501,7 @@ def hard_way_back():
         expect(trees == [["committed", "zookeeper"]] * 3, f"the servers have {trees}")
 
 
-@trial("ways")
+@test("ways")
 def failing_start():
     """A ZooKeeper that cannot load the data calls the rollback off. One that does not start leaves the ensemble to Rookery."""
     with ensemble_of(release="3.5") as ensemble:
@@ -514,16 +514,16 @@ def failing_start():
         client.create("/precious")
         config = ensemble[2].config.read_text()
         ensemble[2].config.write_text(f"{config}takeover.jvmFlags=-Xmx1k\n")
-        ensemble[1].takeover("return", "--anyway", "--at-once", code=1, says="called off.*In a trial, ZooKeeper ended with code 1")
+        ensemble[1].takeover("return", "--anyway", "--at-once", code=1, says="aborted.*In the test load, ZooKeeper exited with code 1")
         ensemble[2].config.write_text(config)
         until(lambda: ensemble[1].takeover("return", "--dry-run", code=None) == 0, "all answer")
-        ensemble[1].takeover("return", "--anyway", "--at-once", code=1, says="called off.*did not start.*no such unit")
+        ensemble[1].takeover("return", "--anyway", "--at-once", code=1, says="aborted.*did not start.*no such unit")
         ensemble.served_by("Rookery")
         expect(client.retry(client.exists, "/precious"), "the data is there")
         close(client)
 
 
-@trial("ways")
+@test("ways")
 def replaced_disk():
     """A server whose disk is replaced after `go` is fenced again, and takes part in `finish`."""
     with ensemble_of(release="3.5") as ensemble:
@@ -562,18 +562,18 @@ def roll_back(ensemble):
     """No Rookery knows how to start ZooKeeper, as in a pod."""
     command = ensemble[1].begin("return", "--at-once", "--anyway")
     for host in ensemble.hosts:
-        expect(host.rookery.wait(PATIENCE) == 0, f"Rookery ends on host {host.id} with code {host.rookery.returncode}")
+        expect(host.rookery.wait(TIMEOUT) == 0, f"Rookery ends on host {host.id} with code {host.rookery.returncode}")
     ensemble.start()
-    expect(command.wait(PATIENCE) == 0, f"return fails: {command.stdout.read()}")
+    expect(command.wait(TIMEOUT) == 0, f"return fails: {command.stdout.read()}")
     digest_is_right(ensemble)
 
 
-@trial("pods", **{
+@test("pods", **{
     f"{release}-{size}-leader-{when}": {"release": release, "size": size, "is_leader_first": when == "first"}
     for release, size, when in (("3.9", 3, "last"), ("3.9", 3, "first"), ("3.8", 5, "last"), ("3.9", 5, "first"), ("3.5", 3, "first"))
 }, observer={"size": 4, "observers": [4], "is_leader_first": False})
 def rolled(is_leader_first, **arguments):
-    """One server after the other is replaced by Rookery on its folder. The ensemble goes back, and is replaced again to the end."""
+    """One server after the other is replaced by Rookery on its directory. The ensemble goes back, and is replaced again to the end."""
     with ensemble_of(lines=["snapCount=500"], **arguments) as ensemble:
         ensemble.start()
         with Load(ensemble) as load:
@@ -587,13 +587,13 @@ def rolled(is_leader_first, **arguments):
             second = roll(ensemble, load, is_leader_first)
             until(lambda: ensemble[1].takeover("status", code=None) == 0, "all serve")
             ensemble[1].takeover("finish", says="The takeover is finished")
-            print(f"  writes paused for {first:.2f} s and {second:.2f} s, and for {returned:.2f} s on the way back; "
+            print(f"  writes paused for {first:.2f} s and {second:.2f} s, and for {returned:.2f} s on the rollback; "
                   f"{load.works()} are all there")
 
 
-@trial("pods", three={"size": 3}, five={"size": 5})
+@test("pods", three={"size": 3}, five={"size": 5})
 def rolled_with_kills(**arguments):
-    """Servers are replaced in any order, while Rookery's processes are killed at random moments and started again."""
+    """Servers are replaced in any order, while Rookery's processes are killed at random times and started again."""
     chance = random.Random(SEED)
     with ensemble_of(lines=["snapCount=2000"], **arguments) as ensemble:
         ensemble.start()
@@ -624,9 +624,9 @@ def rolled_with_kills(**arguments):
                     host.takeover("finish", "--here")
 
 
-@trial("pods")
+@test("pods")
 def rolled_halfway():
-    """The first server gives its vote back. A later one whose files lack the mark waits without a vote, and joins in the end."""
+    """The first server gives its vote back. A later one whose files lack the cutover zxid waits without a vote, and joins in the end."""
     with ensemble_of(size=5) as ensemble:
         ensemble.start()
         with Load(ensemble) as load:
@@ -638,7 +638,7 @@ def rolled_halfway():
             ensemble.served_by("ZooKeeper")
             load.works()
             first.takeover("finish", "--here")
-            load.own.retry(load.own.add_auth, "digest", LOGIN)
+            load.own.retry(load.own.add_auth, "digest", CREDENTIALS)
             load.own.retry(load.own.delete, "/zookeeper/rookery", recursive=True)
             late.takeover("check")
             late.kill_zookeeper()
@@ -652,9 +652,9 @@ def rolled_halfway():
             print(f"  {load.works()} writes are all there")
 
 
-@trial("short", "ways")
+@test("short", "ways")
 def stopped_alone():
-    """`serve` on the folder of a stopped server that ran alone serves its data and its sessions."""
+    """`serve` on the directory of a stopped standalone server serves its data and its sessions."""
     with ensemble_of(size=1) as ensemble:
         host = ensemble[1]
         ensemble.start()
@@ -668,10 +668,10 @@ def stopped_alone():
         client.create("/still/later")
         client.delete("/still/ephemeral")
         before = everything(client, "/still")
-        # A ZooKeeper that runs alone never answers some of those who come while it starts.
+        # A standalone ZooKeeper never answers some of those who come while it starts.
         close(client)
         host.stop_rookery()
-        expect(host.start_zookeeper().wait(PATIENCE) != 0, "ZooKeeper does not start on the old data")
+        expect(host.start_zookeeper().wait(TIMEOUT) != 0, "ZooKeeper does not start on the old data")
         host.takeover("return", "--here")
         ensemble.start()
         client = connect(ensemble.addresses)
@@ -679,7 +679,7 @@ def stopped_alone():
         close(client)
 
 
-@trial("figures", thousands={"znodes": 10_000}, hundred_thousand={"znodes": 100_000}, million={"znodes": 1_000_000})
+@test("figures", thousands={"znodes": 10_000}, hundred_thousand={"znodes": 100_000}, million={"znodes": 1_000_000})
 def rolled_size(znodes):
     """Where servers are replaced, the pause grows with the tree."""
     with ensemble_of(heap="3g") as ensemble:
@@ -689,7 +689,7 @@ def rolled_size(znodes):
             print(f"  writes paused for {roll(ensemble, load):.2f} s; {load.works()} are all there")
 
 
-@trial("figures", thousands={"znodes": 10_000}, million={"znodes": 1_000_000},
+@test("figures", thousands={"znodes": 10_000}, million={"znodes": 1_000_000},
        million_at_once={"znodes": 1_000_000, "flags": ["--at-once"]})
 def size(znodes, flags=()):
     """The pause does not grow with the tree."""
@@ -704,7 +704,7 @@ def size(znodes, flags=()):
                 there_and_back(ensemble, load, *flags)
 
 
-@trial("figures")
+@test("figures")
 def busy():
     """The pause stays short while two other processes want each core."""
     with ensemble_of() as ensemble:

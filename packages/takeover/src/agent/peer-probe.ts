@@ -1,14 +1,14 @@
 /**
  * Connects Rookery servers to each other with a member's TLS and SASL code and settings, before any of them is a member. No message of the
- * consensus is sent, so a trial connection never counts as a vote.
+ * consensus is sent, so a test connection never counts as a vote.
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { encodePeerMessage, PEER_PROTO, PeerFrameSplitter, type WireMessage } from "@rookery/protocol/peer";
 import { type EnsembleMember, type EnsembleOptions, SILENT } from "@rookery/server";
 import { addressesOf, PeerLogin, peerTls } from "@rookery/server/internal";
-import type { PeerTrial, Reach } from "../host.ts";
-import { isEveryAddress, type Place, placeText } from "../settings.ts";
+import type { PeerProbe, Reach } from "../host.ts";
+import { formatHostPort, type HostPort, isEveryAddress } from "../settings.ts";
 import { messageOf } from "../takeover-error.ts";
 
 /** How long one connection may take, and how many may be open. */
@@ -16,30 +16,30 @@ const CONNECTION_MS = 4000;
 const CONNECTIONS_MAX = 64;
 const HELLO_BYTES_MAX = 16_384;
 
-export type PeerTrialOptions = Pick<
+export type PeerProbeOptions = Pick<
   EnsembleOptions,
   "sid" | "members" | "listenOnAllIps" | "secure" | "secureAndPlain" | "tls" | "sasl"
 >;
 
 /** Rejects if a key store, a trust store or a keytab cannot be used. */
-export async function openPeerTrial(options: PeerTrialOptions): Promise<PeerTrial> {
+export async function openPeerProbe(options: PeerProbeOptions): Promise<PeerProbe> {
   const hosts = options.members.flatMap(addressesOf).map(({ host }) => host);
-  const login = options.sasl && (await PeerLogin.open(options.sasl, hosts));
-  return new Trial(options, await peerTls(options, SILENT), login);
+  const sasl = options.sasl && (await PeerLogin.open(options.sasl, hosts));
+  return new Probe(options, await peerTls(options, SILENT), sasl);
 }
 
-class Trial implements PeerTrial {
-  readonly #options: PeerTrialOptions;
+class Probe implements PeerProbe {
+  readonly #options: PeerProbeOptions;
   readonly #security: Awaited<ReturnType<typeof peerTls>>;
-  readonly #login: PeerLogin | undefined;
+  readonly #sasl: PeerLogin | undefined;
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
   #isClosed = false;
 
-  constructor(options: PeerTrialOptions, security: Awaited<ReturnType<typeof peerTls>>, login: PeerLogin | undefined) {
+  constructor(options: PeerProbeOptions, security: Awaited<ReturnType<typeof peerTls>>, sasl: PeerLogin | undefined) {
     this.#options = options;
     this.#security = security;
-    this.#login = login;
+    this.#sasl = sasl;
   }
 
   async listen(): Promise<void> {
@@ -110,7 +110,7 @@ class Trial implements PeerTrial {
   async #secure(plain: Socket, dialled: { readonly sid: number; readonly host: string } | undefined) {
     const secured = (await this.#security?.secure(plain, dialled)) ?? { socket: plain, proof: undefined };
     secured.socket.on("error", () => {});
-    await this.#login?.authenticate(secured.socket, dialled);
+    await this.#sasl?.authenticate(secured.socket, dialled);
     return secured;
   }
 
@@ -118,7 +118,7 @@ class Trial implements PeerTrial {
     const { socket, proof } = await this.#secure(plain, undefined);
     const hello = await firstMessage(socket);
     // A member that waits for its quorum calls, too. It would log any answer as a refusal.
-    if (hello.type !== "hello" || hello.bootId !== TRIAL_BOOT_ID) return void plain.destroy();
+    if (hello.type !== "hello" || hello.bootId !== PROBE_BOOT_ID) return void plain.destroy();
     const { sid } = this.#options;
     const doubts = addressesOf(this.#lineOf(hello.fromSid)).map(
       ({ host }) => proof && this.#security?.impostor(proof, { sid: hello.fromSid, host }),
@@ -133,15 +133,15 @@ class Trial implements PeerTrial {
 
   /** @param isMember - A member would take a hello for that of this server's member, so the call ends after TLS and SASL. */
   async #call(
-    place: Place,
+    endpoint: HostPort,
     dialled: { readonly sid: number; readonly host: string },
     isMember: boolean,
   ): Promise<Reach> {
-    const plain = this.#track(connect(place));
+    const plain = this.#track(connect(endpoint));
     try {
       await connected(plain);
     } catch (error) {
-      return { outcome: "absent", why: `no connection to ${placeText(place)}: ${messageOf(error)}` };
+      return { outcome: "absent", why: `no connection to ${formatHostPort(endpoint)}: ${messageOf(error)}` };
     }
     try {
       const { socket } = await this.#secure(plain, dialled);
@@ -159,17 +159,19 @@ class Trial implements PeerTrial {
 }
 
 /** Members have random ids of 48 bits. */
-const TRIAL_BOOT_ID = 2 ** 48;
+const PROBE_BOOT_ID = 2 ** 48;
 
 function helloOf(fromSid: number, toSid: number): Buffer {
   const { min: protoMin, max: protoMax } = PEER_PROTO;
-  const nobody = { clusterId: "0".repeat(16), configHash: 0, bootId: TRIAL_BOOT_ID };
+  const nobody = { clusterId: "0".repeat(16), configHash: 0, bootId: PROBE_BOOT_ID };
   return encodePeerMessage({ type: "hello", protoMin, protoMax, fromSid, toSid, plane: "control", ...nobody });
 }
 
 function connected(socket: Socket): Promise<void> {
   return new Promise((resolve, reject) => {
-    socket.once("connect", resolve).once("close", () => reject(socket.errored ?? new Error("the trial has ended")));
+    socket
+      .once("connect", resolve)
+      .once("close", () => reject(socket.errored ?? new Error("the connection test has ended")));
   });
 }
 
