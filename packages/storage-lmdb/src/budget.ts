@@ -49,10 +49,9 @@ export function takesNewData(usage: Usage, limits: Limits): boolean {
   return headroomOf(usage, limits) + reusableBytes >= 0 && freeBytes - owedBytes >= floorOf(limits);
 }
 
-/** Whether the log may take `bytes` for records, and leave the state enough to commit them. */
-export function logMayTake(bytes: number, { freeBytes, reusableBytes }: Usage, limits: Limits): boolean {
-  const left = freeBytes - bytes;
-  return left >= Math.min(BOOKS_BYTES, floorOf(limits)) && left + reusableBytes >= floorOf(limits);
+/** How many bytes the log may take for records, and leave the state enough to commit them. */
+export function spaceForLog({ freeBytes, reusableBytes }: Usage, limits: Limits): number {
+  return freeBytes - Math.max(Math.min(BOOKS_BYTES, floorOf(limits)), floorOf(limits) - reusableBytes);
 }
 
 /**
@@ -63,7 +62,7 @@ export function segmentFor(usage: Usage, limits: Limits, isEssential: boolean): 
   const small = smallSegmentOf(limits);
   // mutation: segments-shrink
   const wanted = Math.min(limits.segmentBytes, Math.max(small, inBlocks(headroomOf(usage, limits) / 2)));
-  if (logMayTake(wanted, usage, limits)) return wanted;
+  if (wanted <= spaceForLog(usage, limits)) return wanted;
   const left = Math.min(small, inBlocks(usage.freeBytes - BOOKS_BYTES));
   return isEssential && left >= Math.min(small, SMALL_BYTES) ? left : 0;
 }

@@ -17,9 +17,9 @@ import {
   floorOf,
   headroomOf,
   type Limits,
-  logMayTake,
   segmentFor,
   smallSegmentOf,
+  spaceForLog,
   stepOf,
   takesNewData,
   type Usage,
@@ -179,6 +179,11 @@ export class DiskSpace implements SpaceBudget {
     return this.freeBytes + this.stateBytes + this.#releasableBytes >= bytes + spareBytes;
   }
 
+  get appendableBytes(): number {
+    const bytes = Math.max(0, this.#medium.log.sureBytes, this.#growthBytes);
+    return this.#options.copiesOnWrite ? Math.min(bytes, Math.max(0, this.freeBytes - floorOf(this.#options))) : bytes;
+  }
+
   logRefusal(write: Write): StorageError | undefined {
     const { log } = this.#medium;
     if (write.type !== "append") {
@@ -187,7 +192,7 @@ export class DiskSpace implements SpaceBudget {
     }
     let bytes = 0;
     for (const { payload } of write.entries) bytes += recordBytes(payload.length);
-    if ((bytes <= log.sureBytes || this.#mayGrowLog(bytes)) && this.#hasSpaceWithin(bytes)) {
+    if ((bytes <= log.sureBytes || bytes <= this.#growthBytes) && this.#hasSpaceWithin(bytes)) {
       log.promisedBytes += bytes;
       this.#uncommittedBytes += bytes;
       if (this.#uncommittedBytes - this.#measuredBytes > stepOf(this.#options)) this.#lookSoon();
@@ -213,18 +218,14 @@ export class DiskSpace implements SpaceBudget {
     }
   }
 
-  /** Whether new segments can hold `bytes` of records, besides those that were promised space before. */
-  #mayGrowLog(bytes: number): boolean {
+  /** How many bytes of records new segments can hold, besides those that were promised space before. */
+  get #growthBytes(): number {
     const { log } = this.#medium;
-    if (log.wasRefused && log.leavingBytes === 0) return false;
+    if (log.wasRefused && log.leavingBytes === 0) return 0;
     const before = this.#usageForLog;
     const usage = { ...before, freeBytes: before.freeBytes + log.leavingBytes };
-    const needed = log.promisedBytes + bytes;
-    return (
-      needed < log.comingBytes ||
-      needed < segmentFor(usage, this.#options, log.isOneSegment) ||
-      logMayTake(needed + smallSegmentOf(this.#options), usage, this.#options)
-    );
+    const segment = Math.max(log.comingBytes, segmentFor(usage, this.#options, log.isOneSegment));
+    return Math.max(segment - 1, spaceForLog(usage, this.#options) - smallSegmentOf(this.#options)) - log.promisedBytes;
   }
 
   async #refusalOfCommit(changes: readonly StateChange[]): Promise<StorageError | undefined> {

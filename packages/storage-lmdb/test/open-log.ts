@@ -60,6 +60,7 @@ export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recove
 
 /** The part of an engine that its log needs. */
 class Host implements EngineHost {
+  readonly appendableBytes = Number.POSITIVE_INFINITY;
   failure: StorageError | undefined;
   readonly files: LogFiles;
   readonly medium: EngineMedium;

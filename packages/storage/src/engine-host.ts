@@ -56,6 +56,8 @@ export interface EngineHost {
   readonly medium: EngineMedium;
   /** The error that ended the engine, if any. */
   readonly failure: StorageError | undefined;
+  /** How many bytes the log would take now. */
+  readonly appendableBytes: number;
   readonly state: { readonly applied: LogPosition };
   readonly log: {
     readonly last: LogPosition;

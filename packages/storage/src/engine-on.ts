@@ -214,6 +214,10 @@ export class EngineOn implements StorageEngine {
     invariant(!this.#closed, () => "read from an engine that is closed");
   }
 
+  get appendableBytes(): number {
+    return this.#budget.appendableBytes;
+  }
+
   logRefusal(write: Write): StorageError | undefined {
     this.#checkSpace();
     return this.#budget.logRefusal(write);

@@ -5,6 +5,8 @@ import type { Medium, Write } from "./medium.ts";
 
 export interface SpaceBudget {
   readonly space: Space;
+  /** How many bytes the log would take now. */
+  readonly appendableBytes: number;
   /** The error `FULL`, when there is no space for this write of the log. */
   logRefusal(write: Write): StorageError | undefined;
   /** The same for every other write. */
@@ -25,6 +27,10 @@ export class FreeSpace implements SpaceBudget {
     const free = this.#medium.freeBytes();
     if (free >= this.#lowBytes) return "ok";
     return free >= this.#lowBytes / 4 ? "low" : "none";
+  }
+
+  get appendableBytes(): number {
+    return Math.max(0, this.#medium.freeBytes() - this.#lowBytes / 4);
   }
 
   logRefusal(write: Write): StorageError | undefined {

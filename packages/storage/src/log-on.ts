@@ -64,6 +64,10 @@ export class LogOn implements TransactionLog {
     return this.#durableIndex;
   }
 
+  get appendableBytes(): number {
+    return this.#engine.appendableBytes;
+  }
+
   get surplus(): number {
     const { medium } = this.#engine;
     const upTo = this.#trimmable;

@@ -60,6 +60,11 @@ export interface TransactionLog {
    * a flush asks this before it appends them. An engine with one flush at a time leaves this out.
    */
   overlaps?(entries: readonly LogEntry[]): boolean;
+  /**
+   * How many bytes an append may have now without being refused for lack of disk space. Each entry counts as its payload and 64 bytes. An
+   * engine that cannot tell leaves this out.
+   */
+  readonly appendableBytes?: number;
   /** Entries from `from` on, in order. Throws `RangeError` outside `firstIndex..last.index`. */
   read(from: number, limit: ReadLimit): Promise<readonly LogEntry[]>;
   /** Forgets every entry above `index`, and begins a new generation. Resolves when that is durable, in one order with the appends. */

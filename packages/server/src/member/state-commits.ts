@@ -156,6 +156,7 @@ export class StateCommits {
           tree.dirtyBytes >= bounds.dirtyBytesCommit ||
           waitedMs >= COMMIT_DELAY_MS ||
           this.base.engine.wantsCommit === true ||
+          this.replication.logSpace.isShort ||
           (isScattered && waitedMs >= SCATTERED_DELAY_MS)
         : waitedMs >= RETRY_MS;
     if (due) this.commitState();
@@ -236,5 +237,6 @@ export class StateCommits {
     if (trimTo < log.firstIndex) return;
     await log.trim(trimTo);
     this.replication.core.trimmed(log.firstIndex);
+    this.replication.retry();
   }
 }

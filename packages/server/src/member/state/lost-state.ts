@@ -7,6 +7,7 @@ import type { Installation, LogPosition, StorageEngine } from "@rookery/storage"
 import type { Logger } from "../../logger.ts";
 import type { PeerNetwork } from "../base/peers.ts";
 import type { Runtime } from "../base/ports.ts";
+import { ANY_SNAPSHOT } from "./snapshot-rows.ts";
 import { type Carrier, Snapshots } from "./snapshots.ts";
 
 /** How long a server may send nothing, in milliseconds, before another one is asked. */
@@ -61,8 +62,7 @@ export async function fetchState(
     const all = [...linked].sort((a, b) => a - b);
     asked = all.find((sid) => sid > asked) ?? (all[0] as number);
     logger.info({ code: "STATE_FETCH_STARTED", peer: asked }, "fetching the state from a peer");
-    const any = { position: NOTHING, table: 0, key: new Uint8Array(0), rows: 0, checksum: 0, credits: 1 };
-    peers.send(asked, { type: "snapshotRequest", ...any });
+    peers.send(asked, ANY_SNAPSHOT);
   };
   peers.handlers = {
     onLinkUp: (sid) => {

@@ -32,6 +32,8 @@ import { type Installation, type LogEntry, type StorageEngine, StorageError } fr
 import type { Logger } from "../../logger.ts";
 import type { PeerNetwork } from "../base/peers.ts";
 import type { Runtime, Timer } from "../base/ports.ts";
+import { LogSpace } from "./log-space.ts";
+import { ANY_SNAPSHOT } from "./snapshot-rows.ts";
 
 /** The state machine on which the replicated entries act. */
 export interface StateMachine {
@@ -111,6 +113,7 @@ const RETRY_MS = 1000;
 export class Replication {
   readonly core: Core;
   readonly timeouts: Timeouts;
+  readonly logSpace: LogSpace;
   screen: Screen | undefined;
   private mayBootstrap: boolean;
   private readonly ports: ReplicationPorts;
@@ -130,6 +133,8 @@ export class Replication {
   private delivered: number;
   private deliverTo: number;
   private readingBack = false;
+  /** The next committed entry is applied when the log has taken it. */
+  private awaitsLog = false;
   private readonly reads = new Map<number, (index: number | undefined) => void>();
   /** The voters to which a connection has ended, and when it last did, by the wall clock. */
   readonly parted = new Map<number, number>();
@@ -173,6 +178,7 @@ export class Replication {
       };
     }
     this.core = new Core(config, boot, this.now());
+    this.logSpace = new LogSpace(ports.engine, this.core, ports.runtime);
     this.mayBootstrap = boot.autocreate ?? true;
   }
 
@@ -210,7 +216,9 @@ export class Replication {
    * - `never`: the proposal is too long for the log.
    */
   mayPropose(bytes: number): Capacity {
-    return this.stopped ? "later" : this.core.mayPropose(bytes);
+    const answer = this.stopped ? "later" : this.core.mayPropose(bytes);
+    // mutation: leader-awaits-space
+    return answer === "yes" && !this.logSpace.mayPropose(bytes) ? "later" : answer;
   }
 
   /** Whether a received snapshot is replacing the state. */
@@ -326,6 +334,8 @@ export class Replication {
     this.turning = true;
     if (this.ahead.length > 0) for (const { to, message } of this.ahead.splice(0)) this.send(to, message);
     this.guard(() => {
+      if (this.logSpace.poll()) this.events.onRoom?.();
+      if (this.awaitsLog) this.deliver();
       for (let effects = this.core.takeEffects(); effects !== undefined; effects = this.core.takeEffects()) {
         this.carryOut(effects);
         if (this.stopped) return;
@@ -420,7 +430,9 @@ export class Replication {
       if (message.type === "hail" && this.screen?.admits(from, message) === false) return;
       if (message.type === "heartbeat" && message.digestIndex > 0 && from === this.core.role.leader)
         this.expectDigest(message.digestIndex, message.digest);
-      this.guard(() => this.core.receive(this.now(), from, message));
+      // mutation: follower-awaits-space
+      const admitted = message.type === "append" ? this.logSpace.admit(message) : message;
+      if (admitted !== undefined) this.guard(() => this.core.receive(this.now(), from, admitted));
     } else if (this.core.admits(from)) this.guard(() => this.events.onPeerMessage(from, message));
   }
 
@@ -462,13 +474,16 @@ export class Replication {
 
   private deliver(): void {
     if (this.readingBack || this.installation !== undefined) return;
+    const { log } = this.ports.engine;
+    this.awaitsLog = this.deliverTo > log.last.index && !this.logSpace.mayApplyAhead;
+    const upTo = this.awaitsLog ? log.last.index : this.deliverTo;
     const { machine, core } = this;
     const before = this.delivered;
     let inMemory = true;
     // Each run has a limit, so {@link StateMachine.mayApply} is asked within the run. Once a run is full, it says no until the next run
     // begins. Each call of this method makes one run.
     machine.beginRun();
-    while (this.delivered < this.deliverTo && machine.mayApply()) {
+    while (this.delivered < upTo && machine.mayApply()) {
       const entry = core.entry(this.delivered + 1);
       inMemory = entry !== undefined;
       if (entry === undefined || machine.makeWayFor?.(entry) === false) break;
@@ -576,8 +591,8 @@ export class Replication {
 
   private execute(next: StoreOperation): Promise<void> {
     const { engine } = this.ports;
-    if (next.type === "append") return this.whenRoom(() => engine.log.append(next.entries, next.commit));
-    if (next.type === "truncate") return this.whenRoom(() => engine.log.truncate(next.index));
+    if (next.type === "append") return this.append(next.entries, next.commit);
+    if (next.type === "truncate") return this.whenSpace(() => engine.log.truncate(next.index));
     if (next.type === "install") {
       const { installation } = this;
       if (installation === undefined) throw new Error("a snapshot is to be installed and none was received");
@@ -590,37 +605,59 @@ export class Replication {
     return engine.writeMeta({ ...meta, ...promises, clusterId });
   }
 
+  /** Entries that do not fit together are written in halves. The first half can then be committed to the state, and trimmed. */
+  private async append(entries: readonly Entry[], commit: number): Promise<void> {
+    const { log } = this.ports.engine;
+    try {
+      await log.append(entries, commit);
+    } catch (error) {
+      if (!isFull(error) || this.stopped) throw error;
+      // mutation: append-in-halves
+      if (entries.length === 1) return this.whenSpace(() => log.append(entries, commit));
+      await this.append(entries.slice(0, entries.length >> 1), commit);
+      if (!this.stopped) await this.append(entries.slice(entries.length >> 1), commit);
+    }
+  }
+
   private async replace(installation: Installation): Promise<void> {
     await this.events.beforeReplace();
-    await this.whenRoom(() => installation.finish());
+    await this.whenSpace(() => installation.finish());
   }
 
   /** Tries again while the disk is full. The refused operation has written nothing, and it keeps its place in the order. */
-  private async whenRoom(act: () => Promise<void>): Promise<void> {
+  private async whenSpace(act: () => Promise<void>): Promise<void> {
     for (;;) {
       try {
         await act();
+        this.logSpace.isRefusing = false;
         return;
       } catch (error) {
-        if (!(error instanceof StorageError) || error.code !== "FULL" || this.stopped) throw error;
+        if (!isFull(error) || this.stopped) throw error;
       }
+      this.logSpace.isRefusing = true;
+      this.schedule();
       await new Promise<void>((resolve) => {
         const timer = this.ports.runtime.after(RETRY_MS, resolve);
-        this.roomWaiter = () => {
+        this.spaceWaiter = () => {
           timer.stop();
           resolve();
         };
         this.wake();
       });
-      this.roomWaiter = undefined;
+      this.spaceWaiter = undefined;
     }
   }
 
-  private roomWaiter: (() => void) | undefined;
+  private spaceWaiter: (() => void) | undefined;
 
   /** The disk may have space again, so the operation that waits is tried at once. */
   retry(): void {
-    this.roomWaiter?.();
+    this.spaceWaiter?.();
+    if (!this.logSpace.isShort) return;
+    this.schedule();
+    const { role, leader } = this.core.role;
+    // mutation: stalled-follower-resyncs
+    if (role !== "leading" && leader !== 0 && this.logSpace.takeSnapshotRequest()) this.send(leader, ANY_SNAPSHOT);
   }
 
   private storeFailed(error: Error): void {
@@ -700,7 +737,7 @@ export class Replication {
   private get idle(): boolean {
     const quiet = this.operations.length === 0 && this.storing === 0 && this.level && !this.turnDue;
     const alone = this.core.role.role !== "leading" || this.core.commit === this.core.last.index;
-    return this.stopped || this.roomWaiter !== undefined || !this.machine.mayApply() || (quiet && alone);
+    return this.stopped || this.spaceWaiter !== undefined || !this.machine.mayApply() || (quiet && alone);
   }
 
   private wake(): void {
@@ -713,7 +750,7 @@ export class Replication {
   async stop(): Promise<void> {
     this.stopped = true;
     this.timer?.stop();
-    this.roomWaiter?.();
+    this.spaceWaiter?.();
     this.wake();
     await this.ports.peers?.close();
   }
@@ -726,6 +763,10 @@ export class Replication {
     void this.ports.peers?.close();
     this.events.onFailure(error);
   }
+}
+
+function isFull(error: unknown): boolean {
+  return error instanceof StorageError && error.code === "FULL";
 }
 
 /** Stands in for a message from a peer when the bulk connection to that peer has broken. */

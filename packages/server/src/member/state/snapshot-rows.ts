@@ -2,7 +2,9 @@
  * Rows of a snapshot as bytes. Each row has a header with table u8, key length u16 and value length u32, little-endian. Key and value
  * follow.
  */
+
 import { crc32 } from "node:zlib";
+import type { PeerMessage } from "@rookery/protocol/peer";
 import type { StateChange } from "@rookery/storage";
 
 const HEADER_BYTES = 7;
@@ -54,3 +56,14 @@ export class Checksum {
     this.rows += rows;
   }
 }
+
+/** Asks a member to offer its present state. */
+export const ANY_SNAPSHOT: PeerMessage = {
+  type: "snapshotRequest",
+  position: { index: 0, epoch: 0, counter: 0, chain: 0 },
+  table: 0,
+  key: new Uint8Array(0),
+  rows: 0,
+  checksum: 0,
+  credits: 1,
+};

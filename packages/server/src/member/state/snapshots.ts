@@ -265,7 +265,7 @@ export class Snapshots {
 
   private requested(from: number, { position, table, key, rows, checksum, credits }: Request): void {
     if (position.index === 0) {
-      // The receiver has no state, and takes any.
+      // The receiver has no state, or no disk space to follow the log. It takes any.
       this.sendTo(from);
       return;
     }

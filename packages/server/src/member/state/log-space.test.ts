@@ -1,0 +1,138 @@
+import { type LogEntry, type MemoryEngine, StorageError } from "@rookery/storage";
+import { describe, expect, it } from "vitest";
+import { Cluster, type ClusterClient, requests } from "../../../test/cluster.ts";
+
+const ENTRY_BYTES = 1000;
+const LOG_BYTES = 20 * ENTRY_BYTES;
+
+/** @param isHonest - If false, the log promises more than it takes, as when another program fills the disk. */
+function limitLog({ log }: MemoryEngine, isHonest = true): void {
+  const sizes = new Map<number, number>();
+  const sizeOf = ({ payload }: LogEntry) => payload.length + 64;
+  const free = () =>
+    [...sizes].reduce(
+      (left, [index, size]) => (index < log.firstIndex || index > log.last.index ? left : left - size),
+      LOG_BYTES,
+    );
+  const append = log.append.bind(log);
+  log.append = (entries, commit) => {
+    if (entries.reduce((sum, entry) => sum + sizeOf(entry), 0) > free())
+      return Promise.reject(new StorageError("FULL", "no space"));
+    for (const entry of entries) sizes.set(entry.index, sizeOf(entry));
+    return append(entries, commit);
+  };
+  if (isHonest) Object.defineProperty(log, "appendableBytes", { get: free });
+}
+
+/** Five times as much as a limited log holds. */
+function burst(client: ClusterClient): void {
+  client.send(...Array.from({ length: 100 }, (_, at) => requests.create(at + 1, `/${at}-`.padEnd(ENTRY_BYTES, "x"))));
+}
+
+async function start() {
+  const cluster = await Cluster.start({ ports: { logEntriesKept: 0 } });
+  const { leader, followers } = cluster;
+  return { cluster, leader, followers, client: await cluster.open(leader, { timeoutMs: 20_000 }) };
+}
+
+async function expectSameRows(cluster: Cluster, a: number, b: number): Promise<void> {
+  await cluster.until(() => cluster.member(a).base.tree.applied.index === cluster.member(b).base.tree.applied.index);
+  expect(await cluster.rows(a)).toEqual(await cluster.rows(b));
+}
+
+describe("a log that holds less than a burst of writes", () => {
+  it("lets its follower catch up, and vote when the leader is gone", async () => {
+    const { cluster, leader, followers, client } = await start();
+    const [small, other] = followers as [number, number];
+    limitLog(cluster.engine(small));
+    burst(client);
+    await cluster.until(() => client.lines.length === 100);
+    cluster.crash(leader);
+    await cluster.until(() => cluster.leader !== 0);
+    await cluster.untilAllServe();
+    await expectSameRows(cluster, small, other);
+  });
+
+  // kills mutation: follower-awaits-space
+  it("lets two followers elect a leader after a burst that was never committed", async () => {
+    const { cluster, leader, followers, client } = await start();
+    for (const sid of followers) {
+      limitLog(cluster.engine(sid));
+      cluster.hold(sid, leader);
+    }
+    burst(client);
+    await cluster.settle();
+    cluster.crash(leader);
+    await cluster.untilAllServe();
+    const again = await cluster.open(cluster.leader);
+    expect(await cluster.ask(again, requests.create(1, "/after"))).toEqual(["1: /after"]);
+  });
+
+  // kills mutation: leader-awaits-space
+  it("lets a leader follow another after a burst that was never committed", async () => {
+    const { cluster, leader, followers, client } = await start();
+    limitLog(cluster.engine(leader));
+    cluster.isolate(leader);
+    burst(client);
+    await cluster.until(() => followers.includes(cluster.leader));
+    cluster.heal();
+    await cluster.untilAllServe();
+    await expectSameRows(cluster, leader, cluster.leader);
+  });
+
+  it("lets a standalone server answer all of them, without waiting for a timer", async () => {
+    const cluster = await Cluster.start({ voters: 1, ports: { logEntriesKept: 0 } });
+    const client = await cluster.open(1);
+    limitLog(cluster.engine(1));
+    burst(client);
+    expect(await cluster.until(() => client.lines.length === 100)).toBeLessThan(1000);
+    expect(client.lines.filter((line) => line.includes("error"))).toEqual([]);
+  });
+
+  // kills mutation: append-in-halves
+  // kills mutation: apply-behind-full-log
+  it("is written piece by piece if it refuses entries that it had promised to take", async () => {
+    const { cluster, leader, followers, client } = await start();
+    const [small] = followers as [number];
+    limitLog(cluster.engine(small), false);
+    cluster.engine(small).setSpace("low");
+    burst(client);
+    await cluster.until(() => client.lines.length === 100);
+    await cluster.until(() => cluster.engine(small).log.durableIndex === cluster.engine(leader).log.last.index);
+    await expectSameRows(cluster, small, leader);
+  });
+
+  // kills mutation: stalled-follower-resyncs
+  it("is replaced by the leader's state if the follower's own state cannot take its entries", async () => {
+    const cluster = await Cluster.start();
+    const { leader } = cluster;
+    const [small] = cluster.followers as [number];
+    const client = await cluster.open(leader, { timeoutMs: 20_000 });
+    limitLog(cluster.engine(small));
+    cluster.engine(small).state.commit = () => Promise.reject(new StorageError("FULL", "no space"));
+    let sentEntries = 0;
+    cluster.network.pass = (message, _from, to) => {
+      if (message.type === "append" && to === small) sentEntries += message.entries.length;
+      return message;
+    };
+    burst(client);
+    await cluster.advance(8000);
+    const before = sentEntries;
+    await cluster.advance(4000);
+    expect(sentEntries).toBe(before);
+    await expectSameRows(cluster, small, leader);
+    await cluster.untilAllServe();
+  });
+});
+
+it("a leader with a full disk that no healthy server can replace lets its followers commit deletes", async () => {
+  const { cluster, leader, followers } = await start();
+  const client = await cluster.open(followers[0] as number, { timeoutMs: 20_000 });
+  await cluster.ask(client, requests.create(1, "/a"));
+  for (const sid of followers) cluster.engine(sid).setSpace("low");
+  await cluster.advance(1000);
+  cluster.engine(leader).setSpace("none");
+  client.send(requests.multi(2, { type: "delete", path: "/a" }));
+  await cluster.until(() => client.lines.length > 0);
+  expect(client.take()).toEqual(["2: 2:0"]);
+});

@@ -1,0 +1,127 @@
+/**
+ * Decides which entries consensus gets while disk space is short. An entry that consensus has taken must be written before the member can
+ * vote again, and one that is applied must be written before the state can be committed. Only such a commit lets the log shrink. So an
+ * entry that the log refuses can block the very things that would free space for it.
+ *
+ * **Invariant**: a member takes only entries that its log has space for. A follower drops the others, and its leader sends them again. A
+ * leader postpones them, unless waiting frees nothing: its followers may still have the space to commit deletes.
+ */
+import { type Core, ENTRY, type Entry } from "@rookery/consensus";
+import type { PeerMessage } from "@rookery/protocol/peer";
+import type { StorageEngine } from "@rookery/storage";
+import type { Runtime } from "../base/ports.ts";
+
+type Append = Extract<PeerMessage, { type: "append" }>;
+
+/** What the log needs for an entry besides its payload, at most. */
+const OVERHEAD_BYTES = 64;
+/** Transactions leave so much for the entries that begin an epoch. Without those, a log of uncommitted entries could never shrink. */
+const EPOCH_BYTES = 4096;
+/** Unwritten entries may take one of so many parts of the log's space. The state needs up to three times as much for them. */
+const PARTS = 4;
+/** After so many milliseconds without a write to log or state, waiting is given up. A state commit is due after half of that. */
+const STALLED_MS = 10_000;
+/** The pause between two requests for a snapshot, in milliseconds. The leader drops an unused offer in between, so the next one is new. */
+const REQUEST_PAUSE_MS = 45_000;
+
+export class LogSpace {
+  /** True while the engine refuses a write that consensus has issued. */
+  isRefusing = false;
+  /** The size of the entry that was last turned away, or 0 once it fits. */
+  private wantedBytes = 0;
+  /** What the engine has said in this turn; −1 if it was not asked. */
+  private freeBytes = -1;
+  /** Since when an entry lacks space while log and state have stayed at `progress`. */
+  private stall: { readonly sinceMs: number; readonly progress: number } | undefined;
+  private requestedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    private readonly engine: StorageEngine,
+    private readonly core: Core,
+    private readonly runtime: Runtime,
+  ) {}
+
+  /** Whether an entry waits for space. A state commit is due then. */
+  get isShort(): boolean {
+    return this.wantedBytes > 0 || this.isRefusing;
+  }
+
+  /** Whether committed entries may be applied before the log has taken them. */
+  get mayApplyAhead(): boolean {
+    // mutation: apply-behind-full-log
+    return this.isRefusing ? this.isStalled && this.core.role.role === "leading" : this.engine.space === "ok";
+  }
+
+  /** Whether a leader may propose an entry of so many bytes now. */
+  mayPropose(payloadBytes: number): boolean {
+    const bytes = payloadBytes + OVERHEAD_BYTES + EPOCH_BYTES;
+    if (this.fits(bytes) || this.isOverdrawn) return true;
+    this.wantedBytes = bytes;
+    return false;
+  }
+
+  /** The leader's message without the entries that lack space. Undefined if it would only make the leader send them again in vain. */
+  admit(message: Append): Append | undefined {
+    const { index: last } = this.core.last;
+    if (message.prev.index > last) return this.wantedBytes > 0 ? undefined : message;
+    const { entries } = message;
+    let takenBytes = 0;
+    for (let at = last - message.prev.index; at < entries.length; at++) {
+      const { kind, payload } = entries[at] as Entry;
+      const bytes = payload.length + OVERHEAD_BYTES + (kind === ENTRY.transaction ? EPOCH_BYTES : 0);
+      if (!this.fits(bytes, takenBytes)) {
+        this.wantedBytes = bytes;
+        return { ...message, entries: entries.slice(0, at) };
+      }
+      takenBytes += payload.length + OVERHEAD_BYTES;
+    }
+    return message;
+  }
+
+  /** Called once per turn. True if the entry that was turned away may come again. */
+  poll(): boolean {
+    this.freeBytes = -1;
+    if (!this.isShort) {
+      this.stall = undefined;
+      return false;
+    }
+    const progress = this.engine.log.last.index + this.engine.state.applied.index;
+    if (this.stall?.progress !== progress) this.stall = { sinceMs: this.runtime.monotonicMs(), progress };
+    if (this.wantedBytes === 0) return false;
+    if (!this.fits(this.wantedBytes) && !(this.core.role.role === "leading" && this.isOverdrawn)) return false;
+    this.wantedBytes = 0;
+    return true;
+  }
+
+  /**
+   * Whether a follower should now ask for the leader's state. Its disk may be too small for the tree as the next entries leave it, and
+   * large enough for the tree after the deletes that follow them.
+   */
+  takeSnapshotRequest(): boolean {
+    const { core } = this;
+    if (!this.isStalled || this.isRefusing || core.leaderCommit <= core.last.index) return false;
+    const nowMs = this.runtime.monotonicMs();
+    if (nowMs - this.requestedMs < REQUEST_PAUSE_MS) return false;
+    this.requestedMs = nowMs;
+    return true;
+  }
+
+  private fits(bytes: number, takenBytes = 0): boolean {
+    const { core } = this;
+    if (this.freeBytes < 0) this.freeBytes = this.engine.log.appendableBytes ?? Number.POSITIVE_INFINITY;
+    const unwritten = takenBytes + core.flushingBytes + OVERHEAD_BYTES * (core.last.index - core.durable);
+    return unwritten === 0 ? bytes <= this.freeBytes : PARTS * (unwritten + bytes) <= this.freeBytes;
+  }
+
+  /** Whether a leader proposes although its log has no space, because the log has nothing left to give back. */
+  private get isOverdrawn(): boolean {
+    const { log, state } = this.engine;
+    const { last, durable } = this.core;
+    if (this.isStalled) return this.isRefusing || durable === last.index;
+    return state.applied.index === last.index && (log.surplus ?? 0) === 0;
+  }
+
+  private get isStalled(): boolean {
+    return this.stall !== undefined && this.runtime.monotonicMs() - this.stall.sinceMs >= STALLED_MS;
+  }
+}
