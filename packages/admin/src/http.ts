@@ -29,8 +29,11 @@ export interface HttpServer {
   stop(): Promise<void>;
 }
 
-/** Rejects with the system's error if it cannot listen on the port. */
-export async function serveHttp(app: Hono<AdminEnv>, options: HttpOptions): Promise<HttpServer> {
+/**
+ * Rejects with the system's error if it cannot listen on the port.
+ * @param onInsecure - Called for each connection without TLS on a port that offers it.
+ */
+export async function serveHttp(app: Hono<AdminEnv>, options: HttpOptions, onInsecure: () => void = () => {}): Promise<HttpServer> {
   const listener = getRequestListener(app.fetch as Parameters<typeof getRequestListener>[0], {
     overrideGlobalObjects: false,
     // HTTP/1.0 needs no Host header, and load balancers send none.
@@ -44,7 +47,7 @@ export async function serveHttp(app: Hono<AdminEnv>, options: HttpOptions): Prom
       admit(share, listener, request, response);
     },
   );
-  if (options.secure !== undefined) putBefore(server, options.secure);
+  if (options.secure !== undefined) putBefore(server, options.secure, onInsecure);
   keepWithin(server, new DescriptorBudget());
   server.maxConnections = CONNECTIONS_MAX;
   server.setTimeout(options.idleTimeoutMs);
@@ -93,12 +96,13 @@ function keepWithin(server: Server, descriptors: DescriptorBudget): void {
 }
 
 /** Connections go through `secure` before the server sees them. */
-function putBefore(server: Server, secure: SecurePort): void {
+function putBefore(server: Server, secure: SecurePort, onInsecure: () => void): void {
   const [serve] = server.listeners("connection") as ((this: Server, socket: Socket) => void)[];
   if (serve === undefined) throw new Error("Node's HTTP server does not listen for connections");
   server.off("connection", serve);
   server.on("connection", (socket: Socket) =>
     secure.accept(socket, (stream, subject) => {
+      if (!("encrypted" in stream)) onInsecure();
       subjects.set(stream, subject);
       serve.call(server, stream);
     }),

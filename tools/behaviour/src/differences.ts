@@ -442,7 +442,6 @@ const METRICS_AT_ZERO = {
   "Netty, blocking sockets, and replies that are built for closed connections":
     "`netty_queued_buffer_capacity`, `socket_closing_time`, `stale_replies`",
   "a leader that resigns over its followers' votes": "`quit_leading_due_to_disloyal_voter`",
-  "not measured: plain HTTP on an admin port with `admin.portUnification`": "`insecure_admin_count`",
 } as const;
 
 /** DIFFERENCES.md, made of the table. */

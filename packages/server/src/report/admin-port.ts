@@ -138,7 +138,7 @@ export interface ConfigurationFacts {
 }
 
 /** What may become of the admin commands `snapshot` and `restore`: they fail, or come too soon after the last one. */
-export type AdminEvent = "snapshotErrors" | "snapshotsLimited" | "restoreErrors" | "restoresLimited";
+export type AdminEvent = "snapshotErrors" | "snapshotsLimited" | "restoreErrors" | "restoresLimited" | "insecureConnections";
 
 /** Which ensemble a server belongs to, and the one-time permit to bootstrap one. */
 export interface ClusterPort {
@@ -456,6 +456,7 @@ class ReportingPort implements AdminPort {
 const COUNTER_OF = {
   snapshotErrors: "snapshot_error_count",
   snapshotsLimited: "snapshot_rate_limited_count",
+  insecureConnections: "insecure_admin_count",
   restoreErrors: "restore_error_count",
   restoresLimited: "restore_rate_limited_count",
 } as const;

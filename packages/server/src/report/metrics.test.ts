@@ -17,6 +17,7 @@ const MOVED_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
     ...["snapshot_error_count", "snapshot_rate_limited_count"],
     ...["restore_error_count", "restore_rate_limited_count", "restore_time"],
   ],
+  "packages/admin/src/insecure-connections.test.ts": ["insecure_admin_count"],
   "packages/admin/test/overload.integration.test.ts": ["large_requests_rejected"],
   "packages/server/src/member/clients/request-throttle.test.ts": ["stale_requests", "stale_requests_dropped"],
   "packages/server/src/member/ensemble.test.ts": ["digest_mismatches_count"],

@@ -15,7 +15,6 @@ export const ZERO_COUNTERS = [
   "sync_processor_request_queued",
   "quit_leading_due_to_disloyal_voter",
   "stale_replies",
-  "insecure_admin_count",
   "skip_learner_request_to_next_processor_count",
   "requests_not_forwarded_to_commit_processor",
 ];

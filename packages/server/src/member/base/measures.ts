@@ -13,6 +13,7 @@ export const MEASURES = {
   },
   counter: {
     snapshot_error_count: "Snapshots for the admin port that failed.",
+    insecure_admin_count: "Connections without TLS to an admin port with admin.portUnification.",
     snapshot_rate_limited_count: "Snapshots for the admin port that were asked for too soon after another.",
     restore_error_count: "Restores over the admin port that failed.",
     restore_rate_limited_count: "Restores over the admin port that came too soon after another.",
