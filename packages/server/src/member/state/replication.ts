@@ -1,10 +1,6 @@
 /**
  * Drives the consensus core of one member. Inputs from peers, disk and clock go in; the effects that come out are carried out here.
- * Committed entries go to the state machine in order, each once.
- *
- * **Invariant**: store operations reach the engine in the order in which the core gave them. The core hears of an operation when it and all
- * operations before it are durable. Only appends are under way together, and only where the engine offers that. Entries that must wait
- * share the next append.
+ * `store-queue.ts` writes to the disk, and `delivery.ts` applies committed entries.
  */
 import {
   type BootState,
@@ -14,40 +10,29 @@ import {
   Core,
   type CoreConfig,
   type Effects,
-  ENTRY,
   type Entry,
   type EpochRow,
-  type Fatal,
   type Hail,
   type MayReconfigure,
   type MemberSpec,
   type Position,
   type Reconfiguration,
   type RoleState,
-  type StoreOperation,
   type Timeouts,
 } from "@rookery/consensus";
 import { isConsensus, type PeerMessage } from "@rookery/protocol/peer";
-import { type Installation, type LogEntry, type StorageEngine, StorageError } from "@rookery/storage";
+import type { Installation, StorageEngine } from "@rookery/storage";
 import type { Logger } from "../../logger.ts";
 import type { PeerNetwork } from "../base/peers.ts";
 import type { Runtime, Timer } from "../base/ports.ts";
+import { ConsensusError } from "./consensus-error.ts";
+import { Delivery, type StateMachine } from "./delivery.ts";
+import type { Driver } from "./driver.ts";
 import { LogSpace } from "./log-space.ts";
 import { ANY_SNAPSHOT } from "./snapshot-rows.ts";
+import { StoreQueue } from "./store-queue.ts";
 
-/** The state machine on which the replicated entries act. */
-export interface StateMachine {
-  /** Entries come in runs: `beginRun`, then `apply` for each entry in order, then `endRun`. */
-  beginRun(): void;
-  apply(entry: Entry): void;
-  endRun(): void;
-  /** Whether more entries may be applied now. If not, the state machine calls {@link Replication.resume} as soon as they may. */
-  mayApply(): boolean;
-  /** Called before each entry is applied. After a false, the entry waits, and {@link mayApply} says no. */
-  makeWayFor?(entry: Entry): boolean;
-  /** The digest of the state after the entry at a recent index; undefined when it is not known. */
-  digestOf(index: number): number | undefined;
-}
+export { ConsensusError, type StateMachine };
 
 /** All else that the driver tells of. */
 export interface ReplicationEvents {
@@ -84,17 +69,6 @@ interface Screen {
   onPromises(): void;
 }
 
-/** Why consensus stopped this member. The message is for operators. */
-export class ConsensusError extends Error {
-  override readonly name = "ConsensusError";
-  readonly code: Fatal["code"];
-
-  constructor({ code, message }: Fatal) {
-    super(message);
-    this.code = code;
-  }
-}
-
 export interface ReplicationPorts {
   readonly engine: StorageEngine;
   readonly runtime: Runtime;
@@ -103,47 +77,29 @@ export interface ReplicationPorts {
   readonly peers: PeerNetwork | undefined;
 }
 
-/** How much is read from the log at a time, for delivery. */
-const READ = { entriesMax: 4096, bytesMax: 8 << 20 };
-/** For how many recent indexes a state machine knows the digest. */
-const DIGESTS_KEPT = 1024;
-/** The pause before a write that found no space is tried again, in milliseconds. */
-const RETRY_MS = 1000;
-
-export class Replication {
+export class Replication implements Driver {
   readonly core: Core;
   readonly timeouts: Timeouts;
   readonly logSpace: LogSpace;
   screen: Screen | undefined;
   private mayBootstrap: boolean;
-  private readonly ports: ReplicationPorts;
-  private machine!: StateMachine;
-  private events!: ReplicationEvents;
+  readonly ports: ReplicationPorts;
+  private readonly stores: StoreQueue;
+  private readonly delivery: Delivery;
+  events!: ReplicationEvents;
   private readonly ahead: { readonly to: number; readonly message: PeerMessage }[] = [];
   private turnDue = false;
   private turning = false;
   private timer: Timer | undefined;
   private timerAt = Number.POSITIVE_INFINITY;
-  private readonly operations: StoreOperation[] = [];
-  /** How many store operations are under way, and whether they are appends. */
-  private storing = 0;
-  private isAppending = false;
-  /** The leader's digest of the state at an index that is not applied here yet. */
-  private expected: { readonly index: number; readonly digest: number } | undefined;
-  private delivered: number;
-  private deliverTo: number;
-  private readingBack = false;
-  /** The next committed entry is applied when the log has taken it. */
-  private awaitsLog = false;
   private readonly reads = new Map<number, (index: number | undefined) => void>();
   /** The voters to which a connection has ended, and when it last did, by the wall clock. */
   readonly parted = new Map<number, number>();
   private nextRead = 1;
   private drainers: (() => void)[] = [];
-  private stopped = false;
+  stopped = false;
   /** A snapshot that has been received in full and waits for its turn among the store operations. */
-  private installation: Installation | undefined;
-  private clusterIdOf: (founders: BootState["promises"]["founders"]) => string;
+  installation: Installation | undefined;
 
   constructor(
     config: CoreConfig,
@@ -153,9 +109,8 @@ export class Replication {
   ) {
     this.timeouts = config.timeouts;
     this.ports = ports;
-    this.clusterIdOf = clusterIdOf;
-    this.delivered = boot.applied.index;
-    this.deliverTo = boot.applied.index;
+    this.stores = new StoreQueue(this, clusterIdOf);
+    this.delivery = new Delivery(this, boot.applied.index);
     const { peers } = ports;
     if (peers !== undefined) {
       peers.handlers = {
@@ -184,7 +139,7 @@ export class Replication {
 
   /** Connects to the peers and begins to take part. */
   async start(machine: StateMachine, events: ReplicationEvents): Promise<void> {
-    this.machine = machine;
+    this.delivery.machine = machine;
     this.events = events;
     await this.ports.peers?.start();
     this.schedule();
@@ -329,13 +284,13 @@ export class Replication {
     this.schedule();
   }
 
-  private turn(): void {
+  turn(): void {
     if (this.turning || this.stopped) return;
     this.turning = true;
     if (this.ahead.length > 0) for (const { to, message } of this.ahead.splice(0)) this.send(to, message);
     this.guard(() => {
       if (this.logSpace.poll()) this.events.onRoom?.();
-      if (this.awaitsLog) this.deliver();
+      if (this.delivery.awaitsLog) this.delivery.deliver();
       for (let effects = this.core.takeEffects(); effects !== undefined; effects = this.core.takeEffects()) {
         this.carryOut(effects);
         if (this.stopped) return;
@@ -347,7 +302,7 @@ export class Replication {
   }
 
   /** A broken invariant is a bug. The member stops before it can do harm. */
-  private guard(act: () => void): void {
+  guard(act: () => void): void {
     try {
       act();
     } catch (error) {
@@ -357,8 +312,11 @@ export class Replication {
 
   private carryOut(effects: Effects): void {
     const { stores, sends, role, room, reads, failedReads, logReads, snapshots, snapshotsCancelled, fatal } = effects;
-    for (const operation of stores) this.enqueue(operation);
-    if (stores.length > 0) this.store();
+    for (const operation of stores) {
+      if (operation.type === "promise") this.screen?.onPromises();
+      this.stores.enqueue(operation);
+    }
+    if (stores.length > 0) this.stores.store();
     if (effects.configurations !== undefined) this.events.onConfigurations?.(effects.configurations);
     const { peers } = this.ports;
     if (peers !== undefined) {
@@ -371,10 +329,7 @@ export class Replication {
       this.fail(new ConsensusError(fatal));
       return;
     }
-    if (effects.deliverTo > this.deliverTo) {
-      this.deliverTo = effects.deliverTo;
-      this.deliver();
-    }
+    this.delivery.onCommitted(effects.deliverTo);
     if (role !== undefined) this.events.onRole(role);
     if (room) this.events.onRoom?.();
     for (const { cookie, index } of reads) this.readDone(cookie, index);
@@ -418,7 +373,7 @@ export class Replication {
     return nowMs - this.timerAt > this.timeouts.electionMs;
   }
 
-  private now(): number {
+  now(): number {
     return Math.floor(this.ports.runtime.monotonicMs());
   }
 
@@ -429,230 +384,30 @@ export class Replication {
     if (isConsensus(message)) {
       if (message.type === "hail" && this.screen?.admits(from, message) === false) return;
       if (message.type === "heartbeat" && message.digestIndex > 0 && from === this.core.role.leader)
-        this.expectDigest(message.digestIndex, message.digest);
+        this.delivery.expectDigest(message.digestIndex, message.digest);
       // mutation: follower-awaits-space
       const admitted = message.type === "append" ? this.logSpace.admit(message) : message;
       if (admitted !== undefined) this.guard(() => this.core.receive(this.now(), from, admitted));
     } else if (this.core.admits(from)) this.guard(() => this.events.onPeerMessage(from, message));
   }
 
-  /** §8: the leader tells the digest of its state at an index. This member's digest must be the same there. */
-  private expectDigest(index: number, digest: number): void {
-    // Only one digest is kept at a time. If newer ones replaced it, a member that lags would never compare any.
-    if (this.expected === undefined && index > this.delivered - DIGESTS_KEPT) this.expected = { index, digest };
-    this.compareDigest();
-  }
-
-  private compareDigest(): void {
-    const { expected } = this;
-    if (expected === undefined || expected.index > this.delivered) return;
-    this.expected = undefined;
-    const own = this.machine.digestOf(expected.index);
-    if (own === undefined || own === expected.digest || this.core.role.role === "leading") return;
-    this.fail(
-      new ConsensusError({
-        code: "diverged",
-        message:
-          `After entry ${expected.index} this server's data is not the leader's (digest ${own} here, ${expected.digest} there), though both ` +
-          "applied the same log. This server stops, so that nobody is told both. Keep its data directory for analysis; to go on, " +
-          "empty it but for myid, and put an empty file called initialize into it: then it takes its data from the others.",
-      }),
-    );
-  }
-
   // ── Delivery ───────────────────────────────────────────────────────────────────────────────────────────────
 
   /** The state machine takes entries again. */
   resume(): void {
-    if (this.delivered < this.deliverTo && !this.stopped) this.input(() => this.deliver());
+    if (!this.level && !this.stopped) this.input(() => this.delivery.deliver());
   }
 
   /** Whether everything committed has been applied. */
   get level(): boolean {
-    return this.delivered === this.deliverTo;
-  }
-
-  private deliver(): void {
-    if (this.readingBack || this.installation !== undefined) return;
-    const { log } = this.ports.engine;
-    this.awaitsLog = this.deliverTo > log.last.index && !this.logSpace.mayApplyAhead;
-    const upTo = this.awaitsLog ? log.last.index : this.deliverTo;
-    const { machine, core } = this;
-    const before = this.delivered;
-    let inMemory = true;
-    // Each run has a limit, so {@link StateMachine.mayApply} is asked within the run. Once a run is full, it says no until the next run
-    // begins. Each call of this method makes one run.
-    machine.beginRun();
-    while (this.delivered < upTo && machine.mayApply()) {
-      const entry = core.entry(this.delivered + 1);
-      inMemory = entry !== undefined;
-      if (entry === undefined || machine.makeWayFor?.(entry) === false) break;
-      machine.apply(entry);
-      this.delivered = entry.index;
-    }
-    machine.endRun();
-    if (this.delivered > before) {
-      core.applied(this.now(), this.delivered, machine.digestOf(this.delivered));
-      this.compareDigest();
-    }
-    if (!inMemory && machine.mayApply()) this.readBack();
-    if (this.level) this.wake();
-  }
-
-  /**
-   * Reads entries from the log that are no longer in memory, or were never there since the start of the process. It reads durable entries
-   * only: behind them the disk may hold a tail that is still to be truncated. Entries that are not durable yet are in memory.
-   */
-  private readBack(): void {
-    this.readingBack = true;
-    const from = this.delivered + 1;
-    const entriesMax = Math.min(READ.entriesMax, Math.min(this.deliverTo, this.core.durable) - this.delivered);
-    if (entriesMax < 1) throw new Error(`entry ${from} is neither in memory nor durable`);
-    this.ports.engine.log.read(from, { ...READ, entriesMax }).then(
-      (entries) => {
-        this.readingBack = false;
-        if (this.stopped) return;
-        this.guard(() => this.deliverRead(entries));
-        this.schedule();
-      },
-      (error: Error) => {
-        this.readingBack = false;
-        // A snapshot has replaced the entries that were to be read.
-        if (!(error instanceof RangeError) || (this.delivered < from && this.installation === undefined))
-          this.fail(error);
-      },
-    );
-  }
-
-  private deliverRead(entries: readonly LogEntry[]): void {
-    const { machine } = this;
-    machine.beginRun();
-    for (const entry of entries) {
-      if (entry.index !== this.delivered + 1) continue;
-      if (!machine.mayApply() || machine.makeWayFor?.(entry) === false) break;
-      machine.apply(entry);
-      this.delivered = entry.index;
-    }
-    machine.endRun();
-    this.core.applied(this.now(), this.delivered, machine.digestOf(this.delivered));
-    this.compareDigest();
-    this.deliver();
+    return this.delivery.isComplete;
   }
 
   // ── Storage ────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** An append joins one that waits directly before it. */
-  private enqueue(operation: StoreOperation): void {
-    if (operation.type === "promise") this.screen?.onPromises();
-    const before = this.operations.at(-1);
-    if (operation.type !== "append" || before?.type !== "append") this.operations.push(operation);
-    else this.operations.splice(-1, 1, { ...operation, entries: before.entries.concat(operation.entries) });
-  }
-
-  /** Whether the operation may begin while others are under way. */
-  private mayOverlap(next: StoreOperation): boolean {
-    const { log } = this.ports.engine;
-    if (next.type !== "append" || !this.isAppending) return false;
-    // An append that found no space is not in the log. It is tried again, and nothing may pass it.
-    // mutation: overlap-only-next
-    return next.entries[0]?.index === log.last.index + 1 && log.overlaps?.(next.entries) === true;
-  }
-
-  private store(): void {
-    if (this.stopped) return;
-    const next = this.operations[0];
-    if (next === undefined) {
-      this.wake();
-      return;
-    }
-    if (this.storing > 0 && !this.mayOverlap(next)) return;
-    this.operations.shift();
-    this.storing++;
-    this.isAppending = next.type === "append";
-    const begunMs = this.ports.runtime.monotonicMs();
-    this.execute(next).then(
-      () => {
-        this.storing--;
-        if (this.stopped) return;
-        if (next.type === "append") {
-          const isAsked = next.entries.some(({ kind }) => kind === ENTRY.transaction);
-          this.events.onFlushed(this.ports.runtime.monotonicMs() - begunMs, isAsked);
-        }
-        if (next.type === "install") this.installed(next.position);
-        // mutation: confirm-one-append
-        this.guard(() => this.core.stored(this.now(), next.sequence));
-        // The disk gets its next batch first. Only then is there work on the entries that have become durable.
-        this.guard(() => this.store());
-        queueMicrotask(() => this.turn());
-      },
-      (error: Error) => this.storeFailed(error),
-    );
-  }
-
-  private execute(next: StoreOperation): Promise<void> {
-    const { engine } = this.ports;
-    if (next.type === "append") return this.append(next.entries, next.commit);
-    if (next.type === "truncate") return this.whenSpace(() => engine.log.truncate(next.index));
-    if (next.type === "install") {
-      const { installation } = this;
-      if (installation === undefined) throw new Error("a snapshot is to be installed and none was received");
-      return this.replace(installation);
-    }
-    const { promises } = next;
-    const { meta } = engine;
-    const clusterId =
-      promises.belongs && /^0*$/.test(meta.clusterId) ? this.clusterIdOf(promises.founders) : meta.clusterId;
-    return engine.writeMeta({ ...meta, ...promises, clusterId });
-  }
-
-  /** Entries that do not fit together are written in halves. The first half can then be committed to the state, and trimmed. */
-  private async append(entries: readonly Entry[], commit: number): Promise<void> {
-    const { log } = this.ports.engine;
-    try {
-      await log.append(entries, commit);
-    } catch (error) {
-      if (!isFull(error) || this.stopped) throw error;
-      // mutation: append-in-halves
-      if (entries.length === 1) return this.whenSpace(() => log.append(entries, commit));
-      await this.append(entries.slice(0, entries.length >> 1), commit);
-      if (!this.stopped) await this.append(entries.slice(entries.length >> 1), commit);
-    }
-  }
-
-  private async replace(installation: Installation): Promise<void> {
-    await this.events.beforeReplace();
-    await this.whenSpace(() => installation.finish());
-  }
-
-  /** Tries again while the disk is full. The refused operation has written nothing, and it keeps its place in the order. */
-  private async whenSpace(act: () => Promise<void>): Promise<void> {
-    for (;;) {
-      try {
-        await act();
-        this.logSpace.isRefusing = false;
-        return;
-      } catch (error) {
-        if (!isFull(error) || this.stopped) throw error;
-      }
-      this.logSpace.isRefusing = true;
-      this.schedule();
-      await new Promise<void>((resolve) => {
-        const timer = this.ports.runtime.after(RETRY_MS, resolve);
-        this.spaceWaiter = () => {
-          timer.stop();
-          resolve();
-        };
-        this.wake();
-      });
-      this.spaceWaiter = undefined;
-    }
-  }
-
-  private spaceWaiter: (() => void) | undefined;
-
   /** The disk may have space again, so the operation that waits is tried at once. */
   retry(): void {
-    this.spaceWaiter?.();
+    this.stores.retry();
     if (!this.logSpace.isShort) return;
     this.schedule();
     const { role, leader } = this.core.role;
@@ -660,7 +415,7 @@ export class Replication {
     if (role !== "leading" && leader !== 0 && this.logSpace.takeSnapshotRequest()) this.send(leader, ANY_SNAPSHOT);
   }
 
-  private storeFailed(error: Error): void {
+  storeFailed(error: Error): void {
     if (this.stopped) return;
     this.guard(() => this.core.storageFailed(this.now(), error.message));
     this.fail(error);
@@ -697,16 +452,14 @@ export class Replication {
     return true;
   }
 
-  private installed({ index }: Position): void {
+  installed({ index }: Position): void {
     this.installation = undefined;
-    this.expected = undefined;
-    this.delivered = index;
-    this.deliverTo = Math.max(this.deliverTo, index);
+    this.delivery.onInstalled(index);
     this.guard(() => {
       this.events.replaced();
       this.core.applied(this.now(), index);
       // Entries that were committed during the installation have waited.
-      if (!this.level) this.deliver();
+      if (!this.level) this.delivery.deliver();
     });
   }
 
@@ -735,12 +488,12 @@ export class Replication {
   }
 
   private get idle(): boolean {
-    const quiet = this.operations.length === 0 && this.storing === 0 && this.level && !this.turnDue;
+    const quiet = this.stores.isEmpty && this.level && !this.turnDue;
     const alone = this.core.role.role !== "leading" || this.core.commit === this.core.last.index;
-    return this.stopped || this.spaceWaiter !== undefined || !this.machine.mayApply() || (quiet && alone);
+    return this.stopped || this.stores.awaitsSpace || !this.delivery.machine.mayApply() || (quiet && alone);
   }
 
-  private wake(): void {
+  wake(): void {
     if (this.drainers.length === 0 || !this.idle) return;
     const { drainers } = this;
     this.drainers = [];
@@ -750,12 +503,12 @@ export class Replication {
   async stop(): Promise<void> {
     this.stopped = true;
     this.timer?.stop();
-    this.spaceWaiter?.();
+    this.stores.retry();
     this.wake();
     await this.ports.peers?.close();
   }
 
-  private fail(error: Error): void {
+  fail(error: Error): void {
     if (this.stopped) return;
     this.stopped = true;
     this.timer?.stop();
@@ -763,10 +516,6 @@ export class Replication {
     void this.ports.peers?.close();
     this.events.onFailure(error);
   }
-}
-
-function isFull(error: unknown): boolean {
-  return error instanceof StorageError && error.code === "FULL";
 }
 
 /** Stands in for a message from a peer when the bulk connection to that peer has broken. */

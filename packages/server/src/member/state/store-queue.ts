@@ -1,0 +1,150 @@
+/**
+ * Carries out the store operations of the consensus core.
+ *
+ * **Invariant**: store operations reach the engine in the order in which the core gave them. The core hears of an operation when it and all
+ * operations before it are durable. Only appends are under way together, and only where the engine offers that. Entries that must wait
+ * share the next append.
+ */
+import { ENTRY, type Entry, type Founder, type StoreOperation } from "@rookery/consensus";
+import { type Installation, StorageError } from "@rookery/storage";
+import type { Driver } from "./driver.ts";
+
+/** The pause before a write that found no space is tried again, in milliseconds. */
+const RETRY_MS = 1000;
+
+export class StoreQueue {
+  private readonly operations: StoreOperation[] = [];
+  /** How many store operations are under way, and whether they are appends. */
+  private storing = 0;
+  private isAppending = false;
+
+  constructor(
+    private readonly driver: Driver,
+    private readonly clusterIdOf: (founders: readonly Founder[]) => string,
+  ) {}
+
+  get isEmpty(): boolean {
+    return this.operations.length === 0 && this.storing === 0;
+  }
+
+  get awaitsSpace(): boolean {
+    return this.spaceWaiter !== undefined;
+  }
+
+  /** Tries the operation at once that waits for disk space. */
+  retry(): void {
+    this.spaceWaiter?.();
+  }
+
+  /** An append joins one that waits directly before it. */
+  enqueue(operation: StoreOperation): void {
+    const before = this.operations.at(-1);
+    if (operation.type !== "append" || before?.type !== "append") this.operations.push(operation);
+    else this.operations.splice(-1, 1, { ...operation, entries: before.entries.concat(operation.entries) });
+  }
+
+  /** Whether the operation may begin while others are under way. */
+  private mayOverlap(next: StoreOperation): boolean {
+    const { log } = this.driver.ports.engine;
+    if (next.type !== "append" || !this.isAppending) return false;
+    // An append that found no space is not in the log. It is tried again, and nothing may pass it.
+    // mutation: overlap-only-next
+    return next.entries[0]?.index === log.last.index + 1 && log.overlaps?.(next.entries) === true;
+  }
+
+  store(): void {
+    if (this.driver.stopped) return;
+    const next = this.operations[0];
+    if (next === undefined) {
+      this.driver.wake();
+      return;
+    }
+    if (this.storing > 0 && !this.mayOverlap(next)) return;
+    this.operations.shift();
+    this.storing++;
+    this.isAppending = next.type === "append";
+    const begunMs = this.driver.ports.runtime.monotonicMs();
+    this.execute(next).then(
+      () => {
+        this.storing--;
+        if (this.driver.stopped) return;
+        if (next.type === "append") {
+          const isAsked = next.entries.some(({ kind }) => kind === ENTRY.transaction);
+          this.driver.events.onFlushed(this.driver.ports.runtime.monotonicMs() - begunMs, isAsked);
+        }
+        if (next.type === "install") this.driver.installed(next.position);
+        // mutation: confirm-one-append
+        this.driver.guard(() => this.driver.core.stored(this.driver.now(), next.sequence));
+        // The disk gets its next batch first. Only then is there work on the entries that have become durable.
+        this.driver.guard(() => this.store());
+        queueMicrotask(() => this.driver.turn());
+      },
+      (error: Error) => this.driver.storeFailed(error),
+    );
+  }
+
+  private execute(next: StoreOperation): Promise<void> {
+    const { engine } = this.driver.ports;
+    if (next.type === "append") return this.append(next.entries, next.commit);
+    if (next.type === "truncate") return this.whenSpace(() => engine.log.truncate(next.index));
+    if (next.type === "install") {
+      const { installation } = this.driver;
+      if (installation === undefined) throw new Error("a snapshot is to be installed and none was received");
+      return this.replace(installation);
+    }
+    const { promises } = next;
+    const { meta } = engine;
+    const clusterId =
+      promises.belongs && /^0*$/.test(meta.clusterId) ? this.clusterIdOf(promises.founders) : meta.clusterId;
+    return engine.writeMeta({ ...meta, ...promises, clusterId });
+  }
+
+  /** Entries that do not fit together are written in halves. The first half can then be committed to the state, and trimmed. */
+  private async append(entries: readonly Entry[], commit: number): Promise<void> {
+    const { log } = this.driver.ports.engine;
+    try {
+      await log.append(entries, commit);
+    } catch (error) {
+      if (!isFull(error) || this.driver.stopped) throw error;
+      // mutation: append-in-halves
+      if (entries.length === 1) return this.whenSpace(() => log.append(entries, commit));
+      await this.append(entries.slice(0, entries.length >> 1), commit);
+      if (!this.driver.stopped) await this.append(entries.slice(entries.length >> 1), commit);
+    }
+  }
+
+  private async replace(installation: Installation): Promise<void> {
+    await this.driver.events.beforeReplace();
+    await this.whenSpace(() => installation.finish());
+  }
+
+  /** Tries again while the disk is full. The refused operation has written nothing, and it keeps its place in the order. */
+  private async whenSpace(act: () => Promise<void>): Promise<void> {
+    for (;;) {
+      try {
+        await act();
+        this.driver.logSpace.isRefusing = false;
+        return;
+      } catch (error) {
+        if (!isFull(error) || this.driver.stopped) throw error;
+      }
+      this.driver.logSpace.isRefusing = true;
+      this.driver.schedule();
+      await new Promise<void>((resolve) => {
+        const timer = this.driver.ports.runtime.after(RETRY_MS, resolve);
+        this.spaceWaiter = () => {
+          timer.stop();
+          resolve();
+        };
+        this.driver.wake();
+      });
+      this.spaceWaiter = undefined;
+    }
+  }
+
+  private spaceWaiter: (() => void) | undefined;
+}
+
+function isFull(error: unknown): boolean {
+  return error instanceof StorageError && error.code === "FULL";
+}
