@@ -38,14 +38,7 @@ const problems = [
   ...versionsAgree(members, rootManifest, text("pnpm-workspace.yaml") ?? ""),
   ...mapNamesAll(members, text("ARCHITECTURE.md")),
   ...citationsLead(members, documents),
-  ...usualTerms(
-    new Map(
-      paths
-        .filter(isReadByUsers)
-        .filter(isReworded)
-        .map((path) => [path, text(path) ?? ""]),
-    ),
-  ),
+  ...usualTerms(new Map(paths.filter(isReadByUsers).map((path) => [path, text(path) ?? ""]))),
   ...documentsHold(documents, (path) => existsSync(join(root, path)), rootManifest),
   ...declarationProblems(
     published()
@@ -57,11 +50,6 @@ const problems = [
 for (const problem of problems) console.error(problem);
 console.log(problems.length === 0 ? "tidy" : `tidy: ${problems.length} to put right`);
 process.exitCode = problems.length === 0 ? 0 : 1;
-
-/** Temporary: the takeover's texts are not all reworded yet. @param {string} path */
-function isReworded(path) {
-  return !/^(?:packages\/takeover\/|apps\/rookery\/src\/takeover\/|apps\/docs\/pages\/takeover\.md)/.test(path);
-}
 
 /** Runs every `generate` script; a file that changes was not what its generator makes. @returns {readonly string[]} */
 function generatedDrift() {
