@@ -1,6 +1,9 @@
-import { type LogEntry, type MemoryEngine, StorageError } from "@rookery/storage";
+import { type Core, ENTRY } from "@rookery/consensus";
+import { type LogEntry, type MemoryEngine, type StorageEngine, StorageError } from "@rookery/storage";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, requests } from "../../../test/cluster.ts";
+import type { Runtime } from "../base/ports.ts";
+import { LogSpace } from "./log-space.ts";
 
 const ENTRY_BYTES = 1000;
 const LOG_BYTES = 20 * ENTRY_BYTES;
@@ -135,4 +138,15 @@ it("a leader with a full disk that no healthy server can replace lets its follow
   client.send(requests.multi(2, { type: "delete", path: "/a" }));
   await cluster.until(() => client.lines.length > 0);
   expect(client.take()).toEqual(["2: 2:0"]);
+});
+
+it("answers a new leader's probe although an entry of the old leader never fitted", () => {
+  const at = (index: number) => ({ index, epoch: 1, counter: index, chain: 0 });
+  const core = { last: at(5), durable: 5, flushingBytes: 0 } as Core;
+  const space = new LogSpace({ log: { appendableBytes: LOG_BYTES } } as StorageEngine, core, {} as Runtime);
+  const probe = { type: "append", epoch: 1, prev: at(9), entries: [], commit: 5, sentAt: 0 } as const;
+  const entries = [{ ...at(6), kind: ENTRY.transaction, payload: new Uint8Array(LOG_BYTES) }];
+  expect(space.admit({ ...probe, prev: at(5), entries })?.entries).toEqual([]);
+  expect(space.admit(probe)).toBeUndefined();
+  expect(space.admit({ ...probe, epoch: 2 })).toBeDefined();
 });

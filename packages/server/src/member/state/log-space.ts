@@ -29,6 +29,8 @@ export class LogSpace {
   isRefusing = false;
   /** The size of the entry that was last turned away, or 0 once it fits. */
   private wantedBytes = 0;
+  /** The epoch of the last append. */
+  private epoch = 0;
   /** What the engine has said in this turn; −1 if it was not asked. */
   private freeBytes = -1;
   /** Since when an entry lacks space while log and state have stayed at `progress`. */
@@ -62,6 +64,9 @@ export class LogSpace {
 
   /** The leader's message without the entries that lack space. Undefined if it would only make the leader send them again in vain. */
   admit(message: Append): Append | undefined {
+    // A new leader may not have the entry that lacked space.
+    if (message.epoch !== this.epoch) this.wantedBytes = 0;
+    this.epoch = message.epoch;
     const { index: last } = this.core.last;
     if (message.prev.index > last) return this.wantedBytes > 0 ? undefined : message;
     const { entries } = message;
