@@ -53,12 +53,12 @@ function objection(headers: Headers, changes: boolean, hosts: readonly string[])
       return "a page of another origin may not use this port";
   }
   if (changes && site === undefined && origin === undefined && !has("x-requested-with"))
-    return "this changes something, and the browser does not say which page asks: send X-Requested-With, or use curl";
+    return "this changes something, and the browser sent no origin: send X-Requested-With, or use curl";
   return undefined;
 }
 
 function unknown(host: string): string {
-  return `this port is not known as ${JSON.stringify(host)}: use its address, or say the name in admin.hosts`;
+  return `this port is not known as ${JSON.stringify(host)}: use its address, or add the name to admin.hosts`;
 }
 
 const BROWSER_HEADERS = ["accept-language", "origin", "referer", "sec-fetch-site", "sec-fetch-mode", "cookie"];

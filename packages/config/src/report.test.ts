@@ -69,7 +69,7 @@ describe("a secret", () => {
 
   it("is a setting that says so", () => {
     expect(secrets).toEqual(
-      SETTING_KEYS.filter((key) => /password$|^takeover\.(login|jvmFlags)$|superDigest$/i.test(key)),
+      SETTING_KEYS.filter((key) => /password$|^takeover\.(credentials|login|jvmFlags)$|superDigest$/i.test(key)),
     );
   });
 

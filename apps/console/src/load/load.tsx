@@ -178,7 +178,7 @@ function Most() {
           </li>
         ))}
       </Ranking>
-      <Ranking title="Most watched znodes" unit="sessions" none="Nobody watches a znode of this server.">
+      <Ranking title="Most watched znodes" unit="sessions" none="There are no watches on this server.">
         {watched.map(({ path, count: sessions }) => (
           <li key={path}>
             <Path path={path} tab="who" />

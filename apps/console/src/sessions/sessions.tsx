@@ -77,7 +77,7 @@ function Table({
           <th scope="col" title="When the server last answered it">
             Last seen
           </th>
-          <th scope="col" class="figure" title="Without a word for so long, the session ends">
+          <th scope="col" class="figure" title="The session expires after this long without a request">
             Timeout
           </th>
           <th scope="col" class="figure" title="Znodes that go with the session">
@@ -168,7 +168,7 @@ function SessionPanel({ id, find, onEnded }: PanelProps) {
             {data.session.heardAt !== undefined && (
               <span title={exact(data.session.heardAt)}>Last seen {ago(data.now - data.session.heardAt)}. </span>
             )}
-            It ends after {span(data.session.timeoutMs)} without a word.
+            It expires after {span(data.session.timeoutMs)} without a request.
           </p>
           {isEnding ? (
             <EndForm

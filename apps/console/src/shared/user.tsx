@@ -94,7 +94,7 @@ export function Login() {
         </button>
       ) : (
         <>
-          <span title="Your login of the scheme digest">{name}</span>
+          <span title="Your digest credentials">{name}</span>
           <button type="button" onClick={leave}>
             Log out
           </button>

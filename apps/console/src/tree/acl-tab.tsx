@@ -20,7 +20,7 @@ export function AclTab({ znode, onDone }: AclTabProps) {
   const edit = useLoggedIn(`ACL of ${path}`, () => {
     if (acl !== undefined) setEdited({ acl, aversion: stat.aversion });
   });
-  if (acl === undefined) return <Empty>The ACL does not allow you to see it. Another login may.</Empty>;
+  if (acl === undefined) return <Empty>The ACL does not allow you to see it. Try other credentials.</Empty>;
   if (edited !== undefined)
     return (
       <AclEditor
@@ -132,7 +132,7 @@ function AclEditor({ path, acl, aversion, onDone, onCancel }: EditorProps) {
       <Confirm change={change} label="Save" onCancel={onCancel}>
         {entries.some(({ perms }) => (perms & 16) !== 0)
           ? `Replaces the ACL of ${path}, version ${aversion}. Znodes below keep theirs.`
-          : "Nobody but super could change this list again."}
+          : "Only the super user could change this ACL again."}
       </Confirm>
     </form>
   );

@@ -27,7 +27,7 @@ export function DataTab({ znode, form: said, onDone }: DataTabProps) {
   const edit = useLoggedIn(`edit ${path}`, () => {
     if (data !== undefined) setBase({ data, stat });
   });
-  if (data === undefined) return <Empty>The ACL does not allow you to read this. Another login may.</Empty>;
+  if (data === undefined) return <Empty>The ACL does not allow you to read this. Try other credentials.</Empty>;
   const possible = formsOf(data);
   const form = possible.find((each) => each === said) ?? bestForm(data);
   if (base !== undefined)

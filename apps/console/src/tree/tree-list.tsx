@@ -220,5 +220,5 @@ const KINDS = {
   persistent: "Stays until somebody deletes it",
   ephemeral: "Goes with the session that made it",
   container: "Goes when its last child has gone",
-  ttl: "Goes when nobody has changed it for its time to live",
+  ttl: "Deleted when it has not changed for its TTL",
 } as const;

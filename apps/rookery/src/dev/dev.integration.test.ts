@@ -33,7 +33,7 @@ describe("rookery dev", { timeout: 120_000 }, () => {
   it("tells of a server that dies, and ends with 1 when none is left", async () => {
     const ensemble = await startDev("--servers=1", "--", "--tick-time=soon");
     await ensemble.said("must be a whole number of milliseconds");
-    await ensemble.said("server 1 has ended by itself with exit code 2: s 1 starts it again");
+    await ensemble.said("server 1 exited unexpectedly with code 2: s 1 starts it again");
     expect(await ensemble.ended).toEqual({ code: 1, signal: null });
   });
 

@@ -96,9 +96,7 @@ describe("what a server says", () => {
   it("at its end is told with the reason", () => {
     expect(describeEnd(2, { code: null, signal: "SIGKILL", asked: true })).toBe("server 2 was killed");
     expect(describeEnd(2, { code: 0, signal: null, asked: true })).toBe("server 2 has stopped");
-    expect(describeEnd(2, { code: 3, signal: null, asked: false })).toBe(
-      "server 2 has ended by itself with exit code 3",
-    );
+    expect(describeEnd(2, { code: 3, signal: null, asked: false })).toBe("server 2 exited unexpectedly with code 3");
     expect(describeEnd(2, { code: null, signal: "SIGKILL", asked: false })).toBe("server 2 was ended by SIGKILL");
   });
 });

@@ -50,7 +50,7 @@ export function describeEnd(sid: number, { code, signal, asked }: End): string {
       ? "was killed"
       : "has stopped"
     : signal === null
-      ? `has ended by itself with exit code ${code}`
+      ? `exited unexpectedly with code ${code}`
       : `was ended by ${signal}`;
   return `server ${sid} ${how}`;
 }

@@ -27,7 +27,10 @@ describe("the console's interface", () => {
     await client.create("/a", "1");
     const change = { path: "/a", version: 0, data: text("2") };
     const refused = await post(running, "set", change);
-    expect([refused.status, JSON.parse(refused.text)]).toEqual([401, { code: "login", error: "This needs a login." }]);
+    expect([refused.status, JSON.parse(refused.text)]).toEqual([
+      401,
+      { code: "login", error: "This requires authentication." },
+    ]);
     const headers = { cookie: await loggedIn(running), host: "localhost", origin: "http://localhost" };
     const form = await running.ask(`${API}/set`, { method: "POST", headers, body: JSON.stringify(change) });
     expect(form.status).toBe(403);
@@ -104,7 +107,7 @@ describe("the console's interface", () => {
     const { headers } = await login("https://tools.example", "same-origin");
     expect(headers["set-cookie"]?.[0]).toMatch(/^[\w-]+=[\w-]+; HttpOnly; Secure; SameSite=Strict$/);
     expect((await login("https://tools.example", "same-site")).status).toBe(403);
-    expect((await login("https://other.example", "same-origin")).text).toContain("say the name in admin.hosts");
+    expect((await login("https://other.example", "same-origin")).text).toContain("add the name to admin.hosts");
   });
 
   it("needs one session for whatever a page asks together", async () => {

@@ -95,7 +95,7 @@ export function addConsole(app: Hono<AdminEnv>, attached: Attached, { consoleFol
   const change = (name: string, answer: (visit: TreeVisit, body: unknown) => unknown) =>
     post(name, (context, body) => {
       const visitor = visitorOf(context);
-      if (visitor.user === undefined) throw new Refused("login", "This needs a login.");
+      if (visitor.user === undefined) throw new Refused("login", "This requires authentication.");
       return answer(visitOf(context, visitor), body);
     });
 

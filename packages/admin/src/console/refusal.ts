@@ -45,7 +45,7 @@ export function refusalOf(error: unknown): Refused {
         error.operation === "create" ? "Its parent does not exist." : "There is no such znode.",
       );
     case "NO_AUTH":
-      return new Refused("denied", "The ACL does not allow this. Another login may.");
+      return new Refused("denied", "The ACL does not allow this. Try other credentials.");
     case "NODE_EXISTS":
       return new Refused("conflict", "This znode exists already.");
     case "NOT_EMPTY":
@@ -63,7 +63,7 @@ export function refusalOf(error: unknown): Refused {
       return new Refused("denied", "A quota would be exceeded.");
     case "AUTH_FAILED":
     case "AUTH_REQUIRED":
-      return new Refused("login", "This server wants a login before anything else.");
+      return new Refused("login", "This server requires authentication.");
     case "NOT_READ_ONLY":
       return new Refused("not serving", "This server is read-only at the moment: it has lost its quorum.");
     case "CONNECTION_LOSS":

@@ -179,7 +179,7 @@ async function orConflict<T>(
 function allow(port: ConsolePort, path: string, what: keyof typeof PERMISSION, identities: Identities): void {
   found(port.znode(path));
   if (!port.permits(path, PERMISSION[what], identities))
-    throw new Refused("denied", `The ACL of ${path} does not allow this. Another login may.`);
+    throw new Refused("denied", `The ACL of ${path} does not allow this. Try other credentials.`);
 }
 
 function found<T>(value: T | undefined): T {

@@ -125,10 +125,10 @@ export class Visitors {
 /** Throws unless the visitor may do what affects other clients. */
 export function demandOperator(port: AdminPort, visitor: Visitor, address: string): void {
   const { credentials } = visitor;
-  if (credentials === undefined) throw new Refused("login", "This needs a login.");
+  if (credentials === undefined) throw new Refused("login", "This requires authentication.");
   const permit = port.authorize("digest", credentials, address);
   if (permit !== "granted")
-    throw new Refused("denied", "This needs a login that may do everything at the root (cdrwa in the ACL of /).");
+    throw new Refused("denied", "This requires credentials with all permissions on the root (cdrwa in the ACL of /).");
 }
 
 interface Address {

@@ -37,7 +37,7 @@ export function* processSamples(): Generator<Sample> {
     ["jvm_memory_bytes_committed", heapTotal, rss - heapTotal],
     ["jvm_memory_bytes_max", heapMax, -1],
   ] as const) {
-    const help = "The same as ZooKeeper tells of its JVM, for its dashboards.";
+    const help = "Equivalent of ZooKeeper's JVM metric, for existing dashboards.";
     yield { name, type: "gauge", help, labels: 'area="heap"', value: heap };
     yield { name, type: "gauge", help, labels: 'area="nonheap"', value: nonheap };
   }

@@ -337,7 +337,7 @@ export class PersistentNode implements AsyncDisposable {
     else if (foreign === "replace") this.onReplaced(at, stat);
     // The watch fires when an ephemeral has gone.
     else if (!isEphemeral(stat))
-      throw new CoordinationError("NODE_EXISTS", `${at} is there and is not an ephemeral`, { path: at });
+      throw new CoordinationError("NODE_EXISTS", `${at} exists and is not an ephemeral`, { path: at });
   }
 
   /** Replaces the znode in one transaction, so that a node that keeps the other one does not find the path free. */

@@ -65,7 +65,7 @@ function parseAddress(peer: string): (MemberAddress & { readonly role: Role | un
   const peerPort = portOf(first);
   const electionPort = portOf(second);
   if (second === undefined) {
-    return "needs two ports, HOST:PORT:PORT, as ZooKeeper does; servers use the first for everything, and clients are told both";
+    return "needs two ports, HOST:PORT:PORT, as ZooKeeper does; servers use the first for everything, and both are reported to clients";
   }
   if (peerPort === undefined || electionPort === undefined) return "needs ports from 1 to 65535";
   const name = unbracketed(host);

@@ -462,7 +462,7 @@ export class PeerMesh implements PeerNetwork {
   // ── Opening ────────────────────────────────────────────────────────────────────────────────────────────────
 
   private open({ sid, member, route }: Peer, plane: Plane): PeerConnection {
-    if (member === undefined) throw new Error(`nobody knows where server ${sid} is`);
+    if (member === undefined) throw new Error(`the address of server ${sid} is unknown`);
     const { host, peerPort } = addressesOf(member)[route] ?? member;
     const socket = connectSocket({
       host,

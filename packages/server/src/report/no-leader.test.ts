@@ -41,7 +41,7 @@ describe("a server without a leader", () => {
 
   it("waits for the other old disks while their servers are away", () => {
     const text = why({ missing: [3], lostDisks: [{ sid: 2 }] });
-    expect(text).toMatch(/server 2 is gone.* no connection to server 3\..*majority of the old disks is there\.$/);
+    expect(text).toMatch(/server 2 is gone.* no connection to server 3\..*majority of the old disks is back\.$/);
   });
 
   it("says every step of a new beginning, also where it knows of no old disk", () => {

@@ -25,7 +25,7 @@ export function whyNoLeader(
     missing.length === 0 ? "" : ` There is no connection to server ${missing.join(", ")}.${sinceWhen(missing, times)}`;
   const lost = lostDisks.map(({ sid }) => sid);
   if (lost.length > 0) {
-    const disks = ` The data of server ${lost.join(", ")} is gone: another disk is there in its place.`;
+    const disks = ` The data of server ${lost.join(", ")} is gone: its disk was replaced.`;
     const membership = new Membership(configurations);
     const isWhole = (sid: number) => !lost.includes(sid);
     const help = membership.isQuorum((sid) => isWhole(sid) && !missing.includes(sid))
@@ -35,7 +35,7 @@ export function whyNoLeader(
         : remedy(membership.voters.filter(isWhole));
     return `${nobodyLeads}${disks}${absent}${help}`;
   }
-  const news = belongs ? nobodyLeads : "A new ensemble begins when all its voters have been there once.";
+  const news = belongs ? nobodyLeads : "A new ensemble begins when all its voters have connected once.";
   return `${news}${absent}${missing.length === 0 ? ELECTS : START}`;
 }
 
@@ -50,15 +50,15 @@ function sinceWhen(missing: readonly number[], { startedMs, parted }: Times): st
 
 const START =
   " Start the missing servers. If one is running, check that the first port of its server line is reachable, and look for PEER_REJECTED in both logs.";
-const ELECTS = " All voters are connected. If they elect nobody within seconds, read their logs.";
+const ELECTS = " All voters are connected. If no leader is elected within seconds, check their logs.";
 const COMES = " It comes back from the others, which have a majority.";
-const WAITS = " Clients are served again when a majority of the old disks is there.";
+const WAITS = " Service resumes when a majority of the old disks is back.";
 
 /** @param left - The voters whose data is there. */
 function remedy(left: readonly number[]): string {
   const source = left.length === 0 ? "a server that has any" : `server ${left.join(" or ")}`;
   return (
-    " A majority is lost, and writes may be lost with it, so nobody goes on by itself. Put the old disks back. Or stop all servers and begin " +
+    " A majority is lost, and writes may be lost with it, so there is no automatic recovery. Put the old disks back. Or stop all servers and begin " +
     `again with the data of ${source}: "rookery backup last.backup --data-dir ITS-DIRECTORY", then "rookery restore last.backup ` +
     `--data-dir NEW-DIRECTORY --myid ${left.length === 1 ? left[0] : "ITS-ID"}". Start that server with NEW-DIRECTORY, and each other one with a new ` +
     "directory that holds only its myid and an empty file initialize." +
