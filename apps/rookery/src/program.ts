@@ -123,9 +123,7 @@ function addDev(program: Command, done: (code: number) => void): void {
         .argParser(numberBetween(1, CLIENT_PORT_MAX)),
     )
     .addOption(
-      new Option("-d, --data-dir <dir>", "parent directory of the servers' data directories").default(
-        "./rookery-dev",
-      ),
+      new Option("-d, --data-dir <dir>", "parent directory of the servers' data directories").default("./rookery-dev"),
     )
     .addOption(new Option("--fresh", "discard the existing data and start with empty servers"))
     .addHelpText("after", DEV_NOTES)

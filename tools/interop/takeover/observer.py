@@ -9,7 +9,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from urllib.request import urlopen
 
-from hosts import JARS, TIMEOUT, ROOKERY, expect, until, word
+from hosts import JARS, ROOKERY, TIMEOUT, expect, until, word
 from kazoo.exceptions import BadArgumentsError, BadVersionError, NoAuthError, RolledBackError, RuntimeInconsistency
 from kazoo.security import make_acl, make_digest_acl
 from load import Load, close, connect, everything

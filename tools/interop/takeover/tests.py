@@ -13,7 +13,7 @@ import applications  # noqa: F401 (its tests are among these)
 import cuts  # noqa: F401 (its tests are among these)
 import observer  # noqa: F401 (its tests are among these)
 import restarts  # noqa: F401 (its tests are among these)
-from hosts import JARS, CREDENTIALS, TIMEOUT, ROOKERY, expect, until, word
+from hosts import CREDENTIALS, JARS, ROOKERY, TIMEOUT, expect, until, word
 from load import Load, close, connect, everything, fill
 from plan import SEED, WORK, ensemble_of, run, secured, test
 
@@ -382,7 +382,7 @@ def by_hand():
             for host in ensemble.hosts:
                 host.kill_zookeeper()
             ensemble[1].serve()
-            expect(ensemble[1].rookery.wait(TIMEOUT) == 3 and "rookery import" in ensemble[1].output(), "without a cutover zxid it is refused")
+            expect(ensemble[1].rookery.wait(TIMEOUT) == 3 and "rookery import" in ensemble[1].output(), "it needs a cutover zxid")
             ensemble.start()
             first, second, third = ensemble.followers() + [ensemble.leader()]
             third.serve()

@@ -29,7 +29,10 @@ describe("rookery takeover observe", () => {
   it.each([{ clientPort: 2182 }, { secureClientPort: 2883 }, { clientPort: 3881 }, { adminPort: 8080 }])(
     "refuses a port of ZooKeeper's: %o",
     async (ports) => {
-      expect(await observed(() => ports)).toEqual({ code: 2, output: expect.stringContaining("is configured for ZooKeeper") });
+      expect(await observed(() => ports)).toEqual({
+        code: 2,
+        output: expect.stringContaining("is configured for ZooKeeper"),
+      });
     },
   );
 
