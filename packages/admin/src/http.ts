@@ -33,7 +33,11 @@ export interface HttpServer {
  * Rejects with the system's error if it cannot listen on the port.
  * @param onInsecure - Called for each connection without TLS on a port that offers it.
  */
-export async function serveHttp(app: Hono<AdminEnv>, options: HttpOptions, onInsecure: () => void = () => {}): Promise<HttpServer> {
+export async function serveHttp(
+  app: Hono<AdminEnv>,
+  options: HttpOptions,
+  onInsecure: () => void = () => {},
+): Promise<HttpServer> {
   const listener = getRequestListener(app.fetch as Parameters<typeof getRequestListener>[0], {
     overrideGlobalObjects: false,
     // HTTP/1.0 needs no Host header, and load balancers send none.

@@ -30,7 +30,10 @@ export async function startAdminServer(given: Partial<AdminOptions> = {}): Promi
   const attached = newAttached();
   const { app, console } = makeApp(options, attached, () => performance.now());
   try {
-    const server = withMember(await serveHttp(app, options, () => attached.port?.count("insecureConnections")), attached);
+    const server = withMember(
+      await serveHttp(app, options, () => attached.port?.count("insecureConnections")),
+      attached,
+    );
     return {
       ...server,
       detach(stage) {

@@ -138,7 +138,12 @@ export interface ConfigurationFacts {
 }
 
 /** What may become of the admin commands `snapshot` and `restore`: they fail, or come too soon after the last one. */
-export type AdminEvent = "snapshotErrors" | "snapshotsLimited" | "restoreErrors" | "restoresLimited" | "insecureConnections";
+export type AdminEvent =
+  | "snapshotErrors"
+  | "snapshotsLimited"
+  | "restoreErrors"
+  | "restoresLimited"
+  | "insecureConnections";
 
 /** Which ensemble a server belongs to, and the one-time permit to bootstrap one. */
 export interface ClusterPort {
