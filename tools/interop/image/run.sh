@@ -49,7 +49,7 @@ alone() {
   {
     flock 9
     quietly compose up --detach
-    until compose logs moved 2>&1 | has -E 'this one waits|listens'; do on moved true; done
+    until compose logs moved 2>&1 | has -E 'has locked|listen'; do on moved true; done
     [ ! -e "$WORK/alone/data/meta" ]
   } 9<"$WORK/alone/data/take-over.lock"
   right "a container waits while another takes the volume over"
