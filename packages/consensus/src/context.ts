@@ -123,7 +123,7 @@ export class Context {
     return this.effects;
   }
 
-  /** This member's vote for itself, if it stands. Among equal logs, a fit member ranks before an unfit one (§6). */
+  /** This member's vote for itself, if it stands. Among equal logs, a healthy member ranks before an unhealthy one (§6). */
   get vote(): Vote {
     const { epoch, counter } = this.log.last;
     // mutation: unhealthy-priority

@@ -148,5 +148,5 @@ it("answers a new leader's probe although an entry of the old leader never fitte
   const entries = [{ ...at(6), kind: ENTRY.transaction, payload: new Uint8Array(LOG_BYTES) }];
   expect(space.admit({ ...probe, prev: at(5), entries })?.entries).toEqual([]);
   expect(space.admit(probe)).toBeUndefined();
-  expect(space.admit({ ...probe, epoch: 2 })).toBeDefined();
+  expect(space.admit({ ...probe, epoch: 2 })).toEqual({ ...probe, epoch: 2 });
 });
