@@ -7,16 +7,16 @@ import { fileURLToPath } from "node:url";
 const { resolve } = createRequire(import.meta.url);
 const source = fileURLToPath(new URL("src/peer/gen/transaction.d.ts", import.meta.url));
 
-/** @param {string} folder where the other declarations expect them */
-export async function writeGeneratedTypes(folder) {
-  await mkdir(folder, { recursive: true });
+/** @param {string} directory where the other declarations expect them */
+export async function writeGeneratedTypes(directory) {
+  await mkdir(directory, { recursive: true });
   const bundled = (await readFile(source, "utf8"))
     .replace('import * as $protobuf from "protobufjs/minimal.js";', 'import type * as $protobuf from "./protobuf.js";')
     .replace('import Long = require("long");', 'import type { Long } from "./long.js";');
   if (/from "protobufjs|require\(/.test(bundled)) throw new Error("transaction.d.ts imports what is not installed");
-  await writeFile(join(folder, "transaction.d.ts"), bundled);
-  await writeFile(join(folder, "protobuf.d.ts"), PROTOBUF_TYPES);
-  await cp(join(dirname(resolve("long")), "..", "types.d.ts"), join(folder, "long.d.ts"));
+  await writeFile(join(directory, "transaction.d.ts"), bundled);
+  await writeFile(join(directory, "protobuf.d.ts"), PROTOBUF_TYPES);
+  await cp(join(dirname(resolve("long")), "..", "types.d.ts"), join(directory, "long.d.ts"));
 }
 
 /** What the generated declarations name of protobufjs. */

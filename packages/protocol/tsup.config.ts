@@ -19,8 +19,8 @@ export default defineConfig({
     // The generated code's declarations are written by its generator; tsc refers to them and does not copy them.
     await writeGeneratedTypes("dist/peer/gen");
     const licenses = BUNDLED.map(async (name) => {
-      const folder = name === "long" ? join(dirname(resolve("long")), "..") : dirname(resolve("protobufjs"));
-      return `${name}\n\n${await readFile(join(folder, "LICENSE"), "utf8")}`;
+      const directory = name === "long" ? join(dirname(resolve("long")), "..") : dirname(resolve("protobufjs"));
+      return `${name}\n\n${await readFile(join(directory, "LICENSE"), "utf8")}`;
     });
     await writeFile("dist/peer/LICENSES.txt", (await Promise.all(licenses)).join("\n\n"));
   },

@@ -18,11 +18,11 @@ rmSync(out, { recursive: true, force: true });
 
 /** Our packages by the names that import them, each with its source. */
 const sources = new Map(
-  readdirSync("packages").flatMap((folder) => {
-    const { name, exports } = JSON.parse(readFileSync(join("packages", folder, "package.json"), "utf8"));
+  readdirSync("packages").flatMap((directory) => {
+    const { name, exports } = JSON.parse(readFileSync(join("packages", directory, "package.json"), "utf8"));
     return Object.entries(exports)
       .filter(([, conditions]) => conditions["@rookery/source"] !== undefined)
-      .map(([path, conditions]) => [name + path.slice(1), join("packages", folder, conditions["@rookery/source"])]);
+      .map(([path, conditions]) => [name + path.slice(1), join("packages", directory, conditions["@rookery/source"])]);
   }),
 );
 
@@ -94,8 +94,8 @@ function installForGlobal() {
   const { npm_config_global, npm_config_global_prefix = "", npm_execpath = "", _PACOTE_NO_PREPARE_ } = process.env;
   if (npm_config_global !== "true") return;
   if (_PACOTE_NO_PREPARE_) process.exit(0);
-  const folder = process.platform === "win32" ? "node_modules" : "lib/node_modules";
-  rmSync(join(npm_config_global_prefix, folder, "rookery-workspace"), { force: true });
+  const directory = process.platform === "win32" ? "node_modules" : "lib/node_modules";
+  rmSync(join(npm_config_global_prefix, directory, "rookery-workspace"), { force: true });
   const flags = ["--global=false", "--ignore-scripts", "--include=dev", "--no-save", "--no-audit", "--no-fund"];
   execFileSync(process.execPath, [npm_execpath, "install", ...flags], { stdio: "inherit" });
 }
@@ -103,10 +103,10 @@ function installForGlobal() {
 /**
  * The console's page, which vite builds otherwise.
  *
- * @param {string} folder
+ * @param {string} directory
  */
-async function buildConsole(folder) {
-  const assets = join(folder, "assets");
+async function buildConsole(directory) {
+  const assets = join(directory, "assets");
   await build({
     ...{ bundle: true, minify: true, format: "esm", target: "es2022", logLevel: "warning" },
     ...{ jsx: "automatic", jsxImportSource: "preact", alias: options.alias },
@@ -121,12 +121,12 @@ async function buildConsole(folder) {
     .replace("/src/icon.svg", built(".svg"))
     .replace("/src/main.tsx", built(".js"))
     .replace("</head>", `<link rel="stylesheet" href="${built(".css")}" /></head>`);
-  writeFileSync(join(folder, "index.html"), page);
+  writeFileSync(join(directory, "index.html"), page);
 }
 
-/** @param {string} folder @returns {string[]} */
-function filesBelow(folder) {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? filesBelow(join(folder, entry.name)) : [join(folder, entry.name)],
+/** @param {string} directory @returns {string[]} */
+function filesBelow(directory) {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? filesBelow(join(directory, entry.name)) : [join(directory, entry.name)],
   );
 }

@@ -4,7 +4,7 @@ set -euo pipefail
 
 interop=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 repo=$(cd "$interop/../.." && pwd)
-# Every tool of this repository passes over folders of this name.
+# Every tool of this repository passes over directories of this name.
 cache=$interop/temp
 # shellcheck disable=SC2034 # read by the suites
 zookeeper_version=3.9.5
@@ -96,7 +96,7 @@ need_c_client() {
 # Apache's jars, as pom.xml lists them.
 fetch_jars() { fetch_by_maven "$interop/pom.xml" "$INTEROP_JARS"; }
 
-# fetch_by_maven <pom.xml> <folder>: the jars that it lists.
+# fetch_by_maven <pom.xml> <directory>: the jars that it lists.
 fetch_by_maven() {
   local stamp said
   stamp=$2/.$(cksum <"$1" | tr -d ' ')

@@ -52,11 +52,11 @@ export class Lane {
   send(): void {
     if (this.#stopped) return;
     const now = performance.now();
-    const room = this.#depth - this.#unanswered;
+    const capacity = this.#depth - this.#unanswered;
     const schedule = this.#schedule;
     const due =
-      schedule === undefined ? room : Math.floor((now - schedule.startsAt) / schedule.every) + 1 - this.#scheduled;
-    const count = Math.min(room, due);
+      schedule === undefined ? capacity : Math.floor((now - schedule.startsAt) / schedule.every) + 1 - this.#scheduled;
+    const count = Math.min(capacity, due);
     if (count <= 0) return;
     let place = (this.#oldest + this.#unanswered) % this.#depth;
     for (let i = 0; i < count; i++) {

@@ -11,7 +11,7 @@ export interface Container {
   readonly memory: string;
   fullHostname(): string;
   read(path: string): string;
-  list(folder: string): readonly string[];
+  list(directory: string): readonly string[];
 }
 
 /** A line of zoo.cfg. One without a value is left out, and a later one wins. */
@@ -83,8 +83,8 @@ export function idOf(name: string, text: string | undefined): string | undefined
 }
 
 /** The directory, if it is on a volume. A state is of no use without its log, so the log never goes to a directory that ends with the container. */
-export function ifKept({ volumes }: Container, folder: string): string | undefined {
-  return volumes.some((volume) => `${folder}/`.startsWith(`${volume}/`)) ? folder : undefined;
+export function ifKept({ volumes }: Container, directory: string): string | undefined {
+  return volumes.some((volume) => `${directory}/`.startsWith(`${volume}/`)) ? directory : undefined;
 }
 
 /** The mount points in /proc/self/mountinfo, without the volumes that a runtime makes unasked. Their names are 64 hexadecimal digits. */

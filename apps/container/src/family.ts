@@ -29,8 +29,8 @@ export function familyOf(called: string, { variables, volumes }: Container): Fam
   if (Object.hasOwn(FAMILIES, said)) return said as Family;
   if (said !== "any")
     throw new Refusal(`ZOO_IMAGE must be one of ${Object.keys(FAMILIES).join(", ")}, but is ${JSON.stringify(said)}`);
-  const counts = SIGNS.map(([family, names, folders]) => {
-    return { family, count: variables.names(names).length + (volumes.some((each) => folders.test(each)) ? 2 : 0) };
+  const counts = SIGNS.map(([family, names, directories]) => {
+    return { family, count: variables.names(names).length + (volumes.some((each) => directories.test(each)) ? 2 : 0) };
   });
   return counts.reduce((best, each) => (each.count > best.count ? each : best)).family;
 }

@@ -1,5 +1,5 @@
 /**
- * The image's entrypoint runs this before a server: `main.js FAMILY CONF_FOLDER MEMORY_FOLDER`. It writes zoo.cfg and myid, and takes over
+ * The image's entrypoint runs this before a server: `main.js FAMILY CONF_DIRECTORY MEMORY_DIRECTORY`. It writes zoo.cfg and myid, and takes over
  * ZooKeeper's data. The server checks the values.
  */
 
@@ -23,7 +23,7 @@ try {
     memory,
     fullHostname: () => execFileSync("hostname", ["--fqdn"], { encoding: "utf8" }).trim(),
     read,
-    list: (folder) => readdirSync(folder),
+    list: (directory) => readdirSync(directory),
   });
 } catch (error) {
   const { code, message } = error as NodeJS.ErrnoException;
@@ -57,7 +57,7 @@ function prepare(container: Container): void {
   }
   if (existsSync(join(dataDir, "version-2"))) lockUntilExit(join(dataDir, "take-over.lock"));
   const dataLogDir = variables.get("ROOKERY_DATA_LOG_DIR") ?? valueIn(text, "dataLogDir");
-  const logDirs = [dataLogDir, valueIn(text, "dataLogDir") ?? "/datalog"].flatMap((folder) => folder ?? []);
+  const logDirs = [dataLogDir, valueIn(text, "dataLogDir") ?? "/datalog"].flatMap((directory) => directory ?? []);
   const hasLogin = ["credentials", "login"].some(
     (name) =>
       (variables.get(`ROOKERY_TAKEOVER_${name.toUpperCase()}`) ?? valueIn(text, `takeover.${name}`)) !== undefined,

@@ -6,9 +6,9 @@ import { createAuthority, issue, keyPkcs12, readKeyStore, toPem } from "@rookery
 import { afterAll, expect, it } from "vitest";
 import { importIntoStore } from "./store-import.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "rookery-"));
-afterAll(() => rmSync(folder, { recursive: true }));
-const at = (name: string) => join(folder, name);
+const directory = mkdtempSync(join(tmpdir(), "rookery-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+const at = (name: string) => join(directory, name);
 const days = { from: new Date("2020-01-01"), to: new Date("2040-01-01") };
 const root = createAuthority({ commonName: "root", ...days });
 const own = issue(root, { commonName: "own", ...days });

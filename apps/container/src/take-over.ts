@@ -1,5 +1,5 @@
 /**
- * Takes over a volume on which ZooKeeper has its data. ZooKeeper's files are only read. A server refuses the folder until `log` is in it,
+ * Takes over a volume on which ZooKeeper has its data. ZooKeeper's files are only read. A server refuses the directory until `log` is in it,
  * so that name comes last, and a start that was cut off begins anew. The volume of an ensemble that goes on is left to `rookery serve`.
  */
 import {
@@ -22,7 +22,7 @@ export interface Volume {
   readonly dataDir: string;
   /** As the server's settings have it. */
   readonly dataLogDir: string | undefined;
-  /** The folders in which ZooKeeper may have had its log. */
+  /** The directories in which ZooKeeper may have had its log. */
   readonly logDirs: readonly string[];
   readonly myid: string;
   /** The server whose data counts. Undefined if nobody has said which of an ensemble that is. */
@@ -47,7 +47,7 @@ export function takeOver(volume: Volume, rookery: (words: readonly string[]) => 
     if (!isGivenUp(volume)) return;
     rookery(["takeover", "finish", "--here"]);
   }
-  const logDir = [...logDirs, dataDir].find((folder) => logsIn(folder).length > 0);
+  const logDir = [...logDirs, dataDir].find((directory) => logsIn(directory).length > 0);
   const logs = logDir === undefined ? [] : logsIn(logDir);
   if (logs.includes(FENCE)) return;
   const names = readdirSync(dataDir);
@@ -117,7 +117,7 @@ function refuseUnlessItRolls({ dataDir, dataLogDir = dataDir, hasLogin }: Volume
         "Or stop all its servers, and give all new ones ZOO_IMPORT_FROM=N, where N is the server that led last",
     );
   }
-  // ZooKeeper makes the folder at its start, and a log only with the first write.
+  // ZooKeeper makes the directory at its start, and a log only with the first write.
   const isUnwritten = logDir === undefined && dataLogDir !== dataDir && existsSync(join(dataLogDir, "version-2"));
   // The next server would lack its log, too. By then ZooKeeper would have lost its majority.
   if (logDir !== dataLogDir && !isUnwritten) {
@@ -127,13 +127,13 @@ function refuseUnlessItRolls({ dataDir, dataLogDir = dataDir, hasLogin }: Volume
   }
 }
 
-function logsIn(folder: string): readonly string[] {
-  const own = join(folder, "version-2");
+function logsIn(directory: string): readonly string[] {
+  const own = join(directory, "version-2");
   return existsSync(own) ? readdirSync(own).filter((name) => name.startsWith("log.")) : [];
 }
 
-function sync(folder: string): void {
-  const descriptor = openSync(folder, "r");
+function sync(directory: string): void {
+  const descriptor = openSync(directory, "r");
   try {
     fsyncSync(descriptor);
   } finally {

@@ -5,10 +5,10 @@ import { documentOf, type Page, readSite, type Sources } from "./site.ts";
 
 /** A repository with these files alone. */
 function sourcesOf(files: Readonly<Record<string, string>>): Sources {
-  const namesIn = (folder: string) =>
+  const namesIn = (directory: string) =>
     Object.keys(files)
-      .filter((path) => path.startsWith(`${folder}/`))
-      .map((path) => path.slice(folder.length + 1));
+      .filter((path) => path.startsWith(`${directory}/`))
+      .map((path) => path.slice(directory.length + 1));
   return {
     read: (path) => (files[path] === undefined ? undefined : Buffer.from(files[path])),
     list: (path) => (namesIn(path).length === 0 ? undefined : namesIn(path)),
@@ -67,7 +67,7 @@ describe("a page of the site", () => {
     expect(site.pages[0]?.sections.map(({ id }) => id)).toEqual(["a", "item"]);
   });
 
-  it("lists what is in a folder that has no README", () => {
+  it("lists what is in a directory that has no README", () => {
     const site = readSite(sourcesOf({ [index]: "# A\n\n[logs](../logs)", "apps/docs/logs/one.txt": "1" }));
     expect(site.dead).toEqual([]);
     expect(documentOf(site, site.pages[1] as Page)).toContain('<a href="one.txt">one.txt</a>');

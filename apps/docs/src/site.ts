@@ -8,9 +8,9 @@ import { settingsAsSections } from "./references/settings.ts";
 import type { Entry } from "./search.ts";
 
 export interface Sources {
-  /** A file of the repository; undefined when there is none, or when it is a folder. */
+  /** A file of the repository; undefined when there is none, or when it is a directory. */
   read(path: string): Buffer | undefined;
-  /** What is in a folder; undefined when there is none. */
+  /** What is in a directory; undefined when there is none. */
   list(path: string): readonly string[] | undefined;
 }
 
@@ -72,15 +72,15 @@ export function readSite(sources: Sources, generated: Readonly<Record<string, st
   return { pages, files, dead };
 }
 
-/** A folder stands for its README, or for a list of what is in it. */
+/** A directory stands for its README, or for a list of what is in it. */
 function pathOf(path: string, sources: Sources): string | undefined {
   if (sources.read(path) !== undefined) return path;
   return sources.list(path) && posix.join(path, "README.md");
 }
 
-function listingOf(folder: string, sources: Sources): string {
-  const names = sources.list(folder) ?? [];
-  return `# ${folder}\n\n${names.map((name) => `- [${name}](${encodeURI(name)})`).join("\n")}\n`;
+function listingOf(directory: string, sources: Sources): string {
+  const names = sources.list(directory) ?? [];
+  return `# ${directory}\n\n${names.map((name) => `- [${name}](${encodeURI(name)})`).join("\n")}\n`;
 }
 
 function urlOf(source: string): string {

@@ -14,7 +14,7 @@ export function holdsData(directory: string): boolean {
 }
 
 /** The directory in which `@rookery/takeover` keeps its stage. */
-export const TAKEOVER_FOLDER = "takeover";
+export const TAKEOVER_DIRECTORY = "takeover";
 /** The directory belongs to a ZooKeeper server, or to a takeover of one. */
 export const TAKEOVER = Symbol("takeover");
 
@@ -22,7 +22,7 @@ export const TAKEOVER = Symbol("takeover");
  * Why the directory cannot be used, and what to do. Undefined if it can.
  * @param hasFile - Whether a file gives the settings. Without ZooKeeper's own, its server's address is unknown.
  */
-export async function prepareFolder(
+export async function prepareDirectory(
   directory: string,
   make: boolean,
   hasFile = false,
@@ -36,7 +36,7 @@ export async function prepareFolder(
     if (names.includes(DRAFT)) {
       return `The data directory ${directory} contains an unfinished restore or import (${DRAFT}).\nRun that command again to start over, or remove everything except myid.`;
     }
-    if (existsSync(join(directory, TAKEOVER_FOLDER, "stage.json"))) return TAKEOVER;
+    if (existsSync(join(directory, TAKEOVER_DIRECTORY, "stage.json"))) return TAKEOVER;
     // ZooKeeper may have a directory called log there, too. The image writes taken-over, also for a server that begins empty.
     const isOurs =
       ["log", "log.moved"].some((name) => names.includes(name)) &&

@@ -4,13 +4,13 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { openEngine } from "./engine.ts";
 
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
 });
 
-const open = (name?: string) => openEngine(name, { folder, tables: ["t"] });
+const open = (name?: string) => openEngine(name, { folder: directory, tables: ["t"] });
 
 describe("the storage engine of a data directory", () => {
   it("is the default one unless another is named, and no other opens it later", async () => {
@@ -23,7 +23,7 @@ describe("the storage engine of a data directory", () => {
   });
 
   it("may come from a file, and is remembered", async () => {
-    const file = join(folder, "mine.mjs");
+    const file = join(directory, "mine.mjs");
     writeFileSync(file, "export const openEngine = async ({ tables }) => ({ tables });\n");
     expect(await open(file)).toEqual({ tables: ["t"] });
     await expect(open()).rejects.toMatchObject({ message: expect.stringContaining(`Set storageEngine=${file}`) });
@@ -33,28 +33,28 @@ describe("the storage engine of a data directory", () => {
     const before = process.cwd();
     onTestFinished(() => process.chdir(before));
     for (const name of ["one", "two"]) {
-      mkdirSync(join(folder, name));
-      writeFileSync(join(folder, name, "mine.mjs"), `export const openEngine = async () => "${name}";\n`);
+      mkdirSync(join(directory, name));
+      writeFileSync(join(directory, name, "mine.mjs"), `export const openEngine = async () => "${name}";\n`);
     }
-    process.chdir(join(folder, "one"));
+    process.chdir(join(directory, "one"));
     expect(await open("./mine.mjs")).toBe("one");
-    process.chdir(join(folder, "two"));
+    process.chdir(join(directory, "two"));
     expect(await open("./mine.mjs")).toBe("one");
-    process.chdir(folder);
+    process.chdir(directory);
     expect(await open("./mine.mjs")).toBe("one");
-    await expect(open("./two/mine.mjs")).rejects.toThrow(`Set storageEngine=${join(folder, "one", "mine.mjs")}`);
-    rmSync(join(folder, "one"), { recursive: true });
+    await expect(open("./two/mine.mjs")).rejects.toThrow(`Set storageEngine=${join(directory, "one", "mine.mjs")}`);
+    rmSync(join(directory, "one"), { recursive: true });
     expect(await open("./two/mine.mjs")).toBe("two");
   });
 
   it("is found where an earlier version remembered its path as it was written", async () => {
-    const file = join(folder, "mine.mjs");
+    const file = join(directory, "mine.mjs");
     writeFileSync(file, 'export const openEngine = async () => "mine";\n');
     for (const written of ["./mine.mjs", "../mine.mjs"]) {
-      writeFileSync(join(folder, "engine"), `${written}\n`);
-      await expect(open(join(folder, "other.mjs"))).rejects.toThrow(`Set storageEngine=${written}`);
+      writeFileSync(join(directory, "engine"), `${written}\n`);
+      await expect(open(join(directory, "other.mjs"))).rejects.toThrow(`Set storageEngine=${written}`);
       expect(await open(file)).toBe("mine");
-      expect(readFileSync(join(folder, "engine"), "utf8")).toBe(`${file}\n`);
+      expect(readFileSync(join(directory, "engine"), "utf8")).toBe(`${file}\n`);
     }
   });
 
@@ -63,7 +63,7 @@ describe("the storage engine of a data directory", () => {
       code: "UNUSABLE",
       message: expect.stringContaining("npm install no-such-engine"),
     });
-    const file = join(folder, "empty.mjs");
+    const file = join(directory, "empty.mjs");
     writeFileSync(file, "export {};\n");
     await expect(open(file)).rejects.toThrow("exports no function openEngine");
   });

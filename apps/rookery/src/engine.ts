@@ -21,19 +21,19 @@ export async function openEngine(
   storageEngine: string | undefined,
   options: EngineOptions & Readonly<Record<string, unknown>>,
 ): Promise<StorageEngine> {
-  const { folder } = options;
+  const { folder: directory } = options;
   const wanted = storageEngine ?? DEFAULT_ENGINE;
-  const owner = ownerOf(folder);
+  const owner = ownerOf(directory);
   const name = engineFor(wanted, owner);
   if (name === undefined) {
     throw new StorageError(
       "UNUSABLE",
-      `${folder} was written by the storage engine ${owner}, and storageEngine is ${wanted}. Nothing was changed. ` +
+      `${directory} was written by the storage engine ${owner}, and storageEngine is ${wanted}. Nothing was changed. ` +
         `Set storageEngine=${owner}, or choose an empty directory and move the data with rookery backup and restore.`,
     );
   }
   const module = await load(name);
-  if (name !== DEFAULT_ENGINE && name !== owner) await replaceFile(join(folder, NAME_FILE), `${name}\n`);
+  if (name !== DEFAULT_ENGINE && name !== owner) await replaceFile(join(directory, NAME_FILE), `${name}\n`);
   return module.openEngine(options);
 }
 
@@ -43,7 +43,7 @@ export async function openEngine(
  * @param owner - The engine that the directory belongs to.
  */
 export async function readEngine(owner: string, options: EngineOptions): Promise<StorageEngine> {
-  const { folder } = options;
+  const { folder: directory } = options;
   const module = await load(engineFor(owner, owner) as string);
   if (module.readEngine !== undefined) return module.readEngine(options);
   const copy = await mkdtemp(join(tmpdir(), "rookery-"));
@@ -52,7 +52,7 @@ export async function readEngine(owner: string, options: EngineOptions): Promise
     // A server that was killed leaves sockets behind, which cannot be copied.
     const isData = async (path: string): Promise<boolean> =>
       (await stat(path).catch(() => undefined))?.isSocket() === false;
-    await cp(folder, copy, { recursive: true, dereference: true, filter: isData, mode: constants.COPYFILE_FICLONE });
+    await cp(directory, copy, { recursive: true, dereference: true, filter: isData, mode: constants.COPYFILE_FICLONE });
     const engine = await module.openEngine({ ...options, folder: copy });
     const close = engine.close.bind(engine);
     return Object.assign(engine, { close: () => close().finally(remove) });
@@ -96,8 +96,8 @@ async function load(name: string): Promise<EnginePackage> {
 }
 
 /** The engine that a directory belongs to. Undefined if the directory has no data yet. */
-export function ownerOf(folder: string): string | undefined {
-  const file = join(folder, NAME_FILE);
+export function ownerOf(directory: string): string | undefined {
+  const file = join(directory, NAME_FILE);
   if (existsSync(file)) return readFileSync(file, "utf8").trim();
-  return existsSync(join(folder, "meta")) ? DEFAULT_ENGINE : undefined;
+  return existsSync(join(directory, "meta")) ? DEFAULT_ENGINE : undefined;
 }

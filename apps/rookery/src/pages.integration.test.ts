@@ -29,33 +29,33 @@ async function freePorts(): Promise<ReadonlyMap<number, number>> {
 async function run(
   scripts: readonly string[],
 ): Promise<{ readonly outputs: readonly string[]; readonly problem: string }> {
-  const folder = mkdtempSync(join(tmpdir(), "rookery-page-"));
-  mkdirSync(join(folder, "bin"));
-  mkdirSync(join(folder, "work"));
-  writeFileSync(join(folder, "bin", "rookery"), `#!/bin/sh\nexec "${process.execPath}" "${ROOKERY}" "$@"\n`);
-  chmodSync(join(folder, "bin", "rookery"), 0o755);
-  const steps = scripts.map((script, at) => `exec >"${folder}/${at}"\n${script}`).join("\n");
-  const env = { PATH: `${join(folder, "bin")}:${process.env.PATH}`, HOME: folder, NO_COLOR: "1" };
+  const directory = mkdtempSync(join(tmpdir(), "rookery-page-"));
+  mkdirSync(join(directory, "bin"));
+  mkdirSync(join(directory, "work"));
+  writeFileSync(join(directory, "bin", "rookery"), `#!/bin/sh\nexec "${process.execPath}" "${ROOKERY}" "$@"\n`);
+  chmodSync(join(directory, "bin", "rookery"), 0o755);
+  const steps = scripts.map((script, at) => `exec >"${directory}/${at}"\n${script}`).join("\n");
+  const env = { PATH: `${join(directory, "bin")}:${process.env.PATH}`, HOME: directory, NO_COLOR: "1" };
   // A process group of its own, so that servers in the background end with it.
   const script = start(["bash", "-euo", "pipefail", "-c", steps], {
-    cwd: join(folder, "work"),
+    cwd: join(directory, "work"),
     env,
     input: "",
     group: true,
   });
   onTestFinished(async () => {
     await script.kill();
-    removeDirectory(folder);
+    removeDirectory(directory);
   });
   script.child.once("exit", () => script.kill());
   // What a page waits for may never come.
   const late = await script.exit({ timeoutMs: LATE_MS }).then(
     () => "",
-    () => `not ended after ${LATE_MS} ms:\n${writtenTo(join(folder, "work"))}`,
+    () => `not ended after ${LATE_MS} ms:\n${writtenTo(join(directory, "work"))}`,
   );
   const outputs = scripts.map((_, at) => {
     try {
-      return readFileSync(join(folder, `${at}`), "utf8");
+      return readFileSync(join(directory, `${at}`), "utf8");
     } catch {
       return "";
     }
@@ -67,9 +67,9 @@ async function run(
 }
 
 /** What the page's programs have said so far, each in a file of its own. */
-function writtenTo(folder: string): string {
-  const files = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isFile());
-  return files.map(({ name }) => `${name}: ${readFileSync(join(folder, name), "utf8").slice(-500)}\n`).join("");
+function writtenTo(directory: string): string {
+  const files = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isFile());
+  return files.map(({ name }) => `${name}: ${readFileSync(join(directory, name), "utf8").slice(-500)}\n`).join("");
 }
 
 /** A page takes some ten seconds. A busy machine takes ten times as long as a quiet one. */

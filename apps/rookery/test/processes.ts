@@ -1,4 +1,4 @@
-/** For tests of the command as people run it: built, in a process and a folder of its own. */
+/** For tests of the command as people run it: built, in a process and a directory of its own. */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawnSync } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { connect } from "node:net";
@@ -26,7 +26,7 @@ export interface StartedDev {
 
 export interface Rookery {
   /** Where commands run; new for each test. */
-  readonly folder: string;
+  readonly directory: string;
   /** Runs a command to its end. */
   run(...words: Words): { readonly code: number | null; readonly out: string; readonly problem: string };
   /** Resolves when `rookery serve` has said where it listens. */
@@ -39,22 +39,22 @@ export interface Rookery {
 
 /** Builds the command once, and ends whatever a test has started. */
 export function useRookery(): Rookery {
-  let folder = "";
+  let directory = "";
   let children: Process[] = [];
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "rookery-"));
+    directory = mkdtempSync(join(tmpdir(), "rookery-"));
     children = [];
   });
 
   afterEach(async () => {
     await Promise.all(children.map((child) => child.kill()));
-    removeDirectory(folder);
+    removeDirectory(directory);
   });
 
   return {
-    get folder() {
-      return folder;
+    get directory() {
+      return directory;
     },
     run,
     start,
@@ -63,7 +63,7 @@ export function useRookery(): Rookery {
   };
 
   function launch(command: Command, env = sorted([]).env) {
-    const started = new Process(command, { cwd: folder, env });
+    const started = new Process(command, { cwd: directory, env });
     children.push(started);
     return { started, child: started.child, ended: started.ended.then(({ code, signal }) => ({ code, signal })) };
   }
@@ -75,7 +75,7 @@ export function useRookery(): Rookery {
 
   function run(...words: Words) {
     const { flags, env } = sorted(words);
-    const options = { cwd: folder, env: environment(env), timeout: 60_000 };
+    const options = { cwd: directory, env: environment(env), timeout: 60_000 };
     const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...flags], options);
     return { code: status, out: stdout.toString(), problem: stderr.toString() };
   }

@@ -15,7 +15,7 @@ export function guard(hosts: readonly string[], changes: (path: string) => boole
   return async (context, next) => {
     const { method, path } = context.req;
     const isQuestion = (method === "GET" || method === "HEAD") && !changes(path);
-    const why = objection({ get: (name) => context.req.header(name) }, !isQuestion, hosts);
+    const why = rejection({ get: (name) => context.req.header(name) }, !isQuestion, hosts);
     if (why === undefined) await next();
     else context.res = context.json({ error: why }, 403);
     const { headers } = context.res;
@@ -29,7 +29,7 @@ interface Headers {
 }
 
 /** Undefined if the request may pass, otherwise the reason why it may not. */
-function objection(headers: Headers, changes: boolean, hosts: readonly string[]): string | undefined {
+function rejection(headers: Headers, changes: boolean, hosts: readonly string[]): string | undefined {
   const has = (name: string) => (headers.get(name) ?? undefined) !== undefined;
   // Node's fetch sends the mode like a browser, but not the site. Every browser sends both, and no page can leave the site out.
   const isNode = has("sec-fetch-mode") && !has("sec-fetch-site");

@@ -8,11 +8,11 @@ import { BadSnapshotError } from "./index.ts";
 const root = { authorization: "digest root:secret" };
 
 it("gives the whole state away to who may do everything, once in a while", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "rookery-snapshot-"));
+  const directory = await mkdtemp(join(tmpdir(), "rookery-snapshot-"));
   let nowMs = performance.now();
   const clock = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
   try {
-    const path = join(folder, "snapshot.5");
+    const path = join(directory, "snapshot.5");
     await writeFile(path, "ZKSN…");
     const { ask, admin, server, command } = await run();
     expect(await ask("/commands/snapshot", { headers: root })).toMatchObject({ status: 503 });
@@ -32,7 +32,7 @@ it("gives the whole state away to who may do everything, once in a while", async
     expect(await command("monitor")).toMatchObject({ snapshot_error_count: 1, snapshot_rate_limited_count: 1 });
   } finally {
     clock.mockRestore();
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 });
 

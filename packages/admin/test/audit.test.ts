@@ -23,8 +23,8 @@ user=${SERVER_USER} operation=ephemeralZNodeDeletionOnSessionCloseOrExpire znode
 `;
 
 it("tells who changed what, as ZooKeeper does", async () => {
-  const folder = testDirectory();
-  const file = join(folder, "logs", "audit.log");
+  const directory = testDirectory();
+  const file = join(directory, "logs", "audit.log");
   const sink = await openAuditSink({ file, format: "text", fileBytesMax: 1 << 20, filesKept: 1 }, SILENT);
   const { connect, server } = await run({}, {}, sink);
   const client = await connect();
@@ -55,15 +55,15 @@ it("tells who changed what, as ZooKeeper does", async () => {
 });
 
 it("begins a new file when one is long, keeps as many as it is told, and writes JSON if asked", async () => {
-  const folder = testDirectory();
-  const file = join(folder, "audit.log");
+  const directory = testDirectory();
+  const file = join(directory, "audit.log");
   const event: AuditEvent = { user: "me", operation: "delete", znode: "/tab\tbed", result: "success" };
   const write = async () => {
     const sink = await openAuditSink({ file, format: "json", fileBytesMax: 100, filesKept: 2 }, SILENT);
     sink.write(event);
     sink.write(event);
     // Follows in the next file.
-    while (!(await readdir(folder)).includes("audit.log.1")) await new Promise((resolve) => setImmediate(resolve));
+    while (!(await readdir(directory)).includes("audit.log.1")) await new Promise((resolve) => setImmediate(resolve));
     await sink.close();
   };
   await write();

@@ -10,15 +10,15 @@ import { afterAll, describe, expect, it } from "vitest";
 import { startMetricsServer } from "../src/index.ts";
 import { run } from "./running.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "rookery-admin-tls-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "rookery-admin-tls-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 const validity = { from: new Date(Date.now() - 86_400_000), to: new Date(Date.now() + 86_400_000) };
 const authority = createAuthority({ commonName: "Trial", ...validity });
 const ca = toPem(authority.certificate);
 const own = pemPair(issue(authority, { commonName: "server", hosts: ["localhost", "127.0.0.1"], ...validity }));
 const caller = pemPair(issue(authority, { commonName: "prometheus", ...validity }));
 const stranger = pemPair(createAuthority({ commonName: "stranger", ...validity }));
-const [keyStore, trustStore] = [join(folder, "server.pem"), join(folder, "ca.pem")];
+const [keyStore, trustStore] = [join(directory, "server.pem"), join(directory, "ca.pem")];
 writeFileSync(keyStore, own.cert + own.key);
 writeFileSync(trustStore, ca);
 
@@ -89,6 +89,6 @@ describe("the admin port over TLS", () => {
 
   it("is not opened where nobody could have a good certificate", async () => {
     await expect(open({ trustStore: undefined, clientAuth: "need" })).rejects.toThrow("no trust store is configured");
-    await expect(open({ keyStore: join(folder, "none.pem") })).rejects.toThrow("it does not exist");
+    await expect(open({ keyStore: join(directory, "none.pem") })).rejects.toThrow("it does not exist");
   });
 });

@@ -141,7 +141,7 @@ export class Calls {
       this.settle(call, refused(call, refusal.failure));
       return;
     }
-    if (connection !== undefined && this.waitingCount === 0 && this.hasRoom(connection)) {
+    if (connection !== undefined && this.waitingCount === 0 && this.hasCapacity(connection)) {
       this.send(connection, call, this.options.requestBytesMax);
       return;
     }
@@ -162,7 +162,7 @@ export class Calls {
     this.onIdle = undefined;
   }
 
-  private hasRoom(connection: Connection): boolean {
+  private hasCapacity(connection: Connection): boolean {
     return this.inFlight.length < this.options.inFlightMax && !connection.congested;
   }
 
@@ -170,7 +170,7 @@ export class Calls {
   pump(): void {
     const { connection, waiting } = this;
     if (connection === undefined) return;
-    while (waiting.length > 0 && this.hasRoom(connection)) {
+    while (waiting.length > 0 && this.hasCapacity(connection)) {
       const call = waiting.shift() as Call;
       if (call.settled) continue;
       this.waitingCount--;

@@ -14,7 +14,7 @@ export class States {
   current: SessionState = "connecting";
   /** Changes that the listeners have not been notified of yet. */
   private readonly changes: [state: SessionState, previous: SessionState][] = [];
-  private isTelling = false;
+  private isNotifying = false;
 
   constructor() {
     this.events.setMaxListeners(0);
@@ -26,7 +26,7 @@ export class States {
     this.current = state;
     if (stateChanged.hasSubscribers) stateChanged.publish({ sessionId, state, previous });
     this.changes.push([state, previous]);
-    if (!this.isTelling) this.notify();
+    if (!this.isNotifying) this.notify();
   }
 
   /**
@@ -34,7 +34,7 @@ export class States {
    * others.
    */
   private notify(): void {
-    this.isTelling = true;
+    this.isNotifying = true;
     for (let change = this.changes.shift(); change !== undefined; change = this.changes.shift())
       for (const listener of this.events.rawListeners("state"))
         try {
@@ -42,7 +42,7 @@ export class States {
         } catch (error) {
           throwLater(error);
         }
-    this.isTelling = false;
+    this.isNotifying = false;
   }
 
   /** Resolves when `isIt` returns true for the current state or for a later one. Rejects with what `isIt` throws. */

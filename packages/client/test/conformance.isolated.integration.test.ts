@@ -43,11 +43,11 @@ afterAll(async () => {
   await server?.stop();
 });
 
-let folders = 0;
+let directories = 0;
 
 /** A client whose root is a directory of its own. */
 async function open(options?: ConnectOptions): Promise<Client> {
-  const path = `${root}/${folders++}`;
+  const path = `${root}/${directories++}`;
   {
     await using zk = await connect(address);
     await zk.create(path);

@@ -9,13 +9,16 @@ it("the README's example does what it says", async () => {
   await using server = await startTestServer();
   const [, example = ""] = /```ts\n([\s\S]*?)```/.exec(readme) ?? [];
   expect(example.trim().split("\n").length).toBeLessThanOrEqual(12);
-  const folder = new URL("../temp/", import.meta.url);
-  await mkdir(folder, { recursive: true });
+  const directory = new URL("../temp/", import.meta.url);
+  await mkdir(directory, { recursive: true });
   const program = example.replace("@rookery/client", "../src/index.ts").replace("127.0.0.1:2181", server.connectString);
   // `await using` at the top of a module is not for Node 20: it is compiled within a function.
   const [imports = "", ...rest] = program.split("\n\n");
-  await writeFile(new URL("readme.ts", folder), `${imports}\n\nexport async function run() {\n${rest.join("\n\n")}}\n`);
-  const { run } = (await import(/* @vite-ignore */ new URL("readme.ts", folder).href)) as { run(): Promise<void> };
+  await writeFile(
+    new URL("readme.ts", directory),
+    `${imports}\n\nexport async function run() {\n${rest.join("\n\n")}}\n`,
+  );
+  const { run } = (await import(/* @vite-ignore */ new URL("readme.ts", directory).href)) as { run(): Promise<void> };
   const log = vi.spyOn(console, "log").mockImplementation(() => {});
   await run();
   expect(log.mock.calls).toEqual([["changed", "/jobs/1"]]);

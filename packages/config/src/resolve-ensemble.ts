@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
 import { DEFAULT_OPTIONS } from "@rookery/server";
-import { type Placed as AnyPlaced, membership } from "@rookery/server/internal";
+import { type MemberEntry as AnyMemberEntry, membership } from "@rookery/server/internal";
 import { likelyMistakeIn } from "./as-typed.ts";
 import { type Assignment, type ConfigurationInput, type Finding, idle, problem, SOURCES, warning } from "./input.ts";
 import { familyOf, strongest, typed } from "./keys.ts";
@@ -13,7 +13,7 @@ import { DEFAULT_DATA_DIR } from "./settings/general.ts";
 import { ENSEMBLE_KEYS, type NumberedKey, type SettingKey, toOptions } from "./settings.ts";
 import { entriesOf } from "./sources/file.ts";
 
-type Placed = AnyPlaced<Assignment>;
+type MemberEntry = AnyMemberEntry<Assignment>;
 
 /** Whether a server with an empty disk may vote is not a setting. */
 export type Ensemble = Omit<EnsembleOptions, "vouched">;
@@ -94,7 +94,7 @@ function* dynamicLines(
  * A single server line describes this server, as in the files that ZooKeeper's container image writes. Its client address counts. Settings
  * of ensembles have no effect.
  */
-function* settleStandalone(only: Placed | undefined, chosen: Selection): Generator<Finding> {
+function* settleStandalone(only: MemberEntry | undefined, chosen: Selection): Generator<Finding> {
   if (only !== undefined && only.member.role === "observer") {
     yield problem(only.given, "a standalone server cannot be an observer");
   } else if (only !== undefined) {
@@ -120,7 +120,7 @@ function ignoredWhenStandalone(given: Assignment): Finding {
   return idle({ ...given, harmless: true }, "this server is standalone");
 }
 
-function* settleMember(members: readonly Placed[], chosen: Selection): Generator<Finding, Ensemble> {
+function* settleMember(members: readonly MemberEntry[], chosen: Selection): Generator<Finding, Ensemble> {
   const values = chosen.values;
   const own = members.find(({ member }) => idOf(member) === values.myid);
   if (own !== undefined) {
@@ -149,7 +149,7 @@ function* settleMember(members: readonly Placed[], chosen: Selection): Generator
 
 /** Takes this server's id from the file in the data directory, as ZooKeeper does, or from the setting. The two must not disagree. */
 function* settleMyid(
-  members: readonly Placed[],
+  members: readonly MemberEntry[],
   lines: readonly Assignment[],
   read: ConfigurationInput["read"],
   chosen: Selection,
@@ -193,7 +193,7 @@ function quoted(path: string): string {
  * since clients get the line's address. For a standalone server, a flag may win over a line of the file.
  */
 function* adoptClientAddress(
-  { member, given: line }: Placed,
+  { member, given: line }: MemberEntry,
   as: "standalone" | "member",
   chosen: Selection,
 ): Generator<Finding> {
@@ -217,7 +217,7 @@ function* adoptClientAddress(
 }
 
 /** Clients and the other servers cannot use the same port, unless each has an address of its own. */
-function* checkOwnPorts({ member, given: line }: Placed, chosen: Selection): Generator<Finding> {
+function* checkOwnPorts({ member, given: line }: MemberEntry, chosen: Selection): Generator<Finding> {
   const { clientPort = DEFAULT_OPTIONS.clientPort, clientPortAddress, quorumListenOnAllIPs } = chosen.values;
   if (clientPort !== member.peerPort) return;
   const apart = isOneAddress(clientPortAddress) && isOneAddress(member.host) && clientPortAddress !== member.host;

@@ -34,7 +34,7 @@ const LIFE_STEP = 4_294_967_311;
 /** How many of its own promises this member remembers. */
 const PROMISED_MAX = 16;
 /** Subtracted from the priority of an unfit member. It is more than the priorities that operators set differ by. */
-const UNFIT = 1_000_000;
+const UNHEALTHY_PENALTY = 1_000_000;
 
 export class Context {
   readonly config: CoreConfig;
@@ -77,7 +77,7 @@ export class Context {
   effects: Effects | undefined;
   failed: Fatal | undefined;
   /** The driver reports that this member's disk takes writes in time and that its state keeps up. */
-  fit = true;
+  isHealthy = true;
   /** This member's own disk has too little room for new data. */
   full = false;
   private seed: number;
@@ -127,7 +127,7 @@ export class Context {
   get vote(): Vote {
     const { epoch, counter } = this.log.last;
     // mutation: unhealthy-priority
-    const priority = this.config.priority - (this.fit ? 0 : UNFIT);
+    const priority = this.config.priority - (this.isHealthy ? 0 : UNHEALTHY_PENALTY);
     return { epoch, counter, priority, sid: this.sid };
   }
 

@@ -6,8 +6,8 @@ import { Core, DEFAULT_LIMITS, GENESIS, timeoutsOf } from "./index.ts";
 describe("the core", () => {
   it("D13 the same inputs give the same effects, byte for byte", () => {
     const run = (): string => {
-      const told: unknown[] = [];
-      const cluster = new Cluster({ members: ensembleOf(5), told: (event, at) => told.push([at, event]) });
+      const events: unknown[] = [];
+      const cluster = new Cluster({ members: ensembleOf(5), onEvent: (event, at) => events.push([at, event]) });
       cluster.start();
       const leader = cluster.elect();
       for (let count = 0; count < 5; count++) cluster.propose(leader, `w${count}`);
@@ -16,7 +16,7 @@ describe("the core", () => {
       cluster.advance(3000);
       cluster.start(leader);
       cluster.advance(3000);
-      return JSON.stringify(told);
+      return JSON.stringify(events);
     };
     expect(run()).toBe(run());
   });

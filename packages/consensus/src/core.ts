@@ -57,7 +57,7 @@ export class Core {
   private readonly reads: Reads;
   private follower: Follower | undefined;
   private leader: Leader | undefined;
-  private told: RoleState = IDLE;
+  private reportedRole: RoleState = IDLE;
   /** Joins of servers that counted the votes for this member before it did. They wait until this member knows that it leads. */
   private readonly early = new Map<number, { readonly message: Join; readonly at: number }>();
 
@@ -86,7 +86,7 @@ export class Core {
   // ── What is ────────────────────────────────────────────────────────────────────────────────────────────────
 
   get role(): RoleState {
-    return this.told;
+    return this.reportedRole;
   }
 
   get commit(): number {
@@ -177,7 +177,7 @@ export class Core {
 
   /** Whether {@link propose} would take an entry of one byte now. `role.canPropose` is as of the last effects, and ignores limits. */
   get canPropose(): boolean {
-    return this.context.failed === undefined && this.leader?.hasRoom === true;
+    return this.context.failed === undefined && this.leader?.hasCapacity === true;
   }
 
   /** Bytes that this leader has in its log and has not committed. */
@@ -324,12 +324,12 @@ export class Core {
    *
    * An unfit voter leaves the lead to fit ones if they can take it. It still votes and follows, and leads when nobody is fit.
    */
-  setFit(now: number, fit: boolean): void {
-    if (!this.at(now) || fit === this.context.fit) return;
-    this.context.fit = fit;
-    this.context.trace(fit ? "is healthy" : "is unhealthy", {});
-    this.election.fitnessChanged();
-    this.follower?.fitnessChanged();
+  setHealthy(now: number, isHealthy: boolean): void {
+    if (!this.at(now) || isHealthy === this.context.isHealthy) return;
+    this.context.isHealthy = isHealthy;
+    this.context.trace(isHealthy ? "is healthy" : "is unhealthy", {});
+    this.election.healthChanged();
+    this.follower?.healthChanged();
   }
 
   /**
@@ -349,15 +349,30 @@ export class Core {
   }
 
   /** Reports whether this member's disk has room for new data. The member passes that on to its leader. */
-  setRoom(now: number, hasRoom: boolean): void {
-    if (!this.at(now) || hasRoom === !this.context.full) return;
-    this.context.full = !hasRoom;
-    this.follower?.fitnessChanged();
+  setHasDiskSpace(now: number, hasSpace: boolean): void {
+    if (!this.at(now) || hasSpace === !this.context.full) return;
+    this.context.full = !hasSpace;
+    this.follower?.healthChanged();
   }
 
   /** True on a leader when so many disks are nearly full that new data should be refused. */
+  get lacksDiskSpace(): boolean {
+    return this.leader?.lacksDiskSpace ?? false;
+  }
+
+  /** @deprecated Use {@link Core.setHealthy}. */
+  setFit(now: number, fit: boolean): void {
+    this.setHealthy(now, fit);
+  }
+
+  /** @deprecated Use {@link Core.setHasDiskSpace}. */
+  setRoom(now: number, hasRoom: boolean): void {
+    this.setHasDiskSpace(now, hasRoom);
+  }
+
+  /** @deprecated Use {@link Core.lacksDiskSpace}. */
   get lacksRoom(): boolean {
-    return this.leader?.lacksRoom ?? false;
+    return this.lacksDiskSpace;
   }
 
   /** The log has deleted everything below `firstIndex`. */
@@ -421,7 +436,7 @@ export class Core {
     this.reads.flush(this.leader, this.follower?.leader ?? 0);
     this.follower?.flush();
     if (context.log.hasUnstored) context.log.store(context.out.stores, context.commit);
-    this.tellRole();
+    this.reportRole();
   }
 
   // ── Roles ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -575,24 +590,24 @@ export class Core {
       acceptedEpoch: context.promises.acceptedEpoch,
       leader: follower.leader,
       established: follower.serving,
-      unfit: !context.fit,
+      unfit: !context.isHealthy,
     };
   }
 
-  private tellRole(): void {
+  private reportRole(): void {
     const next = this.currentRole();
-    const { told } = this;
+    const { reportedRole } = this;
     if (
-      next.role === told.role &&
-      next.phase === told.phase &&
-      next.epoch === told.epoch &&
-      next.leader === told.leader &&
-      next.canServe === told.canServe &&
-      next.canPropose === told.canPropose
+      next.role === reportedRole.role &&
+      next.phase === reportedRole.phase &&
+      next.epoch === reportedRole.epoch &&
+      next.leader === reportedRole.leader &&
+      next.canServe === reportedRole.canServe &&
+      next.canPropose === reportedRole.canPropose
     ) {
       return;
     }
-    this.told = next;
+    this.reportedRole = next;
     this.context.out.role = next;
   }
 

@@ -332,8 +332,8 @@ describe("links that are cut for some", () => {
 });
 
 describe("members that are not fit", () => {
-  const unfit = (cluster: Cluster, ...sids: readonly number[]) => {
-    for (const sid of sids) cluster.core(sid).setFit(cluster.now, false);
+  const makeUnhealthy = (cluster: Cluster, ...sids: readonly number[]) => {
+    for (const sid of sids) cluster.core(sid).setHealthy(cluster.now, false);
   };
 
   it.each(["takes promises", "hangs"])("leave the lead to those that are: their disk %s", (disk) => {
@@ -342,7 +342,7 @@ describe("members that are not fit", () => {
     expect(cluster.elect()).toBe(3);
     cluster.advance(1000);
     if (disk === "hangs") cluster.server(3).diskMs = Number.POSITIVE_INFINITY;
-    unfit(cluster, 3);
+    makeUnhealthy(cluster, 3);
     cluster.advance(100);
     expect([1, 2]).toContain(cluster.leader);
     cluster.crash(cluster.leader);
@@ -362,7 +362,7 @@ describe("members that are not fit", () => {
     cluster.crash(2);
     cluster.advance(3000);
     expect(cluster.leader).toBe(0);
-    unfit(cluster, 3);
+    makeUnhealthy(cluster, 3);
     cluster.start(1, 2);
     cluster.heal();
     expect([1, 2]).toContain(cluster.elect());
@@ -377,7 +377,7 @@ describe("members that are not fit", () => {
     cluster.propose(3, "kept");
     cluster.advance(100);
     cluster.crash(2);
-    unfit(cluster, 3);
+    makeUnhealthy(cluster, 3);
     cluster.heal();
     cluster.advanceUntil(() => cluster.leader === 3 && cluster.values(1).includes("kept"));
   });
@@ -386,9 +386,9 @@ describe("members that are not fit", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();
-    unfit(cluster, ...cluster.sids.filter((sid) => sid !== leader));
+    makeUnhealthy(cluster, ...cluster.sids.filter((sid) => sid !== leader));
     cluster.advance(100);
-    unfit(cluster, leader);
+    makeUnhealthy(cluster, leader);
     cluster.advance(5000);
     expect(cluster.leader).toBe(leader);
     cluster.crash(leader);

@@ -100,7 +100,7 @@ export class Election {
   }
 
   /** This member has become fit or unfit. Votes for it as it was before do not count, so it begins a new round. */
-  fitnessChanged(): void {
+  healthChanged(): void {
     if (this.active) this.start();
   }
 
@@ -219,7 +219,7 @@ export class Election {
       acceptedEpoch: context.promises.acceptedEpoch,
       leader: 0,
       established: false,
-      unfit: !context.fit,
+      unfit: !context.isHealthy,
       // mutation: ask-for-vote
       asks: hasLoggedVote && context.isElector ? true : undefined,
     };
@@ -246,11 +246,11 @@ export class Election {
     // mutation: may-stand
     if (context.isNewcomer || (this.round > 1 && !membership.isQuorum(connected))) return false;
     // mutation: unhealthy-waits
-    return this.standsByChance && (context.fit || this.splits > 0 || !this.isAnybodyFit());
+    return this.standsByChance && (context.isHealthy || this.splits > 0 || !this.isAnyVoterHealthy());
   }
 
   /** Whether any connected voter is fit. A voter that has reported nothing counts as fit. */
-  private isAnybodyFit(): boolean {
+  private isAnyVoterHealthy(): boolean {
     const { membership, links, views, sid: self } = this.context;
     return membership.voters.some((sid) => sid !== self && links.has(sid) && views.get(sid)?.notify.unfit !== true);
   }
@@ -319,8 +319,8 @@ export class Election {
     const { electionMs } = context.config.timeouts;
     // E4: voters are told. Observers, which have no vote, ask. Where members change, anybody may have got a vote since.
     const { guests } = context.config;
-    const told = context.peers.filter((sid) => guests === true || this.hasSay(sid) || !context.isKnown(sid));
-    context.broadcast(told, this.notify());
+    const receivers = context.peers.filter((sid) => guests === true || this.hasSay(sid) || !context.isKnown(sid));
+    context.broadcast(receivers, this.notify());
     this.notifyAt = context.now + context.spread(this.notifyMs);
     this.notifyMs = Math.min(this.notifyMs * 2, electionMs);
   }

@@ -319,7 +319,7 @@ export class Follower {
   }
 
   /** The leader must hear of the change at once: it hands the lead over to fit members, and refuses new data when disks are full. */
-  fitnessChanged(): void {
+  healthChanged(): void {
     this.ackDue = true;
   }
 
@@ -335,7 +335,7 @@ export class Follower {
       sentAt: this.ackSentAt,
       readSeq: this.ackReadSeq,
       reject,
-      unfit: !context.fit,
+      unfit: !context.isHealthy,
       full: context.full,
       guest: context.guestDisk,
     });

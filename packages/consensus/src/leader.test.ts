@@ -589,12 +589,12 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.core.mayPropose(5)).toBe("later");
     // The other servers commit the entry. The leader's own disk does not hold it yet.
     for (const from of [1, 2]) lone.hear(from, ack(1, 2));
-    expect(lone.rooms).toBe(0);
+    expect(lone.capacityEffects).toBe(0);
     lone.persist();
-    expect(lone.rooms).toBe(1);
+    expect(lone.capacityEffects).toBe(1);
     expect(lone.core.mayPropose(5)).toBe("yes");
     lone.wait(lone.heartbeatMs);
-    expect(lone.rooms).toBe(1);
+    expect(lone.capacityEffects).toBe(1);
   });
 
   it("who was put off while the next epoch was being opened is told when it is open", () => {
@@ -605,9 +605,9 @@ describe("the bounds of a leader (§4.5)", () => {
     lone.hear(1, ackEpoch(6, [], undefined, 0));
     lone.persist();
     lone.hear(1, ack(6, lone.core.last.index));
-    expect(lone.rooms).toBe(0);
+    expect(lone.capacityEffects).toBe(0);
     lone.apply();
-    expect(lone.rooms).toBe(1);
+    expect(lone.capacityEffects).toBe(1);
   });
 
   it("a proposal that may be made is taken although it has become longer than it was thought to be", () => {

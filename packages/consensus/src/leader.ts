@@ -131,11 +131,11 @@ export class Leader {
   }
 
   /** Whether a proposal of one byte would be accepted. */
-  get hasRoom(): boolean {
-    return this.hasRoomFor(1);
+  get hasCapacity(): boolean {
+    return this.hasCapacityFor(1);
   }
 
-  private hasRoomFor(bytes: number): boolean {
+  private hasCapacityFor(bytes: number): boolean {
     const { context } = this;
     const { limits } = context.config;
     const { last, durable, undurableBytes } = context.log;
@@ -410,25 +410,25 @@ export class Leader {
   /** The only place that decides whether there is room for a proposal (B1). A caller that is put off is told when there is room. */
   mayPropose(bytes: number): Capacity {
     if (bytes > this.context.config.limits.uncommittedBytes) return "never";
-    if (this.hasRoomFor(bytes)) return "yes";
+    if (this.hasCapacityFor(bytes)) return "yes";
     this.putOff = Math.min(this.putOff, bytes);
     return "later";
   }
 
   /** @param asked - For how many bytes there must be room. The payload may be longer. */
   propose(kind: number, payload: Uint8Array, asked: number): Proposal {
-    const room = this.mayPropose(asked);
-    if (room === "yes") return { accepted: true, entry: this.append(kind, payload) };
+    const capacity = this.mayPropose(asked);
+    if (capacity === "yes") return { accepted: true, entry: this.append(kind, payload) };
     if (this.transfer.draining) return { accepted: false, reason: "draining" };
-    if (room === "never") return { accepted: false, reason: "tooLarge" };
+    if (capacity === "never") return { accepted: false, reason: "tooLarge" };
     // A leader that is opening the next epoch in place is still serving. Proposals wait for it (§10), so the answer is "overloaded".
     if (!this.canPropose && !this.serving) return { accepted: false, reason: "notLeader" };
     this.bumpWhenDue();
     return { accepted: false, reason: "overloaded" };
   }
 
-  private tellOfRoom(): void {
-    if (this.putOff === Number.POSITIVE_INFINITY || !this.hasRoomFor(this.putOff)) return;
+  private reportCapacity(): void {
+    if (this.putOff === Number.POSITIVE_INFINITY || !this.hasCapacityFor(this.putOff)) return;
     this.putOff = Number.POSITIVE_INFINITY;
     this.context.out.room = true;
   }
@@ -502,7 +502,7 @@ export class Leader {
     progress.ackAt = Math.max(progress.ackAt, Math.min(message.sentAt, context.now));
     progress.readSeq = Math.max(progress.readSeq, message.readSeq);
     progress.applied = message.applied;
-    progress.fit = message.unfit !== true;
+    progress.isHealthy = message.unfit !== true;
     progress.full = message.full === true;
     if (message.guest !== progress.guest) {
       progress.guest = message.guest;
@@ -685,15 +685,15 @@ export class Leader {
       // While this member claims another epoch in place, servers that look for a leader must wait. One
       // with a longer log would have to refuse the claim.
       established: this.settled,
-      unfit: !context.fit,
+      unfit: !context.isHealthy,
     };
   }
 
-  /** A learner has reported a full disk since all of them last had room. While this is false, {@link lacksRoom} need not ask anybody. */
+  /** A learner has reported a full disk since all of them last had room. While this is false, {@link lacksDiskSpace} need not ask anybody. */
   private someAreFull = false;
 
   /** Whether too few disks for a quorum have room for new data. A server that is away counts as one without room. */
-  get lacksRoom(): boolean {
+  get lacksDiskSpace(): boolean {
     if (!this.someAreFull) return false;
     this.someAreFull = [...this.learners.values()].some(({ full }) => full);
     if (!this.someAreFull) return false;
@@ -725,7 +725,7 @@ export class Leader {
     this.bumpWhenDue();
     this.sending.flush();
     // mutation: notify-of-capacity
-    this.tellOfRoom();
+    this.reportCapacity();
   }
 }
 

@@ -55,7 +55,7 @@ export class Progress {
   match: number;
   next: number;
   /** The learner reports that its disk takes writes in time and that its state keeps up. */
-  fit = true;
+  isHealthy = true;
   full = false;
   /** The last index that the learner has applied, for reports. */
   applied = 0;
@@ -111,8 +111,22 @@ export class Progress {
     return this.flow.state === "reading" ? this.flow.id : undefined;
   }
 
-  hasRoom(limits: Limits): boolean {
+  hasCapacity(limits: Limits): boolean {
     return this.inFlightBytes < limits.windowBytes && this.next - this.match <= limits.windowEntries;
+  }
+
+  /** @deprecated Use `hasCapacity`. */
+  hasRoom(limits: Limits): boolean {
+    return this.hasCapacity(limits);
+  }
+
+  /** @deprecated Use `isHealthy`. */
+  get fit(): boolean {
+    return this.isHealthy;
+  }
+
+  set fit(isHealthy: boolean) {
+    this.isHealthy = isHealthy;
   }
 
   /** Notes that entries up to `to` are on their way. */

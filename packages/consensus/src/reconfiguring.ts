@@ -32,7 +32,7 @@ export class Reconfiguring {
   /** The end of the last change by which this leader lost its vote, and when it was seen to be committed. */
   private ended: { readonly index: number; readonly at: number } | undefined;
   /** A disk could get a vote, and the log had no room for the entry. */
-  private wantsRoom = false;
+  private awaitsCapacity = false;
 
   constructor(context: Context, lead: Lead) {
     this.context = context;
@@ -113,13 +113,13 @@ export class Reconfiguring {
    */
   replaceDisk(): void {
     const { context, lead } = this;
-    this.wantsRoom = false;
+    this.awaitsCapacity = false;
     if (!lead.serving || !lead.settled || !this.isOver) return;
     if (context.translation.followsLines) lead.nameDisks((sid) => this.isReady(sid));
     const found = [...lead.learners.values()].find((progress) => this.whyNot(progress.sid, progress) === undefined);
     if (found?.disk === undefined) return;
-    this.wantsRoom = lead.mayPropose(1) !== "yes";
-    if (this.wantsRoom) return;
+    this.awaitsCapacity = lead.mayPropose(1) !== "yes";
+    if (this.awaitsCapacity) return;
     const { sid, disk } = found;
     const before = context.roster.newest;
     const disks = this.disksOf(before, before.members).map((one) => (one.sid === sid ? { sid, nonce: disk } : one));
@@ -167,7 +167,7 @@ export class Reconfiguring {
     const { context, lead } = this;
     // This comes before the proposers hear of the room. They could otherwise take all of it, for ever.
     // mutation: disk-vote-before-clients
-    if (this.wantsRoom) this.replaceDisk();
+    if (this.awaitsCapacity) this.replaceDisk();
     const last = context.roster.entry;
     // mutation: change-ends-committed
     if (last.index === 0 || last.index > context.commit || !lead.settled) return;

@@ -82,7 +82,7 @@ export class Sending {
     // §9: only voters may hold entries that are not committed.
     // mutation: observers-get-committed
     const to = progress.voter ? log.last.index : context.commit;
-    while (progress.next <= to && progress.hasRoom(limits)) {
+    while (progress.next <= to && progress.hasCapacity(limits)) {
       if (progress.next < log.firstIndex) {
         progress.flow = SNAPSHOT_WANTED;
         return;

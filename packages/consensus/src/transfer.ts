@@ -33,23 +33,23 @@ export class Transfer {
 
   goOn(): void {
     // mutation: unhealthy-hands-over
-    this.leaveToTheFit();
+    this.handOverIfUnhealthy();
     this.tryTransfer();
   }
 
   /** An unfit leader hands over if a quorum of fit members can take the lead. Otherwise it stays, so that at least reads go on. */
-  private leaveToTheFit(): void {
+  private handOverIfUnhealthy(): void {
     const { context } = this;
-    if (context.fit || !this.lead.settled || this.draining) return;
-    if (this.isQuorumFit()) this.begin(0);
+    if (context.isHealthy || !this.lead.settled || this.draining) return;
+    if (this.isQuorumHealthy()) this.begin(0);
   }
 
-  private isQuorumFit(): boolean {
+  private isQuorumHealthy(): boolean {
     const { context } = this;
     const since = context.now - context.config.timeouts.electionMs;
     return context.membership.isQuorum((sid, at) => {
       const progress = this.lead.voter(sid, at);
-      return progress?.active === true && progress.fit && progress.ackAt > since;
+      return progress?.active === true && progress.isHealthy && progress.ackAt > since;
     });
   }
 
@@ -65,7 +65,7 @@ export class Transfer {
     const { context, asked } = this;
     if (asked === undefined) return;
     if (context.now >= asked.until) {
-      if (!context.fit && this.isQuorumFit()) {
+      if (!context.isHealthy && this.isQuorumHealthy()) {
         this.lead.leave("others are fit and this member is not");
         return;
       }
@@ -86,7 +86,7 @@ export class Transfer {
       // mutation: successor-has-everything
       if (progress?.voter !== true || !progress.active || progress.match !== last.index || progress.ackAt < heard)
         continue;
-      if (asked.to === sid || (asked.to === 0 && (progress.fit || best === undefined))) best = progress;
+      if (asked.to === sid || (asked.to === 0 && (progress.isHealthy || best === undefined))) best = progress;
     }
     if (best === undefined) return;
     context.send(best.sid, { type: "transferLead", epoch: this.lead.epoch });

@@ -156,7 +156,7 @@ export interface CoreConfig {
 export interface Promises {
   readonly acceptedEpoch: number;
   readonly acceptedLeader: number;
-  /** Identity of this disk. It is drawn when the data folder is made, and is never 0. */
+  /** Identity of this disk. It is drawn when the data directory is made, and is never 0. */
   readonly nonce: number;
   /** The disks that found the ensemble, ordered by sid. Empty until they are known. */
   readonly founders: readonly Founder[];

@@ -91,7 +91,7 @@ export interface Acknowledged {
 }
 
 /** The events that the option `told` receives. */
-export type Told =
+export type ClusterEvent =
   | {
       readonly what: "message";
       readonly from: number;
@@ -118,7 +118,7 @@ export interface ClusterOptions {
   readonly diskMs?: number;
   readonly priorities?: Readonly<Record<number, number>>;
   readonly configHashes?: Readonly<Record<number, number>>;
-  readonly told?: (told: Told, at: number) => void;
+  readonly onEvent?: (event: ClusterEvent, at: number) => void;
 }
 
 class Way extends Lane {
@@ -363,7 +363,7 @@ export class Cluster {
         priority: options.priorities?.[sid] ?? 0,
         configHash: options.configHashes?.[sid] ?? 1,
         chainOf,
-        trace: (event) => this.tell({ what: "trace", event }),
+        trace: (event) => this.emit({ what: "trace", event }),
       },
       boot,
       this.now,
@@ -470,7 +470,7 @@ export class Cluster {
     const way = this.network.lane(from, to);
     const target = this.server(to);
     const lost = way.cuts > 0 || target.core === undefined;
-    this.tell({ what: "message", from, to, message, lost });
+    this.emit({ what: "message", from, to, message, lost });
     if (lost) return;
     const link = this.network.link(from, to);
     const { connection } = link;
@@ -527,12 +527,12 @@ export class Cluster {
   private store(server: Server, operations: readonly StoreOperation[]): void {
     if (operations.length === 0) return;
     const { lives } = server;
-    for (const operation of operations) this.tell({ what: "disk", sid: server.sid, operation, done: false });
+    for (const operation of operations) this.emit({ what: "disk", sid: server.sid, operation, done: false });
     const complete = () => {
       if (server.lives !== lives) return;
       for (const operation of operations) {
         this.carryOut(server, operation);
-        this.tell({ what: "disk", sid: server.sid, operation, done: true });
+        this.emit({ what: "disk", sid: server.sid, operation, done: true });
       }
       server.core?.stored(this.now, (operations.at(-1) as StoreOperation).sequence);
       for (const operation of operations) if (operation.type === "install") this.installed(server, operation.position);
@@ -589,13 +589,13 @@ export class Cluster {
     if (proposal.accepted) {
       const { entry } = proposal;
       server.proposals.set(entry.index, entry);
-      this.tell({
+      this.emit({
         what: "client",
         sid,
         text: `writes "${text}": entry ${entry.index}, zxid ${entry.epoch}/${entry.counter}`,
       });
     } else {
-      this.tell({ what: "client", sid, text: `writes "${text}": refused, ${proposal.reason}` });
+      this.emit({ what: "client", sid, text: `writes "${text}": refused, ${proposal.reason}` });
     }
     return proposal;
   }
@@ -606,7 +606,7 @@ export class Cluster {
     const text = done.accepted
       ? `changes the ${textOf(done.entry)}`
       : `asks for other members: refused, ${done.reason}`;
-    this.tell({ what: "client", sid, text });
+    this.emit({ what: "client", sid, text });
     return done;
   }
 
@@ -628,7 +628,7 @@ export class Cluster {
     this.store(server, effects.stores);
     for (const { to, message } of effects.sends) this.send(server, to, message);
     if (effects.role !== undefined) {
-      this.tell({ what: "role", sid: server.sid, role: effects.role, before });
+      this.emit({ what: "role", sid: server.sid, role: effects.role, before });
       if (effects.role.role !== "leading") this.abandon(server);
     }
     if (effects.deliverTo > 0) {
@@ -639,7 +639,7 @@ export class Cluster {
     this.readLog(server, effects);
     this.sendSnapshots(server, effects);
     if (effects.fatal !== undefined) {
-      this.tell({ what: "server", sid: server.sid, text: `stops (${effects.fatal.code}): ${effects.fatal.message}` });
+      this.emit({ what: "server", sid: server.sid, text: `stops (${effects.fatal.code}): ${effects.fatal.message}` });
       this.crash(server.sid);
     }
     return true;
@@ -667,7 +667,7 @@ export class Cluster {
       server.proposals.delete(index);
       if (own.epoch !== entry.epoch || own.counter !== entry.counter) continue;
       this.acknowledged.push({ index, epoch: own.epoch, counter: own.counter, text });
-      this.tell({ what: "client", sid, text: `is told that "${text}" is written (entry ${index})` });
+      this.emit({ what: "client", sid, text: `is told that "${text}" is written (entry ${index})` });
     }
     core.applied(this.now, server.applied);
     this.serveReads(server);
@@ -676,7 +676,7 @@ export class Cluster {
   /** A server that has lost the lead cannot say what became of its proposals. */
   private abandon(server: Server): void {
     for (const entry of server.proposals.values())
-      this.tell({
+      this.emit({
         what: "client",
         sid: server.sid,
         text: `loses its connection: whether "${textOf(entry)}" is written is unknown`,
@@ -688,7 +688,7 @@ export class Cluster {
     server.reads.push(...reads);
     for (const cookie of failedReads) {
       this.failedReads.push(cookie);
-      this.tell({ what: "client", sid: server.sid, text: `is told that its read ${cookie} fails` });
+      this.emit({ what: "client", sid: server.sid, text: `is told that its read ${cookie} fails` });
     }
     this.serveReads(server);
   }
@@ -697,7 +697,7 @@ export class Cluster {
     for (const { cookie, index } of server.reads) {
       if (index > server.applied) continue;
       this.answeredReads.set(cookie, index);
-      this.tell({
+      this.emit({
         what: "client",
         sid: server.sid,
         text: `has its read ${cookie} answered: everything up to entry ${index} is seen`,
@@ -765,8 +765,8 @@ export class Cluster {
     };
   }
 
-  private tell(told: Told): void {
-    this.options.told?.(told, this.now);
+  private emit(event: ClusterEvent): void {
+    this.options.onEvent?.(event, this.now);
   }
 }
 

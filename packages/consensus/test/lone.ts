@@ -77,7 +77,7 @@ export class Lone {
   readonly snapshots: number[] = [];
   readonly snapshotsCancelled: number[] = [];
   /** How many times the core has reported that there is room again. */
-  rooms = 0;
+  capacityEffects = 0;
   deliveredTo = 0;
   fatal: Fatal | undefined;
   private readonly timeouts: Timeouts;
@@ -140,7 +140,7 @@ export class Lone {
       this.logReads.push(...effects.logReads);
       this.snapshots.push(...effects.snapshots);
       this.snapshotsCancelled.push(...effects.snapshotsCancelled);
-      if (effects.room) this.rooms++;
+      if (effects.room) this.capacityEffects++;
       this.fatal = effects.fatal ?? this.fatal;
       this.deliveredTo = Math.max(this.deliveredTo, effects.deliverTo);
     }

@@ -5,7 +5,7 @@
  * and hails are left out unless a test asks for them.
  */
 import type { RoleState } from "../src/index.ts";
-import type { Told } from "./cluster.ts";
+import type { ClusterEvent } from "./cluster.ts";
 import { type Kind, type NameOf, wordsOfMessage, wordsOfStore, wordsOfTrace } from "./words.ts";
 
 const WIDTH = 118;
@@ -38,33 +38,33 @@ export class Printer {
     this.name = name;
   }
 
-  readonly told = (told: Told, at: number): void => {
+  readonly onEvent = (event: ClusterEvent, at: number): void => {
     const { name } = this;
-    switch (told.what) {
+    switch (event.what) {
       case "message": {
-        const kind = this.kindOf(told);
+        const kind = this.kindOf(event);
         if (!this.shown.has(kind)) return;
-        const text = `${wordsOfMessage(told.message, name)}${told.lost ? "   ✗ lost" : ""}`;
-        this.message(at, name(told.from), name(told.to), text);
+        const text = `${wordsOfMessage(event.message, name)}${event.lost ? "   ✗ lost" : ""}`;
+        this.message(at, name(event.from), name(event.to), text);
         return;
       }
       case "trace": {
-        const text = wordsOfTrace(told.event, name);
+        const text = wordsOfTrace(event.event, name);
         if (text !== undefined && this.shown.has("decisions")) this.line(at, text);
         return;
       }
       case "role":
-        this.role(at, name(told.sid), told.role, told.before);
+        this.role(at, name(event.sid), event.role, event.before);
         return;
       case "disk":
-        if (told.done && this.shown.has("disk"))
-          this.line(at, `${name(told.sid)}'s disk has ${wordsOfStore(told.operation, name)}`);
+        if (event.done && this.shown.has("disk"))
+          this.line(at, `${name(event.sid)}'s disk has ${wordsOfStore(event.operation, name)}`);
         return;
       case "server":
-        this.line(at, `${name(told.sid)} ${told.text}`);
+        this.line(at, `${name(event.sid)} ${event.text}`);
         return;
       case "client":
-        this.line(at, `a client of ${name(told.sid)} ${told.text}`);
+        this.line(at, `a client of ${name(event.sid)} ${event.text}`);
         return;
     }
   };
@@ -101,7 +101,7 @@ export class Printer {
     );
   }
 
-  private kindOf({ from, to, message }: Extract<Told, { what: "message" }>): Kind {
+  private kindOf({ from, to, message }: Extract<ClusterEvent, { what: "message" }>): Kind {
     if (message.type === "hail") return "hails";
     if (message.type === "notify") return "votes";
     if (message.type === "heartbeat")

@@ -112,7 +112,7 @@ class Session {
       timeouts: heartbeatMs === undefined ? defaults : { ...defaults, heartbeatMs },
       limits,
       ...options,
-      told: this.printer.told,
+      onEvent: this.printer.onEvent,
     };
     this.cluster = new Cluster(all);
     return [];

@@ -17,7 +17,12 @@ export { opensslCiphers, usableSuites } from "./certificates/cipher-suites.ts";
 export { subjectName } from "./certificates/subject-name.ts";
 export { StoreError } from "./der.ts";
 export type { KerberosKey } from "./kerberos/kerberos-crypto.ts";
-export { type KerberosNaming, kerberosNamer, objectionToRules } from "./kerberos/kerberos-name.ts";
+export {
+  type KerberosNaming,
+  kerberosNamer,
+  objectionToRules,
+  validateKerberosRules,
+} from "./kerberos/kerberos-name.ts";
 export { type KeytabEntry, parseKeytab } from "./kerberos/keytab.ts";
 export { SaslError } from "./logins/exchange.ts";
 export { JaasError, type JaasModule, readJaas } from "./logins/jaas.ts";

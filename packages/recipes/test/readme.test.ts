@@ -11,10 +11,10 @@ it("the README's example runs", async () => {
   await using server = await startServer();
   const [, example = ""] = /```ts\n([\s\S]*?)```/.exec(readme) ?? [];
   const [imports = "", ...rest] = example.split("\n\n");
-  const folder = new URL("../temp/", import.meta.url);
-  await mkdir(folder, { recursive: true });
+  const directory = new URL("../temp/", import.meta.url);
+  await mkdir(directory, { recursive: true });
   const body = rest.join("\n\n").replace("127.0.0.1:2181", server.connectString);
-  const file = new URL("readme-example.ts", folder);
+  const file = new URL("readme-example.ts", directory);
   await writeFile(
     file,
     `${imports}\n\nexport async function run(writeReport: (of: unknown) => Promise<void>) {\n${body}}\n`,
@@ -46,9 +46,9 @@ it.each(families)("the README's example runs and prints what it says: $name", as
   await using server = await startServer();
   await using zk = await connect(server.connectString);
   const names = Object.keys(recipes).filter((each) => new RegExp(`\\b${each}\\b`).test(code));
-  const folder = new URL("../temp/", import.meta.url);
-  await mkdir(folder, { recursive: true });
-  const file = new URL(`readme-${name.toLowerCase().replaceAll(/\W+/g, "-")}.ts`, folder);
+  const directory = new URL("../temp/", import.meta.url);
+  await mkdir(directory, { recursive: true });
+  const file = new URL(`readme-${name.toLowerCase().replaceAll(/\W+/g, "-")}.ts`, directory);
   const head = `import { setTimeout } from "node:timers/promises";\nimport { ${names.join(", ")} } from "../src/index.ts";\nimport type { Client } from "@rookery/client";\nimport type { Lease } from "../src/index.ts";`;
   await writeFile(
     file,

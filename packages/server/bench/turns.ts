@@ -137,7 +137,7 @@ async function longest(server: Process): Promise<Longest> {
   return JSON.parse(answer) as Longest;
 }
 
-const folder = temporaryDirectory("rookery-turns-");
+const directory = temporaryDirectory("rookery-turns-");
 const adminPort = await freePort();
 const FLAGS = "--client-port=0 --max-client-cnxns=0 --4lw-commands-whitelist=* --clickhouse-extensions=true";
 let server!: Process;
@@ -145,7 +145,7 @@ let port = 0;
 let other!: Client;
 
 async function start(): Promise<void> {
-  const words = ["serve", "--data-dir", folder, `--admin-server-port=${adminPort}`, ...FLAGS.split(" ")];
+  const words = ["serve", "--data-dir", directory, `--admin-server-port=${adminPort}`, ...FLAGS.split(" ")];
   server = new Process([process.execPath, "--import", PROBE, MAIN, ...words]);
   server.child.stderr.pipe(process.stderr);
   port = Number((await server.waitFor(/127\.0\.0\.1:(\d+)/, { line: true }))[1]);

@@ -1,6 +1,13 @@
 /** One Rookery member: its client listener, request pipeline, sessions and reports. It takes its storage engine through a port. */
 
-export { JaasError, type JaasModule, type KerberosNaming, objectionToRules, readJaas } from "@rookery/credentials";
+export {
+  JaasError,
+  type JaasModule,
+  type KerberosNaming,
+  objectionToRules,
+  readJaas,
+  validateKerberosRules,
+} from "@rookery/credentials";
 export { STATE_TABLES } from "@rookery/tree";
 export { SERVER_USER } from "./audit/audit.ts";
 export type { AuditEvent, AuditedOperation, AuditLog } from "./audit/event.ts";
@@ -49,6 +56,7 @@ export {
   type AuthenticatingClient,
   type AuthenticationProvider,
   objectionToProvider,
+  validateProvider,
 } from "./sasl/provider.ts";
 export { openSecurePort, type SecurePort, type SecurePortOptions } from "./secure/secure-port.ts";
 export {

@@ -1,4 +1,4 @@
-/** Certificates for a test, in a folder of its own that goes with the test. */
+/** Certificates for a test, in a directory of its own that goes with the test. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { type Credential, createAuthority, issue, pemPair, toPem, type Wanted } 
 const DAY_MS = 86_400_000;
 
 export class TestCertificates implements Disposable {
-  readonly folder = mkdtempSync(join(tmpdir(), "rookery-tls-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "rookery-tls-"));
   readonly authority: Credential;
 
   constructor() {
@@ -27,13 +27,13 @@ export class TestCertificates implements Disposable {
   }
 
   file(name: string, content: string): string {
-    const path = join(this.folder, name);
+    const path = join(this.directory, name);
     writeFileSync(path, content);
     return path;
   }
 
   [Symbol.dispose](): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }
 

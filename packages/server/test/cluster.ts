@@ -38,7 +38,7 @@ class HandNetwork extends PeerLinks {
   /** The leader that each member has last named to its connections. */
   readonly followed = new Map<number, number>();
   /** What the connections show against these members. */
-  objection: (members: readonly EnsembleMember[]) => string | undefined = () => undefined;
+  rejection: (members: readonly EnsembleMember[]) => string | undefined = () => undefined;
   private bulkBreaks = 0;
 
   constructor(runtime: HandRuntime) {
@@ -68,7 +68,7 @@ class HandNetwork extends PeerLinks {
       congested: () => false,
       follow: (leader: number) => void this.followed.set(sid, leader),
       formatOf: (other: number) => this.formats.get(other) ?? FORMAT,
-      objectionToMembers: (members: readonly EnsembleMember[]) => this.objection(members),
+      objectionToMembers: (members: readonly EnsembleMember[]) => this.rejection(members),
     });
   }
 }

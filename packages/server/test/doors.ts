@@ -50,7 +50,7 @@ export const DOORS: readonly Door[] = [
     const security = await peerSecurity(tls);
     const take = async (plain: Socket) => {
       const { socket, proof } = await security.secure(plain, undefined);
-      const reason = proof && security.objectionTo(proof);
+      const reason = proof && security.rejectionReason(proof);
       if (reason === undefined) return greet(socket);
       socket.destroy();
       throw new Error(reason);

@@ -36,7 +36,7 @@ export class HistoryFile {
 
   /** Adds a line. If the file cannot be written, the shell works all the same. */
   add(line: string): void {
-    if (this.path === undefined || !this.isFit(line)) return;
+    if (this.path === undefined || !this.isWorthKeeping(line)) return;
     try {
       mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
       appendFileSync(this.path, `${line}\n`, { mode: 0o600 });
@@ -44,7 +44,7 @@ export class HistoryFile {
   }
 
   /** Whether a line may be stored. `addauth` has passwords, and a command that nobody knows may be a misspelt `addauth`. */
-  private isFit(line: string): boolean {
+  private isWorthKeeping(line: string): boolean {
     const name = splitLine(line)[0]?.text;
     return name !== undefined && name !== "addauth" && this.commands.includes(name);
   }

@@ -23,9 +23,9 @@ for (const size of [16, 64, 256]) {
   const whole: number[] = [];
   const rules: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
-    const folder = mkdtempSync(join(place, "bench-entry-"));
-    whole.push(await measure(size, await openLmdbEngine({ folder, tables: ["t"] })));
-    rmSync(folder, { recursive: true });
+    const directory = mkdtempSync(join(place, "bench-entry-"));
+    whole.push(await measure(size, await openLmdbEngine({ directory, tables: ["t"] })));
+    rmSync(directory, { recursive: true });
     rules.push(await measure(size, engineOn(nothing(), { tables: ["t"], drawNonce: () => 1 })));
   }
   console.log(`appends of ${size}: ${middle(whole)} µs an entry; ${middle(rules)} µs without a disk`);

@@ -3,12 +3,12 @@ import * as fs from "node:fs";
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
-const folder = mkdtempSync(join(process.argv[2] ?? process.cwd(), "bench-flush-"));
+const directory = mkdtempSync(join(process.argv[2] ?? process.cwd(), "bench-flush-"));
 const FILE_BYTES = 32 * 1024 * 1024;
 const { O_RDWR, O_DSYNC } = fs.constants;
 
 function prepare(name: string, flags: number): number {
-  const path = join(folder, name);
+  const path = join(directory, name);
   fs.writeFileSync(path, Buffer.alloc(FILE_BYTES), { flush: true } as fs.WriteFileOptions);
   return fs.openSync(path, flags);
 }
@@ -49,4 +49,4 @@ for (const length of [256, 32 * 1024, 256 * 1024, 1024 * 1024]) {
 }
 fs.closeSync(plain);
 fs.closeSync(synced);
-rmSync(folder, { recursive: true });
+rmSync(directory, { recursive: true });

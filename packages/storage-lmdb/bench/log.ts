@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { chainOf, type LogEntry, type LogPosition, TRANSACTION } from "@rookery/storage";
 import { openLmdbEngine, realFiles } from "../src/index.ts";
 
-const folder = mkdtempSync(join(process.argv[2] ?? process.cwd(), "bench-log-"));
+const directory = mkdtempSync(join(process.argv[2] ?? process.cwd(), "bench-log-"));
 const payload = Buffer.alloc(200, 7);
 
 try {
-  const raw = await realFiles.open(join(folder, "raw"), "create");
+  const raw = await realFiles.open(join(directory, "raw"), "create");
   await raw.write(Buffer.alloc(32 * 1024 * 1024), 0);
   const rawTimes: number[] = [];
   for (let n = 0; n < 2000; n++) {
@@ -19,7 +19,7 @@ try {
   print("bare write of 200 bytes, one at a time", 1, rawTimes);
   await raw.close();
 
-  const engine = await openLmdbEngine({ folder: join(folder, "engine"), tables: ["t"] });
+  const engine = await openLmdbEngine({ directory: join(directory, "engine"), tables: ["t"] });
   let last: LogPosition = engine.log.last;
   for (const size of [1, 16, 128, 1024, 4096]) {
     const times: number[] = [];
@@ -58,7 +58,7 @@ try {
   console.log("engine", engine.sizes());
   await engine.close();
 } finally {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }
 
 function entriesFrom(last: LogPosition, count: number): LogEntry[] {

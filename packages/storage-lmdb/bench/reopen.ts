@@ -8,9 +8,9 @@ const value = Buffer.alloc(160, 7);
 const payload = Buffer.alloc(200, 7);
 
 for (const keys of [1_000, 100_000, 1_000_000]) {
-  const folder = mkdtempSync(join(process.argv[2] ?? process.cwd(), "bench-reopen-"));
+  const directory = mkdtempSync(join(process.argv[2] ?? process.cwd(), "bench-reopen-"));
   try {
-    const engine = await openLmdbEngine({ folder, tables: ["t"] });
+    const engine = await openLmdbEngine({ directory, tables: ["t"] });
     for (let made = 0; made < keys; made += 10_000) {
       const changes: StateChange[] = [];
       let last: LogPosition = engine.log.last;
@@ -33,14 +33,14 @@ for (const keys of [1_000, 100_000, 1_000_000]) {
     console.log(`${keys} keys and as many entries (state about ${megabytes(stateBytes)}, log ${megabytes(logBytes)})`);
     const times: number[] = [];
     for (let n = 0; n < 5; n++) {
-      const reopened = await openLmdbEngine({ folder, tables: ["t"] });
+      const reopened = await openLmdbEngine({ directory, tables: ["t"] });
       times.push(reopened.recovery.elapsedMs);
       await reopened.close();
     }
     console.log(`  open after an orderly close: ${list(times)} ms`);
 
     // What a kill leaves: the files as they are while the engine has them open, with entries to replay.
-    const running = await openLmdbEngine({ folder, tables: ["t"] });
+    const running = await openLmdbEngine({ directory, tables: ["t"] });
     let last: LogPosition = running.log.last;
     const more = Array.from({ length: 1000 }, () => {
       const entry = { index: last.index + 1, epoch: 1, counter: last.index + 1, kind: TRANSACTION, payload };
@@ -50,9 +50,9 @@ for (const keys of [1_000, 100_000, 1_000_000]) {
     await running.log.append(more, last.index);
     const killed: number[] = [];
     for (let n = 0; n < 3; n++) {
-      const copy = `${folder}-copy`;
-      for (const name of ["log", "state", "meta"]) cpSync(join(folder, name), join(copy, name), { recursive: true });
-      const recovered = await openLmdbEngine({ folder: copy, tables: ["t"] });
+      const copy = `${directory}-copy`;
+      for (const name of ["log", "state", "meta"]) cpSync(join(directory, name), join(copy, name), { recursive: true });
+      const recovered = await openLmdbEngine({ directory: copy, tables: ["t"] });
       killed.push(recovered.recovery.elapsedMs);
       if (recovered.recovery.replayEntries !== 1000) throw new Error(`${recovered.recovery.replayEntries} to replay`);
       await recovered.close();
@@ -61,7 +61,7 @@ for (const keys of [1_000, 100_000, 1_000_000]) {
     console.log(`  open after a kill, 1000 entries to replay: ${list(killed)} ms`);
     await running.close();
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 

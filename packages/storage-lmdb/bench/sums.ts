@@ -8,10 +8,10 @@ import { withoutSum, withSum } from "../src/sums.ts";
 const ROWS = 100_000;
 const COMMIT = 4096;
 
-const folder = await mkdtemp(join(process.argv[2] ?? ".", "bench-sums-"));
+const directory = await mkdtemp(join(process.argv[2] ?? ".", "bench-sums-"));
 try {
   for (const bytes of [50, 200, 2000]) {
-    const engine = await openLmdbEngine({ folder: join(folder, `${bytes}`), tables: ["t"], spaceIntervalMs: 0 });
+    const engine = await openLmdbEngine({ directory: join(directory, `${bytes}`), tables: ["t"], spaceIntervalMs: 0 });
     const { state } = engine;
     const key = (n: number): Buffer => Buffer.from(`00000000${String((n * 7919) % ROWS).padStart(12, "0")}`);
     const value = Buffer.alloc(bytes, 7);
@@ -53,5 +53,5 @@ try {
     await engine.close();
   }
 } finally {
-  await rm(folder, { recursive: true });
+  await rm(directory, { recursive: true });
 }

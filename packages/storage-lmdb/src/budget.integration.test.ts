@@ -8,7 +8,7 @@ import { differences, keyOf, MIB, SmallDisk } from "../test/small-disk.ts";
 import { type Files, realFiles } from "./index.ts";
 
 const diskOf = (mebibytes: number) => new SmallDisk(testDirectory(), mebibytes * MIB);
-const statesIn = (folder: string) => readdirSync(folder).filter((name) => name.startsWith("state"));
+const statesIn = (directory: string) => readdirSync(directory).filter((name) => name.startsWith("state"));
 const numbered = (count: number, value: Buffer | undefined, step = 1) =>
   Array.from({ length: count }, (_, at) => [keyOf(at * step), value] as const);
 
@@ -120,7 +120,7 @@ describe("a stalled reader", () => {
     expect(disk.engine.sizes().stateBytes).toBeLessThan(10 * MIB);
     expect(differences(snapshot, before)).toEqual([]);
     snapshot.close();
-    await expect.poll(() => statesIn(disk.folder).length).toBe(1);
+    await expect.poll(() => statesIn(disk.directory).length).toBe(1);
   });
 
   // kills mutation: readers-expire
@@ -190,7 +190,7 @@ describe("a compaction", () => {
     expect(differences(disk.engine.state, disk.rows)).toEqual([]);
     expect(differences(snapshot, before)).toEqual([]);
     snapshot.close();
-    await expect.poll(() => statesIn(disk.folder)).toEqual(["state.1"]);
+    await expect.poll(() => statesIn(disk.directory)).toEqual(["state.1"]);
     await disk.engine.close();
     await disk.open();
     expect(disk.engine.sizes().stateBytes).toBeLessThan(4 * MIB);
@@ -205,7 +205,7 @@ describe("a compaction", () => {
     expect(await engine.compact?.()).toContain("not enough disk space");
     disk.takenBytes = 0;
     expect(await engine.compact?.()).toBeUndefined();
-    expect(statesIn(disk.folder)).toEqual(["state.1"]);
+    expect(statesIn(disk.directory)).toEqual(["state.1"]);
     expect(engine.sizes().stateBytes).toBeLessThan(3 * MIB);
     expect(differences(engine.state, disk.rows)).toEqual([]);
   });
@@ -217,13 +217,13 @@ describe("a compaction", () => {
     let dues = 0;
     engine.onCompactionDue = () => dues++;
     await expect.poll(() => dues).toBeGreaterThan(1);
-    expect(statesIn(disk.folder)).toEqual(["state"]);
+    expect(statesIn(disk.directory)).toEqual(["state"]);
     const cancel = new AbortController();
     const compacting = engine.compact?.(cancel.signal);
-    while (statesIn(disk.folder).length === 1) await new Promise(setImmediate);
+    while (statesIn(disk.directory).length === 1) await new Promise(setImmediate);
     cancel.abort();
     expect(await compacting).toContain("cancelled");
-    expect(statesIn(disk.folder)).toEqual(["state"]);
+    expect(statesIn(disk.directory)).toEqual(["state"]);
     expect(differences(engine.state, disk.rows)).toEqual([]);
   });
 
@@ -233,7 +233,10 @@ describe("a compaction", () => {
     const remains: SmallDisk[] = [];
     const killed = async () => {
       const copy = diskOf(200);
-      cpSync(disk.folder, copy.folder, { recursive: true, filter: (path) => !/^lock|\.tmp$/.test(basename(path)) });
+      cpSync(disk.directory, copy.directory, {
+        recursive: true,
+        filter: (path) => !/^lock|\.tmp$/.test(basename(path)),
+      });
       remains.push(copy);
     };
     let isOpen = false;
@@ -251,14 +254,14 @@ describe("a compaction", () => {
     };
     await disk.open({ files });
     isOpen = true;
-    await expect.poll(() => statesIn(disk.folder)).toEqual(["state.1"]);
+    await expect.poll(() => statesIn(disk.directory)).toEqual(["state.1"]);
     isOpen = false;
     // Before the copy, before its flush, before each slot of the meta record, and before the old state is removed.
     expect(remains).toHaveLength(5);
     for (const copy of remains) {
       await using opened = await copy.open({ spaceIntervalMs: 0 });
       expect(differences(opened.engine.state, disk.rows)).toEqual([]);
-      expect(statesIn(copy.folder)).toHaveLength(1);
+      expect(statesIn(copy.directory)).toHaveLength(1);
     }
   });
 });

@@ -6,10 +6,10 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { openLmdbEngine } from "./index.ts";
 
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
 });
 
 function run(program: string, ...args: string[]) {
@@ -41,7 +41,7 @@ describe("kill -9 under load", () => {
     let committed = 0;
     let replayed = 0;
     for (let round = 0; round < 18; round++) {
-      const run_ = run(writer, folder, `${seed + round}`);
+      const run_ = run(writer, directory, `${seed + round}`);
       // Wait for lines of output first. On a busy machine, a fixed time could pass before much is written.
       await run_.line(5 + random(50));
       await Promise.race([run_.end(), new Promise((resolve) => setTimeout(resolve, random(50)))]);
@@ -63,7 +63,7 @@ describe("kill -9 under load", () => {
         }
       }
       if (round % 2 === 0) continue;
-      await using engine = await openLmdbEngine({ folder, tables: ["t"], segmentBytes: 256 * 1024 });
+      await using engine = await openLmdbEngine({ directory, tables: ["t"], segmentBytes: 256 * 1024 });
       const { log, state, recovery } = engine;
       replayed += recovery.replayEntries;
       expect(log.last.index, where).toBeGreaterThanOrEqual(acked);
@@ -81,7 +81,7 @@ describe("kill -9 under load", () => {
     expect(acked).toBeGreaterThan(1000);
     expect(committed).toBeGreaterThan(100);
     expect(replayed).toBeGreaterThan(0);
-    const files = await readdir(join(folder, "log"));
+    const files = await readdir(join(directory, "log"));
     expect(files.length).toBeLessThan(40);
   });
 });
@@ -99,7 +99,7 @@ describe("kill -9 during installations", () => {
     let applied = 0;
     let installations = 0;
     for (let round = 0; round < 10; round++) {
-      const run_ = run(installer, folder, `${seed + round}`);
+      const run_ = run(installer, directory, `${seed + round}`);
       await run_.line(2 + random(10));
       await Promise.race([run_.end(), new Promise((resolve) => setTimeout(resolve, random(30)))]);
       run_.child.kill("SIGKILL");
@@ -118,7 +118,7 @@ describe("kill -9 during installations", () => {
         if (what !== "ack") applied = Number(what === "open" ? value : index);
       }
       if (round % 2 === 0) continue;
-      await using engine = await openLmdbEngine({ folder, tables: ["t"], segmentBytes: 64 * 1024 });
+      await using engine = await openLmdbEngine({ directory, tables: ["t"], segmentBytes: 64 * 1024 });
       const { log, state } = engine;
       expect(log.last.index, where).toBeGreaterThanOrEqual(last);
       expect(state.applied.index, where).toBeGreaterThanOrEqual(applied);
@@ -132,7 +132,7 @@ describe("kill -9 during installations", () => {
       for (let from = log.firstIndex; from <= log.last.index; ) {
         from += (await log.read(from, { entriesMax: 10_000, bytesMax: 10_000_000 })).length;
       }
-      expect((await readdir(folder)).filter((name) => name.startsWith("state"))).toHaveLength(1);
+      expect((await readdir(directory)).filter((name) => name.startsWith("state"))).toHaveLength(1);
     }
     expect(installations).toBeGreaterThan(5);
   });
@@ -147,26 +147,26 @@ describe("a second process", () => {
   it("is refused with the pid of the first, and let in when that one is killed or closes", {
     timeout: 120_000,
   }, async () => {
-    const first = run(holder, folder);
+    const first = run(holder, directory);
     await first.line(0);
     expect(first.lines).toEqual(["open"]);
-    const second = run(holder, folder);
+    const second = run(holder, directory);
     await second.end();
     expect(second.lines[0]).toMatch(/^LOCKED /);
     expect(second.lines[0]).toContain(`process ${first.child.pid} `);
-    expect(second.lines[0]).toContain(folder);
-    await expect(openLmdbEngine({ folder, tables: ["t"] })).rejects.toMatchObject({ code: "LOCKED" });
+    expect(second.lines[0]).toContain(directory);
+    await expect(openLmdbEngine({ directory, tables: ["t"] })).rejects.toMatchObject({ code: "LOCKED" });
 
     first.child.kill("SIGKILL");
     await first.end();
-    const third = run(holder, folder);
+    const third = run(holder, directory);
     await third.line(0);
     expect(third.lines).toEqual(["open"]);
     third.child.stdin?.end();
     await third.end();
     expect(third.lines).toEqual(["open", "closed"]);
-    expect(await readdir(folder)).toEqual(["log", "meta", "state"]);
-    await (await openLmdbEngine({ folder, tables: ["t"] })).close();
+    expect(await readdir(directory)).toEqual(["log", "meta", "state"]);
+    await (await openLmdbEngine({ directory, tables: ["t"] })).close();
   });
 
   it("is refused through another path to the directory too, and one of many gets in", {
@@ -175,7 +175,7 @@ describe("a second process", () => {
     const attempts = await Promise.allSettled(
       Array.from({ length: 6 }, (_, n) =>
         openLmdbEngine({
-          folder: n % 2 ? folder : join(folder, "..", folder.split("/").at(-1) as string),
+          folder: n % 2 ? directory : join(directory, "..", directory.split("/").at(-1) as string),
           tables: ["t"],
         }),
       ),

@@ -10,18 +10,18 @@ import { openLmdbEngine } from "./index.ts";
 const PAGE = 4096;
 const tables = ["small", "large", "empty"];
 
-let folder: string;
+let directory: string;
 let data: string;
 let path: string;
 
 beforeEach(() => {
-  folder = testDirectory();
-  data = join(folder, "data");
+  directory = testDirectory();
+  data = join(directory, "data");
   path = join(data, "state", "data.mdb");
 });
 
 function openData(): Promise<StorageEngine> {
-  return openLmdbEngine({ folder: data, tables, segmentBytes: 64 * 1024, spaceIntervalMs: 0 });
+  return openLmdbEngine({ directory: data, tables, segmentBytes: 64 * 1024, spaceIntervalMs: 0 });
 }
 
 function put(table: number, n: number, bytes: number): StateChange {
@@ -69,10 +69,10 @@ async function holdsAll(): Promise<void> {
 
 describe("LMDB's file", { timeout: 120_000 }, () => {
   it("passes as LMDB left it, missing, or empty", async () => {
-    await checkDataFile(realFiles, join(folder, "nowhere"));
-    await mkdir(join(folder, "empty"));
-    await writeFile(join(folder, "empty", "data.mdb"), "");
-    await checkDataFile(realFiles, join(folder, "empty"));
+    await checkDataFile(realFiles, join(directory, "nowhere"));
+    await mkdir(join(directory, "empty"));
+    await writeFile(join(directory, "empty", "data.mdb"), "");
+    await checkDataFile(realFiles, join(directory, "empty"));
     await (await openData()).close();
     await checkDataFile(realFiles, join(data, "state"));
     await fill();
@@ -89,7 +89,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
   it("is refused from the first page on that is in use and cut off, and whole until then", async () => {
     await fill();
     await shorten();
-    const whole = join(folder, "whole");
+    const whole = join(directory, "whole");
     await copyFile(path, whole);
     let passes = Math.ceil((await readFile(path)).length / PAGE);
     const total = passes;

@@ -32,15 +32,15 @@ const ALL_BYTES_MAX = 128 << 20;
 const BLOCK_BYTES = 1 << 20;
 
 /**
- * Checks `data.mdb` in `folder`. Both meta pages must be what LMDB writes, the file must hold every page in use, and the trees' pages
+ * Checks `data.mdb` in `directory`. Both meta pages must be what LMDB writes, the file must hold every page in use, and the trees' pages
  * must be what belongs there. A missing or empty file passes: it has no pages that could mislead LMDB.
  * In a file of more than 128 MiB, leaves that refer to no other pages are skipped, and the trees are walked only when there is a reason. One is
  * that the file is shorter than its number of pages says: LMDB never writes a last page that was freed early.
  * @param walks - The other reason: the last run did not end in order. Without the leaves, this reads a few thousandths of the file.
  * @throws {@link StorageError} `CORRUPT`
  */
-export async function checkDataFile(files: Files, folder: string, walks = false): Promise<void> {
-  const path = join(folder, "data.mdb");
+export async function checkDataFile(files: Files, directory: string, walks = false): Promise<void> {
+  const path = join(directory, "data.mdb");
   let size: number;
   try {
     size = await files.size(path);

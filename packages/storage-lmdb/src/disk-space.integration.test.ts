@@ -22,9 +22,9 @@ describe("the space that a commit asks for", () => {
   });
 
   it("is never less than what the file grows by", { timeout: 180_000 }, async () => {
-    const folder = await mkdtemp(join(tmpdir(), "rookery-room-"));
-    const data = join(folder, "state", "data.mdb");
-    const engine = await openLmdbEngine({ folder, tables: ["t"], segmentBytes: 64 * 1024, spaceIntervalMs: 0 });
+    const directory = await mkdtemp(join(tmpdir(), "rookery-room-"));
+    const data = join(directory, "state", "data.mdb");
+    const engine = await openLmdbEngine({ directory, tables: ["t"], segmentBytes: 64 * 1024, spaceIntervalMs: 0 });
     const { medium } = engine as unknown as { readonly medium: LmdbMedium };
     const key = (n: number): Buffer => Buffer.from(`key ${n * 7919} ${"x".repeat(n % 50)}`);
     try {
@@ -51,7 +51,7 @@ describe("the space that a commit asks for", () => {
       );
     } finally {
       await engine.close();
-      await rm(folder, { recursive: true });
+      await rm(directory, { recursive: true });
     }
   });
 });

@@ -348,9 +348,9 @@ export class DiskSpace implements SpaceBudget {
     if (signal?.aborted) return "the compaction was cancelled";
     const cancel = () => void compactor.stop();
     signal?.addEventListener("abort", cancel);
-    const objection = await compactor.compact().finally(() => signal?.removeEventListener("abort", cancel));
+    const rejection = await compactor.compact().finally(() => signal?.removeEventListener("abort", cancel));
     await this.#measure();
-    return objection;
+    return rejection;
   }
 
   #hasSpaceToCompact(): Promise<boolean> {

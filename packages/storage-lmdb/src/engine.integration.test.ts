@@ -13,10 +13,10 @@ for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
   const subject: Subject = {
     name: `lmdb, segments of ${segmentBytes / 1024} KiB`,
     supports: { durability: true, lock: true, logBound: segmentBytes < 100_000, overlap: true },
-    async open({ folder, tables, identity, logBytesMax = 512 * 1024 * 1024 }) {
+    async open({ folder: directory, tables, identity, logBytesMax = 512 * 1024 * 1024 }) {
       const faulty = new FaultyFiles();
       const engine = await openLmdbEngine({
-        folder,
+        folder: directory,
         tables,
         segmentBytes,
         logBytesMax,
@@ -30,8 +30,8 @@ for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
       files.set(engine, faulty);
       return engine;
     },
-    async damage(folder, text) {
-      const path = join(folder, "state", "data.mdb");
+    async damage(directory, text) {
+      const path = join(directory, "state", "data.mdb");
       const bytes = await readFile(path);
       for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1))
         bytes[at] = (bytes[at] as number) ^ 4;

@@ -8,7 +8,7 @@ import { checkIdentity, EngineOn, invariant, newMeta } from "@rookery/storage/in
 import { checkDataFile } from "./data-file.ts";
 import { NEW_DIRECTORY_BYTES_MIN } from "./disk-space.ts";
 import { type Files, realFiles, withoutLogFlushes } from "./files.ts";
-import { type Lock, lockFolder, lockForReading } from "./lock.ts";
+import { type Lock, lockDirectory, lockForReading } from "./lock.ts";
 import { asideOf, onTwoDisks, placeLog } from "./log-directory.ts";
 import type { Logger } from "./logger.ts";
 import { DISCARDED, LmdbMedium } from "./medium.ts";
@@ -90,15 +90,15 @@ export async function openLmdbEngine(given: LmdbOptions | LmdbEngineOptions): Pr
     "folder" in given
       ? given
       : { ...given, folder: given.directory, ...(given.logDirectory && { logFolder: given.logDirectory }) };
-  const { folder, files = realFiles } = options;
-  await usable(folder, () => files.makeFolder(folder));
-  await usable(folder, () => mustBeDirectory(folder));
-  const metaPath = join(folder, "meta");
+  const { folder: directory, files = realFiles } = options;
+  await usable(directory, () => files.makeFolder(directory));
+  await usable(directory, () => mustBeDirectory(directory));
+  const metaPath = join(directory, "meta");
   // Read the record before anything is written, the lock included: the directory of a newer program must stay as it is.
-  await (await usable(folder, () => MetaFile.read(files, metaPath)))?.close();
-  const lock = await usable(folder, () => lockFolder(folder));
+  await (await usable(directory, () => MetaFile.read(files, metaPath)))?.close();
+  const lock = await usable(directory, () => lockDirectory(directory));
   try {
-    const engine = await usable(folder, async () => {
+    const engine = await usable(directory, async () => {
       const placed = await filesFor(options, files);
       return openLocked(options, placed, metaPath, lock, began);
     });
@@ -120,19 +120,19 @@ const SEGMENT_BYTES_MIN = 16_384;
  * @throws {@link StorageError} like {@link openLmdbEngine}, and `UNUSABLE` when the directory has no data.
  */
 export async function readLmdbEngine({
-  folder,
+  folder: directory,
   tables,
 }: Pick<LmdbEngineOptions, "folder" | "tables">): Promise<StorageEngine> {
   const began = performance.now();
-  const metaPath = join(folder, "meta");
-  return usable(folder, async () => {
-    const files = new UnwrittenFiles(realFiles, await asideOf(folder));
+  const metaPath = join(directory, "meta");
+  return usable(directory, async () => {
+    const files = new UnwrittenFiles(realFiles, await asideOf(directory));
     const found = await MetaFile.read(files, metaPath);
-    if (found === undefined) throw new StorageError("UNUSABLE", `${folder} is not the data directory of a server.`);
+    if (found === undefined) throw new StorageError("UNUSABLE", `${directory} is not the data directory of a server.`);
     await found.close();
-    const lock = await lockForReading(folder);
+    const lock = await lockForReading(directory);
     try {
-      const options = { folder, tables, segmentBytes: SEGMENT_BYTES_MIN, spaceIntervalMs: 0 };
+      const options = { folder: directory, tables, segmentBytes: SEGMENT_BYTES_MIN, spaceIntervalMs: 0 };
       return await openLocked(options, files, metaPath, lock, began, inMemory);
     } catch (error) {
       await lock.release();
@@ -146,11 +146,14 @@ const inDirectory: OpenState = (options) => new LmdbState(options);
 const inMemory: OpenState = (options, isNew) => new StateInMemory(options, isNew);
 
 /** Moves the log to where it should be. The file systems that tests pass know one disk only, so their log is not moved. */
-async function filesFor({ folder, logFolder, forceSync, logger }: LmdbEngineOptions, files: Files): Promise<Files> {
+async function filesFor(
+  { folder: directory, logFolder: logDirectory, forceSync, logger }: LmdbEngineOptions,
+  files: Files,
+): Promise<Files> {
   if (files !== realFiles) return files;
-  const found = await placeLog(folder, logFolder, logger);
-  const placed = found === join(folder, "log") ? files : onTwoDisks(files, found);
-  return forceSync === false ? withoutLogFlushes(placed, join(folder, "log")) : placed;
+  const found = await placeLog(directory, logDirectory, logger);
+  const placed = found === join(directory, "log") ? files : onTwoDisks(files, found);
+  return forceSync === false ? withoutLogFlushes(placed, join(directory, "log")) : placed;
 }
 
 async function openLocked(
@@ -161,9 +164,15 @@ async function openLocked(
   began: number,
   openState = inDirectory,
 ): Promise<StorageEngine> {
-  const { folder, tables, segmentBytes = 64 * 1024 * 1024, logBytesMax = 512 * 1024 * 1024, logger } = options;
+  const {
+    folder: directory,
+    tables,
+    segmentBytes = 64 * 1024 * 1024,
+    logBytesMax = 512 * 1024 * 1024,
+    logger,
+  } = options;
   invariant(segmentBytes % 4096 === 0 && segmentBytes >= SEGMENT_BYTES_MIN, () => `segments of ${segmentBytes} bytes`);
-  const logFolder = join(folder, "log");
+  const logDirectory = join(directory, "log");
   const found = await MetaFile.read(files, metaPath);
   let metaFile = found;
   let state: State | undefined;
@@ -171,31 +180,31 @@ async function openLocked(
   let medium: LmdbMedium | undefined;
   try {
     let number = found?.state ?? 0;
-    const statePath = stateDirectory(folder, number);
+    const statePath = stateDirectory(directory, number);
     const identity = identify(found?.meta, options);
-    if (found === undefined && (await files.freeBytes(folder)) < NEW_DIRECTORY_BYTES_MIN) {
+    if (found === undefined && (await files.freeBytes(directory)) < NEW_DIRECTORY_BYTES_MIN) {
       // LMDB maps its file into memory. On a full disk, a write to that memory would end the process.
       throw new StorageError(
         "FULL",
-        `no disk space in ${folder} for a new data directory. Free some disk space and start again.`,
+        `no disk space in ${directory} for a new data directory. Free some disk space and start again.`,
       );
     }
     /** Directories of installations that did not finish, and of states that a finished installation replaced. */
-    const otherStates = await statesBeside(files, folder, statePath);
+    const otherStates = await statesBeside(files, directory, statePath);
     if (found === undefined && otherStates.length > 0) {
       throw new StorageError(
         "CORRUPT",
-        `${folder} holds ${otherStates.join(", ")} but no meta record, so nothing in it can be trusted; nothing was changed. ` +
+        `${directory} holds ${otherStates.join(", ")} but no meta record, so nothing in it can be trusted; nothing was changed. ` +
           "Restore the whole directory, not parts of it, or choose an empty one.",
       );
     }
-    await files.makeFolder(logFolder);
+    await files.makeFolder(logDirectory);
     await files.makeFolder(statePath);
-    await files.syncFolder(folder);
-    for (const path of [folder, logFolder, statePath]) await tryToWrite(files, path);
+    await files.syncFolder(directory);
+    for (const path of [directory, logDirectory, statePath]) await tryToWrite(files, path);
     // LMDB ends the process with a signal when it cannot open one of these files.
     for (const name of ["lock.mdb", "data.mdb"]) await tryToOpen(files, join(statePath, name));
-    await files.removeFolder(join(folder, NO_STATE));
+    await files.removeFolder(join(directory, NO_STATE));
     const broken = await checkDataFile(files, statePath, found?.clean === undefined).then(
       () => undefined,
       (error: Error) => {
@@ -206,8 +215,8 @@ async function openLocked(
 
     const stateOptions = {
       tables,
-      freeBytes: async () => (await files.freeBytes(folder)) - (medium?.log.claimedBytes ?? 0),
-      copiesOnWrite: (await files.copiesOnWrite?.(folder)) ?? false,
+      freeBytes: async () => (await files.freeBytes(directory)) - (medium?.log.claimedBytes ?? 0),
+      copiesOnWrite: (await files.copiesOnWrite?.(directory)) ?? false,
       hasSums: () => (metaFile?.format ?? FORMAT_WITH_SUMS) >= FORMAT_WITH_SUMS,
       onCorruption: (error: StorageError) => medium?.damaged(error),
       onShortage: () => medium?.readers.expireAll(),
@@ -225,7 +234,7 @@ async function openLocked(
     if (found === undefined && applied.index > 0) {
       throw new StorageError(
         "CORRUPT",
-        `${folder} holds a state up to entry ${applied.index} but no meta record, so its log cannot be trusted either; ` +
+        `${directory} holds a state up to entry ${applied.index} but no meta record, so its log cannot be trusted either; ` +
           "nothing was changed. Restore the whole directory, not parts of it, or choose an empty one.",
       );
     }
@@ -234,7 +243,7 @@ async function openLocked(
     if (found?.start?.begun === false) await found.write({});
     const logInput = {
       files,
-      folder: logFolder,
+      directory: logDirectory,
       segmentBytes,
       meta: found?.meta,
       identity,
@@ -246,10 +255,10 @@ async function openLocked(
     let stateLost: string | undefined;
     recovered = await recoverLog(logInput).catch((error: Error) => {
       if (damage === undefined) throw error;
-      if (!options.stateElsewhere || !isCorrupt(error)) throw beyondRepair(folder, damage, error);
+      if (!options.stateElsewhere || !isCorrupt(error)) throw beyondRepair(directory, damage, error);
       stateLost = damage;
       return recoverLog({ ...logInput, applied: undefined }).catch((cause: Error) => {
-        throw beyondRepair(folder, damage, cause);
+        throw beyondRepair(directory, damage, cause);
       });
     });
     if (damage !== undefined || opened === undefined) {
@@ -257,26 +266,26 @@ async function openLocked(
       // corrupt state stays until an installation replaces it.
       const what = stateLost === undefined ? "rebuilding it from the log" : "it must be fetched from another server";
       if (damage !== DISCARDED)
-        logger?.warn({ code: "STATE_CORRUPT", folder, damage }, `the state is corrupt: ${what}`);
+        logger?.warn({ code: "STATE_CORRUPT", folder: directory, damage }, `the state is corrupt: ${what}`);
       await opened?.close();
       check = undefined;
-      const path = stateLost === undefined ? stateDirectory(folder, ++number) : join(folder, NO_STATE);
+      const path = stateLost === undefined ? stateDirectory(directory, ++number) : join(directory, NO_STATE);
       await files.removeFolder(path);
       await files.makeFolder(path);
       opened = openState({ ...stateOptions, path }, true);
       state = opened;
       await files.syncFolder(path);
-      await files.syncFolder(folder);
+      await files.syncFolder(directory);
     }
     if (metaFile === undefined) {
       await files.syncFolder(statePath);
       // Create the record last: a directory counts as created once its record is there.
-      metaFile = await MetaFile.create(files, folder, metaPath, identity);
+      metaFile = await MetaFile.create(files, directory, metaPath, identity);
     } else {
       await renewRecord(metaFile, identity, number, stateLost);
     }
-    for (const name of await statesBeside(files, folder, stateDirectory(folder, number))) {
-      await files.removeFolder(join(folder, name));
+    for (const name of await statesBeside(files, directory, stateDirectory(directory, number))) {
+      await files.removeFolder(join(directory, name));
     }
     const { last, tornBytes, tornAt, commitHint } = recovered;
     const recovery: Recovery = {
@@ -288,16 +297,16 @@ async function openLocked(
     };
     const { lowBytes = 64 * 1024 * 1024, spaceIntervalMs: intervalMs = 1000, overlapMs = 0.5 } = options;
     medium = new LmdbMedium({
-      ...{ folder, files, lock, meta: metaFile, recovered, state: opened, stateOptions, recovery, logger },
+      ...{ directory, files, lock, meta: metaFile, recovered, state: opened, stateOptions, recovery, logger },
       ...{ segmentBytes, logBytesMax, overlapMs, lowBytes, intervalMs, copiesOnWrite: stateOptions.copiesOnWrite },
-      isOneDisk: await isOneDisk(folder, logFolder),
+      isOneDisk: await isOneDisk(directory, logDirectory),
       stateElsewhere: options.stateElsewhere === true,
     });
-    const { room } = medium;
-    const every = (call: () => void) => room.watch(call);
-    const engine = new EngineOn(medium, { tables, drawNonce: newNonce, every }, room);
+    const { diskSpace } = medium;
+    const every = (call: () => void) => diskSpace.watch(call);
+    const engine = new EngineOn(medium, { tables, drawNonce: newNonce, every }, diskSpace);
     medium.engine = engine;
-    await room.begin();
+    await diskSpace.begin();
     if (metaFile.format >= FORMAT_WITH_SIDES && openState === inDirectory) await medium.log.allowSides();
     if (stateLost === undefined && openState === inDirectory) void medium.tend(check ?? opened.checking());
     return engine;
@@ -345,11 +354,11 @@ function isCorrupt(error: Error): boolean {
   return error instanceof StorageError && error.code === "CORRUPT";
 }
 
-function beyondRepair(folder: string, damage: string, cause: Error): Error {
+function beyondRepair(directory: string, damage: string, cause: Error): Error {
   if (!isCorrupt(cause)) return cause;
   return new StorageError(
     "CORRUPT",
-    `the state in ${folder} is corrupt, and its log does not hold everything, so that it cannot be rebuilt from that. ` +
+    `the state in ${directory} is corrupt, and its log does not hold everything, so that it cannot be rebuilt from that. ` +
       "In an ensemble the other members have the data: check the disk, and start this member with an empty directory, as after a " +
       `change of disks. A member that is alone needs a backup of the whole directory. Nothing was changed. (${damage})`,
     { cause },
@@ -374,19 +383,19 @@ function newNonce(): number {
 }
 
 /** The directories of a file system that a test passes, or of a log that is only read, need not exist. */
-async function isOneDisk(...folders: readonly string[]): Promise<boolean> {
-  const [first, second] = await Promise.all(folders.map((folder) => stat(folder).catch(() => undefined)));
+async function isOneDisk(...directories: readonly string[]): Promise<boolean> {
+  const [first, second] = await Promise.all(directories.map((directory) => stat(directory).catch(() => undefined)));
   return first === undefined || second === undefined || first.dev === second.dev;
 }
 
-async function mustBeDirectory(folder: string): Promise<void> {
-  if ((await stat(folder)).isDirectory()) return;
+async function mustBeDirectory(directory: string): Promise<void> {
+  if ((await stat(directory)).isDirectory()) return;
   throw Object.assign(new Error("not a directory"), { code: "ENOTDIR" });
 }
 
-/** Creates and removes a file in `folder`, so that a directory without write access is found at the start and not later. */
-async function tryToWrite(files: Files, folder: string): Promise<void> {
-  const path = join(folder, "probe.tmp");
+/** Creates and removes a file in `directory`, so that a directory without write access is found at the start and not later. */
+async function tryToWrite(files: Files, directory: string): Promise<void> {
+  const path = join(directory, "probe.tmp");
   await files.remove(path);
   await (await files.open(path, "create")).close();
   await files.remove(path);
@@ -401,16 +410,16 @@ async function tryToOpen(files: Files, path: string): Promise<void> {
 }
 
 /** Turns a system error about an unusable directory into an error that says what to do. */
-async function usable<T>(folder: string, act: () => Promise<T>): Promise<T> {
+async function usable<T>(directory: string, act: () => Promise<T>): Promise<T> {
   try {
     return await act();
   } catch (error) {
     if (error instanceof StorageError) throw error;
-    const { code, path = folder, message } = error as { code?: string | number; path?: string; message: string };
+    const { code, path = directory, message } = error as { code?: string | number; path?: string; message: string };
     // LMDB reports the number of a system error, and Node its name.
     const name = typeof code === "number" && code > 0 ? getSystemErrorName(-code) : String(code);
     if (name === "ENOSPC" || name === "EDQUOT") {
-      const text = `no disk space in ${folder} (${message}). Free some disk space and start again.`;
+      const text = `no disk space in ${directory} (${message}). Free some disk space and start again.`;
       throw new StorageError("FULL", text, { cause: error });
     }
     const advice = ADVICE[name];
@@ -431,10 +440,10 @@ const ADVICE: { readonly [code: string]: string } = {
 
 function report(
   { created, tornBytes, tornAt, replayEntries, elapsedMs }: Recovery,
-  { folder, logger }: LmdbEngineOptions,
+  { folder: directory, logger }: LmdbEngineOptions,
 ): void {
   if (logger === undefined) return;
-  const fields = { folder, created, replayEntries, tornBytes, tornAt, elapsedMs };
+  const fields = { folder: directory, created, replayEntries, tornBytes, tornAt, elapsedMs };
   if (tornBytes > 0)
     logger.warn(
       { code: "LOG_TORN_TAIL", ...fields },
@@ -443,6 +452,6 @@ function report(
   else
     logger.info(
       { code: created ? "STORAGE_CREATED" : "STORAGE_OPENED", ...fields },
-      created ? `made ${folder}` : `opened ${folder}`,
+      created ? `made ${directory}` : `opened ${directory}`,
     );
 }

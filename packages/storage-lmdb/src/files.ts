@@ -23,7 +23,7 @@ export interface Files {
   /** Opens a file for reading, synchronously. */
   openSync(path: string): File;
   size(path: string): Promise<number>;
-  list(folder: string): Promise<string[]>;
+  list(directory: string): Promise<string[]>;
   makeFolder(path: string): Promise<void>;
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
@@ -90,7 +90,7 @@ export const realFiles: Files = {
   },
   openSync: (path) => new RealFile(fs.openSync(path, "r"), false),
   size: async (path) => (await fs.promises.stat(path)).size,
-  list: (folder) => fs.promises.readdir(folder),
+  list: (directory) => fs.promises.readdir(directory),
   makeFolder: (path) => makeDirectory(path, 0o750),
   rename: (from, to) => fs.promises.rename(from, to),
   remove: (path) => fs.promises.rm(path, { force: true }),
@@ -112,12 +112,12 @@ export const realFiles: Files = {
   },
 };
 
-/** Like `files`, but a write to a file in `logFolder` resolves before it is durable. The file is flushed when it is closed. */
-export function withoutLogFlushes(files: Files, logFolder: string): Files {
+/** Like `files`, but a write to a file in `logDirectory` resolves before it is durable. The file is flushed when it is closed. */
+export function withoutLogFlushes(files: Files, logDirectory: string): Files {
   return {
     ...files,
     async open(path, mode) {
-      if (dirname(path) !== logFolder) return files.open(path, mode);
+      if (dirname(path) !== logDirectory) return files.open(path, mode);
       const { O_RDWR, O_CREAT, O_EXCL } = fs.constants;
       const fd = await promisify(fs.open)(path, O_RDWR | (mode === "create" ? O_CREAT | O_EXCL : 0), 0o640);
       const file = new RealFile(fd, false);

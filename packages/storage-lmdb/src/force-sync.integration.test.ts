@@ -29,12 +29,12 @@ it.runIf(process.platform === "linux").each([
 ])("forceSync decides whether the log is flushed, and the metadata always is: %o", async ({ forceSync, log }) => {
   const work = realpathSync(testDirectory());
   const options = {
-    folder: join(work, "data"),
+    directory: join(work, "data"),
     tables: ["t"],
     segmentBytes: 1 << 20,
     ...(!forceSync && { forceSync }),
   };
-  await using _engine = await openLmdbEngine({ ...options, ...(log === "fast" && { logFolder: join(work, log) }) });
+  await using _engine = await openLmdbEngine({ ...options, ...(log === "fast" && { logDirectory: join(work, log) }) });
   expect(durabilityBelow(join(work, log))).toEqual(new Set([forceSync]));
   expect(durabilityBelow(join(work, "data/meta"))).toEqual(new Set([true]));
 });

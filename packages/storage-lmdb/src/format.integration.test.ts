@@ -8,16 +8,16 @@ import { open } from "lmdb";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { openLmdbEngine } from "./index.ts";
 
-let folder: string;
+let directory: string;
 const tables = ["t"];
 const KEYS = 40;
 
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
 });
 
 function openHere(): Promise<StorageEngine> {
-  return openLmdbEngine({ folder, tables, segmentBytes: 65_536, spaceIntervalMs: 0 });
+  return openLmdbEngine({ directory, tables, segmentBytes: 65_536, spaceIntervalMs: 0 });
 }
 
 async function commit({ log, state }: StorageEngine, value: string): Promise<void> {
@@ -33,14 +33,14 @@ async function commit({ log, state }: StorageEngine, value: string): Promise<voi
 
 /** The format of each slot of the meta record: what an earlier program goes by. */
 async function formats(): Promise<number[]> {
-  const meta = await readFile(join(folder, "meta"));
+  const meta = await readFile(join(directory, "meta"));
   return [meta.readUInt32LE(8), meta.readUInt32LE(4096 + 8)];
 }
 
 /** The values as the first release reads them: it knows no checksums. */
 async function valuesOfOld(): Promise<string[]> {
   const root = open<Buffer, Buffer>({
-    ...{ path: join(folder, "state"), noSubdir: false, encoding: "binary", keyEncoding: "binary", maxDbs: 8 },
+    ...{ path: join(directory, "state"), noSubdir: false, encoding: "binary", keyEncoding: "binary", maxDbs: 8 },
     readOnly: true,
   });
   const table = root.openDB<Buffer, Buffer>({ name: "t", encoding: "binary", keyEncoding: "binary" });
@@ -52,14 +52,14 @@ async function valuesOfOld(): Promise<string[]> {
 /** Makes the directory one of the first release: it is of format 1, and nothing in its state has a checksum. */
 async function age(): Promise<void> {
   await (await openHere()).close();
-  const meta = await readFile(join(folder, "meta"));
+  const meta = await readFile(join(directory, "meta"));
   for (const slot of [meta.subarray(0, 4096), meta.subarray(4096)]) {
     if (slot.readUInt32LE(8) === 0) continue;
     slot.writeUInt32LE(1, 8);
     const body = slot.subarray(28, 28 + slot.readUInt32LE(12));
     slot.writeUInt32LE(crc32(Buffer.concat([slot.subarray(0, 24), body])), 24);
   }
-  await writeFile(join(folder, "meta"), meta);
+  await writeFile(join(directory, "meta"), meta);
 }
 
 describe("a directory", () => {

@@ -12,6 +12,6 @@ export {
 } from "./engine.ts";
 export { type File, type Files, realFiles } from "./files.ts";
 export { cutStoredLog, readStoredLog } from "./inspect.ts";
-export { type Lock, lockFolder } from "./lock.ts";
+export { type Lock, lockDirectory, lockFolder } from "./lock.ts";
 export type { Logger } from "./logger.ts";
 export { removeLmdbData } from "./remove.ts";

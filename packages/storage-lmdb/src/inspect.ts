@@ -21,9 +21,9 @@ interface Visited {
  * Yields every entry of the log in order, and checks each one. Changes nothing.
  * @throws {@link StorageError} `CORRUPT` where the log is corrupt, after it has yielded all whole entries before the corruption.
  */
-export async function* readStoredLog(folder: string): AsyncGenerator<LogEntry, void> {
-  const files = new UnwrittenFiles(realFiles, await asideOf(folder));
-  const segments = await segmentsOf(files, folder);
+export async function* readStoredLog(directory: string): AsyncGenerator<LogEntry, void> {
+  const files = new UnwrittenFiles(realFiles, await asideOf(directory));
+  const segments = await segmentsOf(files, directory);
   let last: LogPosition = GENESIS;
   for (const [at, segment] of segments.entries()) {
     const file = await files.open(segment.path, "existing");
@@ -43,7 +43,7 @@ export async function* readStoredLog(folder: string): AsyncGenerator<LogEntry, v
         }
         const isLast = at === segments.length - 1;
         if (isLast) {
-          const sides = await readSides(files, join(folder, "log"), segment.header);
+          const sides = await readSides(files, join(directory, "log"), segment.header);
           for (const { entry } of continuation(last, segment.header.generation, sides)) yield entry;
         }
         // In the last segment, a bad record may also be a write that a power loss cut short. Only an engine can tell that from corruption.
@@ -64,8 +64,8 @@ const ENTRIES_AT_ONCE = 1024;
  * Removes every entry above `index`, whole or corrupt. This cannot be undone, so keep a copy of `log` and `meta` first. If the state
  * holds entries above `index`, the next engine refuses the directory.
  */
-export async function cutStoredLog(folder: string, index: number): Promise<void> {
-  const segments = await segmentsOf(realFiles, folder);
+export async function cutStoredLog(directory: string, index: number): Promise<void> {
+  const segments = await segmentsOf(realFiles, directory);
   for (const segment of segments.toReversed()) {
     if (segment.header.previous.index >= index && segment !== segments[0]) {
       await realFiles.remove(segment.path);
@@ -86,11 +86,11 @@ export async function cutStoredLog(folder: string, index: number): Promise<void>
     } finally {
       await file.close();
     }
-    await cutSides(realFiles, join(folder, "log"), segment.header, index);
+    await cutSides(realFiles, join(directory, "log"), segment.header, index);
     break;
   }
-  await realFiles.syncFolder(join(folder, "log"));
-  const meta = (await MetaFile.read(realFiles, join(folder, "meta"))) as MetaFile;
+  await realFiles.syncFolder(join(directory, "log"));
+  const meta = (await MetaFile.read(realFiles, join(directory, "meta"))) as MetaFile;
   // Remove the mark of an orderly close, which names the old end of the log. Write twice, once for each slot.
   await meta.write({});
   await meta.write({});
@@ -99,10 +99,10 @@ export async function cutStoredLog(folder: string, index: number): Promise<void>
 
 const ZEROS = Buffer.alloc(1024 * 1024);
 
-async function segmentsOf(files: Files, folder: string): Promise<Segment[]> {
-  const found = await MetaFile.read(files, join(folder, "meta"));
-  if (found === undefined) throw new StorageError("UNUSABLE", `${folder} is not the data directory of a server.`);
+async function segmentsOf(files: Files, directory: string): Promise<Segment[]> {
+  const found = await MetaFile.read(files, join(directory, "meta"));
+  if (found === undefined) throw new StorageError("UNUSABLE", `${directory} is not the data directory of a server.`);
   const { meta, start } = found;
   await found.close();
-  return liveSegments(files, join(folder, "log"), meta, start);
+  return liveSegments(files, join(directory, "log"), meta, start);
 }

@@ -7,7 +7,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { type Step, SteppingFiles } from "../test/stepping-files.ts";
 import { openLmdbEngine } from "./index.ts";
 
-let folder: string;
+let directory: string;
 let data: string;
 let files: SteppingFiles;
 const tables = ["t", "u"];
@@ -15,13 +15,13 @@ const segmentBytes = 64 * 1024;
 const target: LogPosition = { index: 500, epoch: 3, counter: 7, chain: 99 };
 
 beforeEach(() => {
-  folder = testDirectory();
-  data = join(folder, "data");
+  directory = testDirectory();
+  data = join(directory, "data");
   files = new SteppingFiles();
 });
 
 function openData(at = data): Promise<StorageEngine> {
-  return openLmdbEngine({ folder: at, tables, segmentBytes, spaceIntervalMs: 0, files });
+  return openLmdbEngine({ directory: at, tables, segmentBytes, spaceIntervalMs: 0, files });
 }
 
 function row(table: number, key: string, value: string): StateChange {
@@ -106,11 +106,11 @@ async function crashesOf(act: () => Promise<void>): Promise<Crash[]> {
     const step = `${what} ${isRecord(path) ? "meta" : path.slice(data.length + 1)}`;
     // Skip the writes of a spare that is being made. They do not matter, and there are many.
     if (path.endsWith(".tmp") && what === "write" && !isRecord(path)) return;
-    const at = join(folder, `crash-${crashes.length}`);
+    const at = join(directory, `crash-${crashes.length}`);
     crashes.push({ at, step: `before ${step}` });
     await copyTo(at);
     if (what === "write" && isRecord(path) && bytes && position !== undefined) {
-      const torn = join(folder, `crash-${crashes.length}`);
+      const torn = join(directory, `crash-${crashes.length}`);
       crashes.push({ at: torn, step: `in ${step}` });
       await copyTo(torn);
       const file = await open(join(torn, "meta"), "r+");
@@ -118,7 +118,7 @@ async function crashesOf(act: () => Promise<void>): Promise<Crash[]> {
       await file.close();
     }
     if (what === "removeFolder" && (await readdir(path).catch(() => [])).length > 0) {
-      const half = join(folder, `crash-${crashes.length}`);
+      const half = join(directory, `crash-${crashes.length}`);
       crashes.push({ at: half, step: `in ${step}` });
       await copyTo(half);
       await rm(join(half, basename(path), "data.mdb"));

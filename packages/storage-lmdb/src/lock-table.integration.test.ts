@@ -8,10 +8,10 @@ import { withLockTable } from "./lock-table.ts";
 it.skipIf(!existsSync("/dev/shm"))(
   "LMDB's lock table is in memory where writes take new space, and nowhere else",
   async () => {
-    const folder = testDirectory();
-    const file = join(folder, "lock.mdb");
+    const directory = testDirectory();
+    const file = join(directory, "lock.mdb");
     const write = async (inMemory: boolean, value: number) => {
-      const db = withLockTable(folder, () => open<number, string>({ path: folder, noSubdir: false }), inMemory);
+      const db = withLockTable(directory, () => open<number, string>({ path: directory, noSubdir: false }), inMemory);
       const before = db.get("key");
       await db.put("key", value);
       await db.close();

@@ -12,9 +12,9 @@ import { copiesOnWrite } from "./files.ts";
 /** Linux keeps the files of this directory in memory. */
 const MEMORY = "/dev/shm";
 
-/** Calls `open`, which must open LMDB in `folder`. */
-export function withLockTable<T>(folder: string, open: () => T, inMemory = copiesOnWrite(statfsSync(folder))): T {
-  const file = join(folder, "lock.mdb");
+/** Calls `open`, which must open LMDB in `directory`. */
+export function withLockTable<T>(directory: string, open: () => T, inMemory = copiesOnWrite(statfsSync(directory))): T {
+  const file = join(directory, "lock.mdb");
   if (inMemory && !isLink(file)) link(file);
   else if (!inMemory && isLink(file)) rmSync(file);
   const target = isLink(file) ? readlinkSync(file) : undefined;

@@ -29,16 +29,16 @@ export interface Lock {
 }
 
 /** @throws {@link StorageError} `LOCKED` while another process, or this one, has the directory open. */
-export async function lockFolder(folder: string): Promise<Lock> {
-  const { dev, ino } = await fs.stat(folder, { bigint: true });
+export async function lockDirectory(directory: string): Promise<Lock> {
+  const { dev, ino } = await fs.stat(directory, { bigint: true });
   const name = `rookery-${dev}-${ino}`;
-  if (process.platform === "win32") return holding(await take(`\\\\.\\pipe\\${name}`, folder));
-  if (process.platform !== "linux") return lockFile(folder, `${folder}/`);
-  const servers = await takeAbstract(name, folder);
+  if (process.platform === "win32") return holding(await take(`\\\\.\\pipe\\${name}`, directory));
+  if (process.platform !== "linux") return lockFile(directory, `${directory}/`);
+  const servers = await takeAbstract(name, directory);
   // A socket's path has space for 107 bytes. The directory's path may be longer, but the path of its open descriptor is always short.
-  const handle = await fs.open(folder, constants.O_RDONLY | constants.O_DIRECTORY);
+  const handle = await fs.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
   try {
-    const file = await lockFile(folder, `/proc/self/fd/${handle.fd}/`);
+    const file = await lockFile(directory, `/proc/self/fd/${handle.fd}/`);
     return {
       async release() {
         await file.release();
@@ -54,22 +54,22 @@ export async function lockFolder(folder: string): Promise<Lock> {
 }
 
 /**
- * Like {@link lockFolder}, without a file in the directory. Containers that share the directory but not the network do not see this lock. A process
+ * Like {@link lockDirectory}, without a file in the directory. Containers that share the directory but not the network do not see this lock. A process
  * that writes there is found in any case.
  */
-export async function lockForReading(folder: string): Promise<Lock> {
-  const { dev, ino } = await fs.stat(folder, { bigint: true });
+export async function lockForReading(directory: string): Promise<Lock> {
+  const { dev, ino } = await fs.stat(directory, { bigint: true });
   const name = `rookery-${dev}-${ino}`;
-  if (process.platform === "win32") return holding(await take(`\\\\.\\pipe\\${name}`, folder));
-  const servers = process.platform === "linux" ? await takeAbstract(name, folder) : [];
+  if (process.platform === "win32") return holding(await take(`\\\\.\\pipe\\${name}`, directory));
+  const servers = process.platform === "linux" ? await takeAbstract(name, directory) : [];
   const release = async (): Promise<void> => {
     for (const server of servers) await close(server);
   };
-  const handle = await fs.open(folder, constants.O_RDONLY | constants.O_DIRECTORY);
+  const handle = await fs.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
   try {
-    const prefix = process.platform === "linux" ? `/proc/self/fd/${handle.fd}/` : `${folder}/`;
+    const prefix = process.platform === "linux" ? `/proc/self/fd/${handle.fd}/` : `${directory}/`;
     const holder = await ask(`${prefix}lock`);
-    if (holder !== undefined) throw lockedBy(holder, folder);
+    if (holder !== undefined) throw lockedBy(holder, directory);
     return { release };
   } catch (error) {
     await release();
@@ -83,11 +83,11 @@ export async function lockForReading(folder: string): Promise<Lock> {
 const SOCKET_NAME_BYTES = 108;
 
 /** Takes an abstract name in each form that some version of Node gives it. */
-async function takeAbstract(name: string, folder: string): Promise<Server[]> {
-  const servers = [await take(`\0${name}`, folder)];
+async function takeAbstract(name: string, directory: string): Promise<Server[]> {
+  const servers = [await take(`\0${name}`, directory)];
   if (!(await hasSecondForm())) return servers;
   try {
-    servers.push(await take(padded(name), folder));
+    servers.push(await take(padded(name), directory));
   } catch (error) {
     for (const server of servers) await close(server);
     throw error;
@@ -119,37 +119,37 @@ function holding(server: Server): Lock {
   return { release: () => close(server) };
 }
 
-async function lockFile(folder: string, prefix: string): Promise<Lock> {
-  const path = join(folder, "lock");
+async function lockFile(directory: string, prefix: string): Promise<Lock> {
+  const path = join(directory, "lock");
   const draft = `lock.${process.pid}.${randomBytes(4).toString("hex")}`;
   const server = await listen(`${prefix}${draft}`);
-  const { ino } = await fs.stat(join(folder, draft), { bigint: true });
+  const { ino } = await fs.stat(join(directory, draft), { bigint: true });
   const isOurs = async (): Promise<boolean> => (await inode(path)) === ino;
   try {
     for (let attempt = 0; ; attempt++) {
       try {
-        await fs.link(join(folder, draft), path);
+        await fs.link(join(directory, draft), path);
         break;
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== "EEXIST" || attempt === 10) throw error;
       }
       const stale = await inode(path);
       const holder = await ask(`${prefix}lock`);
-      if (holder !== undefined) throw lockedBy(holder, folder);
-      const aside = join(folder, `${draft}.stale`);
+      if (holder !== undefined) throw lockedBy(holder, directory);
+      const aside = join(directory, `${draft}.stale`);
       await fs.rename(path, aside).catch(() => {});
       const moved = await inode(aside);
       // Another process replaced the stale file between the check and the rename. Give its file back.
       if (moved !== undefined && moved !== stale) await fs.link(aside, path).catch(() => {});
       await fs.rm(aside, { force: true });
     }
-    if (!(await isOurs())) throw lockedBy("unknown", folder);
+    if (!(await isOurs())) throw lockedBy("unknown", directory);
   } catch (error) {
     await close(server);
-    await fs.rm(join(folder, draft), { force: true });
+    await fs.rm(join(directory, draft), { force: true });
     throw error;
   }
-  await fs.rm(join(folder, draft), { force: true });
+  await fs.rm(join(directory, draft), { force: true });
   return {
     async release() {
       if (await isOurs()) await fs.rm(path, { force: true });
@@ -158,12 +158,12 @@ async function lockFile(folder: string, prefix: string): Promise<Lock> {
   };
 }
 
-async function take(name: string, folder: string): Promise<Server> {
+async function take(name: string, directory: string): Promise<Server> {
   try {
     return await listen(name);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
-    throw lockedBy((await ask(name)) ?? "unknown", folder);
+    throw lockedBy((await ask(name)) ?? "unknown", directory);
   }
 }
 
@@ -205,10 +205,10 @@ function ask(name: string): Promise<string | undefined> {
   });
 }
 
-function lockedBy(pid: string, folder: string): StorageError {
+function lockedBy(pid: string, directory: string): StorageError {
   return new StorageError(
     "LOCKED",
-    `process ${pid} has ${folder} open. Two at once would destroy it: stop that process, or use another directory.`,
+    `process ${pid} has ${directory} open. Two at once would destroy it: stop that process, or use another directory.`,
   );
 }
 
@@ -222,3 +222,6 @@ async function inode(path: string): Promise<bigint | undefined> {
 function close(server: Server): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
 }
+
+/** @deprecated Use {@link lockDirectory}. */
+export const lockFolder: typeof lockDirectory = lockDirectory;

@@ -19,12 +19,12 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
 import { type LmdbEngineOptions, openLmdbEngine } from "./index.ts";
 
-let folder: string;
+let directory: string;
 let disk: string;
 let warnings: string[];
 
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
   disk = testDirectory();
   warnings = [];
 });
@@ -32,7 +32,7 @@ beforeEach(() => {
 const logger = { info: () => {}, warn: (_fields: object, message: string) => void warnings.push(message) };
 
 function open(options: Partial<LmdbEngineOptions> = {}) {
-  return openLmdbEngine({ folder, tables: ["t"], segmentBytes: 64 * 1024, logger, ...options });
+  return openLmdbEngine({ folder: directory, tables: ["t"], segmentBytes: 64 * 1024, logger, ...options });
 }
 
 /** Appends an entry and closes the engine. Returns the number of entries. */
@@ -50,8 +50,8 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
   it("is what a server goes on with that had its log under the data directory", async () => {
     expect(await write()).toBe(1);
     expect(await write({ logFolder: disk })).toBe(2);
-    expect(await readlink(join(folder, "log"))).toBe(join(disk, "log"));
-    expect((await readdir(folder)).sort()).toEqual(["log", "meta", "state"]);
+    expect(await readlink(join(directory, "log"))).toBe(join(disk, "log"));
+    expect((await readdir(directory)).sort()).toEqual(["log", "meta", "state"]);
     expect(warnings).toEqual([]);
     // A server without the setting, or of a version that does not know it, finds the same log.
     expect(await write()).toBe(3);
@@ -66,52 +66,52 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
   });
 
   it.each(["log", "log/deeper"])("is never moved into itself: %s", async (inner) => {
-    await symlink(folder, join(disk, "alias"));
-    expect(await write({ logFolder: join(folder, inner) })).toBe(1);
-    expect(await write({ logFolder: join(folder, inner) })).toBe(2);
+    await symlink(directory, join(disk, "alias"));
+    expect(await write({ logFolder: join(directory, inner) })).toBe(1);
+    expect(await write({ logFolder: join(directory, inner) })).toBe(2);
     expect(await write({ logFolder: join(disk, "alias", inner) })).toBe(3);
     expect(await write({ logFolder: disk })).toBe(4);
     expect(await write({ logFolder: join(disk, inner) })).toBe(5);
-    expect(await write({ logFolder: join(folder, inner) })).toBe(6);
+    expect(await write({ logFolder: join(directory, inner) })).toBe(6);
     expect(warnings).toEqual([]);
   });
 
   it("stays in a directory that also holds the files of others", async () => {
     await write();
-    await mkdir(join(folder, "log", "version-2"));
+    await mkdir(join(directory, "log", "version-2"));
     expect(await write({ logFolder: disk })).toBe(2);
-    expect(await readdir(join(folder, "log"))).toContain("version-2");
+    expect(await readdir(join(directory, "log"))).toContain("version-2");
     expect(warnings).toEqual([expect.stringContaining("version-2")]);
   });
 
   it("comes back to the data directory, whichever step a crash ended", async () => {
     await write({ logFolder: disk });
     // A crash in the middle of the copy.
-    await mkdir(join(folder, "log.back"));
-    await writeFile(join(folder, "log.back", "000000000001.log"), "half");
-    expect(await write({ logFolder: folder })).toBe(2);
-    expect((await lstat(join(folder, "log"))).isDirectory()).toBe(true);
+    await mkdir(join(directory, "log.back"));
+    await writeFile(join(directory, "log.back", "000000000001.log"), "half");
+    expect(await write({ logFolder: directory })).toBe(2);
+    expect((await lstat(join(directory, "log"))).isDirectory()).toBe(true);
     expect(await readdir(disk)).toEqual([]);
     // A crash before the old log was removed.
     await mkdir(join(disk, "log"));
-    await symlink(join(disk, "log"), join(folder, "log.moved"));
+    await symlink(join(disk, "log"), join(directory, "log.moved"));
     expect(await write()).toBe(3);
-    expect((await readdir(folder)).sort()).toEqual(["log", "meta", "state"]);
+    expect((await readdir(directory)).sort()).toEqual(["log", "meta", "state"]);
     expect(await readdir(disk)).toEqual([]);
   });
 
   it("is not written to by a copy of the data directory, and goes on with a directory that was renamed", async () => {
     await write({ logFolder: disk });
-    const copy = `${folder}-copy`;
+    const copy = `${directory}-copy`;
     try {
-      await cp(folder, copy, { recursive: true, verbatimSymlinks: true });
-      for (const logFolder of [undefined, disk, join(disk, "other")]) {
-        const options = logFolder === undefined ? { folder: copy } : { folder: copy, logFolder };
-        await expect(open(options)).rejects.toThrow(`is a copy of ${folder}, whose log is in ${join(disk, "log")}`);
+      await cp(directory, copy, { recursive: true, verbatimSymlinks: true });
+      for (const logDirectory of [undefined, disk, join(disk, "other")]) {
+        const options = logDirectory === undefined ? { folder: copy } : { folder: copy, logFolder: logDirectory };
+        await expect(open(options)).rejects.toThrow(`is a copy of ${directory}, whose log is in ${join(disk, "log")}`);
       }
       expect(await write()).toBe(2);
       await rm(copy, { recursive: true });
-      await rename(folder, copy);
+      await rename(directory, copy);
       expect(await write({ folder: copy })).toBe(3);
     } finally {
       await rm(copy, { recursive: true, force: true });
@@ -123,12 +123,12 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     const owner = join(disk, "log", "owner");
     // An empty path is the working directory, which is the data directory under the systemd unit.
     const cwd = process.cwd();
-    process.chdir(folder);
+    process.chdir(directory);
     try {
       for (const left of ["", "\0\0\0\0"]) {
         await writeFile(owner, left);
         await write({ logFolder: disk });
-        expect(await readFile(owner, "utf8")).toBe(await realpath(folder));
+        expect(await readFile(owner, "utf8")).toBe(await realpath(directory));
       }
     } finally {
       process.chdir(cwd);
@@ -140,17 +140,17 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     const copy = join(disk, "log");
     // A crash in the middle of the copy.
     await mkdir(copy);
-    await writeFile(join(copy, "unfinished"), folder);
+    await writeFile(join(copy, "unfinished"), directory);
     await writeFile(join(copy, "000000000001.log"), "half");
     expect(await write({ logFolder: disk })).toBe(2);
     // A crash after the old log was put aside, and before the link was made. The next start has no `logFolder`.
-    await rename(join(folder, "log"), join(folder, "log.moved"));
+    await rename(join(directory, "log"), join(directory, "log.moved"));
     expect(await write()).toBe(3);
     // A crash after the link was made, and before the old log was removed.
-    await writeFile(join(copy, "unfinished"), folder);
-    await mkdir(join(folder, "log.moved"));
+    await writeFile(join(copy, "unfinished"), directory);
+    await mkdir(join(directory, "log.moved"));
     expect(await write({ logFolder: disk })).toBe(4);
-    expect((await readdir(folder)).sort()).toEqual(["log", "meta", "state"]);
+    expect((await readdir(directory)).sort()).toEqual(["log", "meta", "state"]);
     expect(await readdir(copy)).not.toContain("unfinished");
   });
 
@@ -161,7 +161,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
       await write({ folder: other, logFolder: disk });
       expect(await write({ logFolder: disk })).toBe(2);
       expect(warnings.join()).toContain(`${join(disk, "log")} holds the log of another data directory`);
-      expect((await lstat(join(folder, "log"))).isDirectory()).toBe(true);
+      expect((await lstat(join(directory, "log"))).isDirectory()).toBe(true);
       expect(await write({ folder: other, logFolder: disk })).toBe(2);
     } finally {
       await rm(other, { recursive: true, force: true });
@@ -180,13 +180,13 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     await rm(join(disk, "log"), { recursive: true });
     await rename(join(disk, "away"), join(disk, "log"));
     // A copy of the data directory that has lost its link goes on with the log that is there.
-    await rm(join(folder, "log"));
+    await rm(join(directory, "log"));
     expect(await write({ logFolder: disk })).toBe(2);
     // An emptied data directory is refused.
-    await rm(folder, { recursive: true });
-    await mkdir(folder);
+    await rm(directory, { recursive: true });
+    await mkdir(directory);
     await expect(open({ logFolder: disk })).rejects.toThrow("If the data of this server was removed on purpose");
-    await symlink(join(disk, "log"), join(folder, "log"));
+    await symlink(join(disk, "log"), join(directory, "log"));
     await expect(open({ logFolder: disk })).rejects.toMatchObject({ code: "CORRUPT" });
   });
 });

@@ -39,30 +39,30 @@ const SPARE_BYTES = 128 * 1024 * 1024;
  * @returns The directory that the log is in.
  * @throws {@link StorageError} `UNUSABLE` when the log cannot be found, or when a new log cannot be made in the wanted directory.
  */
-export async function placeLog(folder: string, wanted: string | undefined, logger?: Log): Promise<string> {
-  const link = join(folder, "log");
-  const aside = join(folder, ASIDE);
+export async function placeLog(directory: string, wanted: string | undefined, logger?: Log): Promise<string> {
+  const link = join(directory, "log");
+  const aside = join(directory, ASIDE);
   if (!(await exists(link)) && (await exists(aside))) await fs.rename(aside, link);
-  await fs.rm(join(folder, BACK), { recursive: true, force: true });
-  const home = join(await fs.realpath(folder), "log");
+  await fs.rm(join(directory, BACK), { recursive: true, force: true });
+  const home = join(await fs.realpath(directory), "log");
   // A move removes the log's old directory. So a place inside that directory means the directory itself.
   const stays = wanted === undefined || `${await realPlace(wanted)}${sep}`.startsWith(`${await realPlace(link)}${sep}`);
-  const asked = stays ? undefined : resolve(wanted) === resolve(folder) ? home : join(resolve(wanted), "log");
+  const asked = stays ? undefined : resolve(wanted) === resolve(directory) ? home : join(resolve(wanted), "log");
   if (!(await exists(link))) {
     if (asked === undefined || asked === home) return link;
-    await begin(folder, link, asked);
+    await begin(directory, link, asked);
     return asked;
   }
   const found = await fs.realpath(link).catch(() => undefined);
   if (found === undefined) {
     throw new StorageError(
       "UNUSABLE",
-      `the log of ${folder} is in ${await fs.readlink(link)}, which is not there. Mount that disk and start again. Nothing was changed.`,
+      `the log of ${directory} is in ${await fs.readlink(link)}, which is not there. Mount that disk and start again. Nothing was changed.`,
     );
   }
   if (found !== home) {
-    await refuseCopy(folder, found);
-    await sign(folder, found);
+    await refuseCopy(directory, found);
+    await sign(directory, found);
   }
   const target = asked ?? found;
   // The link itself is at home, and leads away.
@@ -71,7 +71,7 @@ export async function placeLog(folder: string, wanted: string | undefined, logge
     return found;
   }
   try {
-    await move(folder, found, link, target, target === home);
+    await move(directory, found, link, target, target === home);
   } catch (error) {
     if (!(await exists(link))) await fs.rename(aside, link);
     logger?.warn(
@@ -85,13 +85,13 @@ export async function placeLog(folder: string, wanted: string | undefined, logge
 }
 
 /** The name of the log, and the one that it has on the disk, when a move was cut short between two names. */
-export async function asideOf(folder: string): Promise<readonly [name: string, found: string] | undefined> {
-  const [link, aside] = [join(folder, "log"), join(folder, ASIDE)];
+export async function asideOf(directory: string): Promise<readonly [name: string, found: string] | undefined> {
+  const [link, aside] = [join(directory, "log"), join(directory, ASIDE)];
   return !(await exists(link)) && (await exists(aside)) ? [link, aside] : undefined;
 }
 
 /** A file system that watches both disks. Its free space is that of the fuller disk. */
-export function onTwoDisks(files: Files, logFolder: string): Files {
+export function onTwoDisks(files: Files, logDirectory: string): Files {
   return {
     open: (path, mode) => files.open(path, mode),
     openSync: (path) => files.openSync(path),
@@ -103,33 +103,33 @@ export function onTwoDisks(files: Files, logFolder: string): Files {
     removeFolder: (path) => files.removeFolder(path),
     syncFile: (path) => files.syncFile(path),
     syncFolder: (path) => files.syncFolder(path),
-    freeBytes: async (path) => Math.min(await files.freeBytes(path), await files.freeBytes(logFolder)),
+    freeBytes: async (path) => Math.min(await files.freeBytes(path), await files.freeBytes(logDirectory)),
     copiesOnWrite: async (path) =>
-      ((await files.copiesOnWrite?.(path)) ?? false) || ((await files.copiesOnWrite?.(logFolder)) ?? false),
+      ((await files.copiesOnWrite?.(path)) ?? false) || ((await files.copiesOnWrite?.(logDirectory)) ?? false),
   };
 }
 
 /** Makes the link to `target`. Either there is no log yet, or the link was lost when the data directory was copied. */
-async function begin(folder: string, link: string, target: string): Promise<void> {
-  await clear(folder, target);
-  const isKnown = await exists(join(folder, "meta"));
+async function begin(directory: string, link: string, target: string): Promise<void> {
+  await clear(directory, target);
+  const isKnown = await exists(join(directory, "meta"));
   if (!isKnown && (await namesIn(target)).length > 0) {
     throw new StorageError(
       "UNUSABLE",
-      `${target} holds the log of another data directory, and ${folder} is new. Choose another directory for the log. If the data of this server ` +
+      `${target} holds the log of another data directory, and ${directory} is new. Choose another directory for the log. If the data of this server ` +
         `was removed on purpose, remove ${target}, too. Nothing was changed.`,
     );
   }
-  await refuseCopy(folder, target);
+  await refuseCopy(directory, target);
   await realFiles.makeFolder(target);
   await fs.symlink(target, link, "junction");
-  await realFiles.syncFolder(folder);
-  await sign(folder, target);
+  await realFiles.syncFolder(directory);
+  await sign(directory, target);
 }
 
 /** Refuses a log to which another data directory leads, of which this one is a copy. */
-async function refuseCopy(folder: string, log: string): Promise<void> {
-  const own = await fs.realpath(folder);
+async function refuseCopy(directory: string, log: string): Promise<void> {
+  const own = await fs.realpath(directory);
   const owner = await fs.readFile(join(log, OWNER), "utf8").catch(() => own);
   // Earlier releases did not flush the file, so a power cut may have left it empty or full of zeros.
   if (!isAbsolute(owner)) return;
@@ -137,15 +137,15 @@ async function refuseCopy(folder: string, log: string): Promise<void> {
   if (isShared && !(await isSameDirectory(owner, own))) {
     throw new StorageError(
       "UNUSABLE",
-      `${folder} is a copy of ${owner}, whose log is in ${log}. Copy the log, too, while both servers are stopped: ` +
-        `rm ${join(folder, "log")}; cp -r ${log} ${join(folder, "log")}. Nothing was changed.`,
+      `${directory} is a copy of ${owner}, whose log is in ${log}. Copy the log, too, while both servers are stopped: ` +
+        `rm ${join(directory, "log")}; cp -r ${log} ${join(directory, "log")}. Nothing was changed.`,
     );
   }
 }
 
 /** Without the file, a copy is not recognised. But a full disk is no reason to refuse the log. */
-async function sign(folder: string, log: string): Promise<void> {
-  const own = await fs.realpath(folder);
+async function sign(directory: string, log: string): Promise<void> {
+  const own = await fs.realpath(directory);
   if (own === (await fs.readFile(join(log, OWNER), "utf8").catch(() => undefined))) return;
   await replaceFile(join(log, OWNER), own).catch(() => {});
 }
@@ -157,15 +157,15 @@ async function isSameDirectory(one: string, other: string): Promise<boolean> {
 }
 
 /** @param isHome - Whether `target` is the place of the link itself. */
-async function move(folder: string, from: string, link: string, place: string, isHome: boolean): Promise<void> {
+async function move(directory: string, from: string, link: string, place: string, isHome: boolean): Promise<void> {
   const foreign = (await fs.readdir(from)).find((name) => !OWN_NAME.test(name));
   if (foreign !== undefined) throw new Error(`${join(from, foreign)} is no part of the log, so move it away first`);
-  const target = isHome ? join(folder, BACK) : place;
-  await clear(folder, target);
+  const target = isHome ? join(directory, BACK) : place;
+  await clear(directory, target);
   if ((await namesIn(target)).length > 0) throw new Error(`${target} holds the log of another data directory`);
   await realFiles.makeFolder(target);
   const mark = join(target, MARK);
-  await replaceFile(mark, await fs.realpath(folder));
+  await replaceFile(mark, await fs.realpath(directory));
   const names = (await fs.readdir(from)).filter((name) => name.endsWith(".log"));
   let bytes = 0;
   for (const name of names) bytes += (await fs.stat(join(from, name))).size;
@@ -180,12 +180,12 @@ async function move(folder: string, from: string, link: string, place: string, i
     await realFiles.syncFile(copy);
   }
   await realFiles.syncFolder(target);
-  const aside = join(folder, ASIDE);
+  const aside = join(directory, ASIDE);
   await fs.rename(link, aside);
   if (isHome) await fs.rename(target, link);
   else await fs.symlink(target, link, "junction");
-  await realFiles.syncFolder(folder);
-  if (!isHome) await sign(folder, place);
+  await realFiles.syncFolder(directory);
+  if (!isHome) await sign(directory, place);
   await finish(place, aside);
 }
 
@@ -201,9 +201,9 @@ async function finish(target: string, aside: string): Promise<void> {
 }
 
 /** Removes an unfinished copy that was made for this data directory. */
-async function clear(folder: string, target: string): Promise<void> {
+async function clear(directory: string, target: string): Promise<void> {
   const marked = await fs.readFile(join(target, MARK), "utf8").catch(() => undefined);
-  if (marked === (await fs.realpath(folder))) await fs.rm(target, { recursive: true });
+  if (marked === (await fs.realpath(directory))) await fs.rm(target, { recursive: true });
   else await fs.rm(join(target, `${MARK}.tmp`), { force: true }).catch(() => {});
 }
 
@@ -214,9 +214,9 @@ async function realPlace(path: string): Promise<string> {
   return await fs.realpath(whole).catch(async () => join(await realPlace(dirname(whole)), basename(whole)));
 }
 
-async function namesIn(folder: string): Promise<string[]> {
+async function namesIn(directory: string): Promise<string[]> {
   try {
-    return await fs.readdir(folder);
+    return await fs.readdir(directory);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     throw error;

@@ -37,7 +37,7 @@ const NO_ENTRIES: readonly LogEntry[] = [];
 
 export interface LogOptions {
   readonly files: Files;
-  readonly folder: string;
+  readonly directory: string;
   readonly segmentBytes: number;
   readonly identity: () => Pick<SegmentHeader, "clusterId" | "sid" | "incarnation">;
   /** When the segments exceed this many bytes, the oldest ones are {@link LogFiles.surplusUpTo}. */
@@ -319,9 +319,9 @@ export class LogFiles {
     }
     const kept = this.#segments.at(-2);
     if (kept) kept.endIndex = cut.index;
-    const { files, folder } = this.#options;
+    const { files, directory } = this.#options;
     for (const path of gone) await files.remove(path);
-    if (gone.length > 0) await files.syncFolder(folder);
+    if (gone.length > 0) await files.syncFolder(directory);
   }
 
   /**
@@ -508,9 +508,9 @@ export class LogFiles {
 
   /** Never rejects. Without space for the files, appends wait for each other until the next spare is made. */
   async #openSides(): Promise<void> {
-    const { files, folder } = this.#options;
+    const { files, directory } = this.#options;
     try {
-      this.#sides = await SideFiles.open(files, folder, (path) => this.#create(SIDE_BYTES, false, path));
+      this.#sides = await SideFiles.open(files, directory, (path) => this.#create(SIDE_BYTES, false, path));
     } catch (error) {
       if (isFull(error)) this.#openingSides = undefined;
       else this.#fail(error as Error);
@@ -571,9 +571,9 @@ export class LogFiles {
   async #create(
     size: number,
     isPaced = false,
-    path = segmentPath(this.#options.folder, this.#nextNumber++),
+    path = segmentPath(this.#options.directory, this.#nextNumber++),
   ): Promise<Spare> {
-    const { files, folder, onSpaceChanged } = this.#options;
+    const { files, directory, onSpaceChanged } = this.#options;
     let unwritten = size;
     const isHurried = () => !isPaced || this.#hurry;
     // The spare must be complete before the active segment is full, or every append would wait for the rest of it.
@@ -594,7 +594,7 @@ export class LogFiles {
       const file = await createZeroed(files, `${path}.tmp`, size, pace);
       await file.close();
       await files.rename(`${path}.tmp`, path);
-      await files.syncFolder(folder);
+      await files.syncFolder(directory);
     } catch (error) {
       await files.remove(`${path}.tmp`).catch(() => {});
       throw error;
@@ -607,14 +607,14 @@ export class LogFiles {
   /** Removes the files of segments, after those of earlier calls. */
   #remove(gone: readonly Segment[]): void {
     if (gone.length === 0) return;
-    const { files, folder, onSpaceChanged } = this.#options;
+    const { files, directory, onSpaceChanged } = this.#options;
     let bytes = 0;
     for (const { size } of gone) bytes += size;
     this.#leavingBytes += bytes;
     this.#removals = this.#removals
       .then(async () => {
         for (const { path } of gone) await files.remove(path);
-        await files.syncFolder(folder);
+        await files.syncFolder(directory);
         this.#leavingBytes -= bytes;
         onSpaceChanged(bytes);
       })

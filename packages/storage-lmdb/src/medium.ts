@@ -45,7 +45,7 @@ const NO_CHECK = (function* (): Generator<void, void> {})();
 
 /** What a start has found and made ready. */
 export interface MediumParts extends SpaceOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly files: Files;
   readonly lock: Lock;
   readonly meta: MetaFile;
@@ -65,7 +65,7 @@ export class LmdbMedium implements EngineMedium, Judged {
   readonly parallel = true;
   readonly found: EngineMedium["found"];
   readonly log: LogFiles;
-  readonly room: DiskSpace;
+  readonly diskSpace: DiskSpace;
   readonly readers: Readers;
   readonly compactor: Compactor;
   readonly #parts: MediumParts;
@@ -87,29 +87,35 @@ export class LmdbMedium implements EngineMedium, Judged {
   #closed = false;
 
   constructor(parts: MediumParts) {
-    const { folder, files, meta, recovered, logBytesMax, segmentBytes, state, recovery } = parts;
-    this.name = folder;
+    const { directory, files, meta, recovered, logBytesMax, segmentBytes, state, recovery } = parts;
+    this.name = directory;
     this.#parts = parts;
     this.#meta = meta;
     this.#state = state;
     this.#lacksState = recovery.stateLost !== undefined;
     this.log = new LogFiles(
       {
-        ...{ files, segmentBytes, folder: join(folder, "log"), bytesMax: logBytesMax, overlapMs: parts.overlapMs },
+        ...{
+          files,
+          segmentBytes,
+          directory: join(directory, "log"),
+          bytesMax: logBytesMax,
+          overlapMs: parts.overlapMs,
+        },
         identity: () => meta.meta,
-        nextSegmentBytes: (isEssential) => this.room.nextSegmentBytes(isEssential),
-        onSpaceChanged: (bytes) => this.room.changed(bytes),
+        nextSegmentBytes: (isEssential) => this.diskSpace.nextSegmentBytes(isEssential),
+        onSpaceChanged: (bytes) => this.diskSpace.changed(bytes),
         onFailure: (error) => this.engine?.fail(error),
       },
       recovered,
     );
-    this.room = new DiskSpace(this, parts);
-    const copying = { ...parts, hasSpaceFor: (bytes: number) => this.room.hasSpaceForCopy(bytes) };
+    this.diskSpace = new DiskSpace(this, parts);
+    const copying = { ...parts, hasSpaceFor: (bytes: number) => this.diskSpace.hasSpaceForCopy(bytes) };
     this.readers = new Readers(() => this.#state, copying);
     this.compactor = new Compactor(
       {
         state: () => this.#state,
-        nextPath: () => stateDirectory(folder, meta.state + 1),
+        nextPath: () => stateDirectory(directory, meta.state + 1),
         // A copy has checksums for all its records, which an early format does not allow.
         isAllowed: () =>
           !this.#isOver && !this.#lacksState && !this.#isInstalling && !this.#isCorrupt && parts.stateOptions.hasSums(),
@@ -156,23 +162,23 @@ export class LmdbMedium implements EngineMedium, Judged {
     await this.#state.commit(changes, applied, this.log.placeAfter(applied.index));
     await this.compactor.follow(changes);
     this.compactor.endCommit();
-    this.room.committed();
+    this.diskSpace.committed();
   }
 
   async compact(signal?: AbortSignal): Promise<string | undefined> {
-    const objection = await this.room.compact(signal);
+    const rejection = await this.diskSpace.compact(signal);
     // Removing the old file is part of the disk's work. A snapshot may keep that file for long, though.
-    if (objection === undefined)
+    if (rejection === undefined)
       await Promise.race([Promise.all(this.#leaving.values()), sleep(REMOVAL_MS, undefined, { ref: false })]);
-    return objection;
+    return rejection;
   }
 
   get commitRowsMax(): number {
-    return this.room.commitRowsMax;
+    return this.diskSpace.commitRowsMax;
   }
 
   get wantsCommit(): boolean {
-    return this.room.wantsCommit;
+    return this.diskSpace.wantsCommit;
   }
 
   /** The directory with the next number holds the same state as the one in force. Until the meta record names it, a start removes it. */
@@ -292,7 +298,7 @@ export class LmdbMedium implements EngineMedium, Judged {
 
   async discardState(incomingBytes: number): Promise<boolean> {
     if (!this.#parts.stateElsewhere || this.#lacksState || this.format < FORMAT_WITH_SUMS) return false;
-    if (!(await this.room.fitsInPlaceOfState(incomingBytes)) || this.#isOver) return false;
+    if (!(await this.diskSpace.fitsInPlaceOfState(incomingBytes)) || this.#isOver) return false;
     await this.#meta.write({ damage: DISCARDED });
     await this.#meta.write({});
     return true;
@@ -375,7 +381,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     if (stoodIn) await this.#removeState(join(this.name, NO_STATE));
     await this.#removeState(stateDirectory(this.name, number));
     this.#leaving.delete(state);
-    this.room.changed(0);
+    this.diskSpace.changed(0);
   }
 
   async #discard(): Promise<void> {
@@ -401,11 +407,11 @@ export class LmdbMedium implements EngineMedium, Judged {
   // ── The end ────────────────────────────────────────────────────────────────────────────────────────────────
 
   freeBytes(): number {
-    return this.room.freeBytes;
+    return this.diskSpace.freeBytes;
   }
 
   sizes(): Sizes {
-    const { stateBytes, freeBytes } = this.room;
+    const { stateBytes, freeBytes } = this.diskSpace;
     const sizes = {
       stateBytes,
       stateUsedBytes: Math.min(stateBytes, this.#state.pages.usedBytes || stateBytes),
@@ -423,7 +429,7 @@ export class LmdbMedium implements EngineMedium, Judged {
   async close(): Promise<void> {
     this.#closed = true;
     if (this.#tending) clearTimeout(this.#tending);
-    await this.room.settled();
+    await this.diskSpace.settled();
     await this.compactor.stop();
     await this.readers.close();
     // After a failure the draft's directory stays: nobody knows which state the record on the medium names. The next start finds out.

@@ -131,14 +131,14 @@ export class MetaFile {
   }
 
   /** Creates the record. After a crash the record is there whole, or not at all. */
-  static async create(files: Files, folder: string, path: string, meta: Meta): Promise<MetaFile> {
+  static async create(files: Files, directory: string, path: string, meta: Meta): Promise<MetaFile> {
     const draft = `${path}.tmp`;
     await files.remove(draft);
     const file = await files.open(draft, "create");
     const body: Body = { meta, clean: undefined, state: 0, start: undefined };
     await file.write(Buffer.concat([encode(body, 1, FORMAT_WITH_SUMS), Buffer.alloc(SLOT_BYTES)]), 0);
     await files.rename(draft, path);
-    await files.syncFolder(folder);
+    await files.syncFolder(directory);
     return new MetaFile(file, body, 1);
   }
 

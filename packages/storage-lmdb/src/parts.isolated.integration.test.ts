@@ -26,16 +26,16 @@ vi.mock("lmdb", async (original) => {
   return { ...lmdb, open };
 });
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
 });
 afterEach(() => {
   hook.look = undefined;
 });
 
 const at = (path: string) =>
-  openLmdbEngine({ folder: path, tables: ["a", "b"], segmentBytes: 65_536, spaceIntervalMs: 0 });
+  openLmdbEngine({ directory: path, tables: ["a", "b"], segmentBytes: 65_536, spaceIntervalMs: 0 });
 
 async function commit(engine: StorageEngine, changes: StateChange[]): Promise<void> {
   await engine.log.append(entriesAfter(engine.log.last, 1), 0);
@@ -67,7 +67,7 @@ describe("a commit of so many changes that it goes in parts", () => {
   it("is there whole or not at all wherever it is cut off, and nobody sees half of it", {
     timeout: 180_000,
   }, async () => {
-    const data = join(folder, "data");
+    const data = join(directory, "data");
     const engine = await at(data);
     const copies: string[] = [];
     const seen: object[] = [];
@@ -75,7 +75,7 @@ describe("a commit of so many changes that it goes in parts", () => {
       await commit(engine, [...rowsOf("one", 0, 0, 9000), ...rowsOf("one", 1, 0, 9000)]);
       const before = engine.state.snapshot();
       hook.look = () => {
-        const copy = join(folder, `copy${copies.length}`);
+        const copy = join(directory, `copy${copies.length}`);
         cpSync(data, copy, { recursive: true, filter: (path) => !/lock/.test(path) });
         copies.push(copy);
         const during = engine.state.snapshot();

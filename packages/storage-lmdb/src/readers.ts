@@ -88,8 +88,8 @@ export class Readers {
 
   /** Resolves when the copy is gone again. If it cannot be made, the reader goes on with its snapshot. */
   async #serveFromCopy(reader: Reader): Promise<void> {
-    const { folder, stateOptions, logger } = this.#options;
-    const copy = new StateCopy(readerDirectory(folder, this.#copyCount++), this.#options);
+    const { directory, stateOptions, logger } = this.#options;
+    const copy = new StateCopy(readerDirectory(directory, this.#copyCount++), this.#options);
     reader.hasMoved = true;
     reader.isMoving = true;
     try {

@@ -57,7 +57,7 @@ export interface LogOffset extends Mark {
 
 export interface RecoveryInput {
   readonly files: Files;
-  readonly folder: string;
+  readonly directory: string;
   readonly segmentBytes: number;
   /** Undefined when the directory is new. The log must then be empty. */
   readonly meta: Meta | undefined;
@@ -74,8 +74,8 @@ export interface RecoveryInput {
  * Path of a segment's file. The number only makes the name unique. The order is in the headers, since a segment may first wait as a
  * spare.
  */
-export function segmentPath(folder: string, number: number): string {
-  return join(folder, `${number.toString(16).padStart(12, "0")}.log`);
+export function segmentPath(directory: string, number: number): string {
+  return join(directory, `${number.toString(16).padStart(12, "0")}.log`);
 }
 
 export function newSalt(): number {
@@ -108,7 +108,7 @@ export async function recoverLog(input: RecoveryInput): Promise<Recovered> {
 
   const read = await readAfter(input, live, applied);
   const { offset, acked, behind } = read;
-  const sides = await readSides(input.files, input.folder, tail.header);
+  const sides = await readSides(input.files, input.directory, tail.header);
   // mutation: recover-side-files
   // mutation: recover-behind-hole
   const more = continuation(read.last, tail.header.generation, [...behind.records, ...sides]);
@@ -188,15 +188,15 @@ interface Inventory {
 
 /** Reads the header of each file. Changes nothing. */
 async function inventory(input: RecoveryInput): Promise<Inventory> {
-  const { files, folder, segmentBytes, meta, start } = input;
+  const { files, directory, segmentBytes, meta, start } = input;
   const segments: Segment[] = [];
   const leftovers: string[] = [];
   const damaged: { path: string; records: boolean }[] = [];
   let spare: Spare | undefined;
   let nextNumber = 1;
-  const names = (await files.list(folder)).sort();
+  const names = (await files.list(directory)).sort();
   for (const file of names) {
-    const path = join(folder, file);
+    const path = join(directory, file);
     if (file.endsWith(".tmp")) leftovers.push(path);
     const match = /^([0-9a-f]{12})\.log$/.exec(file);
     if (match === null) continue;
@@ -250,7 +250,7 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
     segments.length = 0;
   } else if (segments.length === 0 && !isDue(input)) {
     const index = (start?.position.index ?? 0) + 1;
-    throw corrupt(folder, 0, index, "the directory has a meta record and no segment of the log");
+    throw corrupt(directory, 0, index, "the directory has a meta record and no segment of the log");
   }
   return { segments, spare, leftovers, nextNumber, tornHeader };
 }
@@ -258,12 +258,12 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
 /** The files that make up the log of a directory, oldest first. Changes nothing. */
 export async function liveSegments(
   files: Files,
-  folder: string,
+  directory: string,
   meta: Meta,
   start: LogStart | undefined,
 ): Promise<Segment[]> {
   const none = { segmentBytes: 0, clean: undefined, applied: start?.position ?? GENESIS, place: undefined };
-  const { segments } = await inventory({ files, folder, meta, identity: meta, start, ...none });
+  const { segments } = await inventory({ files, directory, meta, identity: meta, start, ...none });
   return lineage(segments).live;
 }
 
@@ -318,7 +318,7 @@ type Known = Pick<Recovered, "last" | "commitHint" | "tornBytes" | "tornAt">;
 
 /** After an orderly close everything is on the medium, so the log goes on in the same segment. */
 async function resume(
-  { files, folder }: RecoveryInput,
+  { files, directory }: RecoveryInput,
   { leftovers, spare, nextNumber }: Inventory,
   segments: Segment[],
   dead: readonly Segment[],
@@ -326,7 +326,7 @@ async function resume(
   offset: number,
   batch: number,
 ): Promise<Recovered> {
-  await removeAll(files, folder, [...leftovers, ...dead.map(({ path }) => path)]);
+  await removeAll(files, directory, [...leftovers, ...dead.map(({ path }) => path)]);
   const active = await files.open((segments.at(-1) as Segment).path, "existing");
   return { ...known, segments, active, offset, batch, nextNumber, spare };
 }
@@ -345,7 +345,7 @@ async function renew(
   known: Known,
   more: readonly LogEntry[],
 ): Promise<Recovered> {
-  const { files, folder, identity } = input;
+  const { files, directory, identity } = input;
   // A segment's header is written only when everything before it is on the medium. So only entries in the last segment are in doubt.
   const owner = live.at(-1) as Segment;
   const acked = Math.max(ackedThrough, owner.header.previous.index);
@@ -411,7 +411,7 @@ async function renew(
       owner.endIndex = acked;
       await shorten(files, owner, cut);
     }
-    await removeAll(files, folder, [...found.leftovers, ...gone.map(({ path }) => path)]);
+    await removeAll(files, directory, [...found.leftovers, ...gone.map(({ path }) => path)]);
     const nextNumber = found.nextNumber + 1;
     const { file: active, spare } = fresh;
     return { ...known, segments: [...kept, segment], active, offset, batch: 1, nextNumber, spare };
@@ -430,8 +430,8 @@ async function shorten(files: Files, segment: Segment, size: number): Promise<vo
 }
 
 async function createLog(input: RecoveryInput, found: Inventory): Promise<Recovered> {
-  const { files, folder, identity, start } = input;
-  await removeAll(files, folder, found.leftovers);
+  const { files, directory, identity, start } = input;
+  await removeAll(files, directory, found.leftovers);
   const fresh = await takeDraft(input, found, SEGMENT_HEADER_BYTES);
   const { clusterId, sid, incarnation } = identity;
   const previous = start?.position ?? GENESIS;
@@ -464,10 +464,10 @@ async function createLog(input: RecoveryInput, found: Inventory): Promise<Recove
 }
 
 /** Makes a draft the newest segment of the log. */
-async function publish({ files, folder }: RecoveryInput, draft: Draft, header: SegmentHeader): Promise<void> {
+async function publish({ files, directory }: RecoveryInput, draft: Draft, header: SegmentHeader): Promise<void> {
   await writeSegmentHeader(draft.file, header);
   await files.rename(draft.path, draft.final);
-  await files.syncFolder(folder);
+  await files.syncFolder(directory);
 }
 
 interface Draft {
@@ -482,17 +482,17 @@ interface Draft {
 
 /** Opens a file of zeros with at least `bytes`. Its name ends in `.tmp`, so that recovery ignores the file. */
 async function takeDraft(
-  { files, folder, segmentBytes }: RecoveryInput,
+  { files, directory, segmentBytes }: RecoveryInput,
   { spare, nextNumber }: Inventory,
   bytes: number,
 ): Promise<Draft> {
-  const final = segmentPath(folder, nextNumber);
+  const final = segmentPath(directory, nextNumber);
   const path = `${final}.tmp`;
   await files.remove(path);
   if (spare && spare.size >= bytes) {
     await files.rename(spare.path, path);
     // Records are written before the header. Make the new name durable first, or a file with records could come back as a spare.
-    await files.syncFolder(folder);
+    await files.syncFolder(directory);
     return { path, final, file: await files.open(path, "existing"), size: spare.size, spare: undefined };
   }
   // On a full disk, a small segment is better than a member that does not start.
@@ -506,7 +506,7 @@ async function takeDraft(
   }
   throw new StorageError(
     "FULL",
-    `no disk space in ${folder} for a segment of ${bytes + SMALL_BYTES} bytes, without which the log cannot be opened. ` +
+    `no disk space in ${directory} for a segment of ${bytes + SMALL_BYTES} bytes, without which the log cannot be opened. ` +
       "Nothing was changed. Free some disk space and start again.",
   );
 }
@@ -553,10 +553,10 @@ export function isFull(error: unknown): boolean {
   return code === "ENOSPC" || code === "EDQUOT";
 }
 
-async function removeAll(files: Files, folder: string, paths: readonly string[]): Promise<void> {
+async function removeAll(files: Files, directory: string, paths: readonly string[]): Promise<void> {
   if (paths.length === 0) return;
   for (const path of paths) await files.remove(path);
-  await files.syncFolder(folder);
+  await files.syncFolder(directory);
 }
 
 export function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {

@@ -2,7 +2,7 @@
 import { promises as fs } from "node:fs";
 import { join } from "node:path";
 import { realFiles } from "./files.ts";
-import { lockFolder } from "./lock.ts";
+import { lockDirectory } from "./lock.ts";
 import { OWN_NAME } from "./log-directory.ts";
 
 const OWN = /^(meta|meta\.tmp|state(\.\w+)?|log\.back)$/;
@@ -11,15 +11,15 @@ const OWN = /^(meta|meta\.tmp|state(\.\w+)?|log\.back)$/;
  * A removal that is cut short leaves a directory that must be removed again, and not opened.
  * @throws {@link StorageError} `LOCKED` while a process has the directory open.
  */
-export async function removeLmdbData(folder: string): Promise<void> {
-  const lock = await lockFolder(folder);
+export async function removeLmdbData(directory: string): Promise<void> {
+  const lock = await lockDirectory(directory);
   try {
-    for (const name of await fs.readdir(folder)) {
-      const path = join(folder, name);
+    for (const name of await fs.readdir(directory)) {
+      const path = join(directory, name);
       if (OWN.test(name)) await fs.rm(path, { recursive: true, force: true });
       else if (name === "log" || name === "log.moved") await removeLog(path);
     }
-    await realFiles.syncFolder(folder);
+    await realFiles.syncFolder(directory);
   } finally {
     await lock.release();
   }

@@ -38,12 +38,12 @@ export class SideFiles {
    * Opens the files. Their records must be in the segments, or of an earlier generation.
    * @param create - Makes a file of zeros whose name is durable.
    */
-  static async open(files: Files, folder: string, create: (path: string) => Promise<unknown>): Promise<SideFiles> {
-    const found = await files.list(folder);
-    for (const name of NAMES) if (!found.includes(name)) await create(join(folder, name));
+  static async open(files: Files, directory: string, create: (path: string) => Promise<unknown>): Promise<SideFiles> {
+    const found = await files.list(directory);
+    for (const name of NAMES) if (!found.includes(name)) await create(join(directory, name));
     const opened: File[] = [];
     try {
-      for (const name of NAMES) opened.push(await files.open(join(folder, name), "existing"));
+      for (const name of NAMES) opened.push(await files.open(join(directory, name), "existing"));
     } catch (error) {
       for (const file of opened) await file.close();
       throw error;
@@ -80,17 +80,17 @@ export class SideFiles {
 }
 
 /** The good records of the newest segment's generation in the side files, in no order. Records of earlier generations have another salt. */
-export async function readSides(files: Files, folder: string, newest: SegmentHeader): Promise<Record[]> {
+export async function readSides(files: Files, directory: string, newest: SegmentHeader): Promise<Record[]> {
   const records: Record[] = [];
-  await eachSide(files, folder, (_, bytes) => {
+  await eachSide(files, directory, (_, bytes) => {
     for (const [record] of recordsIn(bytes, newest)) records.push(record);
   });
   return records;
 }
 
 /** Overwrites everything in the side files but the records of `newest`'s generation up to entry `index`. */
-export function cutSides(files: Files, folder: string, newest: SegmentHeader, index: number): Promise<void> {
-  return eachSide(files, folder, (file, bytes) => {
+export function cutSides(files: Files, directory: string, newest: SegmentHeader, index: number): Promise<void> {
+  return eachSide(files, directory, (file, bytes) => {
     const kept = Buffer.alloc(bytes.length);
     for (const [record, at] of recordsIn(bytes, newest))
       if (record.entry.index <= index) bytes.copy(kept, at, at, at + record.bytes);
@@ -98,10 +98,10 @@ export function cutSides(files: Files, folder: string, newest: SegmentHeader, in
   });
 }
 
-async function eachSide(files: Files, folder: string, visit: (file: File, bytes: Buffer) => unknown): Promise<void> {
-  for (const name of await files.list(folder)) {
+async function eachSide(files: Files, directory: string, visit: (file: File, bytes: Buffer) => unknown): Promise<void> {
+  for (const name of await files.list(directory)) {
     if (!NAMES.includes(name)) continue;
-    const file = await files.open(join(folder, name), "existing");
+    const file = await files.open(join(directory, name), "existing");
     try {
       const bytes = Buffer.alloc(SIDE_BYTES);
       await file.read(bytes, 0);

@@ -14,7 +14,7 @@ const END = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
 const LEAST = Buffer.alloc(1);
 
 export interface CopyOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly files: Files;
   readonly stateOptions: Omit<StateOptions, "path">;
   readonly logger: Logger | undefined;
@@ -67,10 +67,10 @@ export class StateCopy {
 
   /** Makes the copy durable as a state at `applied`, and closes it. */
   finish(applied: LogPosition): Promise<void> {
-    const { files, folder } = this.#options;
+    const { files, directory } = this.#options;
     return this.#then(async (draft) => {
       await draft.finish(files, applied);
-      await files.syncFolder(folder);
+      await files.syncFolder(directory);
     });
   }
 

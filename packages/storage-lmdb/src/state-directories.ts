@@ -5,18 +5,18 @@ import type { Files } from "./files.ts";
 /** Directory of an empty state that stands in for a lost one, until another state is installed. */
 export const NO_STATE = "state.none";
 
-export function stateDirectory(folder: string, number: number): string {
-  return join(folder, number === 0 ? "state" : `state.${number}`);
+export function stateDirectory(directory: string, number: number): string {
+  return join(directory, number === 0 ? "state" : `state.${number}`);
 }
 
 /** The directory of a snapshot's private copy. The meta record never names it, so a start of any release removes it. */
-export function readerDirectory(folder: string, number: number): string {
-  return stateDirectory(folder, 1e9 + number);
+export function readerDirectory(directory: string, number: number): string {
+  return stateDirectory(directory, 1e9 + number);
 }
 
 /** Directories of states other than the one in force. */
-export async function statesBeside(files: Files, folder: string, inForce: string): Promise<string[]> {
-  return (await files.list(folder)).filter(
-    (name) => /^state(\.[1-9][0-9]*)?$/.test(name) && join(folder, name) !== inForce,
+export async function statesBeside(files: Files, directory: string, inForce: string): Promise<string[]> {
+  return (await files.list(directory)).filter(
+    (name) => /^state(\.[1-9][0-9]*)?$/.test(name) && join(directory, name) !== inForce,
   );
 }

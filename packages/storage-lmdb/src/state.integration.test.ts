@@ -55,8 +55,8 @@ describe("any run of commits, snapshots and reopens", () => {
   it("shows the same tables as the engine in memory", { timeout: 300_000 }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 30 }), async (steps) => {
-        const folder = await mkdtemp(join(tmpdir(), "rookery-state-"));
-        const options = { folder, tables: ["a", "b"], segmentBytes: 64 * 1024, spaceIntervalMs: 0 };
+        const directory = await mkdtemp(join(tmpdir(), "rookery-state-"));
+        const options = { directory, tables: ["a", "b"], segmentBytes: 64 * 1024, spaceIntervalMs: 0 };
         const disk = new MemoryDisk();
         let ours = await openLmdbEngine(options);
         let model = openMemoryEngine({ tables: options.tables, disk });
@@ -91,7 +91,7 @@ describe("any run of commits, snapshots and reopens", () => {
           expect(all(ours.state)).toEqual(all(model.state));
         } finally {
           await ours.close();
-          await rm(folder, { recursive: true });
+          await rm(directory, { recursive: true });
         }
       }),
       { numRuns: 15, seed: 7 },

@@ -7,17 +7,17 @@ import { open } from "lmdb";
 import { beforeEach, describe, expect, it } from "vitest";
 import { openLmdbEngine } from "./index.ts";
 
-let folder: string;
+let directory: string;
 const tables = ["a", "b"];
 const segmentBytes = 64 * 1024;
 const END = new Uint8Array(5).fill(255);
 
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
 });
 
 function openHere(): Promise<StorageEngine> {
-  return openLmdbEngine({ folder, tables, segmentBytes, spaceIntervalMs: 0 });
+  return openLmdbEngine({ directory, tables, segmentBytes, spaceIntervalMs: 0 });
 }
 
 function put(table: number, key: string, value: string): StateChange {
@@ -32,7 +32,7 @@ async function commit({ log, state }: StorageEngine, changes: readonly StateChan
 
 /** Flips one bit wherever `text` is in the state's file, also in pages that are not in use any more. */
 async function flip(text: string): Promise<void> {
-  const path = join(folder, "state", "data.mdb");
+  const path = join(directory, "state", "data.mdb");
   const bytes = await readFile(path);
   expect(bytes.includes(text)).toBe(true);
   for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) bytes[at] = (bytes[at] as number) ^ 4;
@@ -43,7 +43,7 @@ async function flip(text: string): Promise<void> {
 /** Removes the checksums, as in a directory from before there were any. */
 async function age(): Promise<void> {
   const root = open<Buffer, Buffer>({
-    path: join(folder, "state"),
+    path: join(directory, "state"),
     noSubdir: false,
     encoding: "binary",
     keyEncoding: "binary",
@@ -78,7 +78,7 @@ describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
     await using engine = await openHere();
     expect(engine.recovery.replayEntries).toBe(0);
     expect(Buffer.from(engine.state.get(0, Buffer.from("one")) ?? []).toString()).toBe("again");
-    expect((await readdir(folder)).filter((name) => name.startsWith("state"))).toEqual(["state.1"]);
+    expect((await readdir(directory)).filter((name) => name.startsWith("state"))).toEqual(["state.1"]);
   });
 
   it("is never given to a reader, ends the engine, and is remembered", async () => {
@@ -118,7 +118,7 @@ describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
       expect(error).toMatchObject({ code: "CORRUPT" });
       expect((error as Error).message).toMatch(/the other members have the data.*needs a backup/);
     }
-    expect((await readdir(folder)).sort()).toEqual(["log", "meta", "state"]);
+    expect((await readdir(directory)).sort()).toEqual(["log", "meta", "state"]);
   });
 });
 

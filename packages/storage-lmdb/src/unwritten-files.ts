@@ -42,11 +42,11 @@ export class UnwrittenFiles implements Files {
     return (await this.#contentOf(path)).size;
   }
 
-  async list(folder: string): Promise<string[]> {
-    const stored = await this.#files.list(this.#stored(folder));
-    const names = new Set(stored.filter((name) => !this.#isGone(join(folder, name))));
+  async list(directory: string): Promise<string[]> {
+    const stored = await this.#files.list(this.#stored(directory));
+    const names = new Set(stored.filter((name) => !this.#isGone(join(directory, name))));
     for (const [path, content] of this.#names)
-      if (content !== undefined && dirname(path) === folder) names.add(path.slice(folder.length + sep.length));
+      if (content !== undefined && dirname(path) === directory) names.add(path.slice(directory.length + sep.length));
     return [...names];
   }
 

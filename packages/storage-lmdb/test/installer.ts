@@ -7,11 +7,11 @@ import { writeSync } from "node:fs";
 import { chainOf, type LogEntry, TRANSACTION } from "@rookery/storage";
 import { openLmdbEngine } from "../src/index.ts";
 
-const [folder, seed] = process.argv.slice(2) as [string, string];
+const [directory, seed] = process.argv.slice(2) as [string, string];
 let state = Number(seed) | 0;
 
 const say = (line: string): void => void writeSync(1, `${line}\n`);
-const engine = await openLmdbEngine({ folder, tables: ["t"], segmentBytes: 64 * 1024, spaceIntervalMs: 0 });
+const engine = await openLmdbEngine({ directory, tables: ["t"], segmentBytes: 64 * 1024, spaceIntervalMs: 0 });
 const { log } = engine;
 say(`open ${log.last.index} ${engine.state.applied.index}`);
 

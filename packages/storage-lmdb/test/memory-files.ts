@@ -8,7 +8,7 @@ import type { File, Files } from "../src/files.ts";
 interface Inode {
   bytes: Buffer;
   /** Begins with `bytes`, and has space behind them. So a growing file is not copied at each write. */
-  room?: Buffer;
+  capacity?: Buffer;
 }
 
 interface Write {
@@ -80,8 +80,8 @@ export class MemoryFiles implements Files {
     return this.#inode(path).bytes.length;
   }
 
-  async list(folder: string): Promise<string[]> {
-    return this.paths.filter((path) => dirname(path) === folder).map((path) => path.slice(folder.length + 1));
+  async list(directory: string): Promise<string[]> {
+    return this.paths.filter((path) => dirname(path) === directory).map((path) => path.slice(directory.length + 1));
   }
 
   async makeFolder(): Promise<void> {}
@@ -97,8 +97,8 @@ export class MemoryFiles implements Files {
     this.#names.delete(path);
   }
 
-  async removeFolder(folder: string): Promise<void> {
-    for (const path of this.paths) if (path.startsWith(`${folder}/`)) await this.remove(path);
+  async removeFolder(directory: string): Promise<void> {
+    for (const path of this.paths) if (path.startsWith(`${directory}/`)) await this.remove(path);
   }
 
   /** Each write is durable here when it resolves. */
@@ -157,9 +157,9 @@ function apply({ inode, bytes, position }: Write): void {
   const end = position + bytes.length;
   const size = inode.bytes.length;
   if (size < end) {
-    if (inode.room === undefined || inode.room.length < end)
-      inode.room = Buffer.concat([inode.bytes], Math.max(end, 2 * size));
-    inode.bytes = inode.room.subarray(0, end).fill(0, size);
+    if (inode.capacity === undefined || inode.capacity.length < end)
+      inode.capacity = Buffer.concat([inode.bytes], Math.max(end, 2 * size));
+    inode.bytes = inode.capacity.subarray(0, end).fill(0, size);
   }
   bytes.copy(inode.bytes, position);
 }

@@ -37,7 +37,7 @@ export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recove
   const { files, created = false, segmentBytes = 16 * 1024, overlapMs = 0, applied = () => GENESIS } = setup;
   const recovered = await recoverLog({
     files,
-    folder: "log",
+    directory: "log",
     segmentBytes,
     meta: created ? undefined : META,
     identity: META,
@@ -76,7 +76,7 @@ class Host implements EngineHost {
   ) {
     const log = new LogFiles(
       {
-        ...{ ...options, folder: "log", bytesMax: Number.POSITIVE_INFINITY },
+        ...{ ...options, directory: "log", bytesMax: Number.POSITIVE_INFINITY },
         ...{ identity: () => META, nextSegmentBytes: () => options.segmentBytes, onSpaceChanged: () => {} },
         onFailure: (error) => this.fail(error),
       },

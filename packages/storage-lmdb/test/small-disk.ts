@@ -18,12 +18,12 @@ export class SmallDisk {
   readonly logged: string[] = [];
 
   constructor(
-    readonly folder: string,
+    readonly directory: string,
     readonly bytes: number,
   ) {}
 
   get freeBytes(): number {
-    return this.bytes - this.takenBytes - bytesIn(this.folder);
+    return this.bytes - this.takenBytes - bytesIn(this.directory);
   }
 
   async open(options: Partial<LmdbEngineOptions> = {}): Promise<this> {
@@ -31,7 +31,7 @@ export class SmallDisk {
     const files = { ...realFiles, freeBytes: async () => Math.max(0, this.freeBytes) };
     const sizes = { segmentBytes: 2 * MIB, lowBytes: 4 * MIB, spaceIntervalMs: 10 };
     const engine = await openLmdbEngine({
-      folder: this.folder,
+      folder: this.directory,
       tables: ["t"],
       files,
       logger: { info: log, warn: log },

@@ -8,7 +8,7 @@ import { chainOf, type LogEntry, type LogPosition, TRANSACTION } from "@rookery/
 import { type Files, openLmdbEngine, realFiles } from "../src/index.ts";
 import { FORMAT_WITH_SIDES } from "../src/meta.ts";
 
-const [folder, seed] = process.argv.slice(2) as [string, string];
+const [directory, seed] = process.argv.slice(2) as [string, string];
 let state = Number(seed) | 0;
 
 const say = (line: string): void => void writeSync(1, `${line}\n`);
@@ -26,7 +26,7 @@ const files: Files = {
   },
 };
 const engine = await openLmdbEngine({
-  folder,
+  folder: directory,
   files,
   overlapMs: 0,
   tables: ["t"],

@@ -23,15 +23,15 @@ describe.runIf(here)("sqlite", () => {
 
 describe.runIf(here)("a directory of SQLite's", () => {
   it("of a newer format is refused, and is read without a change", async () => {
-    const folder = testDirectory();
-    const options = { folder, tables: ["t"] };
+    const directory = testDirectory();
+    const options = { folder: directory, tables: ["t"] };
     const engine = await openEngine(options);
     await expect(readEngine(options)).rejects.toMatchObject({ code: "LOCKED" });
     const key = Buffer.from("a");
     await engine.state.commit([{ table: 0, key, value: Buffer.from("1") }], engine.log.last);
     await engine.close();
     const contents = async () =>
-      Promise.all((await readdir(folder)).map(async (name) => [name, await readFile(join(folder, name))]));
+      Promise.all((await readdir(directory)).map(async (name) => [name, await readFile(join(directory, name))]));
     const before = await contents();
     const reading = await readEngine(options);
     await reading.state.commit([{ table: 0, key: Buffer.from("b"), value: key }], reading.log.last);
@@ -39,7 +39,7 @@ describe.runIf(here)("a directory of SQLite's", () => {
     await reading.close();
     expect(await contents()).toEqual(before);
     const { DatabaseSync } = findSqlite() as NonNullable<ReturnType<typeof findSqlite>>;
-    const database = new DatabaseSync(join(folder, "rookery.sqlite"));
+    const database = new DatabaseSync(join(directory, "rookery.sqlite"));
     database.exec("PRAGMA user_version = 1");
     database.close();
     await expect(openEngine(options)).rejects.toMatchObject({ code: "NEWER_FORMAT" });

@@ -10,9 +10,9 @@ import { makeDirectory } from "@rookery/storage/internal";
 import { assertStopped, DATA_FILES, openSqliteMedium } from "./medium.ts";
 
 /** As every engine package exports it: `storageEngine=@rookery/storage-sqlite` in zoo.cfg. */
-export async function openEngine({ folder, ...options }: EngineOptions): Promise<StorageEngine> {
-  await makeDirectory(folder);
-  const medium = openSqliteMedium(folder, options.tables);
+export async function openEngine({ folder: directory, ...options }: EngineOptions): Promise<StorageEngine> {
+  await makeDirectory(directory);
+  const medium = openSqliteMedium(directory, options.tables);
   try {
     return engineOn(medium, { ...options, drawNonce, every });
   } catch (error) {
@@ -22,13 +22,13 @@ export async function openEngine({ folder, ...options }: EngineOptions): Promise
 }
 
 /** Opens a copy of the data, and writes nothing to the directory. SQLite cannot read a database that was not closed without writing. */
-export async function readEngine({ folder, ...options }: EngineOptions): Promise<StorageEngine> {
-  assertStopped(folder);
+export async function readEngine({ folder: directory, ...options }: EngineOptions): Promise<StorageEngine> {
+  assertStopped(directory);
   const copy = await mkdtemp(join(tmpdir(), "rookery-"));
   const remove = (): Promise<void> => rm(copy, { recursive: true, force: true });
   try {
     for (const name of DATA_FILES) {
-      await copyFile(join(folder, name), join(copy, name), constants.COPYFILE_FICLONE).catch((error) => {
+      await copyFile(join(directory, name), join(copy, name), constants.COPYFILE_FICLONE).catch((error) => {
         if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
       });
     }

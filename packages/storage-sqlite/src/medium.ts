@@ -28,18 +28,18 @@ export const DATA_FILES = [FILE, `${FILE}-wal`] as const;
 const SCAN_ROWS = 256;
 
 /** @throws `StorageError` `UNUSABLE` where Node has no SQLite, `LOCKED` when another process has the directory. */
-export function openSqliteMedium(folder: string, tables: readonly string[]): Medium {
+export function openSqliteMedium(directory: string, tables: readonly string[]): Medium {
   const sqlite = findSqlite();
   if (sqlite === undefined)
     throw new StorageError("UNUSABLE", `Node ${process.versions.node} has no SQLite: 22.13 or newer has.`);
-  const path = join(folder, FILE);
+  const path = join(directory, FILE);
   // Held for as long as the medium is open. Not on the data itself, which snapshots read over connections of their own.
-  const lock = new sqlite.DatabaseSync(join(folder, LOCK));
+  const lock = new sqlite.DatabaseSync(join(directory, LOCK));
   try {
     lock.exec("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE");
   } catch (cause) {
     lock.close();
-    throw lockedError(folder, cause);
+    throw lockedError(directory, cause);
   }
   try {
     return new SqliteMedium(path, tables, lock, () => new sqlite.DatabaseSync(path));
@@ -63,22 +63,22 @@ function assertKnown(database: Database, path: string): void {
 }
 
 /** Writes nothing. @throws `StorageError` `LOCKED` when another process has the directory. */
-export function assertStopped(folder: string): void {
-  const path = join(folder, LOCK);
+export function assertStopped(directory: string): void {
+  const path = join(directory, LOCK);
   const sqlite = findSqlite();
   if (sqlite === undefined || statSync(path, { throwIfNoEntry: false }) === undefined) return;
   const lock = new sqlite.DatabaseSync(path, { readOnly: true });
   try {
     lock.prepare("SELECT count(*) FROM sqlite_schema").get();
   } catch (cause) {
-    throw lockedError(folder, cause);
+    throw lockedError(directory, cause);
   } finally {
     lock.close();
   }
 }
 
-function lockedError(folder: string, cause: unknown): StorageError {
-  return new StorageError("LOCKED", `another process has ${folder} open. Stop it, or use another directory.`, {
+function lockedError(directory: string, cause: unknown): StorageError {
+  return new StorageError("LOCKED", `another process has ${directory} open. Stop it, or use another directory.`, {
     cause,
   });
 }

@@ -121,9 +121,9 @@ mediumSuite({
   name: "on a medium",
   lock: true,
   module: undefined,
-  open(folder, names) {
-    const disk = disks.get(folder) ?? new Disk();
-    disks.set(folder, disk);
+  open(directory, names) {
+    const disk = disks.get(directory) ?? new Disk();
+    disks.set(directory, disk);
     return new ArrayMedium(disk, names.length);
   },
 });

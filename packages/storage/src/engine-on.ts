@@ -62,14 +62,14 @@ export class EngineOn implements StorageEngine {
   #closing: Promise<void> | undefined;
   #closed = false;
 
-  /** @param room - Judges the space in place of `medium.freeBytes` and `options.lowBytes`. */
-  constructor(medium: EngineMedium, options: EngineOnOptions, room?: SpaceBudget) {
+  /** @param budget - Judges the space in place of `medium.freeBytes` and `options.lowBytes`. */
+  constructor(medium: EngineMedium, options: EngineOnOptions, budget?: SpaceBudget) {
     const { found } = medium;
     this.medium = medium;
     this.#options = options;
     this.#queues = queuesFor(this);
     this.#meta = identify(medium, options);
-    this.#budget = room ?? new FreeSpace(medium, options.lowBytes ?? 64 * 1024 * 1024);
+    this.#budget = budget ?? new FreeSpace(medium, options.lowBytes ?? 64 * 1024 * 1024);
     this.#space = this.#budget.space;
     this.recovery = {
       created: found.meta === undefined,

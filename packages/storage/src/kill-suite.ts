@@ -17,7 +17,7 @@ export interface KillSubject {
   /** Options for Node. */
   readonly execArgv: readonly string[];
   /** Opens the directory in this process. */
-  open(folder: string): Promise<StorageEngine>;
+  open(directory: string): Promise<StorageEngine>;
 }
 
 /** Runs as text in a process of its own, so it imports nothing but the engine. */
@@ -42,9 +42,9 @@ const ROUNDS = 5;
 export function killSuite({ name, module, execArgv, open }: KillSubject): void {
   describe(`storage engine, killed: ${name}`, () => {
     it("has all that it confirmed, after each of several kills", { timeout: 120_000 }, async () => {
-      const folder = await mkdtemp(join(tmpdir(), "rookery-killed-"));
-      onTestFinished(() => rm(folder, { recursive: true, force: true }));
-      const file = join(folder, "entries.json");
+      const directory = await mkdtemp(join(tmpdir(), "rookery-killed-"));
+      onTestFinished(() => rm(directory, { recursive: true, force: true }));
+      const file = join(directory, "entries.json");
       const entries = entriesAfter(GENESIS, 2000);
       await writeFile(
         file,
@@ -52,7 +52,7 @@ export function killSuite({ name, module, execArgv, open }: KillSubject): void {
       );
       const confirmed = { appended: 0, committed: 0 };
       for (let round = 0; round < ROUNDS; round++) {
-        const options = JSON.stringify({ folder: join(folder, "data"), tables: ["t"] });
+        const options = JSON.stringify({ folder: join(directory, "data"), tables: ["t"] });
         const words = [...execArgv, "--input-type=module", "--eval", WRITER, module.href, options, file];
         const child = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });
         const ended = once(child, "close");
@@ -65,7 +65,7 @@ export function killSuite({ name, module, execArgv, open }: KillSubject): void {
         }
         await ended;
         expect(lines, "the engine ended by itself").toBeGreaterThanOrEqual(30 + 7 * round);
-        await using engine = await open(join(folder, "data"));
+        await using engine = await open(join(directory, "data"));
         const { log, state } = engine;
         expect(log.last.index).toBeGreaterThanOrEqual(confirmed.appended);
         expect(state.applied.index).toBeGreaterThanOrEqual(confirmed.committed);

@@ -16,7 +16,7 @@ import type { Medium, Write } from "./medium.ts";
 export interface MediumSubject {
   readonly name: string;
   /** Opens the medium in the directory. A new directory is an empty medium. */
-  open(folder: string, tables: readonly string[]): Promise<Medium> | Medium;
+  open(directory: string, tables: readonly string[]): Promise<Medium> | Medium;
   /** Whether a second open of a directory in use is refused. */
   readonly lock: boolean;
   /**
@@ -27,29 +27,29 @@ export interface MediumSubject {
   /** Options for Node, to import the module. */
   readonly execArgv?: readonly string[];
   /** Corrupts the stored value `text`. Only a medium whose files do not hold values as they were written needs it. */
-  readonly damage?: (folder: string, text: string) => Promise<void>;
+  readonly damage?: (directory: string, text: string) => Promise<void>;
 }
 
 export function mediumSuite({ name, open, lock, module, execArgv = [], damage }: MediumSubject): void {
-  const openEngine = async (folder: string): Promise<StorageEngine> =>
-    engineOn(await open(folder, ["t"]), { tables: ["t"], drawNonce: () => 1 });
+  const openEngine = async (directory: string): Promise<StorageEngine> =>
+    engineOn(await open(directory, ["t"]), { tables: ["t"], drawNonce: () => 1 });
   if (module !== undefined) killSuite({ name, module, execArgv, open: openEngine });
   describe(`storage medium: ${name}`, () => {
     it("keeps nothing of an installation that a crash cut short", async () => {
-      const folder = await mkdtemp(join(tmpdir(), "rookery-medium-"));
-      onTestFinished(() => rm(folder, { recursive: true, force: true }));
+      const directory = await mkdtemp(join(tmpdir(), "rookery-medium-"));
+      onTestFinished(() => rm(directory, { recursive: true, force: true }));
       const row = (key: string) => ({ table: 0, key: Buffer.from(key), value: Buffer.from("1") });
-      await (await openEngine(folder)).close();
-      const cut = await open(folder, ["t"]);
+      await (await openEngine(directory)).close();
+      const cut = await open(directory, ["t"]);
       await cut.write({ type: "stage", rows: [row("old")] });
       await cut.close();
       {
-        await using engine = await openEngine(folder);
+        await using engine = await openEngine(directory);
         const installation = await engine.install({ index: 9, epoch: 1, counter: 1, chain: 1 });
         await installation.put([row("new")]);
         await installation.finish();
       }
-      await using engine = await openEngine(folder);
+      await using engine = await openEngine(directory);
       expect(engine.state.applied.index).toBe(9);
       expect([engine.state.get(0, Buffer.from("old")), engine.state.get(0, Buffer.from("new"))?.length]).toEqual([
         undefined,
@@ -62,10 +62,10 @@ export function mediumSuite({ name, open, lock, module, execArgv = [], damage }:
     name,
     supports: { durability: true, lock },
     ...(damage === undefined ? {} : { damage }),
-    async open({ folder, tables, identity }) {
-      const medium = new FaultyMedium(await open(folder, tables));
+    async open({ folder: directory, tables, identity }) {
+      const medium = new FaultyMedium(await open(directory, tables));
       let nonce = 0;
-      for (const letter of folder) nonce = (nonce * 31 + letter.charCodeAt(0)) % 1_000_003;
+      for (const letter of directory) nonce = (nonce * 31 + letter.charCodeAt(0)) % 1_000_003;
       try {
         const every = (call: () => void) => {
           medium.look = call;

@@ -15,9 +15,9 @@ function subjectWith(appendsMax: number): Subject {
   return {
     name: `memory, ${appendsMax} at a time`,
     supports: { durability: true, lock: true, logBound: true, overlap: appendsMax > 1 },
-    async open({ folder, tables, identity, logBytesMax = Number.POSITIVE_INFINITY }) {
-      const disk = disks.get(folder) ?? new MemoryDisk();
-      disks.set(folder, disk);
+    async open({ folder: directory, tables, identity, logBytesMax = Number.POSITIVE_INFINITY }) {
+      const disk = disks.get(directory) ?? new MemoryDisk();
+      disks.set(directory, disk);
       return openMemoryEngine({ disk, tables, logBytesMax, appendsMax, nonce: 2 ** 40 + disks.size, ...identity });
     },
     faults(engine): Faults {

@@ -105,7 +105,7 @@ export function* answerInTurns(
     if (!permits(node.acl, Permission.READ, reader.identities, config, node.path))
       return { code: ErrorCode.NOAUTH, pieces: [] };
     if (input.bool()) {
-      if (!tree.watches.hasRoom(reader, 1, path.length)) return { code: ErrorCode.THROTTLEDOP, pieces: [] };
+      if (!tree.watches.hasCapacity(reader, 1, path.length)) return { code: ErrorCode.THROTTLEDOP, pieces: [] };
       tree.watches.addChild(node.path, reader);
     }
     out.reset();
@@ -214,7 +214,7 @@ function getData(input: JuteReader, out: JuteWriter, tree: Tree, reader: Reader,
   if (node === undefined) return ErrorCode.NONODE;
   if (!permits(node.acl, Permission.READ, reader.identities, config, node.path)) return ErrorCode.NOAUTH;
   if (watch) {
-    if (!tree.watches.hasRoom(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
+    if (!tree.watches.hasCapacity(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
     tree.watches.addData(node.path, reader);
   }
   out.raw(node.wire);
@@ -230,7 +230,7 @@ function exists(input: JuteReader, out: JuteWriter, tree: Tree, reader: Reader, 
   if (node !== undefined && !permits(node.acl, Permission.READ, reader.identities, config, node.path))
     return ErrorCode.NOAUTH;
   if (watch) {
-    if (!tree.watches.hasRoom(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
+    if (!tree.watches.hasCapacity(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
     tree.watches.addData(node === undefined ? path : node.path, reader);
   }
   if (node === undefined) return ErrorCode.NONODE;
@@ -257,7 +257,7 @@ function getChildren(
   if (page !== undefined && page.limit < 1) return ErrorCode.BADARGUMENTS;
   if (page === undefined && mayWait && tree.isLongList(node)) return LATER;
   if (watch) {
-    if (!tree.watches.hasRoom(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
+    if (!tree.watches.hasCapacity(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
     tree.watches.addChild(node.path, reader);
   }
   if (page !== undefined) {
@@ -322,7 +322,7 @@ function* listByCreation(
   if (!permits(node.acl, Permission.READ, reader.identities, config, node.path))
     return { code: ErrorCode.NOAUTH, pieces: [] };
   if (watch && next === undefined) {
-    if (!tree.watches.hasRoom(reader, 1, node.path.length)) return { code: ErrorCode.THROTTLEDOP, pieces: [] };
+    if (!tree.watches.hasCapacity(reader, 1, node.path.length)) return { code: ErrorCode.THROTTLEDOP, pieces: [] };
     tree.watches.addChild(node.path, reader);
   }
   const out = new JuteWriter();
@@ -498,7 +498,7 @@ function* settingWatches(
     paths += tables * count;
     lists.push(list);
   }
-  if (!tree.watches.hasRoom(reader, paths, characters, true)) return ErrorCode.THROTTLEDOP;
+  if (!tree.watches.hasCapacity(reader, paths, characters, true)) return ErrorCode.THROTTLEDOP;
   const [data = [], exist = [], child = [], persistent = [], recursive = []] = lists;
   // Nothing has been done yet, so the request can still begin again.
   if (mayPutOff && !tree.fetchesAtOnce([...data, ...exist, ...child])) return LATER;
@@ -537,7 +537,7 @@ function addWatch(input: JuteReader, out: JuteWriter, tree: Tree, reader: Reader
   const mode = input.int();
   // A persistent watch is in both tables.
   const tables = mode === AddWatchMode.persistent ? 2 : 1;
-  if (!tree.watches.hasRoom(reader, tables, tables * path.length)) return ErrorCode.THROTTLEDOP;
+  if (!tree.watches.hasCapacity(reader, tables, tables * path.length)) return ErrorCode.THROTTLEDOP;
   if (mode === AddWatchMode.persistent) tree.watches.addPersistent(path, reader);
   else if (mode === AddWatchMode.persistentRecursive) tree.watches.addPersistentRecursive(path, reader);
   else return ErrorCode.MARSHALLINGERROR;

@@ -136,8 +136,13 @@ export class WatchManager {
     this.limits = limits;
   }
 
-  /** Whether the watcher may be registered at `paths` more paths, which have `characters` characters together. If not, it is notified. */
+  /** @deprecated Use `hasCapacity`. */
   hasRoom(watcher: Watcher, paths: number, characters: number, isRestored = false): boolean {
+    return this.hasCapacity(watcher, paths, characters, isRestored);
+  }
+
+  /** Whether the watcher may be registered at `paths` more paths, which have `characters` characters together. If not, it is notified. */
+  hasCapacity(watcher: Watcher, paths: number, characters: number, isRestored = false): boolean {
     const { bytesMax, perWatcherMax } = this.limits;
     if (this.registeredBytes + paths * REGISTRATION_COST + 2 * characters > bytesMax) {
       watcher.refused?.("watchBytesMax");

@@ -46,12 +46,12 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
     );
   }
   const files = await zooKeeperFiles(range);
-  const { folder, logFolder, logs } = files;
+  const { folder: directory, logFolder: logDirectory, logs } = files;
   const warnings: string[] = [];
   const { tree, transactions } = await readNewest(files, until, warnings, onProgress);
   if (logs.length === 0) {
     warnings.push(
-      `There is no log in ${logFolder}, so any writes after the snapshot are missing. If the server has a dataLogDir, specify it with --log-dir.`,
+      `There is no log in ${logDirectory}, so any writes after the snapshot are missing. If the server has a dataLogDir, specify it with --log-dir.`,
     );
   }
   const isDigestRight =
@@ -62,7 +62,7 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
     );
   }
   tree.settle();
-  const epochs = await Promise.all(["acceptedEpoch", "currentEpoch"].map((name) => epochIn(join(folder, name))));
+  const epochs = await Promise.all(["acceptedEpoch", "currentEpoch"].map((name) => epochIn(join(directory, name))));
   return { tree, epoch: Math.max(Number(tree.zxid >> 32n), ...epochs), transactions, warnings, isDigestRight };
 }
 
@@ -80,7 +80,7 @@ async function readNewest(
   warnings: string[],
   onProgress: Progress,
 ): Promise<Replayed> {
-  const { folder, snapshots, logs } = files;
+  const { folder: directory, snapshots, logs } = files;
   const wanted = snapshots.filter(({ zxid }) => until === undefined || zxid <= until);
   for (const snapshot of wanted.toReversed()) {
     const { path, zxid } = snapshot;
@@ -100,8 +100,8 @@ async function readNewest(
   const isWhole = logs[0] !== undefined && logs[0].zxid <= 1n;
   if (isWhole && snapshots.length === 0) return replayLogs(new ZkTree(), files, until, onProgress);
   if (until !== undefined && warnings.length === 0)
-    throw new BackupError("OUT_OF_RANGE", `${folder} has no snapshot that was complete before ${hex(until)}.`);
-  const why = warnings[0] ?? `There is no snapshot in ${folder}.`;
+    throw new BackupError("OUT_OF_RANGE", `${directory} has no snapshot that was complete before ${hex(until)}.`);
+  const why = warnings[0] ?? `There is no snapshot in ${directory}.`;
   throw new BackupError(
     "DAMAGED",
     `${why} The data cannot be read: use the directory of another server of the ensemble.`,

@@ -29,11 +29,11 @@ export const BLOCKING_LOG = "log.7fffffffffffffff";
 
 /** @throws The system's errors for directories that cannot be read. */
 export async function zooKeeperFiles({ dataDir, dataLogDir }: ZooKeeperDirectories): Promise<ZooKeeperFiles> {
-  const folder = await versionFolder(dataDir);
-  const logFolder = dataLogDir === undefined ? folder : await versionFolder(dataLogDir);
+  const directory = await versionDirectory(dataDir);
+  const logDirectory = dataLogDir === undefined ? directory : await versionDirectory(dataLogDir);
   // Logs first. A snapshot that covers a gap in them is written before the log behind the gap, so this order cannot miss it.
-  const logs = await numbered(logFolder, "log");
-  return { folder, logFolder, logs, snapshots: await numbered(folder, "snapshot") };
+  const logs = await numbered(logDirectory, "log");
+  return { folder: directory, logFolder: logDirectory, logs, snapshots: await numbered(directory, "snapshot") };
 }
 
 /** Zxids are dense: the next zxid is one more, or it is the first of a later epoch. */
@@ -41,18 +41,18 @@ export function isGap(before: bigint, next: bigint): boolean {
   return next >> 32n === before >> 32n ? next !== before + 1n : (next & 0xffff_ffffn) > 1n;
 }
 
-async function versionFolder(path: string): Promise<string> {
+async function versionDirectory(path: string): Promise<string> {
   const names = await readdir(path);
   return names.includes("version-2") ? join(path, "version-2") : path;
 }
 
-async function numbered(folder: string, kind: string): Promise<NumberedFile[]> {
+async function numbered(directory: string, kind: string): Promise<NumberedFile[]> {
   const found: NumberedFile[] = [];
   const pattern = new RegExp(`^${kind}\\.([0-9a-f]{1,16})(?:\\.(?:gz|snappy))?$`);
-  for (const entry of await readdir(folder, { withFileTypes: true })) {
+  for (const entry of await readdir(directory, { withFileTypes: true })) {
     const [, zxid] = pattern.exec(entry.name) ?? [];
     if (zxid === undefined || entry.name === BLOCKING_LOG || entry.isFIFO()) continue;
-    found.push({ path: join(folder, entry.name), zxid: BigInt(`0x${zxid}`) });
+    found.push({ path: join(directory, entry.name), zxid: BigInt(`0x${zxid}`) });
   }
   return found.sort((a, b) => (a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : 0));
 }

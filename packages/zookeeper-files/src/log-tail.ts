@@ -11,7 +11,7 @@ const PIECE_BYTES = 64 * 1024;
 export class LogTail {
   /** The zxid of the last transaction that was given out. */
   last: bigint;
-  readonly #folders: ZooKeeperDirectories;
+  readonly #directories: ZooKeeperDirectories;
   /** The time of that transaction, if it is known. A server whose data was put back to an older day gives its zxids again. */
   #lastMs: bigint | undefined;
   /** Where the record of {@link last} begins. Undefined until it was read. */
@@ -19,7 +19,7 @@ export class LogTail {
 
   /** @param lastMs - The time of the transaction `last`. */
   constructor(directories: ZooKeeperDirectories, last: bigint, lastMs?: number) {
-    this.#folders = directories;
+    this.#directories = directories;
     this.last = last;
     this.#lastMs = lastMs === undefined ? undefined : BigInt(lastMs);
   }
@@ -32,7 +32,7 @@ export class LogTail {
    */
   async *read(until?: bigint): AsyncGenerator<ZkTransaction, void> {
     if (until === this.last) return;
-    const { logs, snapshots, logFolder } = await zooKeeperFiles(this.#folders);
+    const { logs, snapshots, logFolder: logDirectory } = await zooKeeperFiles(this.#directories);
     const known = logs.findIndex(({ path }) => path === this.#place?.path);
     const first = known >= 0 ? known : logs.findLastIndex(({ zxid }) => zxid <= this.last);
     // No record has the first zxid of an epoch, or one that came with a snapshot. A purge may have taken the file of the last one.
@@ -40,7 +40,7 @@ export class LogTail {
       (this.last & 0xffff_ffffn) === 0n ||
       snapshots.some(({ zxid }) => zxid === this.last) ||
       (first < 0 && logs[0]?.zxid === this.last + 1n);
-    const lost = () => this.#gap(`the log in ${logFolder} does not have that transaction any more`);
+    const lost = () => this.#gap(`the log in ${logDirectory} does not have that transaction any more`);
     for (const { path } of logs.slice(Math.max(first, 0))) {
       let offset = this.#place?.path === path ? this.#place.offset : 0;
       const bytes = createReadStream(path, { start: offset, highWaterMark: PIECE_BYTES });

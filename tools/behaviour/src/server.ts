@@ -1,4 +1,4 @@
-/** Starts and stops the server under test as a process of its own, on a port and a folder of its own. */
+/** Starts and stops the server under test as a process of its own, on a port and a directory of its own. */
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -26,7 +26,7 @@ export interface Address {
 export class Server implements Address {
   readonly port: number;
   #configuration: Configuration;
-  readonly #folder = temporaryDirectory("rookery-behaviour-");
+  readonly #directory = temporaryDirectory("rookery-behaviour-");
   /** The server under test comes first. An observer's ZooKeeper leader follows; it starts and ends with the observer. */
   #processes: Process[] = [];
 
@@ -54,11 +54,11 @@ export class Server implements Address {
     return this.#processes[0]?.isRunning ?? false;
   }
 
-  /** Starts the server, on what its folder holds from before; resolves when it serves. */
+  /** Starts the server, on what its directory holds from before; resolves when it serves. */
   async start(configuration = this.#configuration): Promise<void> {
     this.#configuration = configuration;
     const commands = await this.#commands();
-    this.#processes = commands.map((command) => start(command, { cwd: this.#folder, env: process.env }));
+    this.#processes = commands.map((command) => start(command, { cwd: this.#directory, env: process.env }));
     await untilServing(this.#processes[0] as Process, this.port);
   }
 
@@ -73,10 +73,10 @@ export class Server implements Address {
     await Promise.all(this.#processes.map((child) => child.exit()));
   }
 
-  /** Ends the process and removes its folder. */
+  /** Ends the process and removes its directory. */
   async discard(): Promise<void> {
     await this.kill();
-    removeDirectory(this.#folder);
+    removeDirectory(this.#directory);
   }
 
   /** The end of what the server wrote to its output. */
@@ -88,7 +88,7 @@ export class Server implements Address {
     const { settings, properties = {} } = this.#configuration;
     const own = {
       ...settings,
-      dataDir: join(this.#folder, "data"),
+      dataDir: join(this.#directory, "data"),
       clientPort: this.port,
       clientPortAddress: "127.0.0.1",
     };
@@ -107,8 +107,8 @@ export class Server implements Address {
   }
 
   #write(name: string, settings: Settings): string {
-    writeSettings(join(this.#folder, name), settings);
-    return join(this.#folder, name);
+    writeSettings(join(this.#directory, name), settings);
+    return join(this.#directory, name);
   }
 }
 

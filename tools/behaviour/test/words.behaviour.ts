@@ -313,7 +313,7 @@ describe("four-letter words", () => {
     }
   });
 
-  test("dirs tells the sizes of both folders", async ({ server }) => {
+  test("dirs tells the sizes of both directories", async ({ server }) => {
     expect(await fourLetterWord(server.port, "dirs")).toMatch(/^datadir_size: \d+\nlogdir_size: \d+\n$/);
   });
 

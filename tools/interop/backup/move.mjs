@@ -55,7 +55,7 @@ if (mode === "write") {
   writeFileSync(file, JSON.stringify({ seen, id: `${id}`, password: Buffer.from(password).toString("base64") }));
   console.log(`${Object.keys(seen).length} znodes written`);
 } else if (mode === "snapshot") {
-  // In a folder, with the name that ZooKeeper's own snapshots have.
+  // In a directory, with the name that ZooKeeper's own snapshots have.
   const answer = await fetch(`http://${server}/commands/snapshot`, { headers: { authorization: "digest ann:secret" } });
   assert.equal(answer.status, 200);
   mkdirSync(file);

@@ -116,11 +116,11 @@ static void stop_server(int how) {
 
 static void kill_server(void) { stop_server(SIGKILL); }
 
-static void write_config(const char *folder) {
+static void write_config(const char *directory) {
   char data[2048];
-  snprintf(data, sizeof data, "%s/data", folder);
-  snprintf(config, sizeof config, "%s/zoo.cfg", folder);
-  snprintf(log_path, sizeof log_path, "%s/log", folder);
+  snprintf(data, sizeof data, "%s/data", directory);
+  snprintf(config, sizeof config, "%s/zoo.cfg", directory);
+  snprintf(log_path, sizeof log_path, "%s/log", directory);
   CHECK(mkdir(data, 0755) == 0);
   port = free_port();
   snprintf(address, sizeof address, "127.0.0.1:%d", port);

@@ -58,12 +58,12 @@ class Stand(contextlib.ExitStack):
         # The servers of keepers(), by their ports for clients.
         self.processes = {}
 
-    def folder(self):
+    def directory(self):
         return pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
 
-    def start(self, folder, command, **options):
-        log = self.enter_context(open(folder / "log", "w"))
-        process = self.enter_context(subprocess.Popen(command, **{"cwd": folder, "stdout": log, "stderr": log, **options}))
+    def start(self, directory, command, **options):
+        log = self.enter_context(open(directory / "log", "w"))
+        process = self.enter_context(subprocess.Popen(command, **{"cwd": directory, "stdout": log, "stderr": log, **options}))
         self.callback(process.kill)
         return process
 
@@ -72,37 +72,37 @@ class Stand(contextlib.ExitStack):
         ports = [next(self.ports) for _ in settings]
         members = [f"server.{at + 1}=127.0.0.1:{next(self.ports)}:{next(self.ports)}" for at in range(len(ports))]
         for at, port in enumerate(ports):
-            folder = self.folder()
-            (folder / "data").mkdir()
-            lines = [f"dataDir={folder}/data", f"clientPort={port}", "clientPortAddress=127.0.0.1",
+            directory = self.directory()
+            (directory / "data").mkdir()
+            lines = [f"dataDir={directory}/data", f"clientPort={port}", "clientPortAddress=127.0.0.1",
                      "admin.enableServer=false", settings[at]]
             if len(ports) > 1:
-                (folder / "data/myid").write_text(f"{at + 1}")
+                (directory / "data/myid").write_text(f"{at + 1}")
                 lines += members
-            (folder / "zoo.cfg").write_text("\n".join(lines))
+            (directory / "zoo.cfg").write_text("\n".join(lines))
             command = [HERE.parent / "bin/serve", "zoo.cfg"]
             if target == "zookeeper":
                 # bin/serve would cut the JVM's heap and compiler down, and this one is measured.
                 command = ["java", "-cp", f"{os.environ['INTEROP_JARS']}/*",
                            "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg"]
-            self.processes[port] = self.start(folder, command)
+            self.processes[port] = self.start(directory, command)
         until(lambda: all("Mode" in srvr(port) for port in ports))
         return ports
 
     def engine(self, keepers, more="", release="26.9"):
         """The engine of a recent ClickHouse. Returns a function that runs a query in it."""
-        folder = self.folder()
-        (folder / "config.xml").write_text(
+        directory = self.directory()
+        (directory / "config.xml").write_text(
             f"<clickhouse>{zookeeper_xml(keepers, more)}<keeper_map_path_prefix>/maps</keeper_map_path_prefix></clickhouse>"
         )
         python = f"{os.environ['ENGINES']}/{release}/bin/python"
-        process = self.start(folder, [python, HERE / "engine.py", folder], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        process = self.start(directory, [python, HERE / "engine.py", directory], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
         def query(sql):
             print(json.dumps(sql), file=process.stdin, flush=True)
             assert select.select([process.stdout], [], [], 60)[0], f"no answer to {sql}"
             line = process.stdout.readline()
-            said = json.loads(line) if line else {"error": (folder / "log").read_text()}
+            said = json.loads(line) if line else {"error": (directory / "log").read_text()}
             if "error" in said:
                 raise RuntimeError(said["error"])
             return said["rows"].strip()
@@ -112,9 +112,9 @@ class Stand(contextlib.ExitStack):
 
     def server(self, keepers):
         """A whole server of ClickHouse's. Returns a function that runs a query in it."""
-        folder, port = self.folder(), next(self.ports)
-        (folder / "config.xml").write_text(f"""<clickhouse>{zookeeper_xml(keepers, "")}
-            <logger><level>warning</level><console>1</console></logger><path>{folder}/data/</path>
+        directory, port = self.directory(), next(self.ports)
+        (directory / "config.xml").write_text(f"""<clickhouse>{zookeeper_xml(keepers, "")}
+            <logger><level>warning</level><console>1</console></logger><path>{directory}/data/</path>
             <mark_cache_size>5368709120</mark_cache_size>
             <listen_host>127.0.0.1</listen_host><http_port>{port}</http_port><tcp_port>{next(self.ports)}</tcp_port>
             <interserver_http_host>127.0.0.1</interserver_http_host><interserver_http_port>{next(self.ports)}</interserver_http_port>
@@ -125,8 +125,8 @@ class Stand(contextlib.ExitStack):
             </clickhouse>""")
         other = os.environ.get("CLICKHOUSE_SERVER")
         program = [other] if other else [f"{os.environ['ENGINES']}/25.8/bin/python", HERE / "server.py"]
-        command = [*program, f"--config-file={folder}/config.xml"]
-        self.start(folder, command, env={**os.environ, "CLICKHOUSE_WATCHDOG_ENABLE": "0"})
+        command = [*program, f"--config-file={directory}/config.xml"]
+        self.start(directory, command, env={**os.environ, "CLICKHOUSE_WATCHDOG_ENABLE": "0"})
 
         def query(sql):
             return request(port, "POST", "/", sql)
@@ -136,12 +136,12 @@ class Stand(contextlib.ExitStack):
 
     def bucket(self, files):
         """A bucket of seaweedfs with these files. Returns its URL."""
-        folder = self.folder()
+        directory = self.directory()
         ports = {f"{part}.port{kind}": next(self.ports) for part in ("s3", "master", "volume", "filer") for kind in ("", ".grpc")}
-        (folder / "s3.json").write_text(json.dumps({"identities": [{"name": "anonymous", "actions": ["Admin"]}]}))
+        (directory / "s3.json").write_text(json.dumps({"identities": [{"name": "anonymous", "actions": ["Admin"]}]}))
         flags = "-dir=. -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false -master.volumeSizeLimitMB=64 -volume.max=100"
         flags += " -s3 -s3.port.iceberg=0 -s3.config=s3.json"
-        self.start(folder, [os.environ["WEED"], "server", *flags.split(), *(f"-{name}={port}" for name, port in ports.items())])
+        self.start(directory, [os.environ["WEED"], "server", *flags.split(), *(f"-{name}={port}" for name, port in ports.items())])
         for path, text in [("/files", ""), *((f"/files/{name}", text) for name, text in files.items())]:
             until(lambda path=path, text=text: request(ports["s3.port"], "PUT", path, text) == "")
         return f"http://127.0.0.1:{ports['s3.port']}/files"

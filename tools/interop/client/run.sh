@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Our client and recipes against Apache ZooKeeper: the client's conformance tests, once with SASL DIGEST-MD5 and once without, and the tests
 # of the recipes. See ../README.md. The first argument may be the one that is meant, client or recipes; the others are handed to
-# vitest: client/run.sh recipes -t mutex. ZOOKEEPER_LIB names a folder with jars to use instead of those that are fetched.
+# vitest: client/run.sh recipes -t mutex. ZOOKEEPER_LIB names a directory with jars to use instead of those that are fetched.
 export TARGET=zookeeper
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 packages="client recipes"
@@ -17,9 +17,9 @@ if [ -z "${ZOOKEEPER_LIB:-}" ]; then
   ZOOKEEPER_LIB=$INTEROP_JARS
 fi
 
-folder=$(mktemp -d)
+directory=$(mktemp -d)
 server=
-trap 'stop; rm -rf "$folder"' EXIT
+trap 'stop; rm -rf "$directory"' EXIT
 trap 'exit 130' INT TERM
 
 stop() {
@@ -32,11 +32,11 @@ stop() {
 # start [java option]...
 start() {
   port=$(free_ports 1)
-  mkdir -p "$folder/data"
-  cat >"$folder/zoo.cfg" <<CFG
+  mkdir -p "$directory/data"
+  cat >"$directory/zoo.cfg" <<CFG
 tickTime=100
 maxSessionTimeout=60000
-dataDir=$folder/data
+dataDir=$directory/data
 clientPort=$port
 clientPortAddress=127.0.0.1
 admin.enableServer=false
@@ -44,14 +44,14 @@ maxClientCnxns=0
 4lw.commands.whitelist=srvr,wchp
 CFG
   java -Xmx256m -XX:TieredStopAtLevel=1 -cp "$ZOOKEEPER_LIB/*" -Dzookeeper.extendedTypesEnabled=true "$@" \
-    org.apache.zookeeper.server.quorum.QuorumPeerMain "$folder/zoo.cfg" >"$folder/log" 2>&1 &
+    org.apache.zookeeper.server.quorum.QuorumPeerMain "$directory/zoo.cfg" >"$directory/log" 2>&1 &
   server=$!
   until_serving "$port" && return
-  tail -n 15 "$folder/log"
+  tail -n 15 "$directory/log"
   exit 1
 }
 
-# against <file or folder of tests> [argument of vitest]...
+# against <file or directory of tests> [argument of vitest]...
 against() {
   (cd "$repo" && ROOKERY_TEST_SERVER=127.0.0.1:$port pnpm exec vitest run "$@")
 }
@@ -67,13 +67,13 @@ client() {
   stop
 
   heading "client, with SASL"
-  cat >"$folder/jaas.conf" <<'JAAS'
+  cat >"$directory/jaas.conf" <<'JAAS'
 Server {
   org.apache.zookeeper.server.auth.DigestLoginModule required
   user_ann="se\"cret=, é";
 };
 JAAS
-  start -Djava.security.auth.login.config="$folder/jaas.conf" -Dfile.encoding=UTF-8 \
+  start -Djava.security.auth.login.config="$directory/jaas.conf" -Dfile.encoding=UTF-8 \
     -Dzookeeper.authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
   ROOKERY_TEST_SASL='ann:se"cret=, é' conformance "$@" || status=1
   stop

@@ -1,4 +1,4 @@
-/** Makes a data folder with a million znodes, in the seconds that an import of ZooKeeper's data takes. */
+/** Makes a data directory with a million znodes, in the seconds that an import of ZooKeeper's data takes. */
 import { importTree } from "@rookery/backup";
 import { STATE_TABLES } from "@rookery/server";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
@@ -19,7 +19,7 @@ function znode(children?: ReadonlyMap<string, Znode>): Znode {
 }
 
 /** @param shelves - How many children each znode below the root has, by its name. */
-export async function writeTree(folder: string, shelves: Readonly<Record<string, number>>): Promise<void> {
+export async function writeTree(directory: string, shelves: Readonly<Record<string, number>>): Promise<void> {
   const leaf = znode();
   const top = Object.entries(shelves).map(([name, count]) => {
     const digits = String(count - 1).length;
@@ -28,7 +28,7 @@ export async function writeTree(folder: string, shelves: Readonly<Record<string,
   });
   const system = znode(new Map(["config", "quota"].map((name) => [name, leaf])));
   const root = znode(new Map([...top, ["zookeeper", system]]));
-  const engine = await openLmdbEngine({ folder, tables: STATE_TABLES, sid: 1 });
+  const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, sid: 1 });
   await importTree(engine, { root, sessions: new Map(), zxid: 1n << 32n } as Tree, 1);
   await engine.close();
 }

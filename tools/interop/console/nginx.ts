@@ -9,11 +9,11 @@ import { start, until } from "@rookery/testkit/process";
 export async function startNginx(adminUrl: string): Promise<AsyncDisposable & { readonly url: string }> {
   const manual = await readFile(new URL("../../../apps/docs/pages/console.md", import.meta.url), "utf8");
   const [, example = ""] = /```nginx\n(.*?)```/s.exec(manual) ?? [];
-  const folder = temporaryDirectory("rookery-nginx-");
+  const directory = temporaryDirectory("rookery-nginx-");
   const port = await freePort();
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
   await writeFile(
-    join(folder, "nginx.conf"),
+    join(directory, "nginx.conf"),
     `daemon off; master_process off; pid pid; events {}
     http {
       access_log off; ${temporary.join(" ")}
@@ -24,14 +24,14 @@ export async function startNginx(adminUrl: string): Promise<AsyncDisposable & { 
       }
     }`,
   );
-  const nginx = start(["nginx", "-p", folder, "-c", "nginx.conf", "-e", "stderr"]);
+  const nginx = start(["nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr"]);
   const url = `http://127.0.0.1:${port}/`;
   await until("nginx", [nginx], () => fetch(`${url}zk/livez`).then(Boolean, () => false));
   return {
     url,
     async [Symbol.asyncDispose]() {
       await nginx.stop();
-      removeDirectory(folder);
+      removeDirectory(directory);
     },
   };
 }

@@ -11,16 +11,16 @@ export class Stand implements AsyncDisposable {
   readonly client: Client;
   /** What the page complained of: there must be nothing. */
   readonly complaints: string[] = [];
-  private readonly folder: string;
+  private readonly directory: string;
   private readonly child: Process;
   private readonly browser: Browser;
   readonly url: string;
 
-  /** @param fill - Puts data into the server's folder before it starts. */
-  static async open(fill: (folder: string) => Promise<void> = async () => {}): Promise<Stand> {
-    const folder = temporaryDirectory("rookery-console-");
-    await fill(folder);
-    const flags = ["--client-port=0", "--admin-server-port=0", "--log-level=info", `--data-dir=${folder}`];
+  /** @param fill - Puts data into the server's directory before it starts. */
+  static async open(fill: (directory: string) => Promise<void> = async () => {}): Promise<Stand> {
+    const directory = temporaryDirectory("rookery-console-");
+    await fill(directory);
+    const flags = ["--client-port=0", "--admin-server-port=0", "--log-level=info", `--data-dir=${directory}`];
     const child = start(rookeryCommand(["serve", ...flags]));
     const [, port] = await child.waitFor(/listens on 127\.0\.0\.1:(\d+)/, { line: true });
     const admin = /"key":"admin\.serverPort".*?"port":(\d+)/;
@@ -31,11 +31,11 @@ export class Stand implements AsyncDisposable {
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     // The test's own limit ends what hangs; a busy machine is slow and not broken.
     page.setDefaultTimeout(120_000);
-    return new Stand(folder, child, browser, page, url, await connect(`127.0.0.1:${port}`));
+    return new Stand(directory, child, browser, page, url, await connect(`127.0.0.1:${port}`));
   }
 
-  private constructor(folder: string, child: Process, browser: Browser, page: Page, url: string, client: Client) {
-    this.folder = folder;
+  private constructor(directory: string, child: Process, browser: Browser, page: Page, url: string, client: Client) {
+    this.directory = directory;
     this.child = child;
     this.browser = browser;
     this.page = page;
@@ -72,6 +72,6 @@ export class Stand implements AsyncDisposable {
     await this.browser.close();
     await this.client.close({ timeoutMs: 100 });
     await this.killServer();
-    removeDirectory(this.folder);
+    removeDirectory(this.directory);
   }
 }

@@ -43,12 +43,12 @@ var shared *server
 var size, _ = strconv.Atoi(os.Getenv("SERVERS"))
 
 func TestMain(m *testing.M) {
-	folder, err := os.MkdirTemp("", "interop-go-")
+	directory, err := os.MkdirTemp("", "interop-go-")
 	if err != nil {
 		fmt.Println(err)
 		os.Exit(1)
 	}
-	shared, err = startServer(folder)
+	shared, err = startServer(directory)
 	status := 1
 	if err != nil {
 		fmt.Println(err)
@@ -56,7 +56,7 @@ func TestMain(m *testing.M) {
 		status = m.Run()
 		shared.end(syscall.SIGKILL)
 	}
-	os.RemoveAll(folder)
+	os.RemoveAll(directory)
 	os.Exit(status)
 }
 
@@ -82,7 +82,7 @@ func freePort() (int, error) {
 	}
 }
 
-func startServer(folder string) (*server, error) {
+func startServer(directory string) (*server, error) {
 	ports := make([]int, 3*size)
 	for i := range ports {
 		port, err := freePort()
@@ -97,7 +97,7 @@ func startServer(folder string) (*server, error) {
 	}
 	servers := make([]*server, size)
 	for i := range servers {
-		own := filepath.Join(folder, fmt.Sprint(i+1))
+		own := filepath.Join(directory, fmt.Sprint(i+1))
 		servers[i] = &server{
 			address: fmt.Sprintf("127.0.0.1:%d", ports[3*i]),
 			config:  filepath.Join(own, "zoo.cfg"),

@@ -30,17 +30,17 @@ fails() { ! "$@"; }
 right() { echo "right: $name: $1"; }
 refusal() { quietly compose up --detach "$1" && [ "$(timeout 60 podman wait "$(compose ps --all --quiet "$1")")" = 2 ] && compose logs "$1" 2>&1; }
 
-# zookeeper <folder> <command of its shell>: the real one runs on that folder for a moment.
+# zookeeper <directory> <command of its shell>: the real one runs on that directory for a moment.
 zookeeper() {
-  local folder=$WORK/$1 pid
-  mkdir -p "$folder"
-  printf '%s\n' "dataDir=$folder/data" "dataLogDir=$folder/log" clientPort=2181 admin.enableServer=false preAllocSize=64 >"$folder/zoo.cfg"
-  java -XX:TieredStopAtLevel=1 -cp "$INTEROP_JARS/*" org.apache.zookeeper.server.ZooKeeperServerMain "$folder/zoo.cfg" >"$folder/out" 2>&1 &
+  local directory=$WORK/$1 pid
+  mkdir -p "$directory"
+  printf '%s\n' "dataDir=$directory/data" "dataLogDir=$directory/log" clientPort=2181 admin.enableServer=false preAllocSize=64 >"$directory/zoo.cfg"
+  java -XX:TieredStopAtLevel=1 -cp "$INTEROP_JARS/*" org.apache.zookeeper.server.ZooKeeperServerMain "$directory/zoo.cfg" >"$directory/out" 2>&1 &
   pid=$!
   until_serving 2181 && quietly node "$ROOKERY_MAIN" shell -server 127.0.0.1:2181 "${@:2}" || echo "ZooKeeper did not take: ${*:2}"
   kill $pid
   wait $pid || true
-  chown -R 1000:1000 "$folder"
+  chown -R 1000:1000 "$directory"
 }
 
 alone() {

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
 # What a git URL installs, outside of the checkout: a server that runs, and a client with its types. See ../README.md.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
+directory=$(mktemp -d)
+trap 'rm -rf "$directory"' EXIT
 
 heading "npm install from a git URL"
-cd "$folder"
+cd "$directory"
 echo '{ "type": "module", "private": true }' >package.json
 # A checkout without its history is no source for git: a clone of what is committed here is one.
 git clone --quiet --no-hardlinks "$repo" source
-npm install --no-audit --no-fund --loglevel=error "rookery@git+file://$folder/source"
+npm install --no-audit --no-fund --loglevel=error "rookery@git+file://$directory/source"
 
 npx --no-install rookery --version
 cat >program.ts <<'TS'
@@ -50,7 +50,7 @@ import { STATE_TABLES, startServer } from "rookery/server";
 import { openLmdbEngine } from "rookery/storage-lmdb";
 import * as tree from "rookery/tree";
 
-const server = await startServer(await openLmdbEngine({ folder: "data", tables: STATE_TABLES }), { clientPort: 0 });
+const server = await startServer(await openLmdbEngine({ directory: "data", tables: STATE_TABLES }), { clientPort: 0 });
 await server.stop();
 console.log([Core, OpCode, peer, tree].map((layer) => typeof layer).join(" "));
 TS
@@ -59,14 +59,14 @@ node "$repo/node_modules/typescript/bin/tsc" -p .
 [ "$(node layers.js)" = "function object object object" ]
 
 heading "pnpm pack of a package that is not built"
-if pnpm --dir source/packages/consensus pack --pack-destination "$folder" >packed 2>&1; then echo "FAILED: it was packed" && exit 1; fi
+if pnpm --dir source/packages/consensus pack --pack-destination "$directory" >packed 2>&1; then echo "FAILED: it was packed" && exit 1; fi
 grep 'Run "pnpm build"' packed
 
 heading "pnpm add of a git URL"
-mkdir "$folder/with-pnpm"
-cd "$folder/with-pnpm"
+mkdir "$directory/with-pnpm"
+cd "$directory/with-pnpm"
 echo '{ "type": "module", "private": true }' >package.json
-add=(pnpm add --reporter=append-only --loglevel=error "rookery@git+file://$folder/source")
+add=(pnpm add --reporter=append-only --loglevel=error "rookery@git+file://$directory/source")
 # pnpm refuses to build a git dependency until it is allowed, and prints the lines that allow it.
 if "${add[@]}" >refusal 2>&1; then echo "FAILED: pnpm did not want to build it" && exit 1; fi
 grep -A1 '^onlyBuiltDependencies:' refusal >pnpm-workspace.yaml
@@ -77,9 +77,9 @@ cp ../program.js .
 
 heading "single packages from a clone that is built, as their READMEs say"
 (cd "$repo" && pnpm exec turbo run build --filter='./packages/*' --output-logs=errors-only)
-mkdir "$folder/project"
-ln -s "$repo" "$folder/rookery"
-cd "$folder/project"
+mkdir "$directory/project"
+ln -s "$repo" "$directory/rookery"
+cd "$directory/project"
 echo '{ "type": "module", "private": true }' >package.json
 npm install --no-audit --no-fund --loglevel=error ../rookery/packages/{client,recipes,server,storage}
 sed 's|"rookery/|"@rookery/|' ../program.js >program.js

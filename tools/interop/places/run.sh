@@ -7,34 +7,34 @@ need age age
 need_target
 fetch_seaweedfs
 
-folder=$(mktemp -d)
+directory=$(mktemp -d)
 running=()
-trap 'kill "${running[@]}" 2>/dev/null || true; wait "${running[@]}" 2>/dev/null || true; rm -rf "$folder"' EXIT
+trap 'kill "${running[@]}" 2>/dev/null || true; wait "${running[@]}" 2>/dev/null || true; rm -rf "$directory"' EXIT
 trap 'exit 130' INT TERM
 
 export AWS_ACCESS_KEY_ID=places AWS_SECRET_ACCESS_KEY=of-this-run AWS_REGION=us-east-1 BUCKET=backups
 # Nothing of whoever runs this.
-export AWS_CONFIG_FILE=$folder/no-settings AWS_SHARED_CREDENTIALS_FILE=$folder/no-settings
+export AWS_CONFIG_FILE=$directory/no-settings AWS_SHARED_CREDENTIALS_FILE=$directory/no-settings
 export AWS_EC2_METADATA_DISABLED=true
 unset AWS_PROFILE AWS_SESSION_TOKEN AWS_ENDPOINT_URL_S3
-cat >"$folder/identities.json" <<JSON
+cat >"$directory/identities.json" <<JSON
 { "identities": [{ "name": "places", "actions": ["Admin"],
   "credentials": [{ "accessKey": "$AWS_ACCESS_KEY_ID", "secretKey": "$AWS_SECRET_ACCESS_KEY" }] }] }
 JSON
 port=$(free_ports 8)
 export AWS_ENDPOINT_URL=http://127.0.0.1:$port
-mkdir "$folder/data"
-"$weed" server -dir="$folder/data" -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false \
-  -master.volumeSizeLimitMB=64 -volume.max=100 -volume.preStopSeconds=0 -filer -s3 -s3.port.iceberg=0 -s3.config="$folder/identities.json" \
+mkdir "$directory/data"
+"$weed" server -dir="$directory/data" -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false \
+  -master.volumeSizeLimitMB=64 -volume.max=100 -volume.preStopSeconds=0 -filer -s3 -s3.port.iceberg=0 -s3.config="$directory/identities.json" \
   -s3.port="$port" -s3.port.grpc="$((port + 1))" -master.port="$((port + 2))" -master.port.grpc="$((port + 3))" \
   -volume.port="$((port + 4))" -volume.port.grpc="$((port + 5))" -filer.port="$((port + 6))" -filer.port.grpc="$((port + 7))" \
-  >"$folder/log" 2>&1 &
+  >"$directory/log" 2>&1 &
 running+=($!)
 # Another process's readiness has no event to await.
 end=$((SECONDS + 120))
 s3() { curl -sSf --aws-sigv4 aws:amz:us-east-1:s3 --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" "$@"; }
 until s3 -X PUT "$AWS_ENDPOINT_URL/$BUCKET" 2>/dev/null; do
-  { kill -0 "${running[0]}" && [ "$SECONDS" -lt "$end" ]; } || { tail -n 15 "$folder/log"; exit 1; }
+  { kill -0 "${running[0]}" && [ "$SECONDS" -lt "$end" ]; } || { tail -n 15 "$directory/log"; exit 1; }
   sleep 0.2
 done
 
@@ -44,17 +44,17 @@ pnpm exec vitest run --config places/vitest.config.ts
 
 heading "encrypted backups, and restores to a moment"
 place=s3://$BUCKET/rookery
-age-keygen -o "$folder/key" 2>/dev/null
-recipient=$(age-keygen -y "$folder/key")
-rookery() { node "$ROOKERY_MAIN" "$@" 2>&1 | tee -a "$folder/said"; return "${PIPESTATUS[0]}"; }
-# serve <data folder> <port>, and what its /a has
+age-keygen -o "$directory/key" 2>/dev/null
+recipient=$(age-keygen -y "$directory/key")
+rookery() { node "$ROOKERY_MAIN" "$@" 2>&1 | tee -a "$directory/said"; return "${PIPESTATUS[0]}"; }
+# serve <data directory> <port>, and what its /a has
 serve() {
-  node "$ROOKERY_MAIN" serve --data-dir "$1" --client-port "$2" >>"$folder/said" 2>&1 &
+  node "$ROOKERY_MAIN" serve --data-dir "$1" --client-port "$2" >>"$directory/said" 2>&1 &
   running+=($!)
   until_serving "$2"
 }
 value() { node "$ROOKERY_MAIN" shell -q -server "127.0.0.1:$1" get /a; }
-cd "$folder"
+cd "$directory"
 port=$(free_ports 3)
 serve origin "$port"
 rookery shell -server "127.0.0.1:$port" create /a first >/dev/null

@@ -27,7 +27,7 @@ CLIENTS = {
 class Driver:
     def __init__(self, stand, name, port):
         self.name = name
-        self.directory = stand.folder()
+        self.directory = stand.directory()
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
         self.process = stand.start(self.directory, [*CLIENTS[name], f"127.0.0.1:{port}"], **pipes)
         self.session = None

@@ -8,14 +8,14 @@ need_kdc() {
   need kinit krb5-user
 }
 
-# start_kdc <folder> <principal>...: each gets a key in <folder>/<name>.keytab, its slashes as dots. KRB5_CONFIG and KRB5CCNAME are
+# start_kdc <directory> <principal>...: each gets a key in <directory>/<name>.keytab, its slashes as dots. KRB5_CONFIG and KRB5CCNAME are
 # set, and kdc_pid is the KDC's. kdc_defaults may hold more lines for [libdefaults].
 start_kdc() {
-  local folder=$1 port principal
+  local directory=$1 port principal
   shift
-  mkdir -p "$folder"
+  mkdir -p "$directory"
   port=$(free_ports 1)
-  export KRB5_CONFIG=$folder/krb5.conf KRB5_KDC_PROFILE=$folder/krb5.conf KRB5CCNAME=FILE:$folder/tickets
+  export KRB5_CONFIG=$directory/krb5.conf KRB5_KDC_PROFILE=$directory/krb5.conf KRB5CCNAME=FILE:$directory/tickets
   cat >"$KRB5_CONFIG" <<END
 [libdefaults]
   default_realm = KAZOOTEST.ORG
@@ -29,21 +29,21 @@ start_kdc() {
     kdc = 127.0.0.1:$port
     kdc_listen = 127.0.0.1:$port
     kdc_tcp_listen = 127.0.0.1:$port
-    database_name = $folder/principal
-    key_stash_file = $folder/stash
-    acl_file = $folder/acl
+    database_name = $directory/principal
+    key_stash_file = $directory/stash
+    acl_file = $directory/acl
   }
 [logging]
-  default = FILE:$folder/kdc.log
-  kdc = FILE:$folder/kdc.log
-  admin_server = FILE:$folder/kdc.log
+  default = FILE:$directory/kdc.log
+  kdc = FILE:$directory/kdc.log
+  admin_server = FILE:$directory/kdc.log
 END
-  kdb5_util create -s -r KAZOOTEST.ORG -P "$RANDOM$RANDOM" >"$folder/made.log" 2>&1
+  kdb5_util create -s -r KAZOOTEST.ORG -P "$RANDOM$RANDOM" >"$directory/made.log" 2>&1
   for principal in "$@"; do
     printf 'add_principal -randkey %s\nktadd -k %s -norandkey %s\n' \
-      "$principal" "$folder/${principal//\//.}.keytab" "$principal"
-  done | kadmin.local >>"$folder/made.log" 2>&1
-  krb5kdc -n -r KAZOOTEST.ORG >>"$folder/made.log" 2>&1 &
+      "$principal" "$directory/${principal//\//.}.keytab" "$principal"
+  done | kadmin.local >>"$directory/made.log" 2>&1
+  krb5kdc -n -r KAZOOTEST.ORG >>"$directory/made.log" 2>&1 &
   kdc_pid=$!
   local tries
   for tries in {1..1200}; do
@@ -52,6 +52,6 @@ END
     sleep 0.05
   done
   echo "the KDC did not start (after $tries tries):"
-  cat "$folder/made.log"
+  cat "$directory/made.log"
   exit 1
 }

@@ -45,15 +45,15 @@ try() {
 
 # serve <name> <port> <JAAS section Server> [line of zoo.cfg]...: a server of TARGET with the login file in its JVM's flags.
 serve() {
-  local folder=$work/$1 port=$2
-  mkdir -p "$folder"
-  printf '%s\n' "$3" >"$folder/jaas.conf"
+  local directory=$work/$1 port=$2
+  mkdir -p "$directory"
+  printf '%s\n' "$3" >"$directory/jaas.conf"
   shift 3
-  printf '%s\n' "dataDir=$folder/data" "clientPort=$port" clientPortAddress=127.0.0.1 admin.enableServer=false \
-    authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider "$@" >"$folder/zoo.cfg"
-  local flags="-Djava.security.auth.login.config=$folder/jaas.conf -Djava.security.krb5.conf=$KRB5_CONFIG"
+  printf '%s\n' "dataDir=$directory/data" "clientPort=$port" clientPortAddress=127.0.0.1 admin.enableServer=false \
+    authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider "$@" >"$directory/zoo.cfg"
+  local flags="-Djava.security.auth.login.config=$directory/jaas.conf -Djava.security.krb5.conf=$KRB5_CONFIG"
   # JDK_JAVA_OPTIONS is how the JVM hears it, and SERVER_JVMFLAGS how ZooKeeper's scripts and Rookery do.
-  SERVER_JVMFLAGS=$flags JDK_JAVA_OPTIONS=$flags "$interop/bin/serve" "$folder/zoo.cfg" >"$folder/log" 2>&1 &
+  SERVER_JVMFLAGS=$flags JDK_JAVA_OPTIONS=$flags "$interop/bin/serve" "$directory/zoo.cfg" >"$directory/log" 2>&1 &
   pids+=($!)
 }
 

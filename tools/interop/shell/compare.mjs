@@ -2,7 +2,7 @@
  * Runs each script through zkCli and through `rookery shell`, and compares standard output, standard error and the exit code. A
  * file of `scripts/` is one process of each; its name says what it is about. Every script deletes what it has created.
  *
- * node compare.mjs <program that serves a zoo.cfg> <folder of jars> [part of a name]
+ * node compare.mjs <program that serves a zoo.cfg> <directory of jars> [part of a name]
  */
 
 import { readdirSync, readFileSync } from "node:fs";
@@ -17,7 +17,7 @@ const { address, process: target } = await startServer({
   settings: { tickTime: 1000, "znode.container.checkIntervalMs": 60_000, extendedTypesEnabled: true },
   env: { ...process.env, JAVA_TOOL_OPTIONS: "-Dzookeeper.extendedTypesEnabled=true" },
 });
-const folder = new URL("scripts/", import.meta.url);
+const directory = new URL("scripts/", import.meta.url);
 const java = [
   "-XX:TieredStopAtLevel=1",
   "-XX:+UseSerialGC",
@@ -121,10 +121,10 @@ function differences(expected, got) {
 
 let failed = 0;
 let count = 0;
-for (const file of readdirSync(folder).sort()) {
+for (const file of readdirSync(directory).sort()) {
   if (!file.includes(only)) continue;
   count++;
-  const input = readFileSync(new URL(file, folder), "utf8");
+  const input = readFileSync(new URL(file, directory), "utf8");
   if (!(await compare(file.replace(/\.\w+$/, ""), ["-waitforconnection"], input))) failed++;
 }
 for (const words of SINGLE) {

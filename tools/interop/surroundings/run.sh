@@ -8,11 +8,11 @@ need curl curl
 need_target
 
 umask 022
-folder=$(mktemp -d)
+directory=$(mktemp -d)
 running=()
-trap 'kill "${running[@]}" 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
+trap 'kill "${running[@]}" 2>/dev/null || true; wait; rm -rf "$directory"' EXIT
 trap 'exit 130' INT TERM
-cd "$folder"
+cd "$directory"
 port=$(free_ports 10)
 
 # eventually <command>...: another process has no event to await.
@@ -72,7 +72,7 @@ echo "${#checks[@]} forms of the check are answered"
 heading "logrotate, while a client writes through HAProxy"
 creates() {
   local count=0
-  while [ -d "$folder" ] && [ ! -e enough ]; do
+  while [ -d "$directory" ] && [ ! -e enough ]; do
     echo "create /n$((++count))"
     echo "znode=/n$count" >>written
     sleep 0.005
@@ -83,7 +83,7 @@ client=$!
 running+=($!)
 # rotate <line of the rule>...
 rotate() {
-  printf '%s\n' "$folder/logs/audit.log {" "rotate 20" compress delaycompress "$@" "}" >rule
+  printf '%s\n' "$directory/logs/audit.log {" "rotate 20" compress delaycompress "$@" "}" >rule
   logrotate --force --state state rule
 }
 has_lines() { grep -q operation=create logs/audit.log; }

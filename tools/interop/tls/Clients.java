@@ -1,5 +1,5 @@
 // Apache's Java client and Curator over TLS, unmodified: sessions, ACLs that name a certificate, and refusals.
-// Arguments: host:port, the folder of `rookery certs`.
+// Arguments: host:port, the directory of `rookery certs`.
 import java.nio.file.*;
 import java.util.Collections;
 import org.apache.curator.framework.*;
@@ -11,9 +11,9 @@ import org.apache.zookeeper.data.*;
 
 @SuppressWarnings("deprecation")
 public class Clients {
-    static String servers, folder;
+    static String servers, directory;
 
-    static ZKClientConfig config(String who) throws Exception { return new ZKClientConfig(Path.of(folder, who + ".properties").toFile()); }
+    static ZKClientConfig config(String who) throws Exception { return new ZKClientConfig(Path.of(directory, who + ".properties").toFile()); }
 
     static ZooKeeper client(String who) throws Exception {
         var connected = new java.util.concurrent.CountDownLatch(1);
@@ -31,7 +31,7 @@ public class Clients {
 
     public static void main(String[] args) throws Exception {
         servers = args[0];
-        folder = args[1];
+        directory = args[1];
         var alice = client("alice");
         var bob = client("bob");
         var mine = Collections.singletonList(new ACL(ZooDefs.Perms.ALL, new Id("x509", "CN=alice")));

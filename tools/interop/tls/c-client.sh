@@ -4,8 +4,8 @@
 c_client=$cache/c-client/program
 
 fetch_c_client() {
-  local source=$interop/tls/client.c folder=$cache/c-client stamp lock apt
-  stamp=$folder/.$(cksum <"$source" | tr -d ' ')
+  local source=$interop/tls/client.c directory=$cache/c-client stamp lock apt
+  stamp=$directory/.$(cksum <"$source" | tr -d ' ')
   exec {lock}>"$cache/c-client-lock"
   ! command -v flock >/dev/null || flock "$lock"
   if [ ! -e "$stamp" ]; then
@@ -19,28 +19,28 @@ fetch_c_client() {
       install_package libsasl2-dev
     fi
     echo "fetching the C client's source from Debian"
-    rm -rf "$folder"
-    mkdir -p "$folder"/{sources,lists/partial,generated}
+    rm -rf "$directory"
+    mkdir -p "$directory"/{sources,lists/partial,generated}
     # The system's own sources, for source packages. Its lists stay as they are.
     for apt in /etc/apt/sources.list /etc/apt/sources.list.d/debian.*; do
-      [ ! -e "$apt" ] || sed -e 's/^Types: .*/Types: deb-src/' -e 's/^deb /deb-src /' "$apt" >"$folder/sources/$(basename "$apt")"
+      [ ! -e "$apt" ] || sed -e 's/^Types: .*/Types: deb-src/' -e 's/^deb /deb-src /' "$apt" >"$directory/sources/$(basename "$apt")"
     done
-    apt=(apt-get -qq -o APT::Sandbox::User=root -o Dir::Etc::sourcelist=/dev/null -o Dir::Etc::sourceparts="$folder/sources" -o Dir::State::lists="$folder/lists")
+    apt=(apt-get -qq -o APT::Sandbox::User=root -o Dir::Etc::sourcelist=/dev/null -o Dir::Etc::sourceparts="$directory/sources" -o Dir::State::lists="$directory/lists")
     # shellcheck disable=SC2317,SC2329 # download calls it
-    fetch_source() { (cd "$folder" && "${apt[@]}" update && "${apt[@]}" source --download-only zookeeper) >/dev/null; }
+    fetch_source() { (cd "$directory" && "${apt[@]}" update && "${apt[@]}" source --download-only zookeeper) >/dev/null; }
     download fetch_source || exit 1
-    mkdir "$folder/zookeeper"
-    tar xzf "$folder"/zookeeper_*.orig.tar.gz --strip-components 1 -C "$folder/zookeeper" || exit 1
-    (cd "$folder/generated" && java -cp "$INTEROP_JARS/*" org.apache.jute.compiler.generated.Rcc -l c \
+    mkdir "$directory/zookeeper"
+    tar xzf "$directory"/zookeeper_*.orig.tar.gz --strip-components 1 -C "$directory/zookeeper" || exit 1
+    (cd "$directory/generated" && java -cp "$INTEROP_JARS/*" org.apache.jute.compiler.generated.Rcc -l c \
       ../zookeeper/zookeeper-jute/src/main/resources/zookeeper.jute) >/dev/null || exit 1
-    local library=$folder/zookeeper/zookeeper-client/zookeeper-client-c
+    local library=$directory/zookeeper/zookeeper-client/zookeeper-client-c
     sed -n 's/^#cmakedefine \(HAVE_[A-Z_0-9]*\) 1/#define \1 1/p; s/^#cmakedefine POLL/#define POLL/p' "$library/cmake_config.h.in" \
-      >"$folder/generated/config.h"
+      >"$directory/generated/config.h"
     # OpenSSL 3 has no FIPS_mode any more.
     gcc -w -O1 -D_GNU_SOURCE -DTHREADED -DHAVE_OPENSSL_H -DHAVE_CYRUS_SASL_H '-DFIPS_mode()=0' '-DPACKAGE_STRING=""' \
-      -I"$folder/generated" -I"$library/include" -I"$library/src" -o "$c_client" "$source" \
+      -I"$directory/generated" -I"$library/include" -I"$library/src" -o "$c_client" "$source" \
       "$library"/src/{addrvec,mt_adaptor,recordio,zk_hashtable,zk_log,zk_sasl,zookeeper}.c "$library"/src/hashtable/*.c \
-      "$folder"/generated/*.c -lssl -lcrypto -lsasl2 -lpthread -lm || exit 1
+      "$directory"/generated/*.c -lssl -lcrypto -lsasl2 -lpthread -lm || exit 1
     : >"$stamp"
   fi
   exec {lock}>&-

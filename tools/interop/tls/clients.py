@@ -1,16 +1,16 @@
-"""kazoo over TLS, unmodified. Arguments: host:port, the folder of `rookery certs`."""
+"""kazoo over TLS, unmodified. Arguments: host:port, the directory of `rookery certs`."""
 import sys
 
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
 from kazoo.security import make_acl
 
-servers, folder = sys.argv[1:]
+servers, directory = sys.argv[1:]
 
 
 def client(who):
-    pem = f"{folder}/{who}.pem"
-    zk = KazooClient(servers, use_ssl=True, ca=f"{folder}/ca.pem", certfile=pem, keyfile=pem)
+    pem = f"{directory}/{who}.pem"
+    zk = KazooClient(servers, use_ssl=True, ca=f"{directory}/ca.pem", certfile=pem, keyfile=pem)
     zk.start(120)
     return zk
 

@@ -13,8 +13,8 @@ import { start as launch, outputOf } from "@rookery/testkit/process";
 import { rookeryCommand } from "@rookery/testkit/server";
 
 const [, , main = "", only = ""] = process.argv;
-const folder = temporaryDirectory("rookery-ensembles-");
-const certs = join(folder, "certs");
+const directory = temporaryDirectory("rookery-ensembles-");
+const certs = join(directory, "certs");
 const SERVERS = [1, 2, 3];
 const names = SERVERS.flatMap((id) => ["--server", `${id}=127.0.0.1`]);
 await outputOf(rookeryCommand(["certs", "--dir", certs, ...names], main));
@@ -25,11 +25,11 @@ const tls = { ca: readFileSync(join(certs, "ca.pem")), key: pem, cert: pem };
 const running = new Map();
 /** Resolves when the process listens. */
 async function start(name, id, text, variables = {}) {
-  const data = join(folder, name, `${id}`);
+  const data = join(directory, name, `${id}`);
   mkdirSync(data, { recursive: true });
   writeFileSync(join(data, "myid"), `${id}\n`);
-  writeFileSync(join(folder, name, `${id}.cfg`), `${text}dataDir=${data}\n`);
-  const server = launch(rookeryCommand(["serve", "--config", join(folder, name, `${id}.cfg`)], main), {
+  writeFileSync(join(directory, name, `${id}.cfg`), `${text}dataDir=${data}\n`);
+  const server = launch(rookeryCommand(["serve", "--config", join(directory, name, `${id}.cfg`)], main), {
     env: variables,
   });
   running.set(id, server);
@@ -88,7 +88,7 @@ ${stores("ssl", id)}${stores("ssl.quorum", id)}${lines(({ plain }) => `;${plain}
 /** A login file as Bitnami's container writes it; `peers` is what the servers tell each other. */
 const DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule required";
 const logins = (peers) => {
-  const path = join(folder, `${peers}.conf`);
+  const path = join(directory, `${peers}.conf`);
   const text = `Client {
   ${DIGEST}
   username="app"
@@ -114,7 +114,7 @@ QuorumLearner {
 const asApp = { user: "app", password: "appsecret" };
 
 let broken = false;
-function tell(holds, what) {
+function report(holds, what) {
   broken ||= !holds;
   process.stdout.write(`${holds ? "ok  " : "NOT "} ${what}\n`);
 }
@@ -140,9 +140,9 @@ for (const [name, file] of Object.entries(FILES)) {
     await zk.create("/own", Buffer.from("1"), { acl });
     const { data } = await zk.get("/own");
     await zk.close();
-    tell(Buffer.from(data).toString() === "1", `${name}'s files: three servers over TLS serve a client over TLS`);
+    report(Buffer.from(data).toString() === "1", `${name}'s files: three servers over TLS serve a client over TLS`);
   } catch (error) {
-    tell(false, `${name}'s files: ${error.message}`);
+    report(false, `${name}'s files: ${error.message}`);
   }
   await Promise.all(SERVERS.map(stop));
 }
@@ -207,9 +207,9 @@ for (const [name, { file, variables, check }] of Object.entries(PLAIN)) {
   try {
     await Promise.all(all.map((one) => start(name, one.id, file(one), variables)));
     const held = await check(all, file);
-    tell(held !== undefined, `${name}'s files: ${held ?? "what they promise does not hold"}`);
+    report(held !== undefined, `${name}'s files: ${held ?? "what they promise does not hold"}`);
   } catch (error) {
-    tell(false, `${name}'s files: ${error.message}`);
+    report(false, `${name}'s files: ${error.message}`);
   }
   await Promise.all(SERVERS.map(stop));
 }
@@ -252,10 +252,10 @@ async function switched(name, steps, file, variables) {
     const there = new Set((await zk.getChildren("/jobs")).children);
     const lost = acknowledged.filter((name) => !there.has(name));
     const what = `${acknowledged.length} writes acknowledged, ${lost.length} of them lost, ${retried} to be retried`;
-    tell(lost.length === 0 && acknowledged.length > 100, `${name} and back, server by server: ${what}`);
+    report(lost.length === 0 && acknowledged.length > 100, `${name} and back, server by server: ${what}`);
     await zk.close();
   } catch (error) {
-    tell(false, `${name} and back: ${error.message} ${error.cause?.message ?? ""}`);
+    report(false, `${name} and back: ${error.message} ${error.cause?.message ?? ""}`);
   }
   await Promise.all(SERVERS.map(stop));
 }

@@ -22,13 +22,13 @@ const PATIENCE_MS = 60_000;
 /** The goal is 50 ms on a machine that does nothing else. CPU time beyond this is no matter of the machine any more. */
 const TURN_MS_MAX = 250;
 const [, , main = "", only = ""] = process.argv;
-const folder = temporaryDirectory("rookery-guard-");
-const certs = (name) => outputOf(rookeryCommand(["certs", "--dir", join(folder, name)], main));
+const directory = temporaryDirectory("rookery-guard-");
+const certs = (name) => outputOf(rookeryCommand(["certs", "--dir", join(directory, name)], main));
 await certs("certs");
 await certs("others");
 const server = start([
   ...[process.execPath, "--expose-gc", "--import", new URL("monitor.mjs", import.meta.url).href, main, "serve"],
-  ...["--config", join(folder, "certs", "server.cfg"), "--data-dir", join(folder, "data"), "--log-level=error"],
+  ...["--config", join(directory, "certs", "server.cfg"), "--data-dir", join(directory, "data"), "--log-level=error"],
   ...["--secure-client-port=0", "--secure-client-port-address=127.0.0.1", "--max-client-cnxns=0"],
 ]);
 const port = Number((await server.waitFor(/:(\d+) \(TLS\)/))[1]);
@@ -38,9 +38,9 @@ async function monitored() {
   return JSON.parse((await server.waitFor(/^monitor (.*)\n/m, { stream: "stderr" }))[1]);
 }
 
-const ca = readFileSync(join(folder, "certs", "ca.pem"));
+const ca = readFileSync(join(directory, "certs", "ca.pem"));
 const identity = (name) => {
-  const pem = name === undefined ? undefined : readFileSync(join(folder, name, "client.pem"));
+  const pem = name === undefined ? undefined : readFileSync(join(directory, name, "client.pem"));
   return createSecureContext({ ca, ...(pem && { key: pem, cert: pem }) });
 };
 /** Resolves with the answer, "" if there was none. */
@@ -63,7 +63,7 @@ function spoil(bytes, reset) {
 }
 
 let broken = false;
-function tell(holds, what) {
+function report(holds, what) {
   broken ||= !holds;
   process.stdout.write(`${holds ? "ok  " : "NOT "} ${what}\n`);
 }
@@ -82,9 +82,9 @@ async function storm() {
   await Promise.all(Array.from({ length: CLIENTS }, served));
   const tookMs = Math.round(performance.now() - fromMs);
   const seen = await monitored();
-  tell(true, `${CLIENTS} clients that came at once were served within ${tookMs} ms; ${again} had to come again`);
+  report(true, `${CLIENTS} clients that came at once were served within ${tookMs} ms; ${again} had to come again`);
   const turn = `the server's longest turn took ${seen.turnMs} ms of CPU time, and ${seen.stoodStillMs} ms by the clock`;
-  tell(seen.turnMs <= TURN_MS_MAX, turn);
+  report(seen.turnMs <= TURN_MS_MAX, turn);
 }
 
 async function refusalsAndRenewals() {
@@ -113,11 +113,11 @@ async function refusalsAndRenewals() {
     await pause(500);
     after = await monitored();
   }
-  tell(
+  report(
     after.files <= before.files + 3,
     `${REFUSED} refused connections: open files ${before.files} before and ${after.files} after`,
   );
-  tell(after.heapMb <= before.heapMb + 5, `heap ${before.heapMb} MB before and ${after.heapMb} MB after`);
+  report(after.heapMb <= before.heapMb + 5, `heap ${before.heapMb} MB before and ${after.heapMb} MB after`);
 
   let asked = 0;
   let failed = 0;
@@ -146,7 +146,7 @@ async function refusalsAndRenewals() {
   }
   renewing = false;
   await Promise.all(askers);
-  tell(
+  report(
     serials.size === RENEWALS + 1 && failed === 0,
     `certificates renewed ${serials.size - 1} times under load: ${failed} of ${asked} requests failed`,
   );

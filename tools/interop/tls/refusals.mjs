@@ -1,13 +1,13 @@
 /**
  * What a server makes of clients that it should not serve, as they see it. One line each: the same of Rookery and of ZooKeeper.
- * Arguments: secure port, plain port, the folder of `rookery certs`, the folder of another authority's.
+ * Arguments: secure port, plain port, the directory of `rookery certs`, the directory of another authority's.
  */
 import { readFileSync } from "node:fs";
 import { connect as connectPlain } from "node:net";
 import { connect } from "node:tls";
 
-const [, , securePort, plainPort, folder, strangers] = process.argv;
-const ca = readFileSync(`${folder}/ca.pem`);
+const [, , securePort, plainPort, directory, strangers] = process.argv;
+const ca = readFileSync(`${directory}/ca.pem`);
 const pair = (path) => ({ key: readFileSync(path), cert: readFileSync(path) });
 /** Asks for a session. */
 const HELLO = Buffer.from(`0000002c${"00".repeat(12)}00002710${"00".repeat(8)}00000010${"00".repeat(16)}`, "hex");
@@ -34,7 +34,7 @@ function ask(socket, bytes = HELLO) {
 }
 const overTls = (options, port = securePort) =>
   connect({ host: "127.0.0.1", port, ca, servername: "localhost", ...options });
-const good = pair(`${folder}/alice.pem`);
+const good = pair(`${directory}/alice.pem`);
 
 const cases = {
   "a client with a good certificate": () => ask(overTls(good)),

@@ -13,37 +13,37 @@ if [ "${1:-}" = servers ]; then
   exec node "$interop/tls/guard.mjs" "$ROOKERY_MAIN"
 fi
 
-folder=$(mktemp -d)
+directory=$(mktemp -d)
 servers=()
-trap 'kill "${servers[@]}" 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
+trap 'kill "${servers[@]}" 2>/dev/null || true; wait; rm -rf "$directory"' EXIT
 trap 'exit 130' INT TERM
-node "$ROOKERY_MAIN" certs --dir "$folder/certs" --client alice --client bob >/dev/null
-node "$ROOKERY_MAIN" certs --dir "$folder/others" --client alice >/dev/null
+node "$ROOKERY_MAIN" certs --dir "$directory/certs" --client alice --client bob >/dev/null
+node "$ROOKERY_MAIN" certs --dir "$directory/others" --client alice >/dev/null
 
 # start <target>: sets port_<target> to its port for TLS; the next one is the one without.
 start() {
   local target=$1 port
   port=$(free_ports 2)
-  mkdir -p "$folder/$target"
-  cat >"$folder/$target.cfg" <<CFG
+  mkdir -p "$directory/$target"
+  cat >"$directory/$target.cfg" <<CFG
 tickTime=1000
-dataDir=$folder/$target
+dataDir=$directory/$target
 clientPort=$((port + 1))
 clientPortAddress=127.0.0.1
 secureClientPort=$port
 secureClientPortAddress=127.0.0.1
 serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
-ssl.keyStore.location=$folder/certs/server.pem
-ssl.trustStore.location=$folder/certs/ca.pem
+ssl.keyStore.location=$directory/certs/server.pem
+ssl.trustStore.location=$directory/certs/ca.pem
 admin.enableServer=false
 CFG
-  TARGET=$target "$interop/bin/serve" "$folder/$target.cfg" >"$folder/$target.log" 2>&1 &
+  TARGET=$target "$interop/bin/serve" "$directory/$target.cfg" >"$directory/$target.log" 2>&1 &
   servers+=($!)
   printf -v "port_$target" %s "$port"
 }
 failed() {
   echo "FAILED: $1"
-  tail -n 5 "$folder"/*.log
+  tail -n 5 "$directory"/*.log
   exit 1
 }
 port_rookery='' port_zookeeper=''
@@ -55,22 +55,22 @@ java=(java -Xmx128m -XX:TieredStopAtLevel=1 -cp "$INTEROP_JARS/*")
 zkcli() {
   local who=$1
   shift
-  "${java[@]}" org.apache.zookeeper.ZooKeeperMain -client-configuration "$folder/certs/$who.properties" \
+  "${java[@]}" org.apache.zookeeper.ZooKeeperMain -client-configuration "$directory/certs/$who.properties" \
     -server "localhost:$port_rookery" "$@" 2>&1 || true
 }
 zkcli alice create /shell secret x509:CN=alice:cdrwa | grep -q 'Created /shell' || failed "zkCli creates a znode of its own"
 zkcli alice get /shell | grep -q '^secret$' || failed "zkCli reads it"
 zkcli bob get /shell | grep -qi 'Insufficient permission' || failed "zkCli is kept from another's"
 echo "ok   zkCli: only who an ACL names by its certificate may read"
-"${java[@]}" "$interop/tls/Clients.java" "localhost:$port_rookery" "$folder/certs" || failed "Java's clients"
+"${java[@]}" "$interop/tls/Clients.java" "localhost:$port_rookery" "$directory/certs" || failed "Java's clients"
 if (fetch_kazoo); then
-  "$kazoo/python" "$interop/tls/clients.py" "localhost:$port_rookery" "$folder/certs" || failed kazoo
+  "$kazoo/python" "$interop/tls/clients.py" "localhost:$port_rookery" "$directory/certs" || failed kazoo
 elif [ "${CI:-}" = true ]; then
   failed "kazoo cannot be fetched"
 fi
 
 if (fetch_c_client); then
-  who=$("$c_client" "localhost:$port_rookery" /c tls "$folder/certs/ca.pem,$folder/certs/alice.pem,$folder/certs/alice.pem") ||
+  who=$("$c_client" "localhost:$port_rookery" /c tls "$directory/certs/ca.pem,$directory/certs/alice.pem,$directory/certs/alice.pem") ||
     failed "the C client: $who"
   [ "$who" = x509:CN=alice ] || failed "the C client: $who"
   echo "ok   the C client: what it makes belongs to its certificate"
@@ -81,11 +81,11 @@ fi
 until_serving $((port_zookeeper + 1)) || failed "ZooKeeper starts"
 refusals() {
   local port=port_$1
-  node "$interop/tls/refusals.mjs" "${!port}" $((${!port} + 1)) "$folder/certs" "$folder/others" >"$folder/$1.refusals"
+  node "$interop/tls/refusals.mjs" "${!port}" $((${!port} + 1)) "$directory/certs" "$directory/others" >"$directory/$1.refusals"
 }
 refusals zookeeper &
 asked=$!
 refusals rookery
 wait $asked
-diff "$folder/zookeeper.refusals" "$folder/rookery.refusals" || failed "refusals are ZooKeeper's (<) and not others (>)"
-sed 's/^/ok   as ZooKeeper, /' "$folder/rookery.refusals"
+diff "$directory/zookeeper.refusals" "$directory/rookery.refusals" || failed "refusals are ZooKeeper's (<) and not others (>)"
+sed 's/^/ok   as ZooKeeper, /' "$directory/rookery.refusals"

@@ -23,7 +23,7 @@ export function missingBuildTools() {
  * @param {string} release @param {string} work an empty directory
  */
 export function rebuildLmdb(release, work) {
-  const installed = packageIn("packages/storage-lmdb/node_modules/lmdb").folder;
+  const installed = packageIn("packages/storage-lmdb/node_modules/lmdb").directory;
   const sources = resolve(work, "lmdb");
   cpSync(installed, sources, { recursive: true, filter: (path) => path !== join(installed, "node_modules") });
   cpSync(join(installed, "../node-addon-api"), join(sources, "node_modules/node-addon-api"), {

@@ -4,7 +4,7 @@ import { dirname, join, resolve, sep } from "node:path";
 
 /**
  * @typedef {object} Package
- * @property {string} folder where it is, without links
+ * @property {string} directory where it is, without links
  * @property {string} name
  * @property {string} version
  * @property {string} [license]
@@ -12,14 +12,14 @@ import { dirname, join, resolve, sep } from "node:path";
  * @property {Readonly<Record<string, string>>} [optionalDependencies]
  */
 
-/** @param {string} folder @returns {Package} */
-export function packageIn(folder) {
-  return { ...JSON.parse(readFileSync(join(folder, "package.json"), "utf8")), folder: realpathSync(folder) };
+/** @param {string} directory @returns {Package} */
+export function packageIn(directory) {
+  return { ...JSON.parse(readFileSync(join(directory, "package.json"), "utf8")), directory: realpathSync(directory) };
 }
 
 /** @param {Package} one */
-export function isOurs({ folder }) {
-  return !folder.split(sep).includes("node_modules");
+export function isOurs({ directory }) {
+  return !directory.split(sep).includes("node_modules");
 }
 
 /**
@@ -35,16 +35,17 @@ export function layOut(roots) {
     for (const needed of neededBy(user)) {
       const seen = searched(place, needed.name).find((path) => places.has(path));
       if (seen === undefined) places.set(join("node_modules", needed.name), needed);
-      else if (places.get(seen)?.folder !== needed.folder) places.set(join(place, "node_modules", needed.name), needed);
+      else if (places.get(seen)?.directory !== needed.directory)
+        places.set(join(place, "node_modules", needed.name), needed);
     }
   }
   return places;
 }
 
 /** The packages that a bundler has put into `dist`, as its source maps name them. @param {Package} one @returns {Package[]} */
-export function bundledIn({ folder }) {
-  const dist = join(folder, "dist");
-  const folders = readdirSync(dist, { recursive: true, encoding: "utf8" })
+export function bundledIn({ directory }) {
+  const dist = join(directory, "dist");
+  const directories = readdirSync(dist, { recursive: true, encoding: "utf8" })
     .filter((path) => /\.m?js\.map$/.test(path))
     .flatMap((path) => {
       /** @type {{ sources: string[] }} */
@@ -52,13 +53,13 @@ export function bundledIn({ folder }) {
       return sources.map((source) => resolve(dist, dirname(path), source));
     })
     .flatMap((source) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source) ?? []);
-  return [...new Set(folders)].map(packageIn);
+  return [...new Set(directories)].map(packageIn);
 }
 
 /** An optional package is missing if it is for another platform. @param {Package} user @returns {Package[]} */
-function neededBy({ name: user, folder, dependencies = {}, optionalDependencies = {} }) {
+function neededBy({ name: user, directory, dependencies = {}, optionalDependencies = {} }) {
   return Object.keys({ ...dependencies, ...optionalDependencies }).flatMap((name) => {
-    const found = searched(folder, name).find((path) => existsSync(path));
+    const found = searched(directory, name).find((path) => existsSync(path));
     if (found !== undefined) return [packageIn(found)];
     if (name in optionalDependencies) return [];
     throw new Error(`${user} needs ${name}, which is not installed: run pnpm install`);

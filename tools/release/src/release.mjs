@@ -15,7 +15,7 @@ import {
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
-import { makeFolder } from "./folder.mjs";
+import { makeDirectory } from "./directory.mjs";
 import { glibcNeededBy, missingBuildTools, OLDEST_GLIBC, rebuildLmdb } from "./native.mjs";
 import { packageIn } from "./packages.mjs";
 
@@ -25,7 +25,7 @@ process.umask(0o022);
 const { version } = packageIn("apps/rookery");
 const OUT = "dist/release";
 const WORK = "dist/work";
-const FOLDER = "dist/rookery";
+const DIRECTORY = "dist/rookery";
 const stem = `rookery-${version}-${process.platform}-${process.arch}`;
 
 /** Each part needs one of its programs. @type {Readonly<Record<string, { needs: string[], make: (program: string) => void }>>} */
@@ -48,15 +48,15 @@ function release(names) {
   if (process.platform !== "linux") throw new Error("a release is made on Linux. `docker build .` works everywhere");
   // Every release builds the directory. `folder` is its former name.
   const steps = [...new Set(names)].filter((name) => name !== "directory" && name !== "folder").map(stepOf);
-  for (const folder of [OUT, WORK, FOLDER]) {
-    rmSync(folder, { recursive: true, force: true });
-    mkdirSync(folder, { recursive: true });
+  for (const directory of [OUT, WORK, DIRECTORY]) {
+    rmSync(directory, { recursive: true, force: true });
+    mkdirSync(directory, { recursive: true });
   }
-  makeFolder(repository, FOLDER);
+  makeDirectory(repository, DIRECTORY);
   if (names.includes("archive") || names.includes("deb")) makePortable();
   for (const step of steps) step();
   rmSync(WORK, { recursive: true });
-  cpSync(join(FOLDER, "sbom.cdx.json"), join(OUT, `${stem}.cdx.json`));
+  cpSync(join(DIRECTORY, "sbom.cdx.json"), join(OUT, `${stem}.cdx.json`));
   const sums = sumsOf("sha256", OUT, readdirSync(OUT));
   writeFileSync(join(OUT, "SHA256SUMS"), sums);
   process.stdout.write(`${OUT} has:\n${sums}`);
@@ -65,10 +65,10 @@ function release(names) {
 /** The image brings its own glibc. The archive and the Debian package depend on the host's. */
 function makePortable() {
   const missing = missingBuildTools();
-  if (missing.length === 0) rebuildLmdb(FOLDER, WORK);
-  const needed = glibcNeededBy(FOLDER);
+  if (missing.length === 0) rebuildLmdb(DIRECTORY, WORK);
+  const needed = glibcNeededBy(DIRECTORY);
   if (needed === OLDEST_GLIBC) return;
-  if (missing.length === 0) throw new Error(`${FOLDER} needs glibc ${needed}, and must run on ${OLDEST_GLIBC}`);
+  if (missing.length === 0) throw new Error(`${DIRECTORY} needs glibc ${needed}, and must run on ${OLDEST_GLIBC}`);
   console.warn(
     `release: WARNING: this release needs glibc ${needed}, so it will not start on RHEL 8, Debian 11 or Ubuntu 20.04. ` +
       `Install ${missing.join(" and ")} to build it for glibc ${OLDEST_GLIBC}.`,
@@ -89,7 +89,7 @@ function stepOf(name) {
 /** @param {string} tar */
 function makeArchive(tar) {
   const top = `rookery-${version}`;
-  cpSync(FOLDER, join(WORK, top), { recursive: true });
+  cpSync(DIRECTORY, join(WORK, top), { recursive: true });
   copyText("packaging/debian/zoo.cfg", join(WORK, top, "conf"), "zoo_sample.cfg");
   const same = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner", `--mtime=@${commitTime()}`];
   run(tar, [...same, "-czf", join(OUT, `${stem}.tar.gz`), "-C", WORK, top]);
@@ -99,7 +99,7 @@ function makeArchive(tar) {
 function makeDeb(dpkgDeb) {
   const root = join(WORK, "deb");
   const control = join(root, "DEBIAN");
-  cpSync(FOLDER, join(root, "usr/lib/rookery"), { recursive: true });
+  cpSync(DIRECTORY, join(root, "usr/lib/rookery"), { recursive: true });
   copyText("packaging/debian/zoo.cfg", join(root, "etc/rookery"), "zoo.cfg");
   copyText("packaging/debian/rookery.service", join(root, "usr/lib/systemd/system"), "rookery.service");
   copyText("packaging/debian/copyright", join(root, "usr/share/doc/rookery"), "copyright");
@@ -128,7 +128,7 @@ function makeDeb(dpkgDeb) {
   // The file names the glibc that lmdb's prebuilt module needs. A rebuilt module needs an older one.
   const fixed = readFileSync("packaging/debian/control", "utf8").replace(
     /(?<=libc6 \(>= )[\d.]+/,
-    glibcNeededBy(FOLDER),
+    glibcNeededBy(DIRECTORY),
   );
   writeFileSync(join(control, "control"), `${fixed}${fields.join("\n")}\n`);
   writeFileSync(join(control, "conffiles"), "/etc/rookery/zoo.cfg\n");
@@ -151,26 +151,26 @@ function makeChart(helm) {
   renameSync(join(WORK, `rookery-${version}.tgz`), join(OUT, `rookery-${version}-chart.tgz`));
 }
 
-/** The folder takes the place of the Dockerfile's first stage. So the image holds what the list says. @param {string} engine */
+/** The directory takes the place of the Dockerfile's first stage. So the image holds what the list says. @param {string} engine */
 function makeImage(engine) {
   const tag = `rookery:${version}`;
   const built = join(repository, WORK, "built");
-  cpSync(FOLDER, join(built, "clone", FOLDER), { recursive: true });
+  cpSync(DIRECTORY, join(built, "clone", DIRECTORY), { recursive: true });
   run(engine, ["build", "--build-context", `build=${built}`, "--tag", tag, "."]);
   run(engine, ["save", "--output", join(OUT, `${stem}-image.tar`), tag]);
 }
 
-/** @param {string} from @param {string} folder @param {string} name */
-function copyText(from, folder, name, mode = 0o644) {
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, name), readFileSync(from), { mode });
+/** @param {string} from @param {string} directory @param {string} name */
+function copyText(from, directory, name, mode = 0o644) {
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, name), readFileSync(from), { mode });
 }
 
-/** Lines as `sha256sum --check` reads them. @param {string} hash @param {string} folder @param {readonly string[]} paths */
-function sumsOf(hash, folder, paths) {
+/** Lines as `sha256sum --check` reads them. @param {string} hash @param {string} directory @param {readonly string[]} paths */
+function sumsOf(hash, directory, paths) {
   /** @param {Buffer} bytes */
   const sumOf = (bytes) => createHash(hash).update(bytes).digest("hex");
-  const lines = [...paths].sort().map((path) => `${sumOf(readFileSync(join(folder, path)))}  ${path}\n`);
+  const lines = [...paths].sort().map((path) => `${sumOf(readFileSync(join(directory, path)))}  ${path}\n`);
   return lines.join("");
 }
 

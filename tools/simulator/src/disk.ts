@@ -91,7 +91,7 @@ export class Disk {
     this.state = from.state;
   }
 
-  /** Empties the folder, and gives it a new identity. */
+  /** Empties the directory, and gives it a new identity. */
   wipe(nonce: number): void {
     this.promises = { acceptedEpoch: 0, acceptedLeader: 0, nonce, founders: [], belongs: false };
     this.log.reset(GENESIS);

@@ -14,7 +14,7 @@ export interface Surroundings extends Time {
   /** Makes a message arrive at `to`. `connection` is 0 for a message from the past. */
   arriveAt(at: number, to: number, from: number, connection: number, message: Message): void;
   /** Tells a member of a change, once the member is not paused. If `still` returns false by then, the change is called off. */
-  tell(
+  notify(
     sid: number,
     delayUs: number,
     still: () => boolean,
@@ -73,7 +73,7 @@ export class Network extends Links<Direction, Rates> {
   /** Called when a process is gone. Its own end forgets the connections, and the others learn of the break. */
   stopped(sid: number): void {
     for (const link of this.linksOf([sid])) {
-      for (const { from, to } of link.lanes) if (from === sid) this.toldDown(sid, to);
+      for (const { from, to } of link.lanes) if (from === sid) this.markDown(sid, to);
       this.break(link);
     }
   }
@@ -111,7 +111,7 @@ export class Network extends Links<Direction, Rates> {
     if (!direction.congested || direction.inFlight > DRAINED) return;
     direction.congested = false;
     const { told } = direction;
-    if (told !== 0) this.around.tell(from, 0, () => direction.told === told, "resume", to);
+    if (told !== 0) this.around.notify(from, 0, () => direction.told === told, "resume", to);
   }
 
   replay(from: number, to: number, count: number): void {
@@ -125,7 +125,7 @@ export class Network extends Links<Direction, Rates> {
   }
 
   /** Called before the core of `sid` is told that the connection is there. Returns whether the core still has an old one. */
-  toldUp(sid: number, peer: number): boolean {
+  markUp(sid: number, peer: number): boolean {
     const direction = this.lane(sid, peer);
     const stale = direction.told !== 0;
     direction.told = this.link(sid, peer).connection;
@@ -133,7 +133,7 @@ export class Network extends Links<Direction, Rates> {
     return stale;
   }
 
-  toldDown(sid: number, peer: number): void {
+  markDown(sid: number, peer: number): void {
     const direction = this.lane(sid, peer);
     direction.told = 0;
     direction.congested = false;
@@ -149,14 +149,14 @@ export class Network extends Links<Direction, Rates> {
       const delay = this.delay(link.chance);
       // Nothing may arrive before the receiver knows of the connection.
       this.lane(peer, sid).lastAt = this.time.now() + delay;
-      this.around.tell(sid, delay, () => link.alive && link.connection === connection, "up", peer);
+      this.around.notify(sid, delay, () => link.alive && link.connection === connection, "up", peer);
     }
   }
 
   protected onBroken({ lanes, connection, chance }: Link<Direction>): void {
     for (const direction of lanes) {
       direction.inFlight = 0;
-      this.around.tell(direction.from, this.delay(chance), () => direction.told === connection, "down", direction.to);
+      this.around.notify(direction.from, this.delay(chance), () => direction.told === connection, "down", direction.to);
     }
   }
 
@@ -169,7 +169,7 @@ export class Network extends Links<Direction, Rates> {
     direction.inFlight++;
     if (!direction.congested && direction.inFlight >= CONGESTED) {
       direction.congested = true;
-      this.around.tell(from, 0, () => direction.told === told && direction.congested, "pause", to);
+      this.around.notify(from, 0, () => direction.told === told && direction.congested, "pause", to);
     }
     this.around.arriveAt(at, to, from, told, message);
   }

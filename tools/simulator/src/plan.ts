@@ -28,9 +28,9 @@ export type Fault = { readonly at: number } & (
   /** The member's disk completes no write until the time is over. Its process finds out that it is not fit. */
   | { readonly kind: "hang"; readonly member: number; readonly ms: number }
   | { readonly kind: "storageFailure"; readonly member: number; readonly downMs: number }
-  /** The data folder is emptied while the process is down. */
+  /** The data directory is emptied while the process is down. */
   | { readonly kind: "wipe"; readonly member: number; readonly downMs: number }
-  /** The data folder is copied, and the copy put back `backMs` later. */
+  /** The data directory is copied, and the copy put back `backMs` later. */
   | {
       readonly kind: "rollBack";
       readonly member: number;

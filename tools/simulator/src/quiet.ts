@@ -63,7 +63,7 @@ export class Quiet {
     const { world } = this;
     member.hangsUntil = 0;
     world.hurry(member);
-    world.input(member, (core, now) => core.setFit(now, true));
+    world.input(member, (core, now) => core.setHealthy(now, true));
   }
 
   /** Leaves each of the others a link to one healed member, and to nobody else. */

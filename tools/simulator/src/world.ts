@@ -214,7 +214,7 @@ export class World {
       isUp: (sid) => this.member(sid).core !== undefined,
       after: (delay, call) => this.after(delay, call),
       arriveAt: (at, to, from, connection, message) => this.arriveAt(at, this.member(to), from, connection, message),
-      tell: (sid, delay, still, what, peer) => this.tell(sid, delay, still, what, peer),
+      notify: (sid, delay, still, what, peer) => this.notify(sid, delay, still, what, peer),
     });
     this.fate = fateOf(this);
     this.repetitions = new Repetitions(plan, this.network);
@@ -333,7 +333,7 @@ export class World {
       boot,
       this.clock(member),
     );
-    if (member.hangsUntil > this.now) this.judgeFitness(member);
+    if (member.hangsUntil > this.now) this.checkHealth(member);
     this.network.started(member.sid);
     this.turn(member);
   }
@@ -646,7 +646,7 @@ export class World {
     this.turn(member);
   }
 
-  private tell(
+  private notify(
     sid: number,
     delayUs: number,
     still: () => boolean,
@@ -663,11 +663,11 @@ export class World {
       }
       const now = this.clock(member);
       if (what === "up") {
-        if (this.network.toldUp(sid, peer)) member.core.linkDown(now, peer);
+        if (this.network.markUp(sid, peer)) member.core.linkDown(now, peer);
         this.say(sid, () => `link to ${peer} is up`);
         member.core.linkUp(now, peer);
       } else if (what === "down") {
-        this.network.toldDown(sid, peer);
+        this.network.markDown(sid, peer);
         this.say(sid, () => `link to ${peer} is down`);
         member.core.linkDown(now, peer);
         for (const transfer of member.transfers.filter(({ to }) => to === peer)) this.failTransfer(member, transfer);
@@ -804,17 +804,17 @@ export class World {
   /** From now on no write ends before the time is over. The process notices that after half an election timeout. */
   hang(member: Member, us: number): void {
     member.hangsUntil = Math.max(member.hangsUntil, this.now + us);
-    this.judgeFitness(member);
+    this.checkHealth(member);
     this.after(us, () => {
       if (member.hangsUntil > this.now) return;
       this.hurry(member);
-      this.input(member, (core, now) => core.setFit(now, true));
+      this.input(member, (core, now) => core.setHealthy(now, true));
     });
   }
 
-  private judgeFitness(member: Member): void {
+  private checkHealth(member: Member): void {
     this.after(this.plan.timeouts.electionMs * 500, () => {
-      if (member.hangsUntil > this.now) this.input(member, (core, now) => core.setFit(now, false));
+      if (member.hangsUntil > this.now) this.input(member, (core, now) => core.setHealthy(now, false));
     });
   }
 

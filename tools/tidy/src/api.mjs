@@ -28,16 +28,18 @@ const entryPoints = packages.flatMap(publicEntriesOf).map(({ types }) => types);
 let compilerState;
 
 for (const one of packages) {
-  const { folder } = one;
-  const reports = new Map(publicEntriesOf(one).map(({ entry, types }) => [reportName(basename(folder), entry), types]));
-  mkdirSync(join(folder, "api"), { recursive: true });
-  for (const name of readdirSync(join(folder, "api")).filter((name) => !reports.has(name))) {
-    if (update) rmSync(join(folder, "api", name));
-    else complain(folder, `api/${name} belongs to no public entry point of package.json`);
+  const { directory } = one;
+  const reports = new Map(
+    publicEntriesOf(one).map(({ entry, types }) => [reportName(basename(directory), entry), types]),
+  );
+  mkdirSync(join(directory, "api"), { recursive: true });
+  for (const name of readdirSync(join(directory, "api")).filter((name) => !reports.has(name))) {
+    if (update) rmSync(join(directory, "api", name));
+    else complain(directory, `api/${name} belongs to no public entry point of package.json`);
   }
   for (const [file, types] of reports) {
-    if (existsSync(types)) report(folder, file, types);
-    else complain(folder, `${types} is missing: run \`pnpm build\` first`);
+    if (existsSync(types)) report(directory, file, types);
+    else complain(directory, `${types} is missing: run \`pnpm build\` first`);
   }
 }
 
@@ -46,24 +48,24 @@ function publicEntriesOf(one) {
   return entriesOf(one).filter(({ entry }) => entry !== "./internal");
 }
 
-/** Compares, or writes, one report. @param {string} folder @param {string} file @param {string} types */
-function report(folder, file, types) {
+/** Compares, or writes, one report. @param {string} directory @param {string} file @param {string} types */
+function report(directory, file, types) {
   const config = ExtractorConfig.prepare({
     configObject: {
       ...shared,
-      projectFolder: folder,
+      projectFolder: directory,
       mainEntryPointFilePath: types,
       compiler: { overrideTsconfig: { compilerOptions, files: [types] } },
       apiReport: {
         ...shared.apiReport,
         enabled: true,
         reportFileName: file,
-        reportFolder: join(folder, "api"),
-        reportTempFolder: join(folder, "temp"),
+        reportFolder: join(directory, "api"),
+        reportTempFolder: join(directory, "temp"),
       },
     },
     configObjectFullPath: undefined,
-    packageJsonFullPath: join(folder, "package.json"),
+    packageJsonFullPath: join(directory, "package.json"),
   });
   compilerState ??= CompilerState.create(config, { additionalEntryPoints: entryPoints.filter(existsSync) });
   const result = Extractor.invoke(config, {
@@ -76,7 +78,7 @@ function report(folder, file, types) {
   });
   if (result.succeeded || (update && result.errorCount === 0)) return;
   const changed = "no longer matches the declarations: if that is meant, run `pnpm api:update` and commit it";
-  complain(folder, `api/${file} ${result.apiReportChanged ? changed : "has the problems above"}`);
+  complain(directory, `api/${file} ${result.apiReportChanged ? changed : "has the problems above"}`);
 }
 
 /** @param {string} name @param {string} entry */
@@ -84,8 +86,8 @@ function reportName(name, entry) {
   return entry === "." ? `${name}.api.md` : `${name}-${entry.slice(2).replaceAll("/", "-")}.api.md`;
 }
 
-/** @param {string} folder @param {string} problem */
-function complain(folder, problem) {
-  console.error(`${relative(root, folder)}: ${problem}`);
+/** @param {string} directory @param {string} problem */
+function complain(directory, problem) {
+  console.error(`${relative(root, directory)}: ${problem}`);
   process.exitCode = 1;
 }

@@ -25,10 +25,10 @@
  * @property {Readonly<Record<string, string>>} [devDependencies]
  *
  * @typedef {object} Member one package, app or tool
- * @property {string} folder as `packages/tree`
+ * @property {string} directory as `packages/tree`
  * @property {Manifest} manifest
  * @property {string | undefined} readme
- * @property {ReadonlyMap<string, string>} sources path within the folder → text, for .ts, .mts and .mjs
+ * @property {ReadonlyMap<string, string>} sources path within the directory → text, for .ts, .mts and .mjs
  */
 
 /** Who may use whom (ARCHITECTURE.md, "Bird's-eye view"). Apps and tools stand on top and may use every package. */
@@ -103,16 +103,16 @@ export function importsOf(text) {
 export function importDirection(members) {
   const problems = [];
   const names = new Map(members.map((member) => [member.manifest.name, member]));
-  for (const { folder, sources, manifest } of members) {
-    const [shelf, name = ""] = folder.split("/");
+  for (const { directory, sources, manifest } of members) {
+    const [shelf, name = ""] = directory.split("/");
     const allowed = shelf === "packages" ? MAY_USE.get(name) : undefined;
     if (shelf === "packages" && allowed === undefined) {
-      problems.push(`${folder}: say in tools/tidy/src/checks.mjs which packages it may use`);
+      problems.push(`${directory}: say in tools/tidy/src/checks.mjs which packages it may use`);
       continue;
     }
     for (const [path, text] of sources) {
       for (const { from, line, typesOnly } of importsOf(text)) {
-        const where = `${folder}/${path}:${line}`;
+        const where = `${directory}/${path}:${line}`;
         if (from.startsWith(".")) {
           if (leaves(path, from)) problems.push(`${where}: ${from} leaves its package: import the package by name`);
           continue;
@@ -124,9 +124,10 @@ export function importDirection(members) {
             .join("/"),
         );
         if (target === undefined || target.manifest.name === manifest.name) continue;
-        if (SHARED_TOOLS.includes(target.folder) && (isTest(path) || manifest.private === true)) continue;
-        if (!target.folder.startsWith("packages/")) problems.push(`${where}: nothing may import ${target.folder}`);
-        const short = target.folder.split("/")[1] ?? "";
+        if (SHARED_TOOLS.includes(target.directory) && (isTest(path) || manifest.private === true)) continue;
+        if (!target.directory.startsWith("packages/"))
+          problems.push(`${where}: nothing may import ${target.directory}`);
+        const short = target.directory.split("/")[1] ?? "";
         if (typesOnly && MAY_NAME_TYPES_OF.get(name)?.includes(short)) continue;
         if (allowed !== undefined && !isTest(path) && !allowed.includes(short)) {
           const list = allowed.length === 0 ? "nothing of ours" : allowed.join(", ");
@@ -142,13 +143,13 @@ export function importDirection(members) {
 export function manifests(members, root) {
   const problems = [];
   const ours = new Set(members.map(({ manifest }) => manifest.name));
-  for (const { folder, manifest, readme } of members) {
-    const where = `${folder}/package.json`;
+  for (const { directory, manifest, readme } of members) {
+    const where = `${directory}/package.json`;
     /** @param {boolean} ok @param {string} problem */
     const must = (ok, problem) => {
       if (!ok) problems.push(`${where}: ${problem}`);
     };
-    const short = folder.split("/")[1] ?? "";
+    const short = directory.split("/")[1] ?? "";
     must((manifest.description ?? "") !== "", "description is missing");
     must(manifest.license === root.license, `license must be ${root.license}`);
     must(manifest.type === "module", 'type must be "module"');
@@ -187,12 +188,12 @@ export function manifests(members, root) {
       typeof entry !== "object" || (manifest.main === entry.default && manifest.types === entry.types),
       "main and types must be those of exports, for the older resolutions of TypeScript",
     );
-    // npm leads relative links of a README to this folder.
+    // npm leads relative links of a README to this directory.
     const { repository } = root;
     must(
       repository === undefined ||
-        JSON.stringify(manifest.repository) === JSON.stringify({ ...objectOf(repository), directory: folder }),
-      `repository must be the root's, with "directory": "${folder}"`,
+        JSON.stringify(manifest.repository) === JSON.stringify({ ...objectOf(repository), directory }),
+      `repository must be the root's, with "directory": "${directory}"`,
     );
     const allowed = MAY_DEPEND_ON.get(short) ?? [];
     for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
@@ -203,9 +204,9 @@ export function manifests(members, root) {
         must(range.startsWith("^"), `dependency ${name} must be a ^ range, so that users can share it`);
       }
     }
-    if (readme === undefined) problems.push(`${folder}: README.md is missing`);
+    if (readme === undefined) problems.push(`${directory}: README.md is missing`);
     else if (!readme.startsWith(`# ${manifest.name}\n`)) {
-      problems.push(`${folder}/README.md: must open with "# ${manifest.name}"`);
+      problems.push(`${directory}/README.md: must open with "# ${manifest.name}"`);
     }
   }
   return problems;
@@ -251,20 +252,20 @@ const SPAWNING =
 
 /** Unit tests start no process. @param {readonly Member[]} members @returns {readonly string[]} */
 export function testTiers(members) {
-  return members.flatMap(({ folder, sources }) =>
+  return members.flatMap(({ directory, sources }) =>
     [...sources]
       .filter(([path]) => /(?<!\.integration)\.test\.ts$/.test(path))
       .filter(([, text]) => importsOf(text).some(({ from }) => SPAWNING.test(from)))
-      .map(([path]) => `${folder}/${path} starts processes: rename it to *.integration.test.ts`),
+      .map(([path]) => `${directory}/${path} starts processes: rename it to *.integration.test.ts`),
   );
 }
 
-/** The map names every folder there is. @param {readonly Member[]} members @param {string | undefined} map @returns {readonly string[]} */
+/** The map names every directory there is. @param {readonly Member[]} members @param {string | undefined} map @returns {readonly string[]} */
 export function mapNamesAll(members, map) {
   if (map === undefined) return ["ARCHITECTURE.md is missing"];
   return members
-    .filter(({ folder }) => !map.includes(folder))
-    .map(({ folder }) => `ARCHITECTURE.md does not mention ${folder}`);
+    .filter(({ directory }) => !map.includes(directory))
+    .map(({ directory }) => `ARCHITECTURE.md does not mention ${directory}`);
 }
 
 /**
@@ -279,10 +280,10 @@ export function documentsHold(documents, exists, root) {
   const problems = [];
   const pinned = /^(pnpm@[\d.]+)/.exec(root.packageManager ?? "")?.[1];
   for (const [path, text] of documents) {
-    const folder = path.split("/").slice(0, -1);
+    const directory = path.split("/").slice(0, -1);
     for (const [, link = ""] of text.replace(/^```[\s\S]*?^```/gm, "").matchAll(/\]\(([^)#\s]+)(?:#[^)\s]*)?\)/g)) {
       if (/^[a-z]+:/.test(link)) continue;
-      const target = new URL(link, `file:///${folder.map((part) => `${part}/`).join("")}`).pathname.slice(1);
+      const target = new URL(link, `file:///${directory.map((part) => `${part}/`).join("")}`).pathname.slice(1);
       if (!exists(decodeURIComponent(target))) problems.push(`${path}: the link to ${link} leads nowhere`);
     }
     for (const [said] of text.matchAll(/pnpm@\d[\d.]*\d/g)) {

@@ -18,10 +18,10 @@ const ROOT: Manifest = {
   packageManager: "pnpm@10.0.0+sha512.ab",
 };
 
-function member(folder: string, sources: Record<string, string>, manifest: Partial<Manifest> = {}): Member {
-  const short = folder.split("/")[1];
+function member(directory: string, sources: Record<string, string>, manifest: Partial<Manifest> = {}): Member {
+  const short = directory.split("/")[1];
   return {
-    folder,
+    directory,
     manifest: {
       name: `@rookery/${short}`,
       version: "1.0.0",
@@ -153,7 +153,7 @@ describe("manifests", () => {
 });
 
 describe("documents", () => {
-  it("mention every folder on the map", () => {
+  it("mention every directory on the map", () => {
     expect(mapNamesAll([member("packages/tree", {})], "packages/storage")).toEqual([
       "ARCHITECTURE.md does not mention packages/tree",
     ]);

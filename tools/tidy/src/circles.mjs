@@ -6,7 +6,7 @@ import { importsOf } from "./checks.mjs";
 
 /** @param {readonly Member[]} members @returns {readonly string[]} */
 export function importCircles(members) {
-  return members.flatMap(({ folder, sources }) => {
+  return members.flatMap(({ directory, sources }) => {
     /** @type {Map<string, string[]>} */
     const graph = new Map();
     for (const [path, text] of sources) {
@@ -16,7 +16,7 @@ export function importCircles(members) {
         .filter((target) => sources.has(target));
       graph.set(path, targets);
     }
-    return circlesOf(graph).map((circle) => `${folder}: ${circle.join(" → ")} import each other in a circle`);
+    return circlesOf(graph).map((circle) => `${directory}: ${circle.join(" → ")} import each other in a circle`);
   });
 }
 

@@ -26,15 +26,15 @@ export function sectionsOf(text) {
 export function citationsLead(members, documents) {
   const problems = [];
   const sections = new Map([DESIGN, SPECIFICATION].map((path) => [path, sectionsOf(documents.get(path) ?? "")]));
-  for (const { folder, sources } of members) {
+  for (const { directory, sources } of members) {
     for (const [path, text] of sources) {
       if (path.startsWith("src/gen/")) continue;
       for (const [at, line] of text.split("\n").entries()) {
         if (!line.includes("§") || OF_OTHERS.test(line)) continue;
-        const document = documentOf(folder, line);
+        const document = documentOf(directory, line);
         for (const [, number = ""] of line.matchAll(/§(\d+(?:\.\d+)*)/g)) {
           if (sections.get(document)?.has(number) !== true)
-            problems.push(`${folder}/${path}:${at + 1}: §${number} is no section of ${document}`);
+            problems.push(`${directory}/${path}:${at + 1}: §${number} is no section of ${document}`);
         }
       }
     }
@@ -42,8 +42,8 @@ export function citationsLead(members, documents) {
   return problems;
 }
 
-/** @param {string} folder @param {string} line */
-function documentOf(folder, line) {
+/** @param {string} directory @param {string} line */
+function documentOf(directory, line) {
   if (/specification/i.test(line)) return SPECIFICATION;
-  return OF_CONSENSUS.test(folder) || /consensus/i.test(line) ? DESIGN : SPECIFICATION;
+  return OF_CONSENSUS.test(directory) || /consensus/i.test(line) ? DESIGN : SPECIFICATION;
 }

@@ -8,8 +8,8 @@ const DOCUMENTS = new Map([
   [SPECIFICATION, "# Protocol\n\n## 4. Operations\n\n### 4.3 create (1)\n"],
 ]);
 
-function member(folder: string, sources: Record<string, string>): Member {
-  return { folder, manifest: { name: folder }, readme: "", sources: new Map(Object.entries(sources)) };
+function member(directory: string, sources: Record<string, string>): Member {
+  return { directory, manifest: { name: directory }, readme: "", sources: new Map(Object.entries(sources)) };
 }
 
 describe("sections that comments cite", () => {

@@ -5,12 +5,12 @@ import { expect, it } from "vitest";
 import { declarationProblems } from "./declarations.mjs";
 
 it("finds what an older target does not know in declarations", { timeout: 60_000 }, () => {
-  const folder = mkdtempSync(join(tmpdir(), "rookery-tidy-"));
-  const file = join(folder, "index.d.ts");
+  const directory = mkdtempSync(join(tmpdir(), "rookery-tidy-"));
+  const file = join(directory, "index.d.ts");
   writeFileSync(
     file,
     "export interface Good extends AsyncDisposable {}\nexport interface Newer extends ErrorOptions {}\n",
   );
   expect(declarationProblems([file])).toEqual([`${file}:2: Cannot find name 'ErrorOptions'.`]);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });

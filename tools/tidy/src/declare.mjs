@@ -21,17 +21,17 @@ const parseOnce = (path, how) => {
 host.getSourceFile = parseOnce;
 
 const packages = published().filter((one) => entriesOf(one).length > 0);
-for (const { folder } of packages) {
-  const path = join(folder, "tsconfig.build.json");
+for (const { directory } of packages) {
+  const path = join(directory, "tsconfig.build.json");
   const config = ts.parseJsonSourceFileConfigFileContent(
     ts.readJsonConfigFile(path, ts.sys.readFile),
     ts.sys,
-    folder,
+    directory,
     undefined,
     path,
   );
   const program = ts.createProgram(config.fileNames, config.options, host, undefined, config.errors);
-  const memo = join(folder, "node_modules/.cache/declarations.json");
+  const memo = join(directory, "node_modules/.cache/declarations.json");
   /** @type {Compiled | null} */
   const kept = JSON.parse(ts.sys.readFile(memo) ?? "null");
   const read = digestOf(program);

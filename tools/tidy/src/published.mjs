@@ -3,17 +3,17 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** @typedef {{ readonly folder: string, readonly manifest: import("./checks.mjs").Manifest }} Published */
+/** @typedef {{ readonly directory: string, readonly manifest: import("./checks.mjs").Manifest }} Published */
 
 export const root = fileURLToPath(new URL("../../..", import.meta.url));
 
-/** Each stands behind those that it depends on. Folders are absolute. @returns {readonly Published[]} */
+/** Each stands behind those that it depends on. Directories are absolute. @returns {readonly Published[]} */
 export function published() {
   /** @type {Published[]} */
   const all = ["packages", "apps"]
     .flatMap((shelf) => readdirSync(join(root, shelf)).map((name) => join(root, shelf, name)))
-    .filter((folder) => existsSync(join(folder, "package.json")))
-    .map((folder) => ({ folder, manifest: JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) }))
+    .filter((directory) => existsSync(join(directory, "package.json")))
+    .map((directory) => ({ directory, manifest: JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) }))
     .filter(({ manifest }) => manifest.private !== true);
   /** @param {Published} one @returns {Published[]} */
   const withBelow = (one) => [
@@ -24,10 +24,10 @@ export function published() {
 }
 
 /** The entry points of a package, each with the path of its declarations. @param {Published} one */
-export function entriesOf({ folder, manifest }) {
+export function entriesOf({ directory, manifest }) {
   return Object.entries(manifest.exports ?? {}).flatMap(([entry, conditions]) =>
     entry === "./package.json" || typeof conditions === "string" || conditions.types === undefined
       ? []
-      : [{ entry, types: join(folder, conditions.types) }],
+      : [{ entry, types: join(directory, conditions.types) }],
   );
 }

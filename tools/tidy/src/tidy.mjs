@@ -19,7 +19,7 @@ const SKIPPED = new Set(["node_modules", "dist", "temp", "coverage", "rookery-da
 
 const members = ["packages", "apps", "tools"]
   .flatMap((shelf) => readdirSync(join(root, shelf)).map((name) => `${shelf}/${name}`))
-  .filter((folder) => existsSync(join(root, folder, "package.json")))
+  .filter((directory) => existsSync(join(root, directory, "package.json")))
   .map(readMember);
 /** @type {Manifest} */
 const rootManifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
@@ -55,45 +55,45 @@ process.exitCode = problems.length === 0 ? 0 : 1;
 function generatedDrift() {
   return members
     .filter(({ manifest }) => manifest.scripts?.generate !== undefined)
-    .flatMap(({ folder }) => {
-      const before = fingerprints(folder);
+    .flatMap(({ directory }) => {
+      const before = fingerprints(directory);
       try {
         execFileSync("pnpm", ["--silent", "run", "generate"], {
-          cwd: join(root, folder),
+          cwd: join(root, directory),
           stdio: ["ignore", "ignore", 2],
         });
       } catch {
-        return [`${folder}: its \`generate\` script failed; does it need \`pnpm build\`?`];
+        return [`${directory}: its \`generate\` script failed; does it need \`pnpm build\`?`];
       }
-      const after = fingerprints(folder);
+      const after = fingerprints(directory);
       return [...new Set([...before.keys(), ...after.keys()])]
         .filter((path) => before.get(path) !== after.get(path))
-        .map((path) => `${folder}/${path} was not what \`pnpm generate\` makes; it is now: commit it`);
+        .map((path) => `${directory}/${path} was not what \`pnpm generate\` makes; it is now: commit it`);
     });
 }
 
-/** @param {string} folder @returns {ReadonlyMap<string, string>} */
-function fingerprints(folder) {
+/** @param {string} directory @returns {ReadonlyMap<string, string>} */
+function fingerprints(directory) {
   return new Map(
-    [...files(join(root, folder))].map((path) => [
+    [...files(join(root, directory))].map((path) => [
       path,
       createHash("sha256")
-        .update(readFileSync(join(root, folder, path)))
+        .update(readFileSync(join(root, directory, path)))
         .digest("hex"),
     ]),
   );
 }
 
-/** @param {string} folder @returns {Member} */
-function readMember(folder) {
+/** @param {string} directory @returns {Member} */
+function readMember(directory) {
   return {
-    folder,
-    manifest: JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")),
-    readme: text(`${folder}/README.md`),
+    directory,
+    manifest: JSON.parse(readFileSync(join(root, directory, "package.json"), "utf8")),
+    readme: text(`${directory}/README.md`),
     sources: new Map(
-      [...files(join(root, folder))]
+      [...files(join(root, directory))]
         .filter((path) => /\.m?[tj]s$/.test(path))
-        .map((path) => [path, readFileSync(join(root, folder, path), "utf8")]),
+        .map((path) => [path, readFileSync(join(root, directory, path), "utf8")]),
     ),
   };
 }
@@ -103,11 +103,11 @@ function text(path) {
   return existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : undefined;
 }
 
-/** @param {string} top @param {string} [folder] @returns {Generator<string>} paths relative to `top` */
-function* files(top, folder = top) {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+/** @param {string} top @param {string} [directory] @returns {Generator<string>} paths relative to `top` */
+function* files(top, directory = top) {
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
     if (SKIPPED.has(entry.name)) continue;
-    const path = join(folder, entry.name);
+    const path = join(directory, entry.name);
     if (entry.isDirectory()) yield* files(top, path);
     else if (entry.isFile()) yield relative(top, path);
   }

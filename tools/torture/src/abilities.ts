@@ -61,14 +61,17 @@ export function abilities(
 /** Root in a container may lack the right, so this tries it. */
 function canMount(): boolean {
   if (process.getuid?.() !== 0) return false;
-  const folder = mkdtempSync(join(tmpdir(), "rookery-mount-"));
-  const can = succeeds("mount", "-t", "tmpfs", "tmpfs", folder) && succeeds("umount", folder);
-  rmdirSync(folder);
+  const directory = mkdtempSync(join(tmpdir(), "rookery-mount-"));
+  const can = succeeds("mount", "-t", "tmpfs", "tmpfs", directory) && succeeds("umount", directory);
+  rmdirSync(directory);
   return can;
 }
 
 function findFakeTime(): string | undefined {
-  const folders = ["/usr/lib", "/usr/local/lib"].filter((folder) => existsSync(folder));
-  const places = folders.flatMap((folder) => [folder, ...readdirSync(folder).map((name) => join(folder, name))]);
+  const directories = ["/usr/lib", "/usr/local/lib"].filter((directory) => existsSync(directory));
+  const places = directories.flatMap((directory) => [
+    directory,
+    ...readdirSync(directory).map((name) => join(directory, name)),
+  ]);
   return places.map((place) => join(place, "faketime", "libfaketimeMT.so.1")).find((file) => existsSync(file));
 }

@@ -24,7 +24,7 @@ export interface EnsembleOptions {
   readonly target: Target;
   readonly voters: number;
   readonly observer: boolean;
-  readonly folder: string;
+  readonly directory: string;
   /** The host name that the members' configurations have for a server. */
   readonly hostOf: (server: number) => string;
   /** Settings beside the usual ones. */
@@ -46,8 +46,8 @@ export type MemberState = "up" | "paused" | "down";
 export interface Member {
   readonly server: number;
   readonly observer: boolean;
-  readonly folder: string;
-  readonly dataFolder: string;
+  readonly directory: string;
+  readonly dataDirectory: string;
   readonly outputFile: string;
   readonly clientPort: number;
   readonly state: MemberState;
@@ -98,18 +98,18 @@ export class Ensemble {
     const own = (server: number, which: 0 | 1 | 2) => base + 3 * (server - 1) + which;
     const proxies = new Map<string, number>();
     const members = servers.map((server): OwnMember => {
-      const folder = join(options.folder, `server-${server}`);
-      const dataFolder = join(folder, "data");
-      mkdirSync(dataFolder, { recursive: true });
+      const directory = join(options.directory, `server-${server}`);
+      const dataDirectory = join(directory, "data");
+      mkdirSync(dataDirectory, { recursive: true });
       return {
         server,
         observer: server > options.voters,
-        folder,
-        dataFolder,
-        outputFile: join(folder, "output.txt"),
+        directory,
+        dataDirectory,
+        outputFile: join(directory, "output.txt"),
         clientPort: own(server, 0),
-        config: join(folder, "zoo.cfg"),
-        loneConfig: join(folder, "alone.cfg"),
+        config: join(directory, "zoo.cfg"),
+        loneConfig: join(directory, "alone.cfg"),
         state: "down",
         pid: 0,
         process: undefined,
@@ -135,7 +135,7 @@ export class Ensemble {
     for (const member of members) {
       ensemble.setLines(member.server, servers);
       writeFileSync(member.loneConfig, `${settings(member).join("\n")}\n`);
-      writeFileSync(join(member.dataFolder, "myid"), `${member.server}\n`);
+      writeFileSync(join(member.dataDirectory, "myid"), `${member.server}\n`);
     }
     return ensemble;
   }
@@ -148,7 +148,7 @@ export class Ensemble {
       const ports = `${this.#portOf(server, name, 1)}:${this.#portOf(server, name, 2)}`;
       return `server.${name}=${hostOf(name)}:${ports}${this.#member(name).observer ? ":observer" : ""}`;
     });
-    if (this.#options.hasLogDirectory?.(server)) lines.unshift(`dataLogDir=${join(member.dataFolder, "txlog")}`);
+    if (this.#options.hasLogDirectory?.(server)) lines.unshift(`dataLogDir=${join(member.dataDirectory, "txlog")}`);
     writeFileSync(member.config, `${[...settings(member), ...more, ...lines].join("\n")}\n`);
   }
 
@@ -296,12 +296,12 @@ export class Ensemble {
 }
 
 /** Timeouts are short, so that a run sees many elections. Snapshots come after few transactions, so that a run sees them, too. */
-function settings({ dataFolder, clientPort, observer }: Member): string[] {
+function settings({ dataDirectory, clientPort, observer }: Member): string[] {
   return [
     "tickTime=500",
     "initLimit=20",
     "syncLimit=6",
-    `dataDir=${dataFolder}`,
+    `dataDir=${dataDirectory}`,
     `clientPort=${clientPort}`,
     "clientPortAddress=127.0.0.1",
     "maxClientCnxns=0",

@@ -11,8 +11,8 @@ export type Call =
   /** `synced`: a sync was sent on the same connection directly before. */
   | { readonly type: "read"; readonly path: string; readonly synced: boolean }
   /** Adds a child under a name of its own, or under the next number. */
-  | { readonly type: "append"; readonly folder: string; readonly name: string; readonly sequential: boolean }
-  | { readonly type: "list"; readonly folder: string; readonly synced: boolean }
+  | { readonly type: "append"; readonly directory: string; readonly name: string; readonly sequential: boolean }
+  | { readonly type: "list"; readonly directory: string; readonly synced: boolean }
   /** Writes both znodes of a pair in one multi. With `refused`, an operation that must fail follows them. */
   | { readonly type: "setPair"; readonly pair: string; readonly value: number; readonly refused: boolean }
   | { readonly type: "readPair"; readonly pair: string; readonly synced: boolean }
@@ -204,9 +204,9 @@ function describeCall(call: Call): string {
     case "read":
       return `${call.synced ? "sync, " : ""}read ${call.path}`;
     case "append":
-      return `create ${call.folder}/${call.name}${call.sequential ? " sequential" : ""}`;
+      return `create ${call.directory}/${call.name}${call.sequential ? " sequential" : ""}`;
     case "list":
-      return `${call.synced ? "sync, " : ""}list ${call.folder}`;
+      return `${call.synced ? "sync, " : ""}list ${call.directory}`;
     case "setPair":
       return `multi set ${call.pair} = ${call.value}${call.refused ? " and a check that fails" : ""}`;
     case "readPair":

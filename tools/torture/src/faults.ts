@@ -43,15 +43,15 @@ const FLUSH_CALLS = "fsync,fdatasync,pwrite64,pwritev,pwritev2";
  *
  * @param keep - Whether the data stays after the run, in a directory beside this one.
  */
-export function mountSmallDisk(folder: string, keep: () => boolean): void {
-  execFileSync("mount", ["-t", "tmpfs", "-o", `size=${SMALL_DISK}`, "tmpfs", folder]);
+export function mountSmallDisk(directory: string, keep: () => boolean): void {
+  execFileSync("mount", ["-t", "tmpfs", "-o", `size=${SMALL_DISK}`, "tmpfs", directory]);
   atExit(() => {
-    if (keep()) cpSync(folder, `${folder}-of-the-small-disk`, { recursive: true, filter: isFileOrFolder });
-    execFileSync("umount", ["--lazy", folder]);
+    if (keep()) cpSync(directory, `${directory}-of-the-small-disk`, { recursive: true, filter: isFileOrDirectory });
+    execFileSync("umount", ["--lazy", directory]);
   });
 }
 
-function isFileOrFolder(path: string): boolean {
+function isFileOrDirectory(path: string): boolean {
   return lstatSync(path).isFile() || lstatSync(path).isDirectory();
 }
 
@@ -243,7 +243,7 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
     case "wipe-majority": {
       await Promise.all(all.map((server) => ensemble.kill(server)));
       const wiped = voters.slice(0, Math.floor(voters.length / 2) + 1);
-      for (const server of wiped) await wipe(ensemble.members[server - 1]?.dataFolder ?? "");
+      for (const server of wiped) await wipe(ensemble.members[server - 1]?.dataDirectory ?? "");
       for (const server of wiped) ensemble.start(server);
       return on(wiped.join(), async () => {
         // A server that still has data must not take part before the emptied ones have found a leader.
@@ -326,8 +326,8 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
     }
     // Without this disk, the ensemble needs all the others.
     for (const other of voters) await serves(ensemble, other);
-    const { dataFolder } = ensemble.members[server - 1] as { readonly dataFolder: string };
-    const file = join(dataFolder, "filling");
+    const { dataDirectory } = ensemble.members[server - 1] as { readonly dataDirectory: string };
+    const file = join(dataDirectory, "filling");
     await fill(file);
     return othersGoOn(
       server,
@@ -349,27 +349,27 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
 
   /** Gives a server another disk, uses that disk, and later puts it back to an older state. The server may not vote then. */
   async function putBackDisk(server: number): Promise<Active> {
-    const { dataFolder, folder } = ensemble.members[server - 1] as Member;
-    const copy = join(folder, "older");
+    const { dataDirectory, directory } = ensemble.members[server - 1] as Member;
+    const copy = join(directory, "older");
     const replace = async () => {
       await ensemble.kill(server);
-      await wipe(dataFolder);
-      writeFileSync(join(dataFolder, "initialize"), "");
+      await wipe(dataDirectory);
+      writeFileSync(join(dataDirectory, "initialize"), "");
       ensemble.start(server);
       await serves(ensemble, server);
     };
     await replace();
     await ensemble.shutDown(server);
     // The links between the servers are in this process, so it must not stand still while it copies.
-    await cp(dataFolder, copy, { recursive: true, filter: isFileOrFolder });
+    await cp(dataDirectory, copy, { recursive: true, filter: isFileOrDirectory });
     ensemble.start(server);
     const knowsMore = await acknowledgesMore(ensemble, server, lastsMs / 4);
     await ensemble.kill(server);
     context.expectCrash(server, true);
     ensemble.supervise(server, false);
-    await wipe(dataFolder);
+    await wipe(dataDirectory);
     // The data directory may be a mount of its own, so the copy cannot be renamed into it.
-    await cp(copy, dataFolder, { recursive: true });
+    await cp(copy, dataDirectory, { recursive: true });
     await rm(copy, { recursive: true });
     ensemble.start(server);
     return on(`${server}`, async () => {
@@ -384,8 +384,8 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
 
   async function fillDisk(): Promise<Active> {
     const server = context.smallDisk ?? 0;
-    const { dataFolder } = ensemble.members[server - 1] as { readonly dataFolder: string };
-    const file = join(dataFolder, "filling");
+    const { dataDirectory } = ensemble.members[server - 1] as { readonly dataDirectory: string };
+    const file = join(dataDirectory, "filling");
     context.expectCrash(server, true);
     ensemble.supervise(server, false);
     await fill(file);
@@ -421,7 +421,7 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
         await done();
       });
     }
-    const logFile = join(member?.folder ?? ".", "strace.txt");
+    const logFile = join(member?.directory ?? ".", "strace.txt");
     const tracer = start(["strace", "-f", "-qq", ...words, "-o", "/dev/null", "-p", String(member?.pid)], { logFile });
     return on(`${server}`, async () => {
       tracer.signal("SIGINT");
@@ -432,8 +432,8 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
 }
 
 /** Tells strace to leave all other files alone. The newest acknowledged entries are then in side files only. */
-function onlySegments({ dataFolder }: Member): string[] {
-  const log = join(dataFolder, "log");
+function onlySegments({ dataDirectory }: Member): string[] {
+  const log = join(dataDirectory, "log");
   const names = existsSync(log) ? readdirSync(log) : [];
   return names.filter((name) => /^[0-9a-f]{12}\.log$/.test(name)).flatMap((name) => ["-P", join(log, name)]);
 }
@@ -504,9 +504,9 @@ async function rollingRestart({ ensemble, onIncident }: FaultContext, servers: r
 }
 
 /** Removes everything except the file with the server's id. */
-export async function wipe(dataFolder: string): Promise<void> {
-  for (const name of readdirSync(dataFolder)) {
-    if (name !== "myid") await rm(join(dataFolder, name), { recursive: true, force: true });
+export async function wipe(dataDirectory: string): Promise<void> {
+  for (const name of readdirSync(dataDirectory)) {
+    if (name !== "myid") await rm(join(dataDirectory, name), { recursive: true, force: true });
   }
 }
 

@@ -10,7 +10,7 @@ import { Ensemble } from "./ensemble.ts";
 import type { Evidence } from "./evidence.ts";
 import { wipe } from "./faults.ts";
 import { Recorder } from "./recorder.ts";
-import { gather, Incidents, makeFolders, recovered, SESSION_TIMEOUT_MS } from "./remains.ts";
+import { gather, Incidents, makeDirectories, recovered, SESSION_TIMEOUT_MS } from "./remains.ts";
 import { progress } from "./report.ts";
 import type { Endpoint, SessionClient } from "./session-client.ts";
 import type { Target } from "./targets.ts";
@@ -31,7 +31,7 @@ const SAMPLE = 100;
 
 export interface GrowthOptions {
   readonly target: Target;
-  readonly folder: string;
+  readonly directory: string;
   readonly seed: number;
   readonly rate: number;
 }
@@ -43,7 +43,7 @@ export interface Growth {
 }
 
 /** Resolves when the ensemble has one server again, and everything that it did is judged. */
-export async function growAndShrink({ target, folder, seed, rate }: GrowthOptions): Promise<Growth> {
+export async function growAndShrink({ target, directory, seed, rate }: GrowthOptions): Promise<Growth> {
   const incidents = new Incidents();
   const recorder = new Recorder();
   const chance = Chance.stream(seed, "growing ensemble");
@@ -51,7 +51,7 @@ export async function growAndShrink({ target, folder, seed, rate }: GrowthOption
     target,
     voters: MOST,
     observer: false,
-    folder,
+    directory,
     settings: SETTINGS,
     isDirect: true,
     hostOf: () => "127.0.0.1",
@@ -72,7 +72,7 @@ export async function growAndShrink({ target, folder, seed, rate }: GrowthOption
     ensemble.setLines(1, [1]);
     ensemble.start(1);
     await recovered(ensemble, seed);
-    await makeFolders(ensemble, seed);
+    await makeDirectories(ensemble, seed);
     workload.start();
     await goThrough(ensemble, chance, incidents);
     await workload.stop();
@@ -91,7 +91,7 @@ async function goThrough(ensemble: Ensemble, chance: Chance, incidents: Incident
     if (count < SPARES_ONE) return;
     const server = chance.one(Array.from({ length: count }, (_, at) => at + 1));
     await ensemble.kill(server);
-    await wipe(ensemble.members.find((member) => member.server === server)?.dataFolder ?? "");
+    await wipe(ensemble.members.find((member) => member.server === server)?.dataDirectory ?? "");
     ensemble.start(server);
     progress(`${count} servers, and the disk of server ${server} is emptied`);
     await until(() => votes(server), `server ${server}, whose disk was emptied, has no vote`, incidents);

@@ -11,7 +11,7 @@ import type { Recorder } from "./recorder.ts";
 import { progress } from "./report.ts";
 import type { SessionClient } from "./session-client.ts";
 import { Lost, must, Refused, walk, withSession } from "./walk.ts";
-import { FOLDERS, ROOT, type Workload } from "./workload.ts";
+import { DIRECTORIES, ROOT, type Workload } from "./workload.ts";
 
 export const SESSION_TIMEOUT_MS = 4000;
 /** How long the ensemble has to serve through every member again, in milliseconds, once nothing is wrong any more. */
@@ -94,12 +94,12 @@ export async function recovered(ensemble: Ensemble, seed: number, endpoints = en
 }
 
 /** @returns How many directories were not there. */
-export async function makeFolders(ensemble: Ensemble, seed: number): Promise<number> {
+export async function makeDirectories(ensemble: Ensemble, seed: number): Promise<number> {
   const [endpoint] = ensemble.endpoints;
   let missing = 0;
   if (endpoint === undefined) return missing;
   await withSession(endpoint, Chance.stream(seed, "folders"), async (client) => {
-    for (const path of [ROOT, ...FOLDERS]) {
+    for (const path of [ROOT, ...DIRECTORIES]) {
       const request = { path, data: null, acl: OPEN_ACL, flags: CreateFlag.PERSISTENT };
       const made = await client.request(OpCode.create, request, () => undefined);
       if (made !== "lost" && made.err === ErrorCode.NODEEXISTS) continue;

@@ -62,7 +62,7 @@ export function reportSummary(evidence: Evidence, judgement: Judgement, seconds:
 
 export interface FailureContext {
   readonly seed: number;
-  readonly folder: string;
+  readonly directory: string;
   readonly ensemble: Ensemble;
   readonly history: readonly Operation[];
 }
@@ -79,7 +79,7 @@ export function reportViolations(violations: readonly Violation[], context: Fail
     process.stdout.write("all promises were kept\n");
     return;
   }
-  const { seed, folder, ensemble, history } = context;
+  const { seed, directory, ensemble, history } = context;
   process.stdout.write(`\nFAILED: ${failures.length} violations, --seed ${seed}\n`);
   for (const check of CHECKS) {
     const found = failures.filter((violation) => violation.check === check);
@@ -94,7 +94,7 @@ export function reportViolations(violations: readonly Violation[], context: Fail
     const lines = ensemble.said(server, LINES_SHOWN).map((line) => `  ${line.slice(0, LINE_CHARS_SHOWN)}\n`);
     process.stdout.write(`\nserver ${server} said last:\n${lines.join("")}`);
   }
-  const file = join(folder, "history.jsonl");
+  const file = join(directory, "history.jsonl");
   writeHistory(file, history);
   process.stdout.write(`\ndata, output and ${file} are kept\n`);
 }

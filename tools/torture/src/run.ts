@@ -17,7 +17,7 @@ import { growAndShrink } from "./growth.ts";
 import { startKazoo } from "./kazoo.ts";
 import { PoweredDisk } from "./power.ts";
 import { Recorder } from "./recorder.ts";
-import { gather, Incidents, makeFolders, messageOf, recovered, SESSION_TIMEOUT_MS } from "./remains.ts";
+import { gather, Incidents, makeDirectories, messageOf, recovered, SESSION_TIMEOUT_MS } from "./remains.ts";
 import { progress, reportOutages, reportSummary, reportViolations } from "./report.ts";
 import { describeSchedule, FAULT_KINDS, type Fault, mayOverlap, schedule } from "./schedule.ts";
 import { SPOILS, selfCheck } from "./spoils.ts";
@@ -48,9 +48,9 @@ export async function run(options: RunOptions): Promise<boolean> {
   let passed = false;
   let grewWell = true;
   const keep = () => options.keep || !passed || !grewWell;
-  const folder = mkdtempSync(join(tmpdir(), "rookery-torture-"));
+  const directory = mkdtempSync(join(tmpdir(), "rookery-torture-"));
   atExit(() => {
-    if (!keep()) removeDirectory(folder);
+    if (!keep()) removeDirectory(directory);
   });
   const able = abilities(options.faultVariable !== undefined, target, options.servers);
   const kinds = options.faults.filter((kind) => able.kinds.includes(kind));
@@ -61,13 +61,13 @@ export async function run(options: RunOptions): Promise<boolean> {
 
   const began = performance.now();
   if (options.growth && target.growth === undefined) {
-    const growth = await growAndShrink({ target, folder: join(folder, "growth"), seed, rate: options.rate });
+    const growth = await growAndShrink({ target, directory: join(directory, "growth"), seed, rate: options.rate });
     const { ensemble, evidence, judgement } = growth;
     grewWell = judgement.violations.length === 0;
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
     process.stdout.write(`An ensemble grew from one server to five and back in ${seconds} s, and lost five disks:\n`);
     reportSummary(evidence, judgement, Number(seconds));
-    reportViolations(judgement.violations, { seed, folder, ensemble, history: evidence.history });
+    reportViolations(judgement.violations, { seed, directory, ensemble, history: evidence.history });
   }
   /** What is left of the time for the load, in milliseconds. */
   const loadMs = Math.max(30_000 * minutes, 60_000 * minutes - (performance.now() - began));
@@ -75,10 +75,10 @@ export async function run(options: RunOptions): Promise<boolean> {
   const incidents = new Incidents();
   const onIncident = incidents.add;
   const mayCrash = new Set<number>();
-  const fakeTimeFile = (server: number) => join(folder, `server-${server}`, "clock");
-  const diskFaultFile = (server: number) => join(folder, `server-${server}`, "disk-faults");
+  const fakeTimeFile = (server: number) => join(directory, `server-${server}`, "clock");
+  const diskFaultFile = (server: number) => join(directory, `server-${server}`, "disk-faults");
   const { faultVariable } = options;
-  const nameDelayFile = (server: number) => join(folder, `server-${server}`, "name-delay");
+  const nameDelayFile = (server: number) => join(directory, `server-${server}`, "name-delay");
   const hasNames = kinds.includes("slow-names");
   const smallDisk = kinds.some((kind) => kind === "full-disk" || kind === "full-disk-leader")
     ? options.servers
@@ -88,19 +88,19 @@ export async function run(options: RunOptions): Promise<boolean> {
   if (has("power-cut-all", "power-cut-leader")) {
     for (let server = 1; server <= options.servers + Number(options.observer); server++) {
       const size = server === smallDisk ? SMALL_DISK : LARGE_DISK;
-      disks.set(server, new PoweredDisk(join(folder, `server-${server}`, "data"), size, keep));
+      disks.set(server, new PoweredDisk(join(directory, `server-${server}`, "data"), size, keep));
     }
   } else if (smallDisk !== undefined) {
-    const dataFolder = join(folder, `server-${smallDisk}`, "data");
-    mkdirSync(dataFolder, { recursive: true });
-    mountSmallDisk(dataFolder, keep);
+    const dataDirectory = join(directory, `server-${smallDisk}`, "data");
+    mkdirSync(dataDirectory, { recursive: true });
+    mountSmallDisk(dataDirectory, keep);
   }
   const recorder = new Recorder();
   const ensemble = await Ensemble.prepare({
     target,
     voters: options.servers,
     observer: options.observer,
-    folder,
+    directory,
     hostOf: (server) => (hasNames ? `server-${server}${SLOW_NAMES}` : "127.0.0.1"),
     // Those two faults expect the log in its usual place.
     hasLogDirectory: (server) => disks.size > 0 && server % 2 === 0 && !has("old-disk", "kill-all-flushing"),
@@ -138,7 +138,7 @@ export async function run(options: RunOptions): Promise<boolean> {
     if (grows) await grow(ensemble, seed);
     else for (const { server } of ensemble.members) ensemble.start(server);
     await recovered(ensemble, seed);
-    const missing = await makeFolders(ensemble, seed);
+    const missing = await makeDirectories(ensemble, seed);
     if (grows && missing > 0) onIncident(`${missing} znodes that server 1 had alone are gone since others joined it`);
     const kazoo = options.kazoo ? startKazoo(ensemble.endpoints) : undefined;
     if (kazoo === undefined) process.stdout.write("  not run: the clients of kazoo\n");
@@ -177,12 +177,12 @@ export async function run(options: RunOptions): Promise<boolean> {
     passed = judgement.violations.every(({ known }) => known !== undefined);
     reportOutages(availability(evidence.history, spans, ended));
     reportSummary(judged, judgement, (ended - loadBegan) / 1000);
-    reportViolations(judgement.violations, { seed, folder, ensemble, history: judged.history });
+    reportViolations(judgement.violations, { seed, directory, ensemble, history: judged.history });
     return passed && grewWell;
   } catch (error) {
     onIncident(messageOf(error));
     const violations = incidents.all.map((message): Violation => ({ check: "incidents", message, operations: [] }));
-    reportViolations(violations, { seed, folder, ensemble, history: recorder.history });
+    reportViolations(violations, { seed, directory, ensemble, history: recorder.history });
     return false;
   } finally {
     await ensemble.close();
@@ -257,12 +257,12 @@ async function grow(ensemble: Ensemble, seed: number): Promise<void> {
   ensemble.setAlone(1, true);
   ensemble.start(1);
   await recovered(ensemble, seed, ensemble.endpoints.slice(0, 1));
-  await makeFolders(ensemble, seed);
+  await makeDirectories(ensemble, seed);
   await ensemble.shutDown(1);
   ensemble.setAlone(1, false);
   progress("the others join it");
-  for (const { server, dataFolder } of ensemble.members.slice(1)) {
-    writeFileSync(join(dataFolder, "initialize"), "");
+  for (const { server, dataDirectory } of ensemble.members.slice(1)) {
+    writeFileSync(join(dataDirectory, "initialize"), "");
     ensemble.start(server);
   }
   await sleep(GROWS_LATER_MS);

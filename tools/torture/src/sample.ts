@@ -11,7 +11,7 @@ const SESSIONS = 6;
 const SERVERS = [1, 2, 3];
 const REGISTERS = ["/torture/registers/0", "/torture/registers/1"];
 const PAIR = "/torture/pairs/0{a,b}";
-const FOLDER = "/torture/children/0";
+const DIRECTORY = "/torture/children/0";
 
 /** @param operations - How many operations the sessions ask for. */
 export function soundEvidence(seed: number, operations = 400): Evidence {
@@ -93,10 +93,10 @@ function someCall(chance: Chance, id: number, store: Store): Call {
       return { type: "read", path, synced };
     case 7: {
       const sequential = chance.happens(0.5);
-      return { type: "append", folder: FOLDER, name: sequential ? `s${id}-` : `n${id}`, sequential };
+      return { type: "append", directory: DIRECTORY, name: sequential ? `s${id}-` : `n${id}`, sequential };
     }
     case 8:
-      return { type: "list", folder: FOLDER, synced };
+      return { type: "list", directory: DIRECTORY, synced };
     case 9:
       if (!store.nodes.has(pairPaths(PAIR)[0])) return { type: "create", path: PAIR, value: id };
       return { type: "setPair", pair: PAIR, value: id, refused: chance.happens(0.2) };
@@ -150,11 +150,11 @@ class Store {
       case "append": {
         const name = call.sequential ? `${call.name}${String(this.#appended).padStart(10, "0")}` : call.name;
         this.#appended += 1;
-        this.#create(`${call.folder}/${name}`, 0, "0x0");
+        this.#create(`${call.directory}/${name}`, 0, "0x0");
         return { type: "created", name, czxid: this.zxid };
       }
       case "list": {
-        const prefix = `${call.folder}/`;
+        const prefix = `${call.directory}/`;
         const paths = [...this.nodes.keys()].filter((path) => path.startsWith(prefix));
         return { type: "listed", names: paths.map((path) => path.slice(prefix.length)) };
       }

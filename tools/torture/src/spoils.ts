@@ -296,7 +296,7 @@ function lastOperation({ history }: Evidence, wanted: (operation: Operation) => 
 function lastChild({ history, trees }: Evidence): string | undefined {
   const last = history.findLast(({ call, outcome }) => call.type === "append" && outcome.type === "created");
   if (last?.call.type !== "append" || last.outcome.type !== "created") return undefined;
-  const path = `${last.call.folder}/${last.outcome.name}`;
+  const path = `${last.call.directory}/${last.outcome.name}`;
   return trees[0]?.nodes.has(path) ? path : undefined;
 }
 

@@ -14,11 +14,11 @@ import { type Answer, type Endpoint, SessionClient } from "./session-client.ts";
 import { formatValue, parseValue } from "./values.ts";
 
 export const ROOT = "/torture";
-export const FOLDERS = ["registers", "pairs", "children", "live"].map((name) => `${ROOT}/${name}`);
+export const DIRECTORIES = ["registers", "pairs", "children", "live"].map((name) => `${ROOT}/${name}`);
 
 /** How many operations use a path before another takes its place. */
 const PATH_USES = 300;
-const FOLDER_USES = 250;
+const DIRECTORY_USES = 250;
 const PIPELINE = 4;
 const EPHEMERALS_MAX = 10;
 const FILLING_CHARS_MAX = 200;
@@ -55,7 +55,7 @@ export interface WorkloadOptions {
   readonly onRefusal: (server: number, error: string, invoked: number) => void;
 }
 
-type Role = (worker: Worker, places: Places) => Promise<unknown>;
+type Role = (worker: Worker, paths: SharedPaths) => Promise<unknown>;
 
 const ROLES: readonly { readonly name: string; readonly count: number; readonly role: Role }[] = [
   { name: "registers", count: 10, role: onRegister },
@@ -76,12 +76,12 @@ export class Workload {
   }
 
   start(): void {
-    const places = new Places();
+    const paths = new SharedPaths();
     for (const { name, count, role } of ROLES) {
       for (let i = 0; i < count; i++) {
         const worker = new Worker(`${name} ${i}`, this.#options);
         this.#workers.push(worker);
-        this.#loops.push(this.#loop(worker, role, places));
+        this.#loops.push(this.#loop(worker, role, paths));
       }
     }
   }
@@ -108,7 +108,7 @@ export class Workload {
     for (const { client } of this.#workers) client.abandon();
   }
 
-  async #loop(worker: Worker, role: Role, places: Places): Promise<void> {
+  async #loop(worker: Worker, role: Role, paths: SharedPaths): Promise<void> {
     const intervalMs = (1000 * WORKERS) / this.#options.rate;
     let due = performance.now() + worker.chance.between(0, intervalMs);
     while (!this.#stopped) {
@@ -119,7 +119,7 @@ export class Workload {
       await Promise.race([worker.client.ready(), sleep(1000)]);
       if (worker.client.server === undefined) continue;
       if (worker.chance.happens(DROP_PROBABILITY)) worker.client.drop();
-      else due += ((await role(worker, places)) === PIPELINED ? PIPELINE - 1 : 0) * intervalMs;
+      else due += ((await role(worker, paths)) === PIPELINED ? PIPELINE - 1 : 0) * intervalMs;
     }
   }
 }
@@ -127,7 +127,7 @@ export class Workload {
 const PIPELINED = "pipelined";
 
 /** The paths in use. All workers share them, so that several sessions use the same znodes. */
-class Places {
+class SharedPaths {
   readonly #uses = new Map<string, { generation: number; left: number }>();
 
   /** The path of this slot. After `uses` operations, another path takes its place. */
@@ -225,9 +225,9 @@ class Worker {
   }
 }
 
-async function onRegister(worker: Worker, places: Places): Promise<void> {
+async function onRegister(worker: Worker, paths: SharedPaths): Promise<void> {
   const { chance, versions } = worker;
-  const path = places.at(`${ROOT}/registers/${chance.below(8)}`, PATH_USES);
+  const path = paths.at(`${ROOT}/registers/${chance.below(8)}`, PATH_USES);
   const version = versions.get(path);
   const draw = chance.below(100);
   if (version === undefined || draw < 5) await createRegister(worker, path);
@@ -281,53 +281,53 @@ async function readRegister(worker: Worker, path: string, synced: boolean): Prom
   if (outcome?.type === "seen" && outcome.znode !== undefined) worker.versions.set(path, outcome.znode.version);
 }
 
-async function onChildren(worker: Worker, places: Places): Promise<unknown> {
+async function onChildren(worker: Worker, paths: SharedPaths): Promise<unknown> {
   const { chance } = worker;
-  const folder = places.at(`${ROOT}/children/${chance.below(2)}`, FOLDER_USES);
-  if (!worker.versions.has(folder)) {
+  const directory = paths.at(`${ROOT}/children/${chance.below(2)}`, DIRECTORY_USES);
+  if (!worker.versions.has(directory)) {
     // It does not matter whether the directory is there already.
     const { client } = worker;
-    const request = { path: folder, data: null, acl: OPEN_ACL, flags: CreateFlag.PERSISTENT };
+    const request = { path: directory, data: null, acl: OPEN_ACL, flags: CreateFlag.PERSISTENT };
     const made = await client.request(OpCode.create, request, () => undefined);
-    if (made !== "lost" && (made.err === 0 || made.err === ErrorCode.NODEEXISTS)) worker.versions.set(folder, 0);
+    if (made !== "lost" && (made.err === 0 || made.err === ErrorCode.NODEEXISTS)) worker.versions.set(directory, 0);
     return undefined;
   }
   if (chance.happens(0.25)) {
     const synced = chance.happens(0.5);
     return worker.perform(
-      { type: "list", folder, synced },
+      { type: "list", directory, synced },
       (client) =>
-        afterSync(client, folder, synced, () =>
-          client.request(OpCode.getChildren2, { path: folder, watch: false }, ({ children }) => children),
+        afterSync(client, directory, synced, () =>
+          client.request(OpCode.getChildren2, { path: directory, watch: false }, ({ children }) => children),
         ),
       (names) => ({ type: "listed", names }),
     );
   }
-  await Promise.all(Array.from({ length: PIPELINE }, () => append(worker, folder)));
+  await Promise.all(Array.from({ length: PIPELINE }, () => append(worker, directory)));
   return PIPELINED;
 }
 
-async function append(worker: Worker, folder: string): Promise<void> {
+async function append(worker: Worker, directory: string): Promise<void> {
   const sequential = worker.chance.happens(0.5);
   const value = worker.recorder.nextId;
   const name = `${sequential ? "s" : "n"}${value}${sequential ? "-" : ""}`;
   const flags = sequential ? CreateFlag.PERSISTENT_SEQUENTIAL : CreateFlag.PERSISTENT;
   const data = Buffer.from(formatValue(value, 0));
-  const path = `${folder}/${name}`;
+  const path = `${directory}/${name}`;
   await worker.perform(
-    { type: "append", folder, name, sequential },
+    { type: "append", directory, name, sequential },
     (client) =>
       client.request(OpCode.create2, { path, data, acl: OPEN_ACL, flags }, (response) => ({
-        name: response.path.slice(folder.length + 1),
+        name: response.path.slice(directory.length + 1),
         czxid: Number(response.stat.czxid),
       })),
     (created) => ({ type: "created", ...created }),
   );
 }
 
-async function onPair(worker: Worker, places: Places): Promise<void> {
+async function onPair(worker: Worker, paths: SharedPaths): Promise<void> {
   const { chance, versions } = worker;
-  const pair = `${places.at(`${ROOT}/pairs/${chance.below(2)}`, PATH_USES)}{a,b}`;
+  const pair = `${paths.at(`${ROOT}/pairs/${chance.below(2)}`, PATH_USES)}{a,b}`;
   const draw = chance.below(100);
   if (!versions.has(pair) || draw < 3) await createPair(worker, pair);
   else if (draw < 50) await setPair(worker, pair, draw < 10);

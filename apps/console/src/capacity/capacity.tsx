@@ -79,7 +79,7 @@ function FreeSpace({ at, freeBytes, bytesPerHour, fullInMs }: Trend) {
   const isSoon = fullInMs !== undefined && fullInMs < DAY_MS;
   return (
     <>
-      {at.length > 1 && <Chart title="Free disk space (GB)" at={at} lines={lines} isCount={false} tell={rounded} />}
+      {at.length > 1 && <Chart title="Free disk space (GB)" at={at} lines={lines} isCount={false} format={rounded} />}
       <p class={isSoon ? "look" : "quiet"}>
         {bytesPerHour === undefined
           ? "A forecast of the free space needs ten minutes of measurements."

@@ -37,7 +37,7 @@ export function EnsembleScreen() {
 interface Row {
   readonly name: string;
   readonly hint: string;
-  readonly tell: (server: ServerState, answer: StateAnswer) => ComponentChildren;
+  readonly render: (server: ServerState, answer: StateAnswer) => ComponentChildren;
 }
 
 /** What is not known is a dash that says why. */
@@ -55,12 +55,12 @@ const ROWS: readonly Row[] = [
   {
     name: "Role",
     hint: "What the server does in the ensemble",
-    tell: (server, { now }) => <RoleOf {...server} now={now} />,
+    render: (server, { now }) => <RoleOf {...server} now={now} />,
   },
   {
     name: "Replication lag",
     hint: "Transactions that the leader has committed and this server does not show yet, and for how long",
-    tell: ({ figures, role }) => {
+    render: ({ figures, role }) => {
       if (figures === undefined) return <Unknown why="Not known" />;
       if (role === "no leader" || role === "read-only") return <Unknown why="There is no leader to compare it with" />;
       if (figures.behindMs === 0) return <span title={`Last change: zxid ${figures.zxid}`}>none</span>;
@@ -71,7 +71,7 @@ const ROWS: readonly Row[] = [
   {
     name: "Latency",
     hint: "From a request's arrival to its reply: the recent average, and the longest since the start",
-    tell: ({ figures }) =>
+    render: ({ figures }) =>
       figures === undefined ? (
         <Unknown why="Not known" />
       ) : (
@@ -81,22 +81,22 @@ const ROWS: readonly Row[] = [
   {
     name: "Fsync time",
     hint: "How long the disk takes to make a batch of changes durable, on average",
-    tell: ({ figures }) => (figures?.flushMs === undefined ? <Unknown why={NO_MNTR} /> : millis(figures.flushMs)),
+    render: ({ figures }) => (figures?.flushMs === undefined ? <Unknown why={NO_MNTR} /> : millis(figures.flushMs)),
   },
   {
     name: "Free disk space",
     hint: "On the data directory's disk",
-    tell: ({ figures }) => (figures?.freeBytes === undefined ? <Unknown why={NO_MNTR} /> : bytes(figures.freeBytes)),
+    render: ({ figures }) => (figures?.freeBytes === undefined ? <Unknown why={NO_MNTR} /> : bytes(figures.freeBytes)),
   },
   {
     name: "Connections",
     hint: "Open client connections",
-    tell: ({ figures }) => (figures === undefined ? <Unknown why="Not known" /> : count(figures.connections)),
+    render: ({ figures }) => (figures === undefined ? <Unknown why="Not known" /> : count(figures.connections)),
   },
   {
     name: "Uptime",
     hint: "Since the server started",
-    tell: ({ figures }, { now }) =>
+    render: ({ figures }, { now }) =>
       figures?.startedAt === undefined ? (
         <Unknown why={NO_MNTR} />
       ) : (
@@ -164,10 +164,10 @@ function Servers(answer: StateAnswer) {
             <div class="title">
               <NameOf {...server} isSelf={server.id === self} />
             </div>
-            {rows.map(({ name, hint, tell }) => (
+            {rows.map(({ name, hint, render }) => (
               <div key={name} class={name === "Role" ? "wide" : undefined}>
                 <dt title={hint}>{name}</dt>
-                <dd>{tell(server, answer)}</dd>
+                <dd>{render(server, answer)}</dd>
               </div>
             ))}
           </dl>
@@ -185,14 +185,14 @@ function Servers(answer: StateAnswer) {
             </tr>
           </thead>
           <tbody>
-            {rows.map(({ name, hint, tell }) => (
+            {rows.map(({ name, hint, render }) => (
               <tr key={name}>
                 <th scope="row" title={hint}>
                   {name}
                 </th>
                 {servers.map((server) => (
                   <td key={server.id} class={name === "Role" ? undefined : classOf(server)}>
-                    {tell(server, answer)}
+                    {render(server, answer)}
                   </td>
                 ))}
               </tr>

@@ -10,7 +10,7 @@ export interface Verdict {
 }
 
 /** Free space below which a disk is worth a look, bytes. */
-const LITTLE_ROOM = 1e9;
+const LOW_DISK_BYTES = 1e9;
 
 export function verdictOf({
   servers,
@@ -86,7 +86,7 @@ function gradeOf(servers: readonly ServerState[], more: readonly string[]): Pick
   for (const { id, figures, role } of servers) {
     if (role === undefined || figures === undefined) continue;
     if (figures.unfit !== undefined) found.push(`Server ${id} is unhealthy: ${figures.unfit}.`);
-    else if (figures.freeBytes !== undefined && figures.freeBytes < LITTLE_ROOM)
+    else if (figures.freeBytes !== undefined && figures.freeBytes < LOW_DISK_BYTES)
       found.push(`The disk of server ${id} is nearly full.`);
   }
   return { state: found.length > more.length || more.length > 0 ? "look" : "well", more: found };

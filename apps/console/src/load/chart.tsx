@@ -15,7 +15,7 @@ export interface ChartProps {
   readonly lines: readonly Line[];
   /** What is counted has no halves on its axis. */
   readonly isCount: boolean;
-  readonly tell: (value: number) => string;
+  readonly format: (value: number) => string;
   /** Without this, no range can be chosen. */
   onRange?(from: number, to: number): void;
 }
@@ -27,11 +27,11 @@ const AXIS_PX = 56;
 /** Least space between the labels of two lines. */
 const LABEL_PX = 14;
 
-export function Chart({ title, at, lines, isCount, tell, onRange }: ChartProps) {
+export function Chart({ title, at, lines, isCount, format, onRange }: ChartProps) {
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(undefined);
-  const latest = useRef({ tell, onRange, lines });
-  latest.current = { tell, onRange, lines };
+  const latest = useRef({ format, onRange, lines });
+  latest.current = { format, onRange, lines };
   const names = lines.map(({ label }) => label).join("\n");
 
   useEffect(() => {
@@ -71,7 +71,7 @@ export function Chart({ title, at, lines, isCount, tell, onRange }: ChartProps) 
             size: AXIS_PX,
             space: 32,
             ...(isCount ? { incrs: WHOLE } : {}),
-            values: (_, values) => values.map((value) => latest.current.tell(value)),
+            values: (_, values) => values.map((value) => latest.current.format(value)),
           },
         ],
         series: [
@@ -84,7 +84,7 @@ export function Chart({ title, at, lines, isCount, tell, onRange }: ChartProps) 
           })),
         ],
         hooks: {
-          draw: [(self) => drawLabels(self, labels, colours, (value) => latest.current.tell(value))],
+          draw: [(self) => drawLabels(self, labels, colours, (value) => latest.current.format(value))],
           setSelect: [
             (self) => {
               const { left, width } = self.select;
@@ -160,7 +160,7 @@ function coloursOf(element: Element) {
 }
 
 /** At the last value, or at the one under the pointer: its name and the value. */
-function drawLabels(self: uPlot, labels: readonly string[], colours: Colours, tell: (value: number) => string): void {
+function drawLabels(self: uPlot, labels: readonly string[], colours: Colours, format: (value: number) => string): void {
   const { ctx, bbox } = self;
   const ratio = devicePixelRatio;
   const under = self.cursor.idx ?? null;
@@ -183,7 +183,7 @@ function drawLabels(self: uPlot, labels: readonly string[], colours: Colours, te
   ctx.textBaseline = "middle";
   for (const { label, place, value, y } of placed) {
     ctx.fillStyle = place === 0 ? colours.text : colours.second;
-    ctx.fillText(`${label} ${tell(value)}`, bbox.left + bbox.width + 6 * ratio, y - over);
+    ctx.fillText(`${label} ${format(value)}`, bbox.left + bbox.width + 6 * ratio, y - over);
   }
   ctx.restore();
 }

@@ -87,7 +87,7 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
       {
         title: "Requests per second",
         isCount: true,
-        tell: short,
+        format: short,
         lines: [
           { label: "reads", values: series.reads },
           { label: "writes", values: series.writes },
@@ -96,33 +96,33 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
       {
         title: "Latency p50 / p99 (ms)",
         isCount: false,
-        tell: short,
+        format: short,
         lines: [
           { label: "p99", values: series.latencyP99 },
           { label: "p50", values: series.latencyP50 },
         ],
       },
-      { title: "Fsync time (ms)", isCount: false, tell: short, lines: [{ label: "average", values: series.flush }] },
+      { title: "Fsync time (ms)", isCount: false, format: short, lines: [{ label: "average", values: series.flush }] },
       {
         title: "Event loop delay (ms)",
         isCount: false,
-        tell: short,
+        format: short,
         lines: [{ label: "max", values: series.turn }],
       },
       {
         title: "Resident memory (MB)",
         isCount: false,
-        tell: short,
+        format: short,
         lines: [{ label: "used", values: series.memory.map((each) => (each === null ? null : each / 1e6)) }],
       },
-      { title: "Connections", isCount: true, tell: short, lines: [{ label: "clients", values: series.connections }] },
+      { title: "Connections", isCount: true, format: short, lines: [{ label: "clients", values: series.connections }] },
     ],
     [series],
   );
   return (
     <section class="charts" aria-label="Charts">
-      {charts.map(({ title, lines, isCount, tell }) => (
-        <Chart key={title} title={title} at={at} lines={lines} isCount={isCount} tell={tell} onRange={onRange} />
+      {charts.map(({ title, lines, isCount, format }) => (
+        <Chart key={title} title={title} at={at} lines={lines} isCount={isCount} format={format} onRange={onRange} />
       ))}
       <p class="quiet">Drag over a chart to zoom in. The URL keeps the range.</p>
     </section>

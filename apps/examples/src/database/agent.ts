@@ -128,21 +128,21 @@ class Agent {
         await pause(LOOK_MS, undefined, { signal });
         continue;
       }
-      const unfit = new AbortController();
+      const ineligible = new AbortController();
       const onChange = () => {
-        if (!isEligible(known(), id)) unfit.abort(new Error("it may lack writes"));
+        if (!isEligible(known(), id)) ineligible.abort(new Error("it may lack writes"));
       };
       cache.events.on("change", onChange);
       try {
-        const lease = await mutex.acquire({ signal: AbortSignal.any([signal, unfit.signal]) });
+        const lease = await mutex.acquire({ signal: AbortSignal.any([signal, ineligible.signal]) });
         const { state } = await readState(client, paths.state, signal);
         if (isEligible(state, id)) return lease;
         await lease.release();
         await pause(LOOK_MS, undefined, { signal });
       } catch (error) {
         if (signal.aborted) throw error;
-        if (!unfit.signal.aborted && !isTransient(error)) throw error;
-        if (unfit.signal.aborted) out("not eligible for promotion: it may lack writes");
+        if (!ineligible.signal.aborted && !isTransient(error)) throw error;
+        if (ineligible.signal.aborted) out("not eligible for promotion: it may lack writes");
       } finally {
         cache.events.off("change", onChange);
       }

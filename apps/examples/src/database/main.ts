@@ -31,8 +31,8 @@ are for databases of kind store.
       if (!/^[a-z0-9_]{1,40}$/.test(id)) throw new UsageError(`${id} must be a name of letters a to z, digits and _.`);
       const port = words.integer("port", 0, 1);
       if (port === 0) throw new UsageError("Specify the database's port with --port.");
-      const folder = resolve(words.text("folder", `database-${id}`));
-      const database = databaseOf(words.text("database"), { id, folder, port, out: surroundings.out });
+      const directory = resolve(words.text("folder", `database-${id}`));
+      const database = databaseOf(words.text("database"), { id, directory, port, out: surroundings.out });
       await using client = await openClient(surroundings);
       await runAgent({ client, root, id, database, out: surroundings.out, signal: surroundings.signal });
     } else if (words.first === "store") {
@@ -60,7 +60,7 @@ are for databases of kind store.
 
 function databaseOf(
   kind: string | undefined,
-  options: { id: string; folder: string; port: number; out: Surroundings["out"] },
+  options: { id: string; directory: string; port: number; out: Surroundings["out"] },
 ): Database {
   if (kind === "store") return new StoreDatabase(options);
   if (kind !== undefined && kind !== "postgres")

@@ -19,7 +19,7 @@ export interface PostgresOptions {
   /** The name that it replicates under. */
   readonly id: string;
   /** Its data, settings and log are below it. PostgreSQL's user must be able to reach it. */
-  readonly folder: string;
+  readonly directory: string;
   readonly port: number;
   readonly out: (line: string) => void;
 }
@@ -64,9 +64,9 @@ export class Postgres implements Database {
     this.installation = installation;
     this.options = options;
     this.address = { host: "127.0.0.1", port: options.port };
-    this.data = join(options.folder, "data");
-    mkdirSync(options.folder, { recursive: true });
-    if (installation.user !== undefined) chownSync(options.folder, installation.user.uid, installation.user.gid);
+    this.data = join(options.directory, "data");
+    mkdirSync(options.directory, { recursive: true });
+    if (installation.user !== undefined) chownSync(options.directory, installation.user.uid, installation.user.gid);
   }
 
   async initialize(): Promise<void> {
@@ -158,7 +158,7 @@ export class Postgres implements Database {
   private async start(): Promise<void> {
     this.include();
     this.writeSettings();
-    await this.program("pg_ctl", ["-D", this.data, "-w", "-s", "-l", join(this.options.folder, "log"), "start"]);
+    await this.program("pg_ctl", ["-D", this.data, "-w", "-s", "-l", join(this.options.directory, "log"), "start"]);
     this.options.out(`${this.options.id}: PostgreSQL runs`);
   }
 
@@ -214,7 +214,7 @@ export class Postgres implements Database {
 
   private async program(name: string, args: readonly string[]): Promise<string> {
     const { bin, user } = this.installation;
-    const options = { ...user, cwd: this.options.folder, timeout: CALL_MS };
+    const options = { ...user, cwd: this.options.directory, timeout: CALL_MS };
     const { stdout } = await run(join(bin, name), [...args], options);
     return stdout.trim();
   }

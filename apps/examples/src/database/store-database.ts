@@ -7,7 +7,7 @@ import { askStore, type StoreRequest, type StoreStatus } from "./store.ts";
 
 export interface StoreDatabaseOptions {
   readonly id: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly port: number;
   readonly out: (line: string) => void;
 }
@@ -68,8 +68,8 @@ export class StoreDatabase implements Database {
 
   private async start(signal: AbortSignal): Promise<void> {
     if (this.child !== undefined) return;
-    const { folder, port, id, out } = this.options;
-    const args = [process.argv[1] as string, "store", "--folder", folder, "--port", `${port}`];
+    const { directory, port, id, out } = this.options;
+    const args = [process.argv[1] as string, "store", "--folder", directory, "--port", `${port}`];
     // Its input is the leash: it ends when this process does.
     const child = spawn(process.execPath, args, { stdio: ["pipe", "inherit", "inherit"] });
     this.child = child;

@@ -29,9 +29,9 @@ const clock: ReplicaClock = {
 };
 
 async function run(sid: number, addresses: readonly string[], retainedEntries: number): Promise<void> {
-  const folder = `kv-${sid}`;
-  await mkdir(folder, { recursive: true });
-  await using storage = await openLmdbEngine({ folder, tables: REPLICA_TABLES, sid, segmentBytes: SEGMENT_BYTES });
+  const directory = `kv-${sid}`;
+  await mkdir(directory, { recursive: true });
+  await using storage = await openLmdbEngine({ directory, tables: REPLICA_TABLES, sid, segmentBytes: SEGMENT_BYTES });
   console.log(`recovered: state at entry ${storage.state.applied.index}, log up to ${storage.log.last.index}`);
   const peers = new Peers();
   const replica = await Replica.open({

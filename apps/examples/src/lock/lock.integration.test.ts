@@ -117,7 +117,7 @@ async function openBook(programs: Programs): Promise<string> {
   return url as string;
 }
 
-function invoicesIn({ folder }: Programs): Invoice[] {
-  const lines = readFileSync(join(folder, "invoices.jsonl"), "utf8").trim().split("\n");
+function invoicesIn({ directory }: Programs): Invoice[] {
+  const lines = readFileSync(join(directory, "invoices.jsonl"), "utf8").trim().split("\n");
   return lines.map((line) => JSON.parse(line)).filter(({ number }) => number !== undefined);
 }

@@ -53,7 +53,7 @@ describe("the example log", () => {
     await killed.said("w1: line 10");
     await killed.end("SIGKILL");
     // As a crash in the middle of a line would leave it.
-    appendFileSync(join(programs.folder, "r1.jsonl"), '{"position":9');
+    appendFileSync(join(programs.directory, "r1.jsonl"), '{"position":9');
     expect((await writer.ended).code).toBe(0);
     const again = programs.start(server.connectString, "read", "r1");
     const [, from] = await again.said(/from entry (\d+)/);
@@ -110,7 +110,7 @@ describe("the example log", () => {
 
   it("does not go on with the copy of another log", async () => {
     await using server = await startTestServer();
-    writeFileSync(join(programs.folder, "r1.jsonl"), '{"position":7,"writer":"w1","text":"line 7"}\n');
+    writeFileSync(join(programs.directory, "r1.jsonl"), '{"position":7,"writer":"w1","text":"line 7"}\n');
     const { code, problems } = await programs.start(server.connectString, "read", "r1").ended;
     expect(code).toBe(1);
     expect(problems).toContain("it is the copy of another log");
@@ -120,7 +120,7 @@ describe("the example log", () => {
     await using server = await startTestServer();
     const words = writing(programs, "w1");
     await programs.start(server.connectString, ...words).ended;
-    writeFileSync(join(programs.folder, "w1.txt"), "another\n");
+    writeFileSync(join(programs.directory, "w1.txt"), "another\n");
     const { code, problems } = await programs.start(server.connectString, ...words).ended;
     expect(code).toBe(1);
     expect(problems).toContain(`w1.txt has 1 line, and ${LINES} of w1 are in the log`);
@@ -135,8 +135,8 @@ describe("the example log", () => {
 });
 
 /** The words that start a writer of a file of its own. */
-function writing({ folder }: Programs, name: string): string[] {
-  const file = join(folder, `${name}.txt`);
+function writing({ directory }: Programs, name: string): string[] {
+  const file = join(directory, `${name}.txt`);
   writeFileSync(file, Array.from({ length: LINES }, (_, index) => `line ${index}\n`).join(""));
   return ["write", name, "--file", file];
 }
@@ -145,8 +145,8 @@ interface Copied extends Line {
   readonly position: number;
 }
 
-function copyOf({ folder }: Programs, reader: string): Copied[] {
-  const lines = readFileSync(join(folder, `${reader}.jsonl`), "utf8")
+function copyOf({ directory }: Programs, reader: string): Copied[] {
+  const lines = readFileSync(join(directory, `${reader}.jsonl`), "utf8")
     .trim()
     .split("\n");
   return lines.map((line) => JSON.parse(line));

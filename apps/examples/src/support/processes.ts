@@ -30,7 +30,7 @@ export interface Ended {
 
 export interface Programs {
   /** For the files of one test. */
-  readonly folder: string;
+  readonly directory: string;
   start(connectString: string, ...words: readonly string[]): StartedProgram;
 }
 
@@ -55,7 +55,7 @@ export function usePrograms(name: string): Programs {
   });
 
   return {
-    get folder() {
+    get directory() {
       return directory;
     },
     start(connectString, ...words) {

@@ -147,9 +147,9 @@ async function untilBothVoted(programs: Programs, connectString: string): Promis
 }
 
 /** As the files have it; by copies, since a process may be writing. */
-function balances({ folder }: Programs) {
-  for (const name of ["anna", "ben"]) copyFileSync(join(folder, `${name}.jsonl`), join(folder, `${name}.copy`));
-  using anna = new Account(join(folder, "anna.copy"), 0);
-  using ben = new Account(join(folder, "ben.copy"), 0);
+function balances({ directory }: Programs) {
+  for (const name of ["anna", "ben"]) copyFileSync(join(directory, `${name}.jsonl`), join(directory, `${name}.copy`));
+  using anna = new Account(join(directory, "anna.copy"), 0);
+  using ben = new Account(join(directory, "ben.copy"), 0);
   return { anna: anna.balance, ben: ben.balance, pending: [...anna.pending, ...ben.pending] };
 }

@@ -57,7 +57,7 @@ async function mock() {
 }
 
 function file(name: string, text: string): string {
-  const path = join(at.folder, name);
+  const path = join(at.directory, name);
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text);
   return path;
@@ -72,9 +72,9 @@ async function verify(variables: (endpoint: string) => Record<string, string>) {
   ]);
   const env = {
     ...Object.fromEntries([...inherited.map((name) => [name, undefined]), ...endpoints]),
-    ...{ HOME: at.folder, AWS_EC2_METADATA_DISABLED: "true", AWS_REGION: "eu-west-1", ...variables(endpoint) },
+    ...{ HOME: at.directory, AWS_EC2_METADATA_DISABLED: "true", AWS_REGION: "eu-west-1", ...variables(endpoint) },
   };
-  const command = new Process([process.execPath, MAIN, "verify", "s3://backups/zk/"], { cwd: at.folder, env });
+  const command = new Process([process.execPath, MAIN, "verify", "s3://backups/zk/"], { cwd: at.directory, env });
   await command.ended;
   expect(command.stderr).not.toContain("hidden");
   return { signers, problem: command.stderr };

@@ -14,7 +14,7 @@ import { Backed, type Control, openControl } from "./control.ts";
 import { restore, verify } from "./restore.ts";
 
 let work: string;
-let folder: string;
+let directory: string;
 let target: string;
 let engine: StorageEngine;
 let server: RunningServer;
@@ -25,15 +25,15 @@ let hasLeader: boolean;
 
 beforeEach(async () => {
   work = testDirectory();
-  folder = join(work, "data");
+  directory = join(work, "data");
   target = join(work, "backups/");
-  await mkdir(folder);
-  engine = await openLmdbEngine({ folder, tables: STATE_TABLES, segmentBytes: 1 << 20 });
+  await mkdir(directory);
+  engine = await openLmdbEngine({ directory, tables: STATE_TABLES, segmentBytes: 1 << 20 });
   server = await startServer(engine, { clientPort: 0, tickTimeMs: 500 });
   zk = await connect(`127.0.0.1:${server.address.port}`);
   hasLeader = true;
   control = await openControl(
-    folder,
+    directory,
     new Backed(engine, async (patienceMs) => (await server.commitConfirmed(patienceMs)) && hasLeader),
   );
 });
@@ -46,13 +46,13 @@ afterEach(async () => {
 
 function run(more: { incremental?: boolean; target?: string; keep?: number; compress?: boolean } = {}) {
   const signal = new AbortController().signal;
-  return backup({ folder, target, incremental: false, compress: false, keep: undefined, signal, ...more });
+  return backup({ directory, target, incremental: false, compress: false, keep: undefined, signal, ...more });
 }
 
 async function restored(into: string, until: { timeMs?: number } = {}) {
   const signal = new AbortController().signal;
   const request = { from: [target], clusterId: undefined, sid: undefined, storageEngine: undefined, signal };
-  return restore({ folder: join(work, into), until, ...request });
+  return restore({ directory: join(work, into), until, ...request });
 }
 
 describe("a backup of a running server", { timeout: 120_000 }, () => {
@@ -101,7 +101,7 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
   );
 
   it.skipIf(process.platform === "win32")("replaces nothing but a file", async () => {
-    const socket = join(folder, "control");
+    const socket = join(directory, "control");
     await expect(run({ target: socket })).rejects.toThrow("is not a regular file");
     expect((await stat(socket)).isSocket()).toBe(true);
   });

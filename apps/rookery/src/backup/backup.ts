@@ -22,7 +22,7 @@ import { openSource, type Source } from "./source.ts";
 
 export interface BackupRequest {
   /** The data directory. */
-  readonly folder: string;
+  readonly directory: string;
   /** A file, a directory, or `-` for standard output. */
   readonly target: string;
   readonly incremental: boolean;
@@ -46,27 +46,28 @@ export interface Outcome {
 export async function backup(request: BackupRequest): Promise<Outcome> {
   const outcome = await write(request);
   // The directory of a stopped server stays as it is.
-  if (outcome.problem === undefined && (await isServed(request.folder))) await recordBackup(request.folder);
+  if (outcome.problem === undefined && (await isServed(request.directory))) await recordBackup(request.directory);
   return outcome;
 }
 
 async function write(request: BackupRequest): Promise<Outcome> {
-  const { folder, target, incremental, fullEveryMs, compress, keep, encryptTo = [], signal } = request;
+  const { directory, target, incremental, fullEveryMs, compress, keep, encryptTo = [], signal } = request;
   checkTarget(target);
   if (fullEveryMs !== undefined && !incremental)
     throw new Refusal("--full-every requires --incremental: without it, every backup is a full backup.");
-  const toFolder = isDirectoryName(target);
-  if (!toFolder && (incremental || keep !== undefined)) {
+  const toDirectory = isDirectoryName(target);
+  if (!toDirectory && (incremental || keep !== undefined)) {
     throw new Refusal("--incremental and --keep require a backup directory as the target.");
   }
-  if (!toFolder && encryptTo.length > 0) {
+  if (!toDirectory && encryptTo.length > 0) {
     throw new Refusal(
       "--encrypt-to requires a backup directory or a bucket. For a single file: rookery backup - | age -r KEY > FILE",
     );
   }
-  if (target === "-") return toStandardOutput(folder, compress, signal);
+  if (target === "-") return toStandardOutput(directory, compress, signal);
   const progress = new Progress("backing up");
-  if (!toFolder) return toFile(folder, compress && !target.endsWith(".gz") ? `${target}.gz` : target, progress, signal);
+  if (!toDirectory)
+    return toFile(directory, compress && !target.endsWith(".gz") ? `${target}.gz` : target, progress, signal);
   const opened: Source[] = [];
   try {
     const run = await backUp(
@@ -74,7 +75,7 @@ async function write(request: BackupRequest): Promise<Outcome> {
       async (after) => {
         // A stopped server's directory can be opened once at a time.
         await opened.pop()?.close();
-        const source = await openSource(folder, after, signal);
+        const source = await openSource(directory, after, signal);
         opened.push(source);
         return source.bytes;
       },
@@ -105,8 +106,8 @@ function outcomeOf(run: Run, target: string, progress: Progress, online: boolean
   };
 }
 
-async function toFile(folder: string, path: string, progress: Progress, signal: AbortSignal): Promise<Outcome> {
-  const source = await openSource(folder, undefined, signal);
+async function toFile(directory: string, path: string, progress: Progress, signal: AbortSignal): Promise<Outcome> {
+  const source = await openSource(directory, undefined, signal);
   const check = new Check("The backup");
   try {
     const bytes = checked(source.bytes, check);
@@ -125,8 +126,8 @@ async function readAgain(draft: string): Promise<void> {
   for await (const _ of checked(partAt(draft).open(), check));
 }
 
-async function toStandardOutput(folder: string, compress: boolean, signal: AbortSignal): Promise<Outcome> {
-  const source = await openSource(folder, undefined, signal);
+async function toStandardOutput(directory: string, compress: boolean, signal: AbortSignal): Promise<Outcome> {
+  const source = await openSource(directory, undefined, signal);
   const check = new Check("The backup");
   try {
     const bytes = checked(source.bytes, check);

@@ -48,7 +48,7 @@ function addCopying(program: Command, done: (code: number) => void): void {
       await run(done, async (signal) => {
         const { incremental = false, compress = false, keep, encryptTo = [], fullEvery: fullEveryMs } = options;
         const how = { incremental, compress, keep, encryptTo, fullEveryMs };
-        const { line, problem } = await backup({ folder: server.folder, target, ...how, signal });
+        const { line, problem } = await backup({ directory: server.directory, target, ...how, signal });
         if (line !== "") say(line);
         if (problem !== undefined) throw new Refusal(problem);
       });
@@ -83,8 +83,8 @@ function addCopying(program: Command, done: (code: number) => void): void {
         await run(done, async (signal) => {
           const until = { zxid: options.toZxid, timeMs: options.toTime };
           const { ensemble: clusterId, identity } = options;
-          const { folder, sid, storageEngine } = server;
-          say(await restore({ folder, from, until, clusterId, sid, signal, storageEngine, keys: { identity } }));
+          const { directory, sid, storageEngine } = server;
+          say(await restore({ directory, from, until, clusterId, sid, signal, storageEngine, keys: { identity } }));
         });
       },
     );
@@ -103,9 +103,9 @@ function addCopying(program: Command, done: (code: number) => void): void {
       const server = await settingsToCreate(options);
       if (server === undefined) return done(INVALID_INVOCATION);
       await run(done, async (signal) => {
-        const { folder, sid, storageEngine } = server;
+        const { directory, sid, storageEngine } = server;
         const from = { dataDir, dataLogDir: options.logDir, until: options.until };
-        for (const line of await importData({ ...from, folder, sid, storageEngine, signal })) say(line);
+        for (const line of await importData({ ...from, directory, sid, storageEngine, signal })) say(line);
       });
     });
   placed(program.command("export"))
@@ -117,9 +117,9 @@ function addCopying(program: Command, done: (code: number) => void): void {
       const { exportData } = await import("./export.ts");
       const server = await settingsToRead(options);
       if (server === undefined) return done(INVALID_INVOCATION);
-      const { folder, logFolder } = server;
+      const { directory, logDirectory } = server;
       await run(done, async (signal) =>
-        say(await exportData({ folder, logFolder: options.logDir ?? logFolder, target, signal })),
+        say(await exportData({ directory, logDirectory: options.logDir ?? logDirectory, target, signal })),
       );
     });
   program

@@ -9,10 +9,10 @@ import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { backup } from "./backup.ts";
 import { askForBackup, askForSnapshot, Backed, openControl } from "./control.ts";
 
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
 });
 
 it("a server whose disk is full gives a backup at once, with all that was acknowledged", {
@@ -20,7 +20,7 @@ it("a server whose disk is full gives a backup at once, with all that was acknow
 }, async () => {
   const engine = openMemoryEngine({ tables: STATE_TABLES });
   const server = await startServer(engine, { clientPort: 0 });
-  const control = await openControl(folder, new Backed(engine, () => server.commitConfirmed()));
+  const control = await openControl(directory, new Backed(engine, () => server.commitConfirmed()));
   const zk = await connect(`127.0.0.1:${server.address.port}`);
   await zk.create("/in-the-state");
   const before = await asked();
@@ -31,8 +31,8 @@ it("a server whose disk is full gives a backup at once, with all that was acknow
   const restored = openMemoryEngine({ tables: STATE_TABLES });
   await restore(restored, [await asked()]);
   // An incremental backup needs the state. The command takes a full backup instead.
-  await expect(askForBackup(folder, (await verify(before)).end)).rejects.toMatchObject({ code: "TRIMMED" });
-  await expect(askForSnapshot(folder)).rejects.toThrow("the disk of the data is full");
+  await expect(askForBackup(directory, (await verify(before)).end)).rejects.toMatchObject({ code: "TRIMMED" });
+  await expect(askForSnapshot(directory)).rejects.toThrow("the disk of the data is full");
 
   engine.state.commit = commit;
   await zk.close();
@@ -48,7 +48,7 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
   async function serving(commit = async () => true) {
     const engine = openMemoryEngine({ tables: STATE_TABLES });
     const server = await startServer(engine, { clientPort: 0 });
-    const control = await openControl(folder, new Backed(engine, commit));
+    const control = await openControl(directory, new Backed(engine, commit));
     onTestFinished(async () => {
       await control.close();
       await server.stop();
@@ -64,7 +64,7 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
 
   it("says that the server was stopped", async () => {
     const { control } = await serving();
-    const bytes = (await askForBackup(folder, undefined)) as Readable;
+    const bytes = (await askForBackup(directory, undefined)) as Readable;
     const pieces = bytes[Symbol.asyncIterator]();
     await pieces.next();
     await control.close();
@@ -83,7 +83,7 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
       ++reads > 2 ? Promise.reject(new StorageError("CORRUPT", "the log is corrupt")) : read.apply(engine.log, how);
     await expect(
       (async () => {
-        for await (const _ of (await askForBackup(folder, end)) as Readable);
+        for await (const _ of (await askForBackup(directory, end)) as Readable);
       })(),
     ).rejects.toThrow("The server could not complete the transfer: the log is corrupt");
   });
@@ -91,7 +91,13 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
   it("ends when it is told to, also while it waits for the server", { timeout: 15_000 }, async () => {
     const stop = new AbortController();
     await serving(() => new Promise(() => stop.abort()));
-    const request = { folder, target: join(folder, "backups/"), incremental: false, compress: false, keep: undefined };
+    const request = {
+      directory,
+      target: join(directory, "backups/"),
+      incremental: false,
+      compress: false,
+      keep: undefined,
+    };
     await expect(backup({ ...request, signal: stop.signal })).rejects.toThrow("aborted");
   });
 
@@ -101,19 +107,19 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
     const hung = new Promise<void>((resolve) => onTestFinished(() => resolve()));
     let reads = 0;
     engine.log.read = (...how) => (++reads > 2 ? hung.then(() => read(...how)) : read(...how));
-    const bytes = (await askForBackup(folder, end, 1500)) as Readable;
+    const bytes = (await askForBackup(directory, end, 1500)) as Readable;
     await expect(bytes.toArray()).rejects.toThrow("does not respond");
   });
 
   it("is given up when the server hangs", async () => {
     await serving(() => new Promise(() => {}));
-    await expect(askForBackup(folder, undefined, 100)).rejects.toThrow("does not respond");
+    await expect(askForBackup(directory, undefined, 100)).rejects.toThrow("does not respond");
   });
 });
 
 async function asked(): Promise<Part> {
   const pieces: Buffer[] = [];
-  for await (const piece of (await askForBackup(folder, undefined)) ?? []) pieces.push(piece as Buffer);
+  for await (const piece of (await askForBackup(directory, undefined)) ?? []) pieces.push(piece as Buffer);
   return {
     name: "a backup",
     async *open() {

@@ -8,31 +8,31 @@ import { firstEpoch, readSnapshot, readZooKeeper, writeSnapshot, writeTree, zxid
 import { makeDirectory } from "@rookery/storage/internal";
 import { ownerOf } from "../engine.ts";
 import { askForSnapshot, type ForZooKeeper } from "./control.ts";
-import { syncFolder, writeNewFile } from "./new-file.ts";
+import { syncDirectory, writeNewFile } from "./new-file.ts";
 import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
 
 export interface ExportRequest {
   /** The data directory of a server, or ZooKeeper's own, as it was before somebody moved to Rookery. */
-  readonly folder: string;
-  /** ZooKeeper's dataLogDir, if `folder` is ZooKeeper's. */
-  readonly logFolder: string | undefined;
+  readonly directory: string;
+  /** ZooKeeper's dataLogDir, if `directory` is ZooKeeper's. */
+  readonly logDirectory: string | undefined;
   /** The directory to make. */
   readonly target: string;
   readonly signal?: AbortSignal;
 }
 
 /** Returns what was done, and before it a line for each snapshot of ZooKeeper's that was passed over. */
-export async function exportData({ folder, logFolder, target, signal }: ExportRequest): Promise<string> {
+export async function exportData({ directory, logDirectory, target, signal }: ExportRequest): Promise<string> {
   const version = join(target, "version-2");
   await makeDirectory(version, 0o750);
   if ((await readdir(version)).length > 0) throw new Refusal(`${version} is not empty: choose another directory.`);
   const progress = new Progress("exporting");
-  const isZooKeepers = ownerOf(folder) === undefined && existsSync(join(folder, "version-2"));
+  const isZooKeepers = ownerOf(directory) === undefined && existsSync(join(directory, "version-2"));
   const { bytes, zxid, epoch, warnings, close }: Exported = isZooKeepers
-    ? await fromZooKeeper(folder, logFolder)
-    : ((await askForSnapshot(folder, signal)) ?? (await fromStopped(folder)));
+    ? await fromZooKeeper(directory, logDirectory)
+    : ((await askForSnapshot(directory, signal)) ?? (await fromStopped(directory)));
   // A server that runs alone goes on at the snapshot's zxid, which stands in its name. An ensemble opens the next epoch.
   const first = firstEpoch(Math.max(epoch, Number(zxid >> 32n)), Date.now());
   try {
@@ -48,7 +48,7 @@ export async function exportData({ folder, logFolder, target, signal }: ExportRe
   }
   for (const name of ["acceptedEpoch", "currentEpoch"])
     await writeFile(join(version, name), `${first}`, { flush: true } as object);
-  await syncFolder(version);
+  await syncDirectory(version);
   const said =
     `Exported everything up to zxid 0x${zxid.toString(16)} to ${target} (${progress.end()}). ` +
     "Copy it to every server of the ZooKeeper ensemble, each with its own myid.";
@@ -59,8 +59,8 @@ interface Exported extends ForZooKeeper {
   readonly warnings?: readonly string[];
 }
 
-async function fromStopped(folder: string): Promise<ForZooKeeper> {
-  const engine = await readStopped(folder);
+async function fromStopped(directory: string): Promise<ForZooKeeper> {
+  const engine = await readStopped(directory);
   const snapshot = engine.state.snapshot();
   return {
     bytes: Readable.from(writeSnapshot(snapshot, { digest: false }), { objectMode: false }),

@@ -1,11 +1,11 @@
 /** `rookery import`: makes a data directory from the data of a stopped ZooKeeper server. */
 import { importTree, readZooKeeper, type ZooKeeperRange, zxidText } from "@rookery/backup";
-import { fillFolder } from "./new-directory.ts";
+import { fillDirectory } from "./new-directory.ts";
 import { Progress } from "./progress.ts";
 
 export interface ImportRequest extends ZooKeeperRange {
   /** The data directory to make. */
-  readonly folder: string;
+  readonly directory: string;
   readonly sid: number | undefined;
   readonly storageEngine?: string | undefined;
   readonly signal: AbortSignal;
@@ -13,13 +13,13 @@ export interface ImportRequest extends ZooKeeperRange {
 
 /** Returns lines that say what was done, and what was passed over. */
 export async function importData(request: ImportRequest): Promise<readonly string[]> {
-  const { folder, sid, storageEngine, signal, ...from } = request;
+  const { directory, sid, storageEngine, signal, ...from } = request;
   const reading = new Progress("reading", signal);
   const { tree, epoch, transactions, warnings } = await readZooKeeper(from, reading.add);
   reading.end();
   const writing = new Progress("writing", signal);
-  const position = await fillFolder(
-    folder,
+  const position = await fillDirectory(
+    directory,
     sid,
     (engine) => importTree(engine, tree, epoch, writing.add),
     storageEngine,
@@ -27,7 +27,7 @@ export async function importData(request: ImportRequest): Promise<readonly strin
   const sessions = tree.sessions.size === 0 ? "" : `, ${tree.sessions.size} open sessions`;
   return [
     ...warnings,
-    `Imported everything up to zxid ${zxidText(position)} (${transactions} transactions of the log${sessions}) into ${folder} ` +
+    `Imported everything up to zxid ${zxidText(position)} (${transactions} transactions of the log${sessions}) into ${directory} ` +
       `(${writing.end()}).`,
   ];
 }

@@ -10,26 +10,26 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { serve } from "../commands/serve.ts";
 import { openEngine } from "../engine.ts";
 import { cut } from "./log.ts";
-import { fillFolder } from "./new-directory.ts";
+import { fillDirectory } from "./new-directory.ts";
 import { writeNewFile } from "./new-file.ts";
 import { readStopped } from "./source.ts";
 
 const segmentBytes = 1 << 20;
 let work: string;
-let folder: string;
+let directory: string;
 let backup: { readonly name: string; open(): AsyncIterable<Uint8Array> };
 
 beforeEach(async () => {
   work = testDirectory();
-  folder = join(work, "data");
+  directory = join(work, "data");
   const first = join(work, "first");
   // A state that no server has ever touched is valid, too: it is at the start of its first epoch.
-  await fillFolder(first, 1, async (engine) => {
+  await fillDirectory(first, 1, async (engine) => {
     const installation = await engine.install({ index: 7, epoch: 2, counter: 6, chain: 5 });
     await installation.put([{ table: 3, key: Buffer.alloc(8, 1), value: Buffer.alloc(4, 1) }]);
     await installation.finish();
   });
-  const engine = await openLmdbEngine({ folder: first, tables: STATE_TABLES, segmentBytes });
+  const engine = await openLmdbEngine({ directory: first, tables: STATE_TABLES, segmentBytes });
   const pieces: Buffer[] = [];
   for await (const piece of takeFull(engine, 1)) pieces.push(piece);
   await engine.close();
@@ -37,11 +37,11 @@ beforeEach(async () => {
 });
 
 function restoreHere() {
-  return fillFolder(folder, undefined, (engine) => restore(engine, [backup]));
+  return fillDirectory(directory, undefined, (engine) => restore(engine, [backup]));
 }
 
 async function appliedIn(path: string): Promise<number> {
-  const engine = await openLmdbEngine({ folder: path, tables: STATE_TABLES, segmentBytes });
+  const engine = await openLmdbEngine({ directory: path, tables: STATE_TABLES, segmentBytes });
   try {
     return engine.state.applied.index;
   } finally {
@@ -55,31 +55,33 @@ describe("a restore", () => {
     // The file can be loaded anywhere, and this test's own engine does the work.
     Object.assign(globalThis, { engineOfTest: openLmdbEngine });
     await writeFile(file, "export const openEngine = (options) => globalThis.engineOfTest(options);\n");
-    await fillFolder(folder, 1, (engine) => restore(engine, [backup]), file);
-    expect(await readFile(join(folder, "engine"), "utf8")).toBe(`${file}\n`);
-    const engine = await readStopped(folder);
+    await fillDirectory(directory, 1, (engine) => restore(engine, [backup]), file);
+    expect(await readFile(join(directory, "engine"), "utf8")).toBe(`${file}\n`);
+    const engine = await readStopped(directory);
     expect(engine.state.applied.index).toBe(7);
     await engine.close();
-    await expect(openEngine(undefined, { folder, tables: STATE_TABLES })).rejects.toThrow(`Set storageEngine=${file}`);
+    await expect(openEngine(undefined, { folder: directory, tables: STATE_TABLES })).rejects.toThrow(
+      `Set storageEngine=${file}`,
+    );
   });
 
   it("that ended at any step is refused by a start, and done anew by the next restore", async () => {
     await restoreHere();
-    const whole = (await readdir(folder)).sort();
+    const whole = (await readdir(directory)).sort();
     expect(whole).toEqual(["log", "meta", "state.1"]);
     // A crash can leave some files moved up and others not.
     for (const moved of [["log"], whole]) {
-      await mkdir(join(folder, "unfinished"));
-      await writeFile(join(folder, "unfinished", "moved"), whole.join("\n"));
+      await mkdir(join(directory, "unfinished"));
+      await writeFile(join(directory, "unfinished", "moved"), whole.join("\n"));
       for (const name of whole)
-        if (!moved.includes(name)) await rename(join(folder, name), join(folder, "unfinished", name));
+        if (!moved.includes(name)) await rename(join(directory, name), join(directory, "unfinished", name));
       expect(
-        await serve({ flags: { dataDir: folder }, numberedFlags: {}, configPath: undefined, showConfig: false }),
+        await serve({ flags: { dataDir: directory }, numberedFlags: {}, configPath: undefined, showConfig: false }),
       ).toBe(3);
       await restoreHere();
-      expect((await readdir(folder)).sort()).toEqual(whole);
+      expect((await readdir(directory)).sort()).toEqual(whole);
     }
-    expect(await appliedIn(folder)).toBe(7);
+    expect(await appliedIn(directory)).toBe(7);
   });
 
   it("leaves an empty directory when the backup is corrupt, or the disk is full", async () => {
@@ -87,21 +89,23 @@ describe("a restore", () => {
       ...backup,
       open: () => Readable.from([Buffer.from("ROOKBAK1 and then nonsense that is long enough")]),
     };
-    await expect(fillFolder(folder, 1, (engine) => restore(engine, [damaged]))).rejects.toBeInstanceOf(BackupError);
-    expect(await readdir(folder)).toEqual([]);
+    await expect(fillDirectory(directory, 1, (engine) => restore(engine, [damaged]))).rejects.toBeInstanceOf(
+      BackupError,
+    );
+    expect(await readdir(directory)).toEqual([]);
     const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
-    await expect(fillFolder(folder, 1, () => Promise.reject(full))).rejects.toBe(full);
-    expect(await readdir(folder)).toEqual([]);
+    await expect(fillDirectory(directory, 1, () => Promise.reject(full))).rejects.toBe(full);
+    expect(await readdir(directory)).toEqual([]);
   });
 
   it("for a member of an ensemble writes its myid, so that a server starts from the directory", async () => {
-    const fill = (sid: number | undefined) => fillFolder(folder, sid, (engine) => restore(engine, [backup]));
+    const fill = (sid: number | undefined) => fillDirectory(directory, sid, (engine) => restore(engine, [backup]));
     await fill(2);
-    expect(await readFile(join(folder, "myid"), "utf8")).toBe("2\n");
-    for (const name of ["log", "meta", "state.1"]) await rm(join(folder, name), { recursive: true });
+    expect(await readFile(join(directory, "myid"), "utf8")).toBe("2\n");
+    for (const name of ["log", "meta", "state.1"]) await rm(join(directory, name), { recursive: true });
     await expect(fill(3)).rejects.toThrow(/myid contains 2, but --myid is 3/);
     await fill(undefined);
-    const engine = await openLmdbEngine({ folder, tables: STATE_TABLES, segmentBytes, sid: 2 });
+    const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, segmentBytes, sid: 2 });
     expect(engine.meta.sid).toBe(2);
     await engine.close();
   });
@@ -109,7 +113,7 @@ describe("a restore", () => {
   it("never touches data that is there", async () => {
     await restoreHere();
     await expect(restoreHere()).rejects.toThrow("is not empty: it contains log, meta, state.1");
-    const engine = await openLmdbEngine({ folder, tables: STATE_TABLES, segmentBytes });
+    const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, segmentBytes });
     await expect(restoreHere()).rejects.toMatchObject({ code: "LOCKED" });
     await engine.close();
   });
@@ -156,9 +160,9 @@ it("of two who write one file at the same time each writes a whole one", async (
 describe("a cut of the log", () => {
   it("that goes back behind the state changes nothing", async () => {
     await restoreHere();
-    await expect(cut(folder, 1n)).rejects.toThrow("it cannot be truncated");
-    await writeFile(join(folder, "kept"), "");
-    expect(await appliedIn(folder)).toBe(7);
-    await (await readStopped(folder)).close();
+    await expect(cut(directory, 1n)).rejects.toThrow("it cannot be truncated");
+    await writeFile(join(directory, "kept"), "");
+    expect(await appliedIn(directory)).toBe(7);
+    await (await readStopped(directory)).close();
   });
 });

@@ -9,10 +9,10 @@ import { STATE_TABLES } from "@rookery/server";
 import { sidOf } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { makeDirectory, replaceFile } from "@rookery/storage/internal";
-import { lockFolder } from "@rookery/storage-lmdb";
+import { lockDirectory } from "@rookery/storage-lmdb";
 import { DRAFT } from "../data-directory.ts";
 import { openEngine } from "../engine.ts";
-import { syncFolder } from "./new-file.ts";
+import { syncDirectory } from "./new-file.ts";
 import { Refusal } from "./refusal.ts";
 
 /** A file in the inner directory. It has the names of what is moved up, one per line. */
@@ -31,7 +31,7 @@ const HARMLESS = ["myid", "initialize", "lost+found", "lock", DRAFT];
  * @param make - Fills the engine, which is new.
  * @param storageEngine - The package that keeps the data. Undefined stands for the default one.
  */
-export async function fillFolder<T>(
+export async function fillDirectory<T>(
   directory: string,
   said: number | undefined,
   make: (engine: StorageEngine) => Promise<T>,
@@ -39,7 +39,7 @@ export async function fillFolder<T>(
 ): Promise<T> {
   await makeDirectory(directory, 0o750);
   // A running server or another restore may hold the lock.
-  const lock = await lockFolder(directory);
+  const lock = await lockDirectory(directory);
   try {
     const written = await idIn(directory);
     if (said !== undefined && written !== undefined && said !== written)
@@ -74,7 +74,7 @@ async function fill<T>(
   }
   await rm(draft, { recursive: true, force: true });
   await mkdir(draft, { mode: 0o750 });
-  await syncFolder(directory);
+  await syncDirectory(directory);
   let made: T;
   try {
     const engine = await openEngine(storageEngine, {
@@ -94,13 +94,13 @@ async function fill<T>(
   }
   const names = (await readdir(draft)).filter((name) => !HARMLESS.includes(name));
   await writeFile(join(draft, MOVED), names.join("\n"), { flush: true } as object);
-  await syncFolder(draft);
+  await syncDirectory(draft);
   for (const name of names) await rename(join(draft, name), join(directory, name));
-  await syncFolder(directory);
+  await syncDirectory(directory);
   // The last step. From here on this is a data directory like any other.
   await rm(draft, { recursive: true, force: true });
   await rm(join(directory, "initialize"), { force: true });
-  await syncFolder(directory);
+  await syncDirectory(directory);
   return made;
 }
 

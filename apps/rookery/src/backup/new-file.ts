@@ -40,7 +40,7 @@ export async function writeNewFile(
     await rm(draft, { force: true });
     throw error;
   }
-  await syncFolder(dirname(path));
+  await syncDirectory(dirname(path));
 }
 
 /** Whether this is a device, a pipe or a socket. /dev/stdout is a link, which may lead to an ordinary file. */
@@ -64,7 +64,7 @@ async function removeDeadDrafts(path: string, nowMs: number): Promise<void> {
   }
 }
 
-export async function syncFolder(path: string): Promise<void> {
+export async function syncDirectory(path: string): Promise<void> {
   if (process.platform === "win32") return;
   const directory = await open(path, "r");
   try {

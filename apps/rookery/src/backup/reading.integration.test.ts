@@ -43,13 +43,13 @@ async function consume(lines: AsyncIterable<unknown>): Promise<void> {
 
 const said: string[] = [];
 
-const COMMANDS: { readonly [name: string]: (folder: string) => Promise<unknown> } = {
+const COMMANDS: { readonly [name: string]: (directory: string) => Promise<unknown> } = {
   state: (source) =>
     state({ source, path: "/", json: false, largest: undefined, depth: 1, say: (line) => said.push(line) }),
-  log: (folder) =>
+  log: (directory) =>
     consume(
       log(
-        folder,
+        directory,
         {
           path: undefined,
           session: undefined,
@@ -61,23 +61,23 @@ const COMMANDS: { readonly [name: string]: (folder: string) => Promise<unknown> 
         false,
       ),
     ),
-  verify: (folder) => verify(folder, (line) => said.push(line)),
-  export: (folder) => exportData({ folder, logFolder: undefined, target: join(work, "exported") }),
-  backup: async (folder) => {
-    const { bytes, close } = await openSource(folder, undefined);
+  verify: (directory) => verify(directory, (line) => said.push(line)),
+  export: (directory) => exportData({ directory, logDirectory: undefined, target: join(work, "exported") }),
+  backup: async (directory) => {
+    const { bytes, close } = await openSource(directory, undefined);
     await consume(bytes);
     await close();
   },
 };
 
 /** A server alone in its ensemble, to which clients have added another one. The rest of its life is in the log alone. */
-async function reconfigured(folder: string): Promise<void> {
+async function reconfigured(directory: string): Promise<void> {
   const { ports, release } = await reservePorts(3);
   onTestFinished(release);
   const [peerPort = 0, otherPort = 0, clientPort = 0] = ports;
   const member = (sid: number, port: number) =>
     ({ sid, host: "127.0.0.1", peerPort: port, electionPort: port, weight: 1, group: 0 }) as const;
-  const engine = await openLmdbEngine({ folder, tables: STATE_TABLES, sid: 1, segmentBytes: 65_536 });
+  const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, sid: 1, segmentBytes: 65_536 });
   running = await startServer(engine, {
     clientPort,
     tickTimeMs: 500,
@@ -96,7 +96,7 @@ async function reconfigured(folder: string): Promise<void> {
   await zk.reconfigure({ joining: `server.2=127.0.0.1:${otherPort}:${otherPort}:observer;127.0.0.1:1` });
   await zk.create("/after");
   // As if the machine had died now.
-  await cp(folder, join(work, "copy"), { recursive: true, filter: async (path) => !(await lstat(path)).isSocket() });
+  await cp(directory, join(work, "copy"), { recursive: true, filter: async (path) => !(await lstat(path)).isSocket() });
   await zk.close();
   await running.stop();
   running = undefined;
@@ -105,15 +105,15 @@ async function reconfigured(folder: string): Promise<void> {
 // kills mutation: replay-membership
 it("a directory that ended just behind a reconfig stays as it is, and is read with the new members", async () => {
   await reconfigured(join(work, "data"));
-  for (const folder of [join(work, "copy"), join(work, "data")]) {
-    const before = await contents(folder);
+  for (const directory of [join(work, "copy"), join(work, "data")]) {
+    const before = await contents(directory);
     for (const [name, command] of Object.entries(COMMANDS)) {
-      await command(folder);
-      expect(await contents(folder), name).toEqual(before);
+      await command(directory);
+      expect(await contents(directory), name).toEqual(before);
       await rm(join(work, "exported"), { recursive: true, force: true });
     }
     expect(said.splice(0).join()).toContain("/after ");
-    await using engine = await readStopped(folder);
+    await using engine = await readStopped(directory);
     const members = engine.state.get(STATE_TABLES.indexOf("meta"), Buffer.from("members"));
     expect(Buffer.from(members ?? []).toString("latin1")).toContain("server.2=");
   }

@@ -36,7 +36,7 @@ describe("the admin command restore", { timeout: 60_000 }, () => {
     expect((await zk.get("/kept")).data?.toString()).toBe("as it was");
     expect(await zk.exists("/later")).toBeUndefined();
     expect((await zk.create("/next")).stat?.czxid).toBeGreaterThan(last.stat?.czxid as bigint);
-    expect(existsSync(join(at.folder, "data/snapshots", `snapshot.${last.stat?.czxid.toString(16)}`))).toBe(true);
+    expect(existsSync(join(at.directory, "data/snapshots", `snapshot.${last.stat?.czxid.toString(16)}`))).toBe(true);
     expect(problems()).toContain("this snapshot has what was there before");
 
     // The new data is on the disk like any other.
@@ -47,6 +47,6 @@ describe("the admin command restore", { timeout: 60_000 }, () => {
     const reader = await connect(`127.0.0.1:${again.port}`);
     expect([...(await reader.getChildren("/")).children].sort()).toEqual(["kept", "next", "zookeeper"]);
     await reader.close();
-    expect(readdirSync(join(at.folder, "data/snapshots")).length).toBe(2);
+    expect(readdirSync(join(at.directory, "data/snapshots")).length).toBe(2);
   });
 });

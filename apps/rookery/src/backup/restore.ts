@@ -17,14 +17,14 @@ import { STATE_TABLES } from "@rookery/server";
 import { KEY_BYTES_MAX } from "@rookery/storage";
 import { ownerOf } from "../engine.ts";
 import { isBucket, isDirectoryName, type Keys, partAt, storeAt } from "./location.ts";
-import { fillFolder } from "./new-directory.ts";
+import { fillDirectory } from "./new-directory.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
 
 export interface RestoreRequest {
   /** The data directory to make. */
-  readonly folder: string;
+  readonly directory: string;
   /** Files in order, or one directory of backups. */
   readonly from: readonly string[];
   readonly until: Until;
@@ -39,11 +39,11 @@ export interface RestoreRequest {
 
 /** Returns one line that says what was done. */
 export async function restore(request: RestoreRequest): Promise<string> {
-  const { folder, from, until, clusterId, sid, signal, storageEngine, keys } = request;
+  const { directory, from, until, clusterId, sid, signal, storageEngine, keys } = request;
   const progress = new Progress("restoring", signal);
   const fill = (parts: readonly Part[]) =>
-    fillFolder(
-      folder,
+    fillDirectory(
+      directory,
       sid,
       async (engine) => {
         const restored = await restoreInto(engine, parts, until, progress.add);
@@ -53,13 +53,13 @@ export async function restore(request: RestoreRequest): Promise<string> {
       storageEngine,
     );
   const [first = ""] = from;
-  const isOneFolder = from.length === 1 && isDirectoryName(first);
-  if (!isOneFolder && clusterId !== undefined) throw new Refusal("--ensemble requires a backup directory.");
-  const { position, rows, entries } = isOneFolder
+  const isOneDirectory = from.length === 1 && isDirectoryName(first);
+  if (!isOneDirectory && clusterId !== undefined) throw new Refusal("--ensemble requires a backup directory.");
+  const { position, rows, entries } = isOneDirectory
     ? await restoreFromDirectory(new BackupDirectory(await storeAt(first, keys, signal)), fill, until, clusterId)
     : await fill(from.map((path) => partAt(path, keys, signal)));
   const changes = entries === 0 ? "" : ` and ${entries} ${entries === 1 ? "change" : "changes"}`;
-  return `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${folder} (${progress.end()}).`;
+  return `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${directory} (${progress.end()}).`;
 }
 
 function notReached(parts: readonly Part[]): string {
@@ -129,9 +129,9 @@ async function verifyFile(path: string, keys: Keys): Promise<string> {
 }
 
 /** Reads every record of the state and every entry of the log. */
-async function verifyData(folder: string): Promise<string> {
+async function verifyData(directory: string): Promise<string> {
   const progress = new Progress("reading");
-  const engine = await readStopped(folder);
+  const engine = await readStopped(directory);
   try {
     let rows = 0;
     for (let table = 0; table < STATE_TABLES.length; table++) {
@@ -148,7 +148,7 @@ async function verifyData(folder: string): Promise<string> {
       for (const { payload } of read) progress.add(payload.length);
     }
     progress.end();
-    return `${folder}: intact; ${rows} records and ${entries} log entries, up to zxid ${zxidText(log.last)}`;
+    return `${directory}: intact; ${rows} records and ${entries} log entries, up to zxid ${zxidText(log.last)}`;
   } finally {
     await engine.close();
   }

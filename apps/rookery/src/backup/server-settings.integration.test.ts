@@ -8,8 +8,8 @@ import { createZnode, freePorts, readZnode, useRookery } from "../../test/proces
 const ENGINE = new URL("../../../../packages/storage-lmdb/dist/index.js", import.meta.url);
 const GOLDEN = fileURLToPath(new URL("../../../../packages/zookeeper-files/test/golden", import.meta.url));
 const at = useRookery();
-const write = (name: string, text: string) => writeFileSync(join(at.folder, name), text);
-const read = (name: string) => readFileSync(join(at.folder, name), "utf8");
+const write = (name: string, text: string) => writeFileSync(join(at.directory, name), text);
+const read = (name: string) => readFileSync(join(at.directory, name), "utf8");
 
 it("a server reports its last backup, and starts from a restore with its settings", { timeout: 120_000 }, async () => {
   const base = await freePorts();
@@ -33,7 +33,7 @@ it("a server reports its last backup, and starts from a restore with its setting
   await expect.poll(lastBackup).toBeGreaterThanOrEqual(beganSeconds);
   first.child.kill();
   await first.ended;
-  rmSync(join(at.folder, "data"), { recursive: true });
+  rmSync(join(at.directory, "data"), { recursive: true });
   expect(at.run("restore", "backups/", "--data-dir=data", variables).code).toBe(0);
   await at.start(variables);
   expect(await readZnode(base, "/orders")).toBe("first");

@@ -13,17 +13,17 @@ export interface ServerFlags {
 
 export interface ServerSettings {
   /** The data directory, as an absolute path. */
-  readonly folder: string;
-  readonly logFolder?: string | undefined;
+  readonly directory: string;
+  readonly logDirectory?: string | undefined;
   readonly storageEngine?: string | undefined;
   readonly sid?: number | undefined;
 }
 
 /** For a data directory that exists, and so knows its engine and id. Undefined if the settings cannot be used; the reason was printed then. */
 export async function settingsToRead({ config, dataDir }: ServerFlags): Promise<ServerSettings | undefined> {
-  if (dataDir !== undefined) return { folder: resolve(dataDir) };
+  if (dataDir !== undefined) return { directory: resolve(dataDir) };
   const read = await configurationOf({ flags: {}, numberedFlags: {}, configPath: config, isMyidOptional: true });
-  return read && { folder: resolve(read.values.dataDir ?? DEFAULT_DATA_DIR), logFolder: read.values.dataLogDir };
+  return read && { directory: resolve(read.values.dataDir ?? DEFAULT_DATA_DIR), logDirectory: read.values.dataLogDir };
 }
 
 /** For a new data directory, from which `serve` must start with the same settings. Undefined as in {@link settingsToRead}. */
@@ -39,6 +39,6 @@ export async function settingsToCreate(given: ServerFlags): Promise<ServerSettin
   const read = await configurationOf({ flags, numberedFlags: {}, configPath: config, isMyidOptional });
   if (read === undefined) return undefined;
   const { values } = read;
-  const folder = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
-  return { folder, storageEngine: values.storageEngine, sid: myid ?? values.myid };
+  const directory = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
+  return { directory, storageEngine: values.storageEngine, sid: myid ?? values.myid };
 }

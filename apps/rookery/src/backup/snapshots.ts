@@ -15,7 +15,7 @@ import { writeNewFile } from "./new-file.ts";
 import { sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 
-const FOLDER = "snapshots";
+const DIRECTORY = "snapshots";
 /** How many snapshots are kept. ZooKeeper keeps at least as many. */
 const KEPT = 3;
 /** How many bytes are written between two checks of the free disk space. */
@@ -29,10 +29,10 @@ export interface Snapshot {
 }
 
 /** Writes the state as it is now, and removes all but the newest three snapshots. */
-export function takeSnapshot(dataFolder: string, backed: Backed): Promise<Snapshot> {
+export function takeSnapshot(dataDirectory: string, backed: Backed): Promise<Snapshot> {
   return backed.give(async ({ engine, full }) => {
     if (full !== undefined) throw full;
-    return writeState(dataFolder, engine);
+    return writeState(dataDirectory, engine);
   });
 }
 
@@ -40,20 +40,20 @@ export function takeSnapshot(dataFolder: string, backed: Backed): Promise<Snapsh
  * Writes the state of an engine that nobody else backs up concurrently.
  * @throws {@link Refusal} if there is not enough disk space. Older snapshots then stay, unless they had to free space for this one.
  */
-export async function writeState(dataFolder: string, engine: StorageEngine): Promise<Snapshot> {
-  const folder = join(dataFolder, FOLDER);
-  await makeDirectory(folder, 0o750);
-  await removeDrafts(folder);
-  const others = await makeRoom(folder);
+export async function writeState(dataDirectory: string, engine: StorageEngine): Promise<Snapshot> {
+  const directory = join(dataDirectory, DIRECTORY);
+  await makeDirectory(directory, 0o750);
+  await removeDrafts(directory);
+  const others = await pruneSnapshots(directory);
   const snapshot = engine.state.snapshot({ onExpired: () => {} });
   const zxid = zxidOf(snapshot.applied);
-  const path = join(folder, `snapshot.${zxid.toString(16)}`);
+  const path = join(directory, `snapshot.${zxid.toString(16)}`);
   try {
-    await writeNewFile(path, whileSpaceLasts(folder, others, writeSnapshot(snapshot)), async () => {});
+    await writeNewFile(path, whileSpaceLasts(directory, others, writeSnapshot(snapshot)), async () => {});
   } finally {
     snapshot.close();
   }
-  const copies = await copiesIn(folder);
+  const copies = await copiesIn(directory);
   for (const old of copies.slice(0, -KEPT)) await rm(old.path, { force: true });
   return { path, zxid, bytes: (await stat(path)).size };
 }
@@ -63,15 +63,15 @@ export async function writeState(dataFolder: string, engine: StorageEngine): Pro
  * else is on that disk.
  * @returns Ends this.
  */
-export function watchCopies(dataFolder: string, engine: Pick<StorageEngine, "space">, logger: Logger): () => void {
-  const folder = join(dataFolder, FOLDER);
+export function watchCopies(dataDirectory: string, engine: Pick<StorageEngine, "space">, logger: Logger): () => void {
+  const directory = join(dataDirectory, DIRECTORY);
   let looking = false;
   const look = async () => {
-    const copies = await copiesIn(folder);
+    const copies = await copiesIn(directory);
     const [oldest] = copies;
     if (oldest === undefined) return;
-    const isShort = engine.space !== "ok" && (await stat(folder)).dev === (await stat(dataFolder)).dev;
-    if (!isShort && totalOf(copies) <= (await freeIn(folder))) return;
+    const isShort = engine.space !== "ok" && (await stat(directory)).dev === (await stat(dataDirectory)).dev;
+    if (!isShort && totalOf(copies) <= (await freeIn(directory))) return;
     await rm(oldest.path, { force: true });
     logger.warn(
       { code: "SAVED_SNAPSHOT_REMOVED", removed: oldest.path, bytes: oldest.bytes },
@@ -84,7 +84,7 @@ export function watchCopies(dataFolder: string, engine: Pick<StorageEngine, "spa
     look()
       .catch((error: Error) =>
         logger.warn(
-          { code: "SAVED_SNAPSHOTS_UNREADABLE", folder, error: error.message },
+          { code: "SAVED_SNAPSHOTS_UNREADABLE", folder: directory, error: error.message },
           "cannot check the snapshots directory",
         ),
       )
@@ -100,17 +100,17 @@ export function watchCopies(dataFolder: string, engine: Pick<StorageEngine, "spa
  * Removes old snapshots, as many as the next one needs. It will be about as large as the last one.
  * @returns Bytes of the snapshots that are left.
  */
-async function makeRoom(folder: string): Promise<number> {
-  const copies = await copiesIn(folder);
+async function pruneSnapshots(directory: string): Promise<number> {
+  const copies = await copiesIn(directory);
   const size = copies.at(-1)?.bytes ?? 0;
-  const free = await freeIn(folder);
+  const free = await freeIn(directory);
   let taken = totalOf(copies);
   const all = free + taken;
   const gone: Snapshot[] = [];
   // What is free afterwards must be at least as much as what all copies then take.
   while (2 * (taken + size) > all) {
     const oldest = copies[gone.length];
-    if (oldest === undefined) throw noSpace(folder, size);
+    if (oldest === undefined) throw noSpace(directory, size);
     gone.push(oldest);
     taken -= oldest.bytes;
   }
@@ -120,7 +120,7 @@ async function makeRoom(folder: string): Promise<number> {
 
 /** Yields the pieces of a new snapshot as long as there is disk space for them. */
 async function* whileSpaceLasts(
-  folder: string,
+  directory: string,
   others: number,
   pieces: AsyncIterable<Buffer>,
 ): AsyncGenerator<Buffer, void> {
@@ -128,7 +128,7 @@ async function* whileSpaceLasts(
   let lookAt = 0;
   for await (const piece of pieces) {
     if (written >= lookAt) {
-      if (others + written > (await freeIn(folder))) throw noSpace(folder, written);
+      if (others + written > (await freeIn(directory))) throw noSpace(directory, written);
       lookAt = written + LOOK_BYTES;
     }
     written += piece.length;
@@ -137,20 +137,21 @@ async function* whileSpaceLasts(
 }
 
 /** Snapshots that a server was writing when it died. No other process writes to this directory. */
-async function removeDrafts(folder: string): Promise<void> {
-  for (const name of await readdir(folder)) if (name.endsWith(".part")) await rm(join(folder, name), { force: true });
+async function removeDrafts(directory: string): Promise<void> {
+  for (const name of await readdir(directory))
+    if (name.endsWith(".part")) await rm(join(directory, name), { force: true });
 }
 
 /** The snapshots in the directory, the oldest first. */
-async function copiesIn(folder: string): Promise<Snapshot[]> {
-  const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
+async function copiesIn(directory: string): Promise<Snapshot[]> {
+  const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return [];
     throw error;
   });
   const found: Snapshot[] = [];
   for (const name of names) {
     const [, zxid] = /^snapshot\.([0-9a-f]{1,16})$/.exec(name) ?? [];
-    const path = join(folder, name);
+    const path = join(directory, name);
     const facts = zxid === undefined ? undefined : await stat(path).catch(() => undefined);
     if (facts !== undefined) found.push({ path, zxid: BigInt(`0x${zxid}`), bytes: facts.size });
   }
@@ -161,13 +162,13 @@ function totalOf(copies: readonly Snapshot[]): number {
   return copies.reduce((bytes, copy) => bytes + copy.bytes, 0);
 }
 
-async function freeIn(folder: string): Promise<number> {
-  const { bavail, bsize } = await statfs(folder);
+async function freeIn(directory: string): Promise<number> {
+  const { bavail, bsize } = await statfs(directory);
   return bavail * bsize;
 }
 
-function noSpace(folder: string, bytes: number): Refusal {
+function noSpace(directory: string, bytes: number): Refusal {
   return new Refusal(
-    `Not enough disk space in ${folder} for a snapshot of more than ${sizeText(bytes)}: snapshots may use at most half of the free space. Back up to another disk with rookery backup.`,
+    `Not enough disk space in ${directory} for a snapshot of more than ${sizeText(bytes)}: snapshots may use at most half of the free space. Back up to another disk with rookery backup.`,
   );
 }

@@ -17,13 +17,13 @@ export interface Source {
 
 /** @param after - Where an earlier backup ends. The source then gives only what came since. */
 export async function openSource(
-  folder: string,
+  directory: string,
   after: LogPosition | undefined,
   signal?: AbortSignal,
 ): Promise<Source> {
-  const bytes = await askForBackup(folder, after, undefined, signal);
+  const bytes = await askForBackup(directory, after, undefined, signal);
   if (bytes !== undefined) return { bytes, online: true, close: async () => void bytes.destroy() };
-  const engine = await readStopped(folder);
+  const engine = await readStopped(directory);
   const now = Date.now();
   const isAlone = await isAloneIn(engine);
   const pieces =
@@ -35,16 +35,18 @@ export async function openSource(
  * Opens the data directory of a stopped server for reading. Nothing is written there: what the log holds beyond the state is applied in memory.
  * In an ensemble, that is only what is known here to be committed.
  */
-export async function readStopped(folder: string): Promise<StorageEngine> {
-  const owner = ownerOf(folder);
+export async function readStopped(directory: string): Promise<StorageEngine> {
+  const owner = ownerOf(directory);
   if (owner === undefined) {
-    throw new Refusal(`${folder} is not a server's data directory. Specify one with --data-dir or --config.`);
+    throw new Refusal(`${directory} is not a server's data directory. Specify one with --data-dir or --config.`);
   }
   const inUse = (why = "") =>
-    new Refusal(`${folder} is in use: the server is still starting, or this command requires a stopped server.${why}`);
+    new Refusal(
+      `${directory} is in use: the server is still starting, or this command requires a stopped server.${why}`,
+    );
   // Not every engine that reads a directory can report it.
-  if (await isServed(folder)) throw inUse();
-  const engine = await readEngine(owner, { folder, tables: STATE_TABLES }).catch((error) => {
+  if (await isServed(directory)) throw inUse();
+  const engine = await readEngine(owner, { folder: directory, tables: STATE_TABLES }).catch((error) => {
     throw (error as { readonly code?: string }).code === "LOCKED" ? inUse(` (${error.message})`) : error;
   });
   try {

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { formatConfiguration } from "@rookery/config";
 import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
-import { prepareFolder, TAKEOVER } from "../data-directory.ts";
+import { prepareDirectory, TAKEOVER } from "../data-directory.ts";
 import { complain } from "../errors.ts";
 import { INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import { configurationOf, type SettingsRequest } from "../read-settings.ts";
@@ -29,7 +29,7 @@ export async function serve(request: ServeRequest): Promise<number> {
   if (configuration.values.rotatedLogFile !== undefined) keepRotating(configuration.values.rotatedLogFile);
   announce(configuration, logger);
   const directory = resolve(configuration.values.dataDir ?? DEFAULT_DATA_DIR);
-  const obstacle = await prepareFolder(
+  const obstacle = await prepareDirectory(
     directory,
     configuration.values["datadir.autocreate"] ?? true,
     configuration.file !== undefined,

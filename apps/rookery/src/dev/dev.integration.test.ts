@@ -27,7 +27,7 @@ describe("rookery dev", { timeout: 120_000 }, () => {
     ensemble.child.kill("SIGINT");
     await ensemble.said("server 1 has stopped");
     expect(await ensemble.ended).toEqual({ code: 0, signal: null });
-    expect(readdirSync(join(at.folder, "rookery-dev"))).toEqual(["server-1"]);
+    expect(readdirSync(join(at.directory, "rookery-dev"))).toEqual(["server-1"]);
   });
 
   it("tells of a server that dies, and ends with 1 when none is left", async () => {
@@ -59,11 +59,11 @@ describe("rookery dev", { timeout: 120_000 }, () => {
     other.close();
     expect(code).toBe(1);
     expect(problem).toMatch(new RegExp(`Port ${port} on 127\\.0\\.0\\.1 is in use, .* rookery dev --client-port \\d+`));
-    expect(readdirSync(at.folder)).toEqual([]);
+    expect(readdirSync(at.directory)).toEqual([]);
   });
 
   it("does not take over the data of an ensemble of another size", async () => {
-    mkdirSync(join(at.folder, "rookery-dev", "server-1"), { recursive: true });
+    mkdirSync(join(at.directory, "rookery-dev", "server-1"), { recursive: true });
     expect(run("dev", `--client-port=${await freePorts()}`)).toMatchObject({
       code: 2,
       problem: expect.stringContaining("Use --servers 1, --fresh to start over"),

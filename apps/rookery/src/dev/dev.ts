@@ -50,7 +50,7 @@ export async function dev(request: DevRequest): Promise<number> {
     complain(`Port ${taken.join(", ")} on 127.0.0.1 is in use, perhaps by another ensemble.${hint}`);
     return FAILED;
   }
-  const obstacle = await prepareFolders(request);
+  const obstacle = await prepareDirectories(request);
   if (obstacle !== undefined) {
     complain(obstacle);
     return INVALID_INVOCATION;
@@ -68,7 +68,7 @@ function sidsOf({ servers }: DevRequest): readonly number[] {
   return Array.from({ length: servers }, (_, at) => at + 1);
 }
 
-function folderOf({ dataDir }: DevRequest, sid: number): string {
+function directoryOf({ dataDir }: DevRequest, sid: number): string {
   return join(resolve(dataDir), `server-${sid}`);
 }
 
@@ -78,7 +78,11 @@ function folderOf({ dataDir }: DevRequest, sid: number): string {
  */
 export function flagsOf(request: DevRequest, sid: number): readonly string[] {
   const { client } = portsOf(request, sid);
-  const place = [`--data-dir=${folderOf(request, sid)}`, `--client-port=${client}`, "--client-port-address=127.0.0.1"];
+  const place = [
+    `--data-dir=${directoryOf(request, sid)}`,
+    `--client-port=${client}`,
+    "--client-port-address=127.0.0.1",
+  ];
   const admin = client + ADMIN_PORT_AWAY;
   const settings = [`--admin-server-port=${admin > 65_535 ? 0 : admin}`, ...request.settings];
   if (request.servers === 1) return [...settings, ...place];
@@ -129,7 +133,7 @@ async function isFree(port: number): Promise<boolean> {
 }
 
 /** Why the servers cannot use their directories. Undefined if they can. */
-async function prepareFolders(request: DevRequest): Promise<string | undefined> {
+async function prepareDirectories(request: DevRequest): Promise<string | undefined> {
   const { dataDir, servers, fresh } = request;
   try {
     await makeDirectory(dataDir);

@@ -6,7 +6,7 @@ import { basename, dirname, join } from "node:path";
 import type { ConfigurationInput } from "@rookery/config";
 import { dynamicFileOf, staticTextOf } from "@rookery/config/internal";
 import type { Logger, RunningServer } from "@rookery/server";
-import { syncFolder } from "../backup/new-file.ts";
+import { syncDirectory } from "../backup/new-file.ts";
 import { readIfThere } from "../read-settings.ts";
 
 const POLL_MS = 100;
@@ -72,5 +72,5 @@ async function replace(path: string, bytes: Buffer, model: string): Promise<void
   } finally {
     await rm(draft, { force: true });
   }
-  await syncFolder(dirname(path));
+  await syncDirectory(dirname(path));
 }

@@ -8,7 +8,7 @@ const at = useRookery();
 
 it("a reconfig is written to the files, and the server starts from them", { timeout: 120_000 }, async () => {
   const base = await freePorts();
-  const path = join(at.folder, "zoo.cfg");
+  const path = join(at.directory, "zoo.cfg");
   const own = `server.1=127.0.0.1:${base + 1}:${base + 2}:participant;127.0.0.1:${base}\n`;
   const added = `server.2=127.0.0.1:${base + 4}:${base + 5}:observer;127.0.0.1:${base + 3}`;
   const original = `dataDir=data\nmyid=1\nreconfigEnabled=true\nstandaloneEnabled=false\nskipACL=yes\nforceSync=no\n${own}`;

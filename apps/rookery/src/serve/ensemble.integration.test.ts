@@ -65,8 +65,8 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     expect(await alone.ended).toEqual({ code: 0, signal: null });
     // The operator says that these servers are new and may join.
     for (const sid of [2, 3]) {
-      mkdirSync(join(at.folder, `${sid}`));
-      writeFileSync(join(at.folder, `${sid}`, "initialize"), "");
+      mkdirSync(join(at.directory, `${sid}`));
+      writeFileSync(join(at.directory, `${sid}`, "initialize"), "");
     }
     const servers = await startThree(flags);
     await leaderOf(servers);
@@ -88,12 +88,12 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
   it("deletes the file by which an empty server was vouched for, once it serves", async () => {
     const flags = await threeOf();
     for (const sid of [1, 2, 3]) {
-      mkdirSync(join(at.folder, `${sid}`));
-      writeFileSync(join(at.folder, `${sid}`, "initialize"), "");
+      mkdirSync(join(at.directory, `${sid}`));
+      writeFileSync(join(at.directory, `${sid}`, "initialize"), "");
     }
     await leaderOf(await startThree(flags));
     // The file is removed in the background, perhaps a moment after the server says who leads.
-    for (const sid of [1, 2, 3]) await until(async () => !existsSync(join(at.folder, `${sid}`, "initialize")));
+    for (const sid of [1, 2, 3]) await until(async () => !existsSync(join(at.directory, `${sid}`, "initialize")));
   });
 
   it("ends with 1 and says what to do when the port for the others is taken", async () => {

@@ -10,12 +10,12 @@ import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 
-let folder: string;
+let directory: string;
 const servers = new Map<number, RunningServer>();
 const engines = new Map<number, StorageEngine>();
 
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
 });
 
 afterEach(async () => {
@@ -29,7 +29,7 @@ async function start(
   options?: Partial<LmdbEngineOptions>,
 ): Promise<void> {
   const engine = await openLmdbEngine({
-    folder: join(folder, `${sid}`),
+    folder: join(directory, `${sid}`),
     tables: STATE_TABLES,
     sid,
     segmentBytes: 65_536,
@@ -95,8 +95,8 @@ it("a server whose state is corrupt takes it from another one, and keeps its log
     const { last, firstIndex } = (engines.get(sid) as StorageEngine).log;
     expect(firstIndex).toBeGreaterThan(3);
     await (servers.get(sid) as RunningServer).stop();
-    const [state = ""] = (await readdir(join(folder, `${sid}`))).filter((name) => name.startsWith("state"));
-    await flip(join(folder, `${sid}`, state, "data.mdb"), `0000000${value}`);
+    const [state = ""] = (await readdir(join(directory, `${sid}`))).filter((name) => name.startsWith("state"));
+    await flip(join(directory, `${sid}`, state, "data.mdb"), `0000000${value}`);
     // The second time, others write meanwhile.
     if (at === 1) await client.create("/later", "x");
 
@@ -115,7 +115,7 @@ it("a server whose state is corrupt takes it from another one, and keeps its log
     await there.close();
   }
   await client.close();
-  expect((await readdir(join(folder, `${sid}`))).filter((name) => name.startsWith("state"))).toHaveLength(1);
+  expect((await readdir(join(directory, `${sid}`))).filter((name) => name.startsWith("state"))).toHaveLength(1);
 });
 
 it("a follower that has discarded its state comes back although the leader is gone", { timeout: 60_000 }, async () => {
@@ -136,7 +136,7 @@ it("a follower that has discarded its state comes back although the leader is go
   await Promise.all(others.map((other) => start(other, members)));
   await Promise.all(others.map((other) => server(other).serving));
 
-  const own = join(folder, `${sid}`);
+  const own = join(directory, `${sid}`);
   const diskBytes = bytesIn(own) + 3 * 2 ** 20;
   const small = { lowBytes: 2 ** 20, files: { ...realFiles, freeBytes: async () => diskBytes - bytesIn(own) } };
   await start(sid, members, small);

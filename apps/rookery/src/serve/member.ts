@@ -45,7 +45,7 @@ export async function serveMember(
   onStarted?: Surroundings["onStarted"],
 ): Promise<number> {
   const { values, ensemble } = configuration;
-  const folder = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
+  const directory = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
   const options = toOptions(values);
   const { sasl, peers, providers } = configuration.logins;
   let authenticationProviders: readonly AuthenticationProvider[];
@@ -66,7 +66,7 @@ export async function serveMember(
     authenticationProviders,
     x509Acls,
   };
-  const vouched = existsSync(join(folder, VOUCHED_FILE));
+  const vouched = existsSync(join(directory, VOUCHED_FILE));
   const own = ensemble === undefined ? undefined : { ...ensemble, vouched, sasl: peers };
   let audit: AuditSink | undefined;
   try {
@@ -91,7 +91,7 @@ export async function serveMember(
     // A server whose data is replaced stops, and starts again in the same process.
     let ended: number | Replacement | undefined;
     while (typeof ended !== "number")
-      ended = await runOnce(folder, { ...options, server }, own, logger, surroundings, ended);
+      ended = await runOnce(directory, { ...options, server }, own, logger, surroundings, ended);
     return ended;
   } finally {
     await admin.stop();
@@ -120,7 +120,7 @@ interface Surroundings {
  * @returns The exit code, or what is to take the place of the data now. Undefined: the server starts again, and fetches the state of another.
  */
 async function runOnce(
-  folder: string,
+  directory: string,
   { server: options, engine: engineOptions }: ResolvedOptions,
   ensemble: EnsembleOptions | undefined,
   logger: Logger,
@@ -145,25 +145,25 @@ async function runOnce(
       attended?.engine ??
       (await openEngine(storageEngine, {
         ...engineOptions,
-        folder,
+        folder: directory,
         tables: STATE_TABLES,
         sid,
         stateElsewhere,
         logger,
       }));
-    await refuseSuperseded(folder, engine, ensemble?.clusterId);
+    await refuseSuperseded(directory, engine, ensemble?.clusterId);
     const { tornAt, tornBytes, ...recovery } = engine.recovery;
-    logger.info({ code: "STORAGE_READY", folder, ...recovery }, "storage is open");
+    logger.info({ code: "STORAGE_READY", folder: directory, ...recovery }, "storage is open");
     if (tornAt !== undefined) {
       logger.warn(
         { code: "LOG_TAIL_TRUNCATED", tornAt, tornBytes },
         "truncated an incomplete write at the end of the log; it was never acknowledged",
       );
     }
-    if (replacement !== undefined) await install(replacement, folder, engine, logger);
+    if (replacement !== undefined) await install(replacement, directory, engine, logger);
     const starting = startServer(
       engine,
-      { ...options, dataFolder: folder, logFolder: engineOptions.logFolder, ensemble },
+      { ...options, dataFolder: directory, logFolder: engineOptions.logFolder, ensemble },
       logger,
       { audit, peers: attended?.peers },
     );
@@ -177,30 +177,30 @@ async function runOnce(
     server = started;
     onStarted?.(server, engine);
     const backed = new Backed(engine, (patienceMs) => started.commitConfirmed(patienceMs));
-    control = await openControl(folder, backed).catch((error: Error) => {
+    control = await openControl(directory, backed).catch((error: Error) => {
       logger.warn(
         { code: "CONTROL_SOCKET_FAILED", error: error.message },
         "cannot open the control socket; online backups are unavailable",
       );
       return undefined;
     });
-    const endWatching = watchCopies(folder, engine, logger);
+    const endWatching = watchCopies(directory, engine, logger);
     server.stopped.then(endWatching, endWatching);
     admin.attach(
       server.admin,
-      () => takeSnapshot(folder, backed),
+      () => takeSnapshot(directory, backed),
       ensemble === undefined && attended === undefined ? (bytes) => restoreSnapshot(bytes, onWanted) : undefined,
     );
     if (ensemble !== undefined && sources?.file !== undefined)
       (await import("./dynamic-config-writer.ts")).followReconfigs(server, sources, logger);
     replacement?.succeeded();
     await auditServerEvent(audit, "serverStart", "success");
-    if (ensemble?.vouched === true) void forgetVouching(server, folder, logger);
+    if (ensemble?.vouched === true) void forgetVouching(server, directory, logger);
   } catch (error) {
     replacement?.failed(error as Error);
     await auditServerEvent(audit, "serverStart", "failure");
     const { code, message } = whyNotStarted(error, {
-      folder,
+      directory,
       host: options.clientPortAddress ?? DEFAULT_OPTIONS.clientPortAddress,
       port: options.clientPort ?? DEFAULT_OPTIONS.clientPort,
       own: ownOf(ensemble),
@@ -210,7 +210,7 @@ async function runOnce(
     return code;
   }
   if (replacement === undefined) {
-    if (attended?.peers === undefined) greet(server, folder, ensemble, admin);
+    if (attended?.peers === undefined) greet(server, directory, ensemble, admin);
     notifySystemd("READY=1");
   }
   logger.info({ code: "SERVER_STARTED", ...server.address }, "serving");
@@ -226,13 +226,13 @@ async function runOnce(
     if (!("failure" in ended)) return close().then(() => ended);
     if (ended.failure instanceof Error && ended.failure.name === "StateDiscarded") {
       logger.warn(
-        { code: "STATE_DISCARDED", folder },
+        { code: "STATE_DISCARDED", folder: directory },
         "discarding this server's outdated state: the disk has no space for the leader's snapshot beside it",
       );
       return close().then(none);
     }
-    await recordSuperseded(folder, ended.failure, logger);
-    const refusal = whyRefused(ended.failure, folder);
+    await recordSuperseded(directory, ended.failure, logger);
+    const refusal = whyRefused(ended.failure, directory);
     if (refusal !== undefined) {
       complain(refusal);
       return FAILED;
@@ -259,9 +259,14 @@ async function runOnce(
 }
 
 /** Without disk space the data stays as it was, and the server continues with it. */
-async function install(replacement: Replacement, folder: string, engine: StorageEngine, logger: Logger): Promise<void> {
+async function install(
+  replacement: Replacement,
+  directory: string,
+  engine: StorageEngine,
+  logger: Logger,
+): Promise<void> {
   try {
-    const { path } = await replacement.install(folder, engine);
+    const { path } = await replacement.install(directory, engine);
     logger.warn(
       { code: "ADMIN_RESTORE_DONE", before: path },
       "the data was replaced over the admin port; this snapshot has what was there before",
@@ -276,10 +281,10 @@ async function install(replacement: Replacement, folder: string, engine: Storage
 }
 
 /** Removes the file with which the operator vouched for the server. Once the server takes part, its disk speaks for itself. */
-async function forgetVouching({ serving }: RunningServer, folder: string, logger: Logger): Promise<void> {
+async function forgetVouching({ serving }: RunningServer, directory: string, logger: Logger): Promise<void> {
   await serving;
   try {
-    await rm(join(folder, VOUCHED_FILE), { force: true });
+    await rm(join(directory, VOUCHED_FILE), { force: true });
   } catch (error) {
     logger.warn(
       { code: "INITIALIZE_FILE_LEFT", error: (error as Error).message },

@@ -23,7 +23,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(await server.ended).toEqual({ code: 0, signal: null });
     // The server logs nothing by default.
     expect(server.problems()).toBe("");
-    expect(existsSync(join(at.folder, "data"))).toBe(true);
+    expect(existsSync(join(at.directory, "data"))).toBe(true);
   });
 
   it("goes on after a SIGHUP", async () => {
@@ -35,7 +35,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
   });
 
   it("stops with 0 when it is asked while it loads", () => {
-    writeFileSync(join(at.folder, "early.cjs"), 'setImmediate(() => process.kill(process.pid, "SIGTERM"));');
+    writeFileSync(join(at.directory, "early.cjs"), 'setImmediate(() => process.kill(process.pid, "SIGTERM"));');
     expect(run({ NODE_OPTIONS: "--require ./early.cjs" }, "serve", "--client-port=0")).toMatchObject({
       code: 0,
       out: "",
@@ -43,7 +43,10 @@ describe("rookery serve", { timeout: 120_000 }, () => {
   });
 
   it("takes zoo.cfg, variables and flags, the later over the earlier", async () => {
-    writeFileSync(join(at.folder, "zoo.cfg"), "tickTime=1000\nclientPort=0\ndataDir=a\ninitLimit=5\nlogLevel=info\n");
+    writeFileSync(
+      join(at.directory, "zoo.cfg"),
+      "tickTime=1000\nclientPort=0\ndataDir=a\ninitLimit=5\nlogLevel=info\n",
+    );
     const { out } = run({ ROOKERY_DATA_DIR: "b" }, "serve", "--config=zoo.cfg", "--client-port=7", "--show-config");
     expect(out).toContain("# zoo.cfg:1\ntickTime=1000\n");
     expect(out).toContain("# flag --client-port\nclientPort=7\n");
@@ -75,7 +78,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
       code: 2,
       problem: "rookery: The configuration file none.cfg cannot be read: it does not exist.\n",
     });
-    expect(readdirSync(at.folder)).toEqual([]);
+    expect(readdirSync(at.directory)).toEqual([]);
   });
 
   it("refuses an ensemble that could not work with 2 and touches nothing", () => {
@@ -88,9 +91,9 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     });
     expect(run({ ROOKERY_SERVERS: "1=a:1:2;2181 2=b:1:2 3=c:1:2" }, "serve", "--data-dir=data")).toMatchObject({
       code: 2,
-      problem: expect.stringContaining(`mkdir -p ${join(realpathSync(at.folder), "data")} && echo 1 > `),
+      problem: expect.stringContaining(`mkdir -p ${join(realpathSync(at.directory), "data")} && echo 1 > `),
     });
-    expect(readdirSync(at.folder)).toEqual([]);
+    expect(readdirSync(at.directory)).toEqual([]);
   });
 
   it.each([
@@ -99,7 +102,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     ["", 2, "TLS needs a key and a certificate"],
     ["ssl.keyStore.location=own.pem", 0, "# Warning: the server would not start here with its settings ssl.*: own.pem"],
   ])("--show-config tells that TLS would fail the start with %j", (lines, status, message) => {
-    writeFileSync(join(at.folder, "zoo.cfg"), `dataDir=data\nsecureClientPort=2281\n${lines}\n`);
+    writeFileSync(join(at.directory, "zoo.cfg"), `dataDir=data\nsecureClientPort=2281\n${lines}\n`);
     const { code, out, problem } = run("serve", "--config=zoo.cfg", "--show-config");
     expect([code, problem + out]).toEqual([status, expect.stringContaining(message)]);
   });
@@ -112,16 +115,16 @@ describe("rookery serve", { timeout: 120_000 }, () => {
   });
 
   it("reads myid and the dynamic file of an ensemble", () => {
-    mkdirSync(join(at.folder, "data"));
-    writeFileSync(join(at.folder, "data", "myid"), "2\n");
+    mkdirSync(join(at.directory, "data"));
+    writeFileSync(join(at.directory, "data", "myid"), "2\n");
     writeFileSync(
-      join(at.folder, "dynamic"),
+      join(at.directory, "dynamic"),
       "server.1=a:1:2\nserver.2=b:1:2;5181\nserver.3=c:1:2\nversion=100000000\n",
     );
-    writeFileSync(join(at.folder, "zoo.cfg"), "dataDir=data\ndynamicConfigFile=dynamic\n");
+    writeFileSync(join(at.directory, "zoo.cfg"), "dataDir=data\ndynamicConfigFile=dynamic\n");
     const { code, out } = run("serve", "--config=zoo.cfg", "--show-config");
     expect(code).toBe(0);
-    expect(out).toContain(`# ${join(realpathSync(at.folder), "data", "myid")}\nmyid=2\n`);
+    expect(out).toContain(`# ${join(realpathSync(at.directory), "data", "myid")}\nmyid=2\n`);
     expect(out).toContain("# dynamic:2\nserver.2=b:1:2;5181\n");
     expect(out).toContain("# dynamic:2\nclientPort=5181\n");
   });
@@ -142,18 +145,18 @@ describe("rookery serve", { timeout: 120_000 }, () => {
   });
 
   it("ends with 3 when the data directory cannot be used", async () => {
-    writeFileSync(join(at.folder, "file"), "");
+    writeFileSync(join(at.directory, "file"), "");
     expect(run("serve", "--client-port=0", "--data-dir=file")).toMatchObject({ code: 3 });
     expect(run("serve", "--client-port=0", "--data-dir=gone", "--datadir-autocreate=false")).toMatchObject({
       code: 3,
       problem: expect.stringContaining("it does not exist"),
     });
-    mkdirSync(join(at.folder, "zookeeper", "version-2"), { recursive: true });
+    mkdirSync(join(at.directory, "zookeeper", "version-2"), { recursive: true });
     expect(run("serve", "--client-port=0", "--data-dir=zookeeper")).toMatchObject({
       code: 3,
       problem: expect.stringContaining("contains ZooKeeper's data"),
     });
-    mkdirSync(join(at.folder, "zookeeper", "log", "version-2"), { recursive: true });
+    mkdirSync(join(at.directory, "zookeeper", "log", "version-2"), { recursive: true });
     expect(run("serve", "--client-port=0", "--data-dir=zookeeper", "--data-log-dir=zookeeper/log")).toMatchObject({
       code: 3,
       problem: expect.stringContaining("contains ZooKeeper's data"),
@@ -201,19 +204,19 @@ describe("rookery serve", { timeout: 120_000 }, () => {
   });
 
   it("tells systemd that it is ready, and waits until that is read", async () => {
-    const notify = join(at.folder, "systemd-notify");
+    const notify = join(at.directory, "systemd-notify");
     writeFileSync(notify, '#!/bin/sh\necho "$@" > said.part && mv said.part said\n', { mode: 0o755 });
-    const watcher = watch(at.folder);
+    const watcher = watch(at.directory);
     const told = new Promise<void>((resolve) => {
       watcher.on("change", (_kind, name) => {
         if (name === "said") resolve();
       });
     });
-    await start({ NOTIFY_SOCKET: "/run/none", PATH: `${at.folder}:${process.env.PATH}` }, "--client-port=0");
+    await start({ NOTIFY_SOCKET: "/run/none", PATH: `${at.directory}:${process.env.PATH}` }, "--client-port=0");
     await told;
     watcher.close();
     // There is no --no-block, with which systemd may never see a server of another user.
-    expect(readFileSync(join(at.folder, "said"), "utf8")).toBe("READY=1\n");
+    expect(readFileSync(join(at.directory, "said"), "utf8")).toBe("READY=1\n");
   });
 
   it.skipIf(!existsSync("/proc/self/limits"))(

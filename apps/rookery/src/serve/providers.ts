@@ -7,15 +7,15 @@ const READY_MS_MAX = 30_000;
 
 /** Rejects with an `Error` for people. The default export of a package is the provider, or a function that makes it. */
 export async function loadProviders(names: readonly string[]): Promise<readonly AuthenticationProvider[]> {
-  const { objectionToProvider } = await import("@rookery/server");
+  const { validateProvider } = await import("@rookery/server");
   const providers: AuthenticationProvider[] = [];
   for (const name of names) {
     const module = await loadPackage("authentication provider", name);
     const exported = module.default ?? module;
     let provider: unknown = exported;
     if (typeof exported === "function") provider = await made(name, exported as () => unknown);
-    const objection = objectionToProvider(provider);
-    if (objection !== undefined) throw new Error(`the authentication provider ${name} ${objection}`);
+    const rejection = validateProvider(provider);
+    if (rejection !== undefined) throw new Error(`the authentication provider ${name} ${rejection}`);
     const { scheme } = provider as AuthenticationProvider;
     if (providers.some((other) => other.scheme === scheme))
       throw new Error(

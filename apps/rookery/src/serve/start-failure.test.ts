@@ -6,7 +6,7 @@ function error(code: string, message = "no", syscall = "listen"): Error {
 }
 
 describe("why a server did not start", () => {
-  const attempt = { folder: "/data", host: "127.0.0.1", port: 2181, own: undefined };
+  const attempt = { directory: "/data", host: "127.0.0.1", port: 2181, own: undefined };
   const why = (thrown: unknown) => whyNotStarted(thrown, attempt);
 
   it("names a taken port and what to do", () => {

@@ -6,7 +6,7 @@ import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "../exit-co
 
 /** The directory, address and port that the server tried to start with. */
 export interface Attempt {
-  readonly folder: string;
+  readonly directory: string;
   readonly host: string;
   readonly port: number;
   /** The server's own line of the ensemble. Undefined if the server runs alone. */
@@ -16,7 +16,7 @@ export interface Attempt {
 /** The exit code, and the message for the operator. Without a message nobody foresaw the error, and the log should have all of it. */
 export function whyNotStarted(
   error: unknown,
-  { folder, host, port, own }: Attempt,
+  { directory, host, port, own }: Attempt,
 ): { readonly code: number; readonly message: string | undefined } {
   const peer = own !== undefined && portOf(error) === own.peerPort && own.peerPort !== port ? own : undefined;
   const tried = portOf(error) ?? port;
@@ -57,7 +57,7 @@ export function whyNotStarted(
     case "NEWER_FORMAT":
       return {
         code: UNABLE_TO_ACCESS_DATADIR,
-        message: `The data directory ${folder} cannot be used.\n${sentence(error)}${whose()}`,
+        message: `The data directory ${directory} cannot be used.\n${sentence(error)}${whose()}`,
       };
     case "TLS":
       return failed(`The server's TLS settings are invalid.\n${sentence(error)}`);
@@ -66,9 +66,9 @@ export function whyNotStarted(
     case "CORRUPT":
     case "FULL":
     case "FAILED":
-      return failed(`The server cannot start from its data in ${folder}.\n${sentence(error)}`);
+      return failed(`The server cannot start from its data in ${directory}.\n${sentence(error)}`);
   }
-  return { code: FAILED, message: whyRefused(error, folder) };
+  return { code: FAILED, message: whyRefused(error, directory) };
 
   function failed(message: string) {
     return { code: FAILED, message };
@@ -92,9 +92,9 @@ export function whyNotStarted(
 }
 
 /** Why consensus does not let this server take part with its disk, for the operator. Undefined for any other failure. */
-export function whyRefused(error: unknown, folder: string): string | undefined {
+export function whyRefused(error: unknown, directory: string): string | undefined {
   return ["emptied", "rolledBack", "diverged", "superseded", "UNUSABLE"].includes(codeOf(error))
-    ? `The server cannot join its ensemble with the data in ${folder}.\n${sentence(error)}`
+    ? `The server cannot join its ensemble with the data in ${directory}.\n${sentence(error)}`
     : undefined;
 }
 

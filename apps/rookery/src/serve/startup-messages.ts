@@ -12,7 +12,7 @@ import type { OperatorPorts } from "./admin.ts";
 /** Prints one line for people. Everything else that the server says is a log line. */
 export function greet(
   { address, secureAddress }: RunningServer,
-  folder: string,
+  directory: string,
   ensemble: EnsembleOptions | undefined,
   admin: OperatorPorts,
 ): void {
@@ -20,8 +20,9 @@ export function greet(
   const plain = address === secureAddress ? [] : [bold(joined(address.host, address.port))];
   const secure = secureAddress && `${bold(joined(secureAddress.host, secureAddress.port))} (TLS)`;
   const where = [...plain, ...(secure === undefined ? [] : [secure])].join(" and ");
-  const data = relative(process.cwd(), folder);
-  const shortest = data !== "" && !data.startsWith("..") && data.length + 2 < folder.length ? `./${data}` : folder;
+  const data = relative(process.cwd(), directory);
+  const shortest =
+    data !== "" && !data.startsWith("..") && data.length + 2 < directory.length ? `./${data}` : directory;
   const own = ownOf(ensemble);
   const who = own === undefined ? "" : `, server ${idOf(own)} of ${ensemble?.members.length},`;
   process.stdout.write(`Rookery${who} listens on ${where}, keeps its data in ${shortest} and stops on Ctrl+C.\n`);

@@ -5,7 +5,7 @@ import { basename, dirname, join, resolve, sep } from "node:path";
 import { toOptions, type Values } from "@rookery/config";
 import { DEFAULT_OPTIONS, STATE_TABLES } from "@rookery/server";
 import { addressesOf } from "@rookery/server/internal";
-import { lockFolder, removeLmdbData } from "@rookery/storage-lmdb";
+import { lockDirectory, removeLmdbData } from "@rookery/storage-lmdb";
 import { type ObserverHost, observe } from "@rookery/takeover";
 import { openEngine } from "../engine.ts";
 import { codeOf, complain, sentence } from "../errors.ts";
@@ -156,7 +156,7 @@ async function claimDirectory(directory: string, { dataDir, dataLogDir }: Values
   const names = (await readdir(directory)).filter((name) => name !== "lost+found");
   if (names.length > 0 && !names.includes(MARKER)) throw new Error("it is not empty, and no observer has made it");
   await mkdir(join(directory, MARKER), { recursive: true });
-  return lockFolder(join(directory, MARKER));
+  return lockDirectory(join(directory, MARKER));
 }
 
 /** The path without links, as far as it exists. */

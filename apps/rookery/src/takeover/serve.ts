@@ -1,10 +1,10 @@
 /** `rookery serve` on the data of a ZooKeeper server. */
 import { mkdir, rmdir } from "node:fs/promises";
 import { join } from "node:path";
-import { lockFolder } from "@rookery/storage-lmdb";
+import { lockDirectory } from "@rookery/storage-lmdb";
 import { runTakeover } from "@rookery/takeover";
 import type { Logger } from "pino";
-import { TAKEOVER_FOLDER } from "../data-directory.ts";
+import { TAKEOVER_DIRECTORY } from "../data-directory.ts";
 import { codeOf, complain, sentence } from "../errors.ts";
 import { FAILED, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import type { ReadSettings, SettingsRequest } from "../read-settings.ts";
@@ -37,9 +37,9 @@ export async function serveTakeover(
 
 /** Runs `act` as the only process that changes who has this server's vote. The engine's own lock is not held all the time. */
 export async function exclusively<T>(dataDir: string, act: () => Promise<T>): Promise<T> {
-  const directory = join(dataDir, TAKEOVER_FOLDER);
+  const directory = join(dataDir, TAKEOVER_DIRECTORY);
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  const lock = await lockFolder(directory);
+  const lock = await lockDirectory(directory);
   try {
     return await act();
   } finally {

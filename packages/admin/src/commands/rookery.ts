@@ -133,15 +133,15 @@ async function setLimits({ port, body }: Asked): Promise<Answer> {
 }
 
 function finishUpgrade({ port }: Asked): Answer {
-  const objection = port.finishUpgrade();
-  return objection === undefined ? {} : new Refusal(objection, 409);
+  const rejection = port.finishUpgrade();
+  return rejection === undefined ? {} : new Refusal(rejection, 409);
 }
 
 /** Answers when the compaction has ended. */
 async function compact({ port }: Asked): Promise<Answer> {
   const before = port.server().stateBytes;
-  const objection = port.compact === undefined ? "this server has no compaction" : await port.compact();
-  if (objection !== undefined) return new Refusal(objection, 409);
+  const rejection = port.compact === undefined ? "this server has no compaction" : await port.compact();
+  if (rejection !== undefined) return new Refusal(rejection, 409);
   return { state_file_bytes_before: before, state_file_bytes: port.server().stateBytes };
 }
 

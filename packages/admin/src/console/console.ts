@@ -43,7 +43,11 @@ export interface Console {
 }
 
 /** Adds the console's routes. */
-export function addConsole(app: Hono<AdminEnv>, attached: Attached, { consoleFolder }: ConsoleOptions): Console {
+export function addConsole(
+  app: Hono<AdminEnv>,
+  attached: Attached,
+  { consoleFolder: consoleDirectory }: ConsoleOptions,
+): Console {
   const nowMs = () => Date.now();
   const port = () => attached.port;
   const visitors = new Visitors(nowMs);
@@ -99,9 +103,9 @@ export function addConsole(app: Hono<AdminEnv>, attached: Attached, { consoleFol
       return answer(visitOf(context, visitor), body);
     });
 
-  app.get("/", () => indexPage(consoleFolder));
+  app.get("/", () => indexPage(consoleDirectory));
   app.get("/console/assets/:name", async (context) => {
-    return (await asset(consoleFolder, context.req.param("name"))) ?? context.notFound();
+    return (await asset(consoleDirectory, context.req.param("name"))) ?? context.notFound();
   });
 
   get("state", async (context): Promise<StateAnswer> => {

@@ -6,7 +6,7 @@
 import type { AdminPort, MemberSample } from "@rookery/server";
 import type { Role, ServerMetrics, ServerState } from "./api.ts";
 import type { History } from "./history.ts";
-import { ask, readMntr, readSrvr, type Told } from "./words.ts";
+import { ask, readMntr, readSrvr, type SrvrReport } from "./words.ts";
 
 const ASK_EVERY_MS = 1000;
 const ANSWER_MS = 1500;
@@ -213,7 +213,7 @@ function ownState(admin: AdminPort, before: Heard, nowMs: number): Heard {
   };
 }
 
-function figuresOf(told: Told, totals: Heard["totals"], before: Heard, nowMs: number): ServerMetrics {
+function figuresOf(told: SrvrReport, totals: Heard["totals"], before: Heard, nowMs: number): ServerMetrics {
   const uptimeMs = totals?.get("uptime");
   return {
     at: nowMs,

@@ -13,15 +13,15 @@ const ASSET = /^[\w-]+(\.[\w-]+)*\.(css|js|svg)$/;
 const NOT_BUILT =
   "<!doctype html><title>Rookery</title><p>The console is not built. In a checkout, <code>pnpm build</code> builds it.";
 
-export async function indexPage(folder: URL | undefined): Promise<Response> {
-  const page = folder === undefined ? undefined : await fileIn(folder, "index.html");
+export async function indexPage(directory: URL | undefined): Promise<Response> {
+  const page = directory === undefined ? undefined : await fileIn(directory, "index.html");
   const headers = { "Content-Type": TYPES.html as string, "Cache-Control": "no-cache" };
   return new Response(page ?? NOT_BUILT, { status: page === undefined ? 404 : 200, headers });
 }
 
-export async function asset(folder: URL | undefined, name: string): Promise<Response | undefined> {
-  if (folder === undefined || !ASSET.test(name)) return undefined;
-  const content = await fileIn(new URL("assets/", folder), name);
+export async function asset(directory: URL | undefined, name: string): Promise<Response | undefined> {
+  if (directory === undefined || !ASSET.test(name)) return undefined;
+  const content = await fileIn(new URL("assets/", directory), name);
   if (content === undefined) return undefined;
   const type = TYPES[name.slice(name.lastIndexOf(".") + 1)] as string;
   return new Response(content, {
@@ -29,9 +29,9 @@ export async function asset(folder: URL | undefined, name: string): Promise<Resp
   });
 }
 
-async function fileIn(folder: URL, name: string): Promise<Uint8Array<ArrayBuffer> | undefined> {
+async function fileIn(directory: URL, name: string): Promise<Uint8Array<ArrayBuffer> | undefined> {
   try {
-    return Uint8Array.from(await readFile(new URL(name, folder)));
+    return Uint8Array.from(await readFile(new URL(name, directory)));
   } catch {
     return undefined;
   }

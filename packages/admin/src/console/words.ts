@@ -39,7 +39,7 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** The answer to `srvr`. */
-export interface Told {
+export interface SrvrReport {
   readonly mode: string;
   readonly zxid: string;
   readonly version: string;
@@ -50,7 +50,7 @@ export interface Told {
 }
 
 /** Undefined if the server says that it serves no client. */
-export function readSrvr(text: string): Told | undefined {
+export function readSrvr(text: string): SrvrReport | undefined {
   const line = (name: string) => new RegExp(`^${name}: (.*)$`, "m").exec(text)?.[1];
   const mode = line("Mode");
   if (mode === undefined) return undefined;

@@ -17,18 +17,18 @@ const LIFE = "1".padStart(16, "0");
 
 async function stand(clusterId = LIFE, objects = new Map<string, Buffer>()) {
   const ensemble = await Ensemble.found([newDisk(1, clusterId), newDisk(2, clusterId)], BEGIN);
-  const folder = new BackupDirectory(memoryStore(objects));
+  const directory = new BackupDirectory(memoryStore(objects));
   return {
     ensemble,
-    folder,
+    folder: directory,
     objects,
     at: (minute: number) => BEGIN + minute * MINUTE,
     write: (data: string, minute: number) => ensemble.write("/orders", data, BEGIN + minute * MINUTE),
     run: (minute: number, options: { incremental?: boolean; keep?: number; compress?: boolean } = {}, server = 0) =>
-      backUp(folder, ensemble.sourceAt(server, BEGIN + minute * MINUTE), options),
+      backUp(directory, ensemble.sourceAt(server, BEGIN + minute * MINUTE), options),
     restored: async (until: Until = {}) =>
       restoreFromDirectory(
-        folder,
+        directory,
         async (parts) => {
           const disk = newDisk(9, "9".repeat(16));
           expect(await restore(disk, parts, until, () => {}, clockAt(BEGIN))).toMatchObject({ isReached: true });
@@ -55,22 +55,22 @@ describe("a run into a directory", () => {
   });
 
   it("takes a full backup whenever one is due, once for all servers", async () => {
-    const { ensemble, write, folder, at } = await stand();
+    const { ensemble, write, folder: directory, at } = await stand();
     const fulls: number[] = [];
     for (let minute = 0; minute <= 100; minute += 10) {
       await write(`${minute}`, minute);
       for (const server of [0, 1]) {
         const options = { incremental: true, fullEveryMs: 30 * MINUTE, nowMs: at(minute), keep: 2 };
-        const { backup } = await backUp(folder, ensemble.sourceAt(server, at(minute)), options);
+        const { backup } = await backUp(directory, ensemble.sourceAt(server, at(minute)), options);
         if (backup.kind === "full") fulls.push(minute);
       }
     }
     expect(fulls).toEqual([0, 30, 60, 90]);
-    expect((await folder.catalog()).ranges()).toMatchObject([{ sinceMs: at(60), untilMs: at(100) }]);
+    expect((await directory.catalog()).ranges()).toMatchObject([{ sinceMs: at(60), untilMs: at(100) }]);
   });
 
   it("leaves no hole between the last increment and a full backup", async () => {
-    const { write, run, restored, at, folder } = await stand();
+    const { write, run, restored, at, folder: directory } = await stand();
     await write("first", 0);
     await run(1);
     await run(10, { incremental: true });
@@ -78,7 +78,7 @@ describe("a run into a directory", () => {
     await write("third", 18);
     await run(20);
     expect(await restored({ timeMs: at(15) })).toEqual({ "/orders": "second" });
-    expect((await folder.catalog()).ranges()).toHaveLength(1);
+    expect((await directory.catalog()).ranges()).toHaveLength(1);
   });
 
   it("of a server without a leader gives what it has, and says that it is old", async () => {
@@ -97,7 +97,7 @@ describe("a run into a directory", () => {
   });
 
   it("of a server without a leader never fills the directory, and takes no night away from --keep", async () => {
-    const { ensemble, write, run, folder, objects } = await stand();
+    const { ensemble, write, run, folder: directory, objects } = await stand();
     const night = 24 * 60;
     for (let count = 0; count < 6; count++) {
       await write(`${count}`, count * night);
@@ -115,7 +115,7 @@ describe("a run into a directory", () => {
     expect(objects.size).toBe(before);
     for (const minute of [10, 20, 30, 40]) await run(6 * night + minute, {}, 1);
     await run(6 * night + 50, { keep: 4 });
-    const [range] = (await folder.catalog()).ranges();
+    const [range] = (await directory.catalog()).ranges();
     expect(range?.sinceMs).toBeLessThanOrEqual(BEGIN + 5 * night * MINUTE);
     expect([...objects.keys()].filter((name) => name.includes("-full."))).toHaveLength(4);
   });
@@ -183,15 +183,15 @@ describe("a run into a directory", () => {
   it("goes on when the place adds to the names, as encryption does", async () => {
     const { ensemble, write, objects, at } = await stand();
     const plain = memoryStore(objects);
-    const folder = new BackupDirectory({
+    const directory = new BackupDirectory({
       ...plain,
       write: (name, bytes, signal) => plain.write(`${name}.age`, bytes, signal),
     });
     await write("first", 0);
-    const first = await backUp(folder, ensemble.sourceAt(0, at(1)));
+    const first = await backUp(directory, ensemble.sourceAt(0, at(1)));
     expect(objects.has(first.backup.name)).toBe(true);
     await write("second", 2);
-    const second = await backUp(folder, ensemble.sourceAt(0, at(3)), { incremental: true, keep: 1 });
+    const second = await backUp(directory, ensemble.sourceAt(0, at(3)), { incremental: true, keep: 1 });
     expect([second.backup.kind, second.removed.length, objects.size]).toEqual(["increment", 0, 2]);
   });
 
@@ -231,7 +231,7 @@ describe("a restore from a directory", () => {
   });
 
   it("does without a corrupt file where another server's file has the same entries", async () => {
-    const { write, run, restored, objects, folder } = await stand();
+    const { write, run, restored, objects, folder: directory } = await stand();
     await write("first", 0);
     await run(1);
     await write("second", 2);
@@ -243,7 +243,7 @@ describe("a restore from a directory", () => {
     await run(12, { incremental: true }, 1);
     objects.set(backup.name, Buffer.from(kept.map((byte, at) => (at === 400 ? byte ^ 1 : byte))));
     expect(await restored()).toEqual({ "/orders": "third" });
-    const { unusable, catalog } = await verifyDirectory(folder);
+    const { unusable, catalog } = await verifyDirectory(directory);
     expect(unusable.map(({ name }) => name)).toEqual([backup.name]);
     expect(catalog.ranges()).toHaveLength(1);
   });
@@ -279,11 +279,11 @@ describe("a restore from a directory", () => {
   });
 
   it("leaves out the end of a stopped server's log that its ensemble never committed", async () => {
-    const { ensemble, write, run, restored, at, folder } = await stand();
+    const { ensemble, write, run, restored, at, folder: directory } = await stand();
     await write("first", 0);
     await run(1, {}, 1);
     const stopped = await ensemble.writeAlone(1, "/orders", "never acknowledged", at(2));
-    await folder.add(takeFull(stopped, at(3), true, false));
+    await directory.add(takeFull(stopped, at(3), true, false));
     expect(await restored()).toEqual({ "/orders": "never acknowledged" });
     await write("second", 4);
     await write("third", 5);
@@ -298,11 +298,11 @@ describe("a directory of the first version", () => {
 
   it("leads to the same moments, and its files go when their time is over", async () => {
     const objects = read();
-    const folder = new BackupDirectory(memoryStore(objects));
-    const [range, ...more] = (await folder.catalog()).ranges();
+    const directory = new BackupDirectory(memoryStore(objects));
+    const [range, ...more] = (await directory.catalog()).ranges();
     expect(more).toEqual([]);
     expect([range?.from.counter, range?.to.counter]).toEqual([0x50, 0x53]);
-    const { catalog, unusable } = await verifyDirectory(folder);
+    const { catalog, unusable } = await verifyDirectory(directory);
     expect(unusable).toEqual([]);
     expect(catalog.ranges()).toEqual([range]);
     expect(catalog.plan({ zxid: 0x1_0000_0051n })).toHaveLength(3);

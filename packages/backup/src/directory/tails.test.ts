@@ -24,11 +24,11 @@ async function crashed(tail: number, crashSecond = 10) {
   await ensemble.write("/orders", "first", at(0));
   const stopped = await ensemble.crashWithTail(0, tail, at(crashSecond));
   const objects = new Map<string, Buffer>();
-  const folder = new BackupDirectory(memoryStore(objects));
+  const directory = new BackupDirectory(memoryStore(objects));
   return {
-    ...{ ensemble, objects, folder },
-    ofDeposed: (options?: RunOptions) => backUp(folder, stopped(at(9000)), options),
-    ofLeader: (second: number, options?: RunOptions) => backUp(folder, ensemble.sourceAt(1, at(second)), options),
+    ...{ ensemble, objects, folder: directory },
+    ofDeposed: (options?: RunOptions) => backUp(directory, stopped(at(9000)), options),
+    ofLeader: (second: number, options?: RunOptions) => backUp(directory, ensemble.sourceAt(1, at(second)), options),
     restored: (until: Until = {}) =>
       restoreFromDirectory(new BackupDirectory(memoryStore(objects)), (parts) => restoredFrom(parts, until), until),
   };
@@ -42,14 +42,14 @@ describe("the backup of a deposed leader", () => {
   );
 
   it.each(cases)("never wins over a later epoch, nor pushes it out of --keep: %o", async (shape) => {
-    const { ensemble, ofDeposed, ofLeader, restored, folder } = await crashed(shape.tail);
+    const { ensemble, ofDeposed, ofLeader, restored, folder: directory } = await crashed(shape.tail);
     for (let count = 0; count < shape.elections; count++) await ensemble.elect(2);
     await ensemble.write("/orders", "acknowledged", at(shape.second));
     if (shape.isFirst) await ofDeposed({ keep: 1 });
     expect(await ofLeader(shape.second + 1, { keep: 1 })).toMatchObject({ isLonger: true });
     if (!shape.isFirst) expect(await ofDeposed({ keep: 1 })).toMatchObject({ isLonger: false });
     expect(await restored()).toEqual({ "/orders": "acknowledged" });
-    expect((await verifyDirectory(folder)).catalog.plan().at(-1)?.to.epoch).toBe(1 + shape.elections);
+    expect((await verifyDirectory(directory)).catalog.plan().at(-1)?.to.epoch).toBe(1 + shape.elections);
   });
 
   it.each([1, 2])("loses to a stopped server that has seen only %i elections since", async (elections) => {
@@ -63,7 +63,7 @@ describe("the backup of a deposed leader", () => {
   });
 
   it("is a base for incremental backups, which give every point in time without its tail", async () => {
-    const { ensemble, ofDeposed, ofLeader, restored, folder } = await crashed(5);
+    const { ensemble, ofDeposed, ofLeader, restored, folder: directory } = await crashed(5);
     await ofDeposed();
     await ensemble.elect(2);
     for (let second = 20; second < 30; second++) {
@@ -71,7 +71,7 @@ describe("the backup of a deposed leader", () => {
       expect((await ofLeader(second + 0.5, { incremental: true })).backup.kind).toBe("increment");
       expect(await restored()).toEqual({ "/orders": `${second}` });
     }
-    const files = (await folder.catalog()).plan().map((backup) => folder.part(backup));
+    const files = (await directory.catalog()).plan().map((backup) => directory.part(backup));
     for (const second of [5, 10, 15, 21]) {
       const until = { timeMs: at(second) };
       const seen = Object.fromEntries(ensemble.seenAt(until.timeMs));

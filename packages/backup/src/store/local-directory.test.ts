@@ -5,14 +5,14 @@ import { expect, it } from "vitest";
 import { localDirectory } from "./local-directory.ts";
 import { objectStoreSuite } from "./suite.ts";
 
-async function emptyFolder(): Promise<string> {
+async function emptyDirectory(): Promise<string> {
   return join(testDirectory(), "backups");
 }
 
 objectStoreSuite({
-  name: "a local folder",
+  name: "a local directory",
   async open() {
-    const directory = await emptyFolder();
+    const directory = await emptyDirectory();
     return { store: localDirectory(directory), again: () => localDirectory(directory) };
   },
 });
@@ -20,7 +20,7 @@ objectStoreSuite({
 const ID = "0123456789abcdef";
 
 it("removes what a dead writer has left behind, and leaves living ones and files of other programs alone", async () => {
-  const directory = await emptyFolder();
+  const directory = await emptyDirectory();
   const store = localDirectory(directory);
   await store.write("a", some());
   const drafts = [`dead.${ID}.part`, "rookery-0000000100000001-full.backup.part", `alive.${ID}.part`, "film.part"];
@@ -37,7 +37,7 @@ it("removes what a dead writer has left behind, and leaves living ones and files
 });
 
 it("goes on beside remains that it cannot remove", async () => {
-  const directory = await emptyFolder();
+  const directory = await emptyDirectory();
   const remains = join(directory, `dead.${ID}.part`);
   await mkdir(remains, { recursive: true });
   await utimes(remains, 0, 0);

@@ -72,7 +72,7 @@ class LocalDirectory implements ObjectStore {
     } finally {
       await unlink(draft).catch(orIfMissing(undefined));
     }
-    await syncFolder(this.name);
+    await syncDirectory(this.name);
   }
 
   async remove(name: string): Promise<void> {
@@ -155,7 +155,7 @@ async function isSameFile(one: string, other: string): Promise<boolean> {
   return a.ino === b.ino && a.dev === b.dev;
 }
 
-async function syncFolder(path: string): Promise<void> {
+async function syncDirectory(path: string): Promise<void> {
   if (process.platform === "win32") return;
   const directory = await open(path, "r");
   try {

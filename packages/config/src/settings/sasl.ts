@@ -1,5 +1,5 @@
 /** Logins by SASL, of clients and among servers, and the schemes that ACLs can name. */
-import { objectionToRules } from "@rookery/server";
+import { validateKerberosRules } from "@rookery/server";
 import * as z from "zod";
 import { kind, trueOrFalse } from "./kinds.ts";
 import { setting } from "./setting.ts";
@@ -92,7 +92,7 @@ export const SASL = {
   }),
   "security.auth_to_local": setting(
     kind(
-      z.string().refine((rules) => objectionToRules(rules) === undefined),
+      z.string().refine((rules) => validateKerberosRules(rules) === undefined),
       "space-separated rules, such as DEFAULT or RULE:[1:$1@$0]s/@.*//",
       "rules",
     ),

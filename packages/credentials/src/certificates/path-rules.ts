@@ -38,7 +38,7 @@ export function called({ name }: Certificate, at: number): string {
 }
 
 /** A readable reason, or undefined if there is no objection. */
-export function objectionTo(path: Path, occasion: Occasion): string | undefined {
+export function rejectionReason(path: Path, occasion: Occasion): string | undefined {
   for (const [at, one] of path.entries()) {
     const isAnchor = at === path.length - 1;
     const flaw =

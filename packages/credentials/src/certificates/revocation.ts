@@ -22,7 +22,7 @@ export class Revocation {
   }
 
   /** @param answers - What responders have said of each certificate below the anchor. Empty if none was asked. */
-  objectionTo(path: Path, answers: readonly Standing[], nowMs: number): string | undefined {
+  rejectionReason(path: Path, answers: readonly Standing[], nowMs: number): string | undefined {
     for (const [at, one] of path.entries()) {
       const issuer = path[at + 1];
       const who = called(one, at);

@@ -4,7 +4,7 @@
  * have no objection (`path-rules.ts`). `revocation.ts` comes next.
  */
 import { OpensslValidator } from "./openssl-validator.ts";
-import { type Occasion, objectionTo } from "./path-rules.ts";
+import { type Occasion, rejectionReason } from "./path-rules.ts";
 import { type Certificate, comparable, type Path } from "./x509.ts";
 
 /** The most certificates in a path, and the most that are read of those that the other side shows. It is Java's bound, too. */
@@ -47,9 +47,9 @@ export class Trust {
     let first: string | undefined;
     const between = shown ?? [...this.remembered.values()].reverse();
     for (const path of this.paths([leaf], leaf, between, { signatures: SIGNATURES_MAX })) {
-      const objection = objectionTo(path, occasion) ?? (await this.opensslObjectionTo(path, occasion));
-      if (objection === undefined) return this.remember(path);
-      first ??= objection;
+      const rejection = rejectionReason(path, occasion) ?? (await this.opensslRejectionReason(path, occasion));
+      if (rejection === undefined) return this.remember(path);
+      first ??= rejection;
     }
     if (first !== undefined) return first;
     if (leaf.isSelfIssued)
@@ -60,7 +60,7 @@ export class Trust {
     return `no CA in the trust store has signed its certificate${hint}: add the issuing CA`;
   }
 
-  private async opensslObjectionTo(path: Path, { side }: Occasion): Promise<string | undefined> {
+  private async opensslRejectionReason(path: Path, { side }: Occasion): Promise<string | undefined> {
     const error = await this.openssl.errorOf(path, side);
     if (error === undefined) return undefined;
     return `OpenSSL rejects its certificate chain (${error}): check the chain with openssl verify -purpose ssl${side}`;

@@ -8,8 +8,8 @@ import { decrypt, encrypt, fold, sign } from "./kerberos-crypto.ts";
 import { Keytab, parseKeytab } from "./keytab.ts";
 import { type Asked, clientWith, keytabOf, newKey } from "./staged.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "rookery-keytab-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "rookery-keytab-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const SERVICE = "zookeeper/h1.example.com@EXAMPLE.COM";
 const BOB = "bob@EXAMPLE.COM";
@@ -18,7 +18,7 @@ const hex = (text: string) => Buffer.from(text.replaceAll(" ", ""), "hex");
 
 function newService(type = 18) {
   const key = newKey(type);
-  const path = join(folder, `${Math.random()}`);
+  const path = join(directory, `${Math.random()}`);
   writeFileSync(path, keytabOf([{ principal: SERVICE, version: 3, key }]));
   let monotonicMs = 0;
   const keytab = new Keytab(path, SERVICE, () => (monotonicMs += 2000));
@@ -167,7 +167,7 @@ describe("a keytab", () => {
   });
 
   it("must have a key of the server's, of a known type", () => {
-    const path = join(folder, "other");
+    const path = join(directory, "other");
     writeFileSync(path, keytabOf([{ principal: BOB, version: 1, key: newKey(18) }]));
     expect(() => new Keytab(path, SERVICE)).toThrow(`has no key for ${SERVICE}, only for ${BOB}`);
     writeFileSync(path, keytabOf([{ principal: SERVICE, version: 1, key: { type: 16, key: Buffer.alloc(24) } }]));

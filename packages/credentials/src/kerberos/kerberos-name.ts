@@ -28,7 +28,7 @@ export interface KerberosNaming {
 }
 
 /** Says what is wrong with rules of `auth_to_local`; undefined when nothing is. */
-export function objectionToRules(rules: string): string | undefined {
+export function validateKerberosRules(rules: string): string | undefined {
   try {
     parseRules(rules, undefined);
     return undefined;
@@ -106,3 +106,6 @@ function regexOf(source: string, rule: string, flags = ""): RegExp {
     throw new Error(`${rule.trim()} has a regular expression that is invalid in JavaScript`);
   }
 }
+
+/** @deprecated Use {@link validateKerberosRules}. */
+export const objectionToRules: typeof validateKerberosRules = validateKerberosRules;

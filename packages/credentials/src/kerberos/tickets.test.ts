@@ -20,11 +20,11 @@ import { rc4 } from "./rc4.ts";
 import { clientWith, keytabOf, newKey } from "./staged.ts";
 import { fromKdc, Tickets } from "./tickets.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "rookery-tickets-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "rookery-tickets-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 function file(name: string, content: string | Buffer): string {
-  writeFileSync(join(folder, name), content);
-  return join(folder, name);
+  writeFileSync(join(directory, name), content);
+  return join(directory, name);
 }
 
 const principal = "zkquorum/h1@R.TEST";
@@ -167,7 +167,7 @@ describe("tickets", () => {
   it.each([
     [{ keytab }, "no KDC of R.TEST is configured"],
     [{ ticketCache: "KCM:0" }, "is not a file"],
-    [{ ticketCache: join(folder, "none") }, "run kinit"],
+    [{ ticketCache: join(directory, "none") }, "run kinit"],
     [{ ticketCache: file("half", Buffer.from("0504000000000001ffffffff00000000", "hex")) }, "truncated"],
   ])("that cannot be had come with a reason (%#)", async (source, reason) => {
     const krb5Conf = file("quiet.conf", "[libdefaults]\ndns_lookup_kdc = false");
@@ -176,11 +176,11 @@ describe("tickets", () => {
 });
 
 describe("krb5.conf", () => {
-  it("is read with its folders, comments, BOM and CRLF", async () => {
-    mkdirSync(join(folder, "d"));
+  it("is read with its directories, comments, BOM and CRLF", async () => {
+    mkdirSync(join(directory, "d"));
     for (const name of ["a.conf", "a.conf~"]) file(`d/${name}`, "[realms]\nR = {\nkdc = one\n}");
     const lines = [
-      `\uFEFFincludedir ${folder}/d`,
+      `\uFEFFincludedir ${directory}/d`,
       "[realms]",
       " R =",
       " {",
@@ -191,11 +191,11 @@ describe("krb5.conf", () => {
       "kdc=two:750 # new",
       "}",
     ];
-    const conf = await readKrb5Conf(`${folder}/absent:${file("main.conf", lines.join("\r\n"))}`);
+    const conf = await readKrb5Conf(`${directory}/absent:${file("main.conf", lines.join("\r\n"))}`);
     expect(conf.get("realms R kdc")).toEqual(["one", "two:750"]);
   });
 
   it("that includes itself is refused", async () => {
-    await expect(readKrb5Conf(file("loop", `include ${folder}/loop`))).rejects.toThrow("includes itself");
+    await expect(readKrb5Conf(file("loop", `include ${directory}/loop`))).rejects.toThrow("includes itself");
   });
 });

@@ -7,8 +7,8 @@ import { identityOptions, readKeyStore } from "./key-store.ts";
 import { toPem } from "./pem.ts";
 import { keyPkcs12, trustPkcs12 } from "./pkcs12-writer.ts";
 
-const folder = new URL("../../test/stores/", import.meta.url);
-const read = (name: string, password = "secret1") => readKeyStore(readFileSync(new URL(name, folder)), password);
+const directory = new URL("../../test/stores/", import.meta.url);
+const read = (name: string, password = "secret1") => readKeyStore(readFileSync(new URL(name, directory)), password);
 
 /** The kinds of keys with the lengths of their chains, and how many certificates are trusted. */
 const CONTENT: Readonly<Record<string, readonly [keys: string, trusted: number]>> = {
@@ -35,7 +35,7 @@ const CONTENT: Readonly<Record<string, readonly [keys: string, trusted: number]>
 describe("a key store", () => {
   it("names every trial file that is opened, or why it is not", () => {
     const others = ["enc-pbe-md5-des.pem", "openssl-empty.p12", "two.jks"];
-    expect([...Object.keys(CONTENT), ...others].sort()).toEqual(readdirSync(folder).sort());
+    expect([...Object.keys(CONTENT), ...others].sort()).toEqual(readdirSync(directory).sort());
   });
 
   it.each(Object.entries(CONTENT))("is read and taken by OpenSSL: %s", async (name, [keys, trusted]) => {
@@ -64,7 +64,7 @@ describe("a key store", () => {
   it("fails with a StoreError wherever it is cut off or changed", async () => {
     // These are the formats whose passwords cost little. They are cut off at many lengths, and bits are changed here and there.
     for (const name of ["key.jks", "java-trust-nopw.p12", "all.pem"]) {
-      const whole = readFileSync(new URL(name, folder));
+      const whole = readFileSync(new URL(name, directory));
       for (let length = 0; length < whole.length; length += 61) {
         const flipped = Buffer.from(whole);
         flipped[length] = (flipped[length] as number) ^ 0x11;

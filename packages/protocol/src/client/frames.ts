@@ -182,9 +182,9 @@ export class FrameSplitter {
     const bytes = held + end - start;
     if (this.#heldEnd + end - start > this.#held.length) {
       const wanted = frameBytes === 0 || held <= DOUBLED_BYTES ? bytes * 2 : Math.min(frameBytes, bytes * GROWTH);
-      const roomy = bytes <= this.#held.length ? this.#held : Buffer.allocUnsafeSlow(Math.max(KEPT_BYTES, wanted));
-      this.#held.copy(roomy, 0, this.#heldStart, this.#heldEnd);
-      this.#held = roomy;
+      const larger = bytes <= this.#held.length ? this.#held : Buffer.allocUnsafeSlow(Math.max(KEPT_BYTES, wanted));
+      this.#held.copy(larger, 0, this.#heldStart, this.#heldEnd);
+      this.#held = larger;
       this.#heldStart = 0;
     }
     chunk.copy(this.#held, this.#heldStart + held, start, end);

@@ -69,7 +69,7 @@ export interface Notify {
   /** The server that the sender follows, or the sender itself if it leads. 0 while it looks for a leader. */
   readonly leader: number;
   readonly established: boolean;
-  /** The sender's disk or state does not keep up (see `Core.setFit`). Absent if the sender does not report this. */
+  /** The sender's disk or state does not keep up (see `Core.setHealthy`). Absent if the sender does not report this. */
   readonly unfit?: boolean | undefined;
   /**
    * The sender's log has a reconfiguration, and gives the sender a vote. A receiver that does not know

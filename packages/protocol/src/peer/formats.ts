@@ -1,5 +1,5 @@
 /**
- * What a release reads of what another one has written. One number, the format, covers data folders, entries of the log and messages between
+ * What a release reads of what another one has written. One number, the format, covers data directories, entries of the log and messages between
  * servers. A release that changes any of them in a way that earlier ones would misread adds a row. It writes the new form only when
  * the ensemble may use that format: all members know it, and nobody wants to go back to the release before.
  */

@@ -76,9 +76,9 @@ export class PeerFrameSplitter {
   private keep(chunk: Buffer, start: number, end: number, bytesMax: number): void {
     const bytes = this.heldBytes + end - start;
     if (bytes > this.held.length) {
-      const roomy = Buffer.allocUnsafeSlow(Math.max(bytes, Math.min(bytesMax, bytes * GROWTH), FIRST_BYTES));
-      this.held.copy(roomy, 0, 0, this.heldBytes);
-      this.held = roomy;
+      const larger = Buffer.allocUnsafeSlow(Math.max(bytes, Math.min(bytesMax, bytes * GROWTH), FIRST_BYTES));
+      this.held.copy(larger, 0, 0, this.heldBytes);
+      this.held = larger;
     }
     chunk.copy(this.held, this.heldBytes, start, end);
     this.heldBytes = bytes;

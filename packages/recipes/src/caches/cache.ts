@@ -230,7 +230,7 @@ export abstract class Cache implements AsyncDisposable {
   private apply(path: string, data: Buffer | undefined, stat: Stat): void {
     const previous = this.entries.get(path)?.node;
     const isComplete = previous?.data !== undefined || data === undefined;
-    if (previous !== undefined && isSame(previous.stat, stat) && (isComplete || data.length > this.room)) {
+    if (previous !== undefined && isSame(previous.stat, stat) && (isComplete || data.length > this.freeBytes)) {
       this.entries.set(path, { node: Object.freeze({ ...previous, stat }), walk: this.walk });
       this.copy = undefined;
       return;
@@ -238,7 +238,7 @@ export abstract class Cache implements AsyncDisposable {
     // The znode was deleted and created again, so all that was below it went first.
     if (previous !== undefined && previous.stat.czxid !== stat.czxid) this.remove(path);
     const before = this.entries.get(path)?.node;
-    const kept = data !== undefined && data.length <= this.room + (before?.data?.length ?? 0) ? data : undefined;
+    const kept = data !== undefined && data.length <= this.freeBytes + (before?.data?.length ?? 0) ? data : undefined;
     const node: CachedNode = Object.freeze({ path, data: kept, stat: Object.freeze(stat) });
     this.dataBytes += (kept?.length ?? 0) - (before?.data?.length ?? 0);
     if (before === undefined) {
@@ -257,23 +257,23 @@ export abstract class Cache implements AsyncDisposable {
     this.notify(
       before === undefined ? { type: "created", path, node } : { type: "changed", path, node, previous: before },
     );
-    if ((kept?.length ?? 0) < (before?.data?.length ?? 0)) this.fillRoom();
+    if ((kept?.length ?? 0) < (before?.data?.length ?? 0)) this.fillFreeBytes();
   }
 
-  private get room(): number {
+  private get freeBytes(): number {
     return this.dataBytesMax - this.dataBytes;
   }
 
   /** Reads data that was left out, as far as there is space. Data that does not fit after all waits for the next time. */
-  private fillRoom(): void {
+  private fillFreeBytes(): void {
     if (this.hasEnded) return;
-    let { room } = this;
+    let { freeBytes } = this;
     let looks = Math.min(this.leftOut.size, FILL_LOOKS);
     for (const path of this.leftOut) {
-      if (room <= 0 || looks-- === 0) return;
+      if (freeBytes <= 0 || looks-- === 0) return;
       const length = this.entries.get(path)?.node.stat.dataLength ?? 0;
-      if (length <= room) {
-        room -= length;
+      if (length <= freeBytes) {
+        freeBytes -= length;
         this.want(path, false);
       }
       this.leftOut.delete(path);
@@ -294,7 +294,7 @@ export abstract class Cache implements AsyncDisposable {
     siblings?.delete(path);
     if (siblings?.size === 0) this.below.delete(parent);
     this.notify({ type: "deleted", path, previous });
-    if (previous.data !== undefined) this.fillRoom();
+    if (previous.data !== undefined) this.fillFreeBytes();
   }
 
   private index(path: string): void {

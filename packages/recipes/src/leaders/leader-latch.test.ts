@@ -64,11 +64,11 @@ describe("a leader latch", () => {
     }
     expect(told).toEqual([["elected"], ["elected", "deposed: CLOSED"]]);
     const c = await latch("c");
-    const toldByC = listenTo(c);
+    const eventsOfC = listenTo(c);
     await c.start();
     await c.awaitLeadership();
     await c.close({ mode: "notify" });
-    expect(toldByC).toEqual(["elected", "deposed: CLOSED"]);
+    expect(eventsOfC).toEqual(["elected", "deposed: CLOSED"]);
     await world.expectNothingLeft(PATH);
   });
 

@@ -43,11 +43,11 @@ class Writers {
   /** The writers without a call. The one that was used last is at the end. */
   private readonly idle = new Map<string, OnceWriter>();
 
-  of(client: Client, folder: string, acl: readonly Acl[] | undefined): OnceWriter {
-    const key = `${client.chroot}${folder}`;
+  of(client: Client, directory: string, acl: readonly Acl[] | undefined): OnceWriter {
+    const key = `${client.chroot}${directory}`;
     let writer = this.all.get(key);
     if (writer === undefined) {
-      writer = new OnceWriter(client, folder, acl, (isIdle) => this.turned(key, writer as OnceWriter, isIdle));
+      writer = new OnceWriter(client, directory, acl, (isIdle) => this.turned(key, writer as OnceWriter, isIdle));
       this.all.set(key, writer);
     }
     return writer;
@@ -69,18 +69,18 @@ class Writers {
 const writers = new WeakMap<Client["events"], Writers>();
 
 /** The writer of a session for one directory of marks. There is only one, so that there is one mark. Each call must ask for it again. */
-export function onceWriter(client: Client, folder: string, acl: readonly Acl[] | undefined): OnceWriter {
+export function onceWriter(client: Client, directory: string, acl: readonly Acl[] | undefined): OnceWriter {
   let ofSession = writers.get(client.events);
   if (ofSession === undefined) {
     ofSession = new Writers();
     writers.set(client.events, ofSession);
   }
-  return ofSession.of(client, folder, acl);
+  return ofSession.of(client, directory, acl);
 }
 
 export class OnceWriter {
   private readonly client: Client;
-  private readonly folder: string;
+  private readonly directory: string;
   private readonly acl: readonly Acl[] | undefined;
   private mark: Mark | undefined;
   private readonly onTurn: (isIdle: boolean) => void;
@@ -91,13 +91,13 @@ export class OnceWriter {
   /** @param onTurn - Called with false when the first call begins, and with true when no call is left. */
   constructor(
     client: Client,
-    folder: string,
+    directory: string,
     acl: readonly Acl[] | undefined,
     onTurn: (isIdle: boolean) => void = () => {},
   ) {
     this.onTurn = onTurn;
     this.client = client;
-    this.folder = folder;
+    this.directory = directory;
     this.acl = acl;
   }
 
@@ -189,7 +189,7 @@ export class OnceWriter {
   private currentMark(): Mark {
     const { mark, client } = this;
     if (mark !== undefined && (mark.session === undefined || mark.session === client.sessionId)) return mark;
-    this.mark = { path: `${this.folder}/${randomUUID()}-mark`, version: -1, session: undefined };
+    this.mark = { path: `${this.directory}/${randomUUID()}-mark`, version: -1, session: undefined };
     return this.mark;
   }
 
@@ -206,7 +206,7 @@ export class OnceWriter {
 
   private async ensureParent(signal: AbortSignal | undefined): Promise<void> {
     try {
-      await this.client.ensurePath(this.folder, { container: true, acl: this.acl, signal });
+      await this.client.ensurePath(this.directory, { container: true, acl: this.acl, signal });
     } catch (error) {
       if (!isInterruption(error) || error === signal?.reason) throw error;
     }

@@ -8,11 +8,11 @@ it.each([
   ["stays", 5],
   ["is removed a moment later", 0],
 ])("of a line that meets a file as it is moved, and the file %s, %i bytes count as written", async (fate, bytes) => {
-  const folder = testDirectory();
-  const file = new AuditFile(join(folder, "new"), 1000, 1);
+  const directory = testDirectory();
+  const file = new AuditFile(join(directory, "new"), 1000, 1);
   onTestFinished(() => file.close());
   const handle = await file.open();
-  const old = join(folder, "old");
+  const old = join(directory, "old");
   vi.spyOn(handle, "write").mockImplementationOnce(async (line) => {
     renameSync(file.path, old);
     const written = await handle.write(line);

@@ -20,7 +20,7 @@ export type LineFamily = "server" | "weight" | "group";
 export type Lines<L extends Line = Line> = Readonly<Record<LineFamily, readonly L[]>>;
 
 /** A member and its line. */
-export interface Placed<L extends Line = Line> {
+export interface MemberEntry<L extends Line = Line> {
   readonly member: EnsembleMember;
   readonly given: L;
 }
@@ -36,7 +36,7 @@ interface Warning {
 
 export interface Membership<L extends Line = Line> {
   /** In the order of ids. If a line cannot be read, its member is missing and there is a problem. */
-  readonly members: readonly Placed<L>[];
+  readonly members: readonly MemberEntry<L>[];
   readonly problems: readonly LineProblem<L>[];
   readonly warnings: readonly Warning[];
   /** Lines that change nothing. */
@@ -66,7 +66,7 @@ export function membership<L extends Line>(lines: Lines<L>): Membership<L> {
   const groups = groupsOf();
   const members = [...parsed]
     .sort(([a], [b]) => a - b)
-    .map(([id, { line, given }]): Placed<L> => {
+    .map(([id, { line, given }]): MemberEntry<L> => {
       const sid = sidOf(id);
       const own = sid === id ? { sid } : { sid, id };
       return { member: { ...own, ...line, weight: weights.get(id) ?? 1, group: groups.get(id) ?? 0 }, given };
@@ -171,11 +171,11 @@ function warning(code: string, text: string): Warning {
 }
 
 function checkIds<L extends Line>(
-  members: readonly Placed<L>[],
+  members: readonly MemberEntry<L>[],
   problems: LineProblem<L>[],
   warnings: Warning[],
 ): void {
-  const seen = new Map<number, Placed<L>>();
+  const seen = new Map<number, MemberEntry<L>>();
   for (const placed of members) {
     const { member, given } = placed;
     const other = seen.get(member.sid);
@@ -222,7 +222,7 @@ function numbered<L extends Line>(
 }
 
 /** No two servers may have the same address. Names are compared as they are written, since what they stand for may change. */
-function checkAddresses<L extends Line>(members: readonly Placed<L>[], problems: LineProblem<L>[]): void {
+function checkAddresses<L extends Line>(members: readonly MemberEntry<L>[], problems: LineProblem<L>[]): void {
   const uses: readonly (readonly [string, (member: EnsembleMember) => string | undefined])[] = [
     ["first port", ({ host, peerPort }) => placeOf(host, peerPort)],
     ["second port", ({ host, electionPort }) => placeOf(host, electionPort)],

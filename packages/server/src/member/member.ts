@@ -31,7 +31,7 @@ import { Role } from "./roles/role.ts";
 import { Syncs } from "./roles/syncs.ts";
 import { Voteless } from "./roles/voteless.ts";
 import { Sessions } from "./sessions.ts";
-import { refuseOthersData, withMembersTold } from "./state/belonging.ts";
+import { refuseOthersData, withRecordedMembers } from "./state/belonging.ts";
 import { bootOf, coreConfigOf, foundersId } from "./state/boot.ts";
 import { ClusterIdentity } from "./state/cluster-identity.ts";
 import { recountDigest } from "./state/digest-recount.ts";
@@ -109,7 +109,7 @@ export class Member {
     // In an ensemble, `identity` decides when a bootstrap is allowed.
     const autocreate = options.ensemble === undefined;
     const found = await bootOf(engine, base.tree, { bootId, jitterSeed, vouched, autocreate });
-    const told = withMembersTold(found.epochs, base.tree, engine.meta);
+    const told = withRecordedMembers(found.epochs, base.tree, engine.meta);
     const boot = { ...found, epochs: await withVotingFound(told, engine) };
     const { epochs, configurations = [] } = boot;
     if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations });
@@ -237,7 +237,7 @@ export class Member {
       onLinkDown: (sid) => roleChanges.onLinkDown(sid),
       onConfigurations: (configurations) => this.membership.connect(configurations),
       // mutation: resume-on-capacity
-      onRoom: () => turn.run(() => this.role.leading?.resume()),
+      onCapacity: () => turn.run(() => this.role.leading?.resume()),
       onLooked: () => {
         if (turn.overslept) turn.run(() => this.replies.resume());
       },

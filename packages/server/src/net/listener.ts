@@ -258,13 +258,13 @@ export class Listener {
 
   private overTls(tls: TlsAcceptor, socket: Socket, plain: boolean): void {
     const address = plainAddress(socket.remoteAddress ?? "");
-    tls.accept(socket, plain, (stream, { subject, objection }) => {
-      if (objection === undefined) {
+    tls.accept(socket, plain, (stream, { subject, rejection }) => {
+      if (rejection === undefined) {
         this.onClient(stream, subject);
         return;
       }
       stream.destroy();
-      this.onRefused(address, objection);
+      this.onRefused(address, rejection);
     });
   }
 

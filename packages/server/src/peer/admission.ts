@@ -37,7 +37,7 @@ export class Admission {
   }
 
   /** Why the caller belongs to another ensemble, if it does. This server's ensemble may have to stop for that one. */
-  objectionToEnsemble(caller: Caller): string | undefined {
+  checkEnsemble(caller: Caller): string | undefined {
     const { fromSid, clusterId } = caller;
     const ours = this.introduction.clusterId;
     // mutation: refuse-other-cluster
@@ -51,13 +51,13 @@ export class Admission {
    * @param dialled - Whether this server has opened the connection.
    * @param connectedBootId - That of the process which has the control connection under the caller's id, if one has.
    */
-  objectionToProcess(caller: Caller, dialled: boolean, connectedBootId: number | undefined): string | undefined {
+  checkProcess(caller: Caller, dialled: boolean, connectedBootId: number | undefined): string | undefined {
     // mutation: refuse-duplicate
     if (connectedBootId !== undefined && connectedBootId !== caller.bootId)
       return `${duplicateOf(caller.fromSid)} to server ${this.sid}: every server needs a myid of its own, so stop one of the two`;
     if (this.isWaiting)
       return `server ${this.sid} is empty and waits until the other process with its id has been gone for ${DUPLICATE_WAITS_MS / 1000} s`;
-    return this.guard?.objectionTo(caller, dialled);
+    return this.guard?.rejectionReason(caller, dialled);
   }
 
   /** A handshake has ended with this refusal, by either side. */

@@ -7,10 +7,10 @@ import {
   encodePeerMessage,
   type Hello,
   type LeaderAddresses,
+  type MemberAddress,
   PEER_PROTO,
   PeerFrameSplitter,
   type PeerMessage,
-  type Place,
   ProtocolError,
   type WireMessage,
 } from "@rookery/protocol/peer";
@@ -54,14 +54,14 @@ export interface ConnectionOwner {
   readonly bounds: PeerBounds;
   helloTo(sid: number, plane: Plane, connection: PeerConnection): Hello;
   /** Why this member cannot talk to the other one, for people; undefined when it can. */
-  objectionTo(hello: Hello, connection: PeerConnection): string | undefined;
+  rejectionReason(hello: Hello, connection: PeerConnection): string | undefined;
   onEstablished(connection: PeerConnection): void;
   onMessage(connection: PeerConnection, message: PeerMessage): void;
   /** Called after `onEstablished`, and after all `onMessage` calls that came from the same bytes. */
   onTurnEnd(): void;
   onDrained(connection: PeerConnection): void;
   /** The other side says where it has found members. */
-  onPlaces(places: readonly Place[]): void;
+  onPlaces(places: readonly MemberAddress[]): void;
   /** The other side names its leader. */
   onLeader(connection: PeerConnection, leader: LeaderAddresses): void;
   /** The other side stops for an older ensemble. */
@@ -314,9 +314,9 @@ export class PeerConnection {
       return;
     }
     this.hello = hello;
-    const objection = this.owner.objectionTo(hello, this);
-    if (objection !== undefined) {
-      this.refuse(objection);
+    const rejection = this.owner.rejectionReason(hello, this);
+    if (rejection !== undefined) {
+      this.refuse(rejection);
       return;
     }
     if (!this.dialled) {

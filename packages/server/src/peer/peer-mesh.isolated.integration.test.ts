@@ -462,7 +462,7 @@ describe("a member that cannot be a peer", () => {
     const guard: EnsembleGuard = {
       introduction: { clusterId: ENSEMBLE },
       isNew: false,
-      objectionTo: () => undefined,
+      rejectionReason: () => undefined,
       meet: ({ fromSid, clusterId, missing }) => {
         two.mesh.passOn({ fromSid, clusterId });
         return `it misses ${missing}`;

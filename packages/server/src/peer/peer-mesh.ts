@@ -22,9 +22,9 @@ import {
   isBulk,
   isPulse,
   type LeaderAddresses,
+  type MemberAddress,
   PEER_PROTO,
   type PeerMessage,
-  type Place,
 } from "@rookery/protocol/peer";
 import { addressesOf, hasSeveralAddresses, hostsOf } from "../ensemble/addresses.ts";
 import type { Logger } from "../logger.ts";
@@ -184,7 +184,7 @@ export class PeerMesh implements PeerNetwork {
             },
       bounds,
       helloTo: (sid, plane, connection) => this.helloTo(sid, plane, connection),
-      objectionTo: (hello, connection) => this.objectionTo(hello, connection),
+      rejectionReason: (hello, connection) => this.rejectionReason(hello, connection),
       onEstablished: (connection) => this.onEstablished(connection),
       onMessage: (connection, message) => this.onMessage(connection, message),
       onTurnEnd: () => this.handlers.onTurnEnd(),
@@ -533,12 +533,12 @@ export class PeerMesh implements PeerNetwork {
     };
   }
 
-  private objectionTo(hello: Hello, connection: PeerConnection): string | undefined {
+  private rejectionReason(hello: Hello, connection: PeerConnection): string | undefined {
     const { dialled, sid, proof } = connection;
     const { sid: self, security } = this.options;
     const { protoMin, protoMax, fromSid, toSid } = hello;
     // This comes first, because a stranger could learn something from the other objections.
-    const stranger = dialled || proof === undefined ? undefined : security?.objectionTo(proof);
+    const stranger = dialled || proof === undefined ? undefined : security?.rejectionReason(proof);
     if (stranger !== undefined) return stranger;
     if (protoMin > PEER_PROTO.max || protoMax < PEER_PROTO.min) {
       const theirs = range(protoMin, protoMax);
@@ -559,7 +559,7 @@ export class PeerMesh implements PeerNetwork {
     const line = this.peers.members.find((member) => member.sid === fromSid);
     const doubt = dialled || proof === undefined ? undefined : this.doubtOf(fromSid, line, proof);
     // A caller that may be a mere client must not be able to stop this server.
-    const foreign = doubt === undefined ? this.admission.objectionToEnsemble(hello) : undefined;
+    const foreign = doubt === undefined ? this.admission.checkEnsemble(hello) : undefined;
     if (foreign !== undefined) return foreign;
     // One that slept through a change may not know that the other has got a vote.
     if (this.peers.areObservers(fromSid) && !this.isOpen)
@@ -567,12 +567,12 @@ export class PeerMesh implements PeerNetwork {
     if (line === undefined && !this.isOpen)
       return `server ${fromSid} is not in the configuration of server ${self}: add its server line, or set reconfigEnabled on both`;
     if (doubt !== undefined && !this.isOfEnsemble(connection, hello)) return doubt;
-    return this.objectionToProcess(hello, dialled);
+    return this.checkProcess(hello, dialled);
   }
 
-  private objectionToProcess(hello: Hello, dialled: boolean): string | undefined {
+  private checkProcess(hello: Hello, dialled: boolean): string | undefined {
     const control = this.peers.get(hello.fromSid)?.connections.control;
-    return this.admission.objectionToProcess(hello, dialled, control?.ended ? undefined : control?.hello?.bootId);
+    return this.admission.checkProcess(hello, dialled, control?.ended ? undefined : control?.hello?.bootId);
   }
 
   /**
@@ -607,9 +607,9 @@ export class PeerMesh implements PeerNetwork {
     const { runtime } = this.options;
     if (hello === undefined) return;
     // Another handshake may have ended since this one's hello.
-    const objection = this.admission.objectionToEnsemble(hello) ?? this.objectionToProcess(hello, connection.dialled);
-    if (objection !== undefined) {
-      connection.destroy(objection);
+    const rejection = this.admission.checkEnsemble(hello) ?? this.checkProcess(hello, connection.dialled);
+    if (rejection !== undefined) {
+      connection.destroy(rejection);
       return;
     }
     const peer = this.peers.guest(sid);
@@ -703,7 +703,7 @@ export class PeerMesh implements PeerNetwork {
    * others where it has found everybody.
    */
   private sendAddresses(): void {
-    const places: Place[] = [];
+    const places: MemberAddress[] = [];
     for (const { sid, connections } of this.peers.all())
       if (isIP(connections.control?.address ?? "") !== 0)
         places.push({ sid, address: (connections.control as PeerConnection).address });
@@ -716,7 +716,7 @@ export class PeerMesh implements PeerNetwork {
     }
   }
 
-  private onPlaces(places: readonly Place[]): void {
+  private onPlaces(places: readonly MemberAddress[]): void {
     for (const { sid, address } of places) {
       const peer = this.peers.get(sid);
       if (peer?.member === undefined || peer.connections.control !== undefined || isIP(address) === 0) continue;

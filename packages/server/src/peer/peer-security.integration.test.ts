@@ -21,7 +21,7 @@ let stores = 0;
 async function security(way: Way, by: Credential = good, tls: TlsOptions = {}): Promise<Partial<PeerMeshOptions>> {
   if (way === "plain") return {};
   const keyStore = certificates.store(`peer-${++stores}.pem`, by);
-  const options = { keyStore, trustStore: `${certificates.folder}/ca.pem`, checkClientHostNames: true, ...tls };
+  const options = { keyStore, trustStore: `${certificates.directory}/ca.pem`, checkClientHostNames: true, ...tls };
   const identity = await TlsIdentity.open("other servers", options, runtimeOf(1), SILENT);
   return { security: new PeerSecurity(identity, way.startsWith("TLS"), way.endsWith("both"), runtimeOf(1)) };
 }
@@ -174,7 +174,7 @@ describe("TLS between members", () => {
   it("takes renewed certificates into use both ways, and leaves the connections that stand", async () => {
     const changing = async (name: string, by: Credential) => {
       const keyStore = certificates.store(name, by);
-      const options = { keyStore, trustStore: `${certificates.folder}/ca.pem`, checkClientHostNames: true };
+      const options = { keyStore, trustStore: `${certificates.directory}/ca.pem`, checkClientHostNames: true };
       const identity = await TlsIdentity.open("other servers", options, runtimeOf(1), SILENT);
       const renew = async (to: Credential) => {
         certificates.store(name, to);

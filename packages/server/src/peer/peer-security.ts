@@ -4,8 +4,8 @@ import { connect, createSecureContext, type SecureContext } from "node:tls";
 import { isFor } from "@rookery/credentials/internal";
 import type { Runtime } from "../member/base/ports.ts";
 import { type Proof, TlsAcceptor } from "../secure/acceptor.ts";
+import { describeHandshakeError } from "../secure/handshake-error.ts";
 import type { Material } from "../secure/material.ts";
-import { handshakeObjection } from "../secure/objections.ts";
 import { peerChainOf } from "../secure/peer-chain.ts";
 import type { TlsIdentity } from "../secure/tls-identity.ts";
 
@@ -78,32 +78,32 @@ export class PeerSecurity {
       const refuse = (reason: string) => reject(new Error(reason));
       const onClose = () => refuse(LEFT);
       const onError = (error: NodeJS.ErrnoException) =>
-        refuse(error.code === "ECONNRESET" ? LEFT : handshakeObjection(error));
+        refuse(error.code === "ECONNRESET" ? LEFT : describeHandshakeError(error));
       secured.once("close", onClose);
       secured.on("error", onError);
       secured.once("secureConnect", async () => {
         const shown = peerChainOf(secured);
         const certificate = shown?.leaf;
-        const objection = shown && (await examiner.objectionTo(secured, shown, "server"));
+        const rejection = shown && (await examiner.rejectionReason(secured, shown, "server"));
         // The listener for errors stays, because an error may come before the connection's owner listens.
         secured.off("close", onClose);
         if (certificate === undefined) refuse("it presented no certificate");
-        else if (objection !== undefined) refuse(objection);
+        else if (rejection !== undefined) refuse(rejection);
         else if (secured.destroyed) refuse(LEFT);
         else if (options.checkHostNames && !isFor(certificate, host))
           refuse(
             `its certificate is not for ${host}, by which its server line names it (ssl.quorum.hostnameVerification)`,
           );
         else {
-          resolve({ socket: secured, proof: { secure: true, certificate, subject: undefined, objection: undefined } });
+          resolve({ socket: secured, proof: { secure: true, certificate, subject: undefined, rejection: undefined } });
         }
       });
     });
   }
 
   /** Why nobody with this proof is let in, for people; undefined if the proof is good enough. */
-  objectionTo({ secure, objection }: Proof): string | undefined {
-    if (secure || this.takesPlain) return objection;
+  rejectionReason({ secure, rejection }: Proof): string | undefined {
+    if (secure || this.takesPlain) return rejection;
     return "this server talks to others over TLS only: set sslQuorum=true there, or portUnification=true here while you switch";
   }
 

@@ -336,14 +336,14 @@ class ReportingPort implements AdminPort {
 
   *learners(): Generator<LearnerFacts> {
     const { core } = this.member.replication;
-    for (const { sid, voter, active, needsSnapshot, match, fit } of core.learners.values())
+    for (const { sid, voter, active, needsSnapshot, match, isHealthy } of core.learners.values())
       yield {
         sid,
         voter,
         synced: active && !needsSnapshot,
         behind: core.last.index - match,
         lastZxid: lastZxidOf(core.epochs, match),
-        fit,
+        fit: isHealthy,
       };
   }
 

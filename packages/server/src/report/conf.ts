@@ -8,14 +8,14 @@ export function conf({ member, clientPort, secureClientPort }: Report): string {
   const { options } = member.base;
   const { ensemble } = member.membership;
   const { stateBytes, logBytes } = member.base.engine.sizes();
-  const folder = options.dataFolder ?? "";
+  const directory = options.dataFolder ?? "";
   const self = ensemble?.members.find(({ sid }) => sid === member.base.sid);
   return [
     `clientPort=${clientPort}`,
     `secureClientPort=${secureClientPort}`,
-    `dataDir=${folder}`,
+    `dataDir=${directory}`,
     `dataDirSize=${stateBytes}`,
-    `dataLogDir=${options.logFolder ?? folder}`,
+    `dataLogDir=${options.logFolder ?? directory}`,
     `dataLogSize=${logBytes}`,
     `tickTime=${options.tickTimeMs}`,
     `maxClientCnxns=${options.maxClientConnections}`,

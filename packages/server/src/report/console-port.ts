@@ -134,7 +134,7 @@ class MemberView implements ConsolePort {
   moment(): MemberSample {
     const { member, report } = this;
     const { stats, tree } = member.base;
-    const { fitness } = member.role;
+    const { health } = member.role;
     const { core, role } = member.replication;
     const [reads, writes] = readsAndWrites(stats.requests);
     return {
@@ -145,10 +145,10 @@ class MemberView implements ConsolePort {
       roleSinceMs: member.role.sinceMs,
       serving: member.role.serving,
       missing: core.missing,
-      unfit: fitness.why,
-      behindMs: fitness.behindMs,
+      unfit: health.why,
+      behindMs: health.behindMs,
       behind: Math.max(0, core.leaderCommit - tree.applied.index),
-      flushingMs: fitness.flushingMs,
+      flushingMs: health.flushingMs,
       reads,
       writes,
       latency: { count: stats.latency.count, sum: stats.latency.sum },

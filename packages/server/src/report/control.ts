@@ -28,9 +28,9 @@ export function finishUpgrade(member: Member): string | undefined {
     const { leader } = member.replication.role;
     return leader === 0 ? "there is no leader" : `server ${leader} is the leader: send the command to it`;
   }
-  const objection = member.formats.ask();
-  if (objection === undefined) leading.announcements.announceFormat();
-  return objection;
+  const rejection = member.formats.ask();
+  if (rejection === undefined) leading.announcements.announceFormat();
+  return rejection;
 }
 
 /** Closes a connection. The session lives on, and its client connects again. Returns false if there is no such connection. */

@@ -100,7 +100,7 @@ describe("isro (specification §2.6)", () => {
 describe("a member that is unhealthy", () => {
   it("says so, and why, to people and dashboards, and that its process is well to probes", async () => {
     const { cluster, leader, follower } = await ensemble();
-    cluster.member(leader).role.fitness.why = "its disk does not take writes in time";
+    cluster.member(leader).role.health.why = "its disk does not take writes in time";
     expect(ask(cluster, leader, "ruok")).toBe("imok");
     expect(ask(cluster, leader, "srvr")).toMatch(
       /\nMode: leader\nNode count: .*\nNot fit: its disk does not take writes in time\n$/s,

@@ -21,7 +21,7 @@ function readiness(
   const servesFromMs = leads || hasLed ? 60_000 - forMs : Number.POSITIVE_INFINITY;
   const member = {
     base: { options: { ensemble: { sid: 3 } }, turn: { nowMs: 60_000 } },
-    role: { fitness: {}, serving: leads, servesFromMs, leaderlessSinceMs: 60_000 - forMs },
+    role: { health: {}, serving: leads, servesFromMs, leaderlessSinceMs: 60_000 - forMs },
     voteless: {},
     leaderless: { why: "There is no leader" },
     replication: { core, unmet: missing, isAbsent: (sid: number) => absent.includes(sid) },

@@ -27,7 +27,7 @@ const BEGINNING_MS = 10_000;
 
 export function checksOf(member: Member, asker: Asker = "clients"): readonly Check[] {
   const { options, failure } = member.base;
-  const { fitness } = member.role;
+  const { health } = member.role;
   const waits = asker === "members" && waitsForOthers(member);
   const voteless = asker === "members" ? member.voteless.why : undefined;
   const leader = check("leader", waits ? undefined : (unserved(member) ?? unacquainted(member) ?? voteless));
@@ -35,7 +35,7 @@ export function checksOf(member: Member, asker: Asker = "clients"): readonly Che
     check("process", failure === undefined ? undefined : `the server has failed: ${failure.message}`),
     member.role.serving && member.role.isReadOnly ? { ...leader, why: member.leaderless.why } : leader,
     // If a server stands alone, no other server could take its clients.
-    check("fit", fitness.why === undefined || options.ensemble === undefined ? undefined : `not fit: ${fitness.why}`),
+    check("fit", health.why === undefined || options.ensemble === undefined ? undefined : `not fit: ${health.why}`),
   ];
 }
 

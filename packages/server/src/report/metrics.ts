@@ -114,11 +114,11 @@ function gauges(report: Report): Record<string, number> {
     // ZooKeeper does not have these.
     serving: member.role.serving ? 1 : 0,
     leads: member.role.leading === undefined ? 0 : 1,
-    fit: member.role.fitness.fit ? 1 : 0,
+    fit: member.role.health.isHealthy ? 1 : 0,
     disk_low: member.base.engine.space === "ok" ? 0 : 1,
     format: member.formats.inUse,
-    behind_ms: Math.round(member.role.fitness.behindMs),
-    flushing_ms: Math.round(member.role.fitness.flushingMs),
+    behind_ms: Math.round(member.role.health.behindMs),
+    flushing_ms: Math.round(member.role.health.flushingMs),
     max_sequence_counter: member.role.leading?.proposer.sequences.highest ?? 0,
     compacting: member.compactions.isRunning ? 1 : 0,
     ...memoryGauges(member),
@@ -215,12 +215,12 @@ function* operationCounters(stats: Stats): Iterable<readonly [string, number]> {
 }
 
 /** Summaries that the engine and the tree keep. */
-function summaries({ member, tellsStart }: Report): Record<string, Counted> {
+function summaries({ member, includesStartup }: Report): Record<string, Counted> {
   const { tree, engine } = member.base;
   const { created, deleted, changed, children } = tree.watches.fired;
   return {
-    dbinittime: tellsStart ? once(engine.recovery.elapsedMs) : NO_SUMMARY,
-    startup_txns_loaded: tellsStart ? once(engine.recovery.replayEntries) : NO_SUMMARY,
+    dbinittime: includesStartup ? once(engine.recovery.elapsedMs) : NO_SUMMARY,
+    startup_txns_loaded: includesStartup ? once(engine.recovery.replayEntries) : NO_SUMMARY,
     node_created_watch_count: created,
     node_deleted_watch_count: deleted,
     node_changed_watch_count: changed,

@@ -18,7 +18,7 @@ export class Report {
   outstandingHandshakes: () => number = () => 0;
   traceMask = TRACE_MASK_DEFAULT;
   /** Whether the figures of the start still count. They do until the statistics are reset. */
-  tellsStart = true;
+  includesStartup = true;
 
   constructor(member: Member, runtime: Runtime, host: Host = THIS_HOST) {
     this.member = member;
@@ -29,7 +29,7 @@ export class Report {
 
   /** The four-letter word `srst`. */
   resetStatistics(): void {
-    this.tellsStart = false;
+    this.includesStartup = false;
     this.member.base.stats.reset();
     this.member.base.insight.reset();
     this.member.base.tree.watches.resetCounters();

@@ -29,7 +29,7 @@ function serverLines(report: Report): string {
     `Node count: ${nodeCount(report)}`,
     ...(member.role.mode === "leader" ? [`Proposal sizes last/min/max: ${proposalSizes(report).join("/")}`] : []),
     // Our own lines come last: go-zookeeper matches ZooKeeper's lines with one expression.
-    ...(member.role.fitness.why === undefined ? [] : [`Not fit: ${member.role.fitness.why}`]),
+    ...(member.role.health.why === undefined ? [] : [`Not fit: ${member.role.health.why}`]),
     ...formatLine(report),
     "",
   ].join("\n");

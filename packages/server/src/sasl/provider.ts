@@ -36,7 +36,7 @@ export interface AuthenticationProvider {
 const BUILT_IN = ["world", "auth", "digest", "ip", "sasl", "x509", "super", "ensemble"];
 
 /** Says what is wrong with a provider, as the end of a sentence that begins with its name; undefined when nothing is. */
-export function objectionToProvider(value: unknown): string | undefined {
+export function validateProvider(value: unknown): string | undefined {
   if (typeof value !== "object" || value === null) return "exports no authentication provider";
   const { scheme, identify, isValidId, permits } = value as Partial<Record<keyof AuthenticationProvider, unknown>>;
   if (typeof scheme !== "string" || !/^[\w.-]{1,64}$/.test(scheme))
@@ -47,3 +47,6 @@ export function objectionToProvider(value: unknown): string | undefined {
     if (optional !== undefined && typeof optional !== "function") return `has a ${name} that is not a function`;
   return undefined;
 }
+
+/** @deprecated Use {@link validateProvider}. */
+export const objectionToProvider: typeof validateProvider = validateProvider;

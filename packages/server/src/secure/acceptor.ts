@@ -14,7 +14,7 @@ import { subjectName } from "@rookery/credentials";
 import { isFor } from "@rookery/credentials/internal";
 import type { Runtime, Timer } from "../member/base/ports.ts";
 import { plainAddress } from "../net/connection.ts";
-import { handshakeObjection } from "./objections.ts";
+import { describeHandshakeError } from "./handshake-error.ts";
 import { type PeerChain, peerChainOf } from "./peer-chain.ts";
 import type { TlsIdentity } from "./tls-identity.ts";
 
@@ -48,12 +48,12 @@ export interface Proof {
   /** The name in the certificate, as ZooKeeper prints it. */
   readonly subject: string | undefined;
   /** Why the other side must not be served, for people; undefined if it may be served. */
-  readonly objection: string | undefined;
+  readonly rejection: string | undefined;
 }
 
 export type Admit = (socket: Socket, proof: Proof) => void;
 
-const PLAIN: Proof = { secure: false, certificate: undefined, subject: undefined, objection: undefined };
+const PLAIN: Proof = { secure: false, certificate: undefined, subject: undefined, rejection: undefined };
 
 export interface AcceptorPorts {
   readonly identity: TlsIdentity;
@@ -204,18 +204,18 @@ export class TlsAcceptor {
     const shown = clientAuth === "none" ? undefined : peerChainOf(socket);
     const certificate = shown?.leaf;
     const subject = certificate && readableName(certificate);
-    void this.objectionTo(incoming, socket, shown, subject).then((objection) => {
+    void this.rejectionReason(incoming, socket, shown, subject).then((rejection) => {
       // The connection may have ended while a responder was asked.
       if (this.incomingSockets.get(incoming.key) !== incoming) return;
       // Whoever gets the socket may ask it, as with any server of Node's.
-      if (certificate !== undefined && objection === undefined)
+      if (certificate !== undefined && rejection === undefined)
         Object.assign(socket, { authorized: true, authorizationError: null });
       if (socket.destroyed || incoming.socket.destroyed) this.refuse(incoming, LEFT);
-      else this.handOut(incoming, socket, { secure: true, certificate, subject, objection });
+      else this.handOut(incoming, socket, { secure: true, certificate, subject, rejection });
     });
   }
 
-  private async objectionTo(
+  private async rejectionReason(
     { address }: Incoming,
     socket: TLSSocket,
     shown: PeerChain | undefined,
@@ -227,8 +227,8 @@ export class TlsAcceptor {
     }
     if (subject === undefined) return "the name in its certificate cannot be read";
     const who = `; it is ${subject}`;
-    const objection = await this.ports.identity.examiner.objectionTo(socket, shown, "client");
-    if (objection !== undefined) return objection + who;
+    const rejection = await this.ports.identity.examiner.rejectionReason(socket, shown, "client");
+    if (rejection !== undefined) return rejection + who;
     if (!this.ports.checksAddresses || !checkHostNames || !checkClientHostNames || isFor(shown.leaf, address)) {
       return undefined;
     }
@@ -238,7 +238,7 @@ export class TlsAcceptor {
   private onFailed(error: Error, socket: TLSSocket): void {
     const incoming = this.incomingSockets.get(endpoints(socket) ?? "");
     socket.on("error", ignore);
-    if (incoming !== undefined) this.refuse(incoming, handshakeObjection(error));
+    if (incoming !== undefined) this.refuse(incoming, describeHandshakeError(error));
     socket.destroy();
   }
 

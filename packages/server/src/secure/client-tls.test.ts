@@ -17,7 +17,7 @@ const serverStore = certificates.store(
   certificates.issue({ commonName: "server", hosts: ["localhost", "127.0.0.1"] }),
 );
 const client = certificates.issue({ commonName: "client", organization: "Trial" });
-const TLS: TlsOptions = { keyStore: serverStore, trustStore: `${certificates.folder}/ca.pem` };
+const TLS: TlsOptions = { keyStore: serverStore, trustStore: `${certificates.directory}/ca.pem` };
 
 async function serve(tls: TlsOptions = {}, options: Partial<ServerOptions> = {}) {
   const warnings: string[] = [];
@@ -200,7 +200,7 @@ describe("TLS for clients", () => {
 
   it("takes changed certificates into use, also behind a symbolic link, and keeps the old ones if they are bad", async () => {
     const name = (commonName: string) => certificates.issue({ commonName, hosts: ["127.0.0.1"] });
-    const link = `${certificates.folder}/link.pem`;
+    const link = `${certificates.directory}/link.pem`;
     const pointTo = (target: string) => {
       symlinkSync(target, `${link}.new`);
       renameSync(`${link}.new`, link);
@@ -225,17 +225,17 @@ describe("TLS for clients", () => {
       { interval: 100 },
     );
     expect(await answerTo(before.socket, "ruok")).toBe("imok");
-    writeFileSync(`${certificates.folder}/bad.pem`, "not a certificate");
+    writeFileSync(`${certificates.directory}/bad.pem`, "not a certificate");
     pointTo("bad.pem");
     await vi.waitFor(() => expect(server.warnings.join("\n")).toMatch(/stay in use.*link.pem cannot be used/));
     expect(await ask(server.port, client)).toBe("imok");
   });
 
   it("does not start with files that it cannot use, and names them", async () => {
-    await expect(serve({ keyStore: `${certificates.folder}/none.pem` })).rejects.toThrow(
+    await expect(serve({ keyStore: `${certificates.directory}/none.pem` })).rejects.toThrow(
       /none.pem cannot be read: it does not exist/,
     );
-    await expect(serve({ keyStore: `${certificates.folder}/ca.pem` })).rejects.toThrow(/ca.pem has no private key/);
+    await expect(serve({ keyStore: `${certificates.directory}/ca.pem` })).rejects.toThrow(/ca.pem has no private key/);
     await expect(serve({ cipherSuites: ["TLS_NONE"] })).rejects.toThrow(/has no cipher suite TLS_NONE/);
   });
 

@@ -24,7 +24,7 @@ export class Examiner {
   }
 
   /** Resolves in bounded time with a readable reason, or with undefined if the certificate is good. It never rejects. */
-  async objectionTo(socket: TLSSocket, shown: PeerChain, side: Occasion["side"]): Promise<string | undefined> {
+  async rejectionReason(socket: TLSSocket, shown: PeerChain, side: Occasion["side"]): Promise<string | undefined> {
     const material = this.material();
     const { revocation } = material;
     const { responders, runtime } = this;
@@ -34,7 +34,7 @@ export class Examiner {
       const asked = path
         .slice(1)
         .flatMap((issuer, at) => responders?.standingOf(path[at] as Certificate, issuer) ?? []);
-      return revocation?.objectionTo(path, await Promise.all(asked), runtime.wallMs());
+      return revocation?.rejectionReason(path, await Promise.all(asked), runtime.wallMs());
     } catch (error) {
       return `its certificate cannot be read (${(error as Error).message})`;
     }

@@ -45,13 +45,13 @@ export async function openSecurePort({ name, tls, plain }: SecurePortOptions, lo
   return {
     accept(socket, serve) {
       const address = plainAddress(socket.remoteAddress ?? "");
-      acceptor.accept(socket, plain, (stream, { objection, subject }) => {
-        if (objection === undefined) {
+      acceptor.accept(socket, plain, (stream, { rejection, subject }) => {
+        if (rejection === undefined) {
           serve(stream, subject);
           return;
         }
         stream.destroy();
-        onRefused(address, objection);
+        onRefused(address, rejection);
       });
     },
     close() {

@@ -28,8 +28,8 @@ async function rookeryVerdict({
     const path = await trust.pathOf(read(shown[0]), shown.slice(1).map(read), { side, nowMs, takesWeak });
     if (typeof path === "string") return path;
     const known = lists.length === 0 ? [] : await readRevocationLists(Buffer.from(lists.join("")));
-    const objection = known.length === 0 ? undefined : new Revocation(trust, known).objectionTo(path, [], nowMs);
-    return objection ?? path.map(({ x509 }) => x509.raw);
+    const rejection = known.length === 0 ? undefined : new Revocation(trust, known).rejectionReason(path, [], nowMs);
+    return rejection ?? path.map(({ x509 }) => x509.raw);
   } catch (error) {
     return `its certificate cannot be read (${(error as Error).message})`;
   }

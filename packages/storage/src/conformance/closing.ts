@@ -25,7 +25,7 @@ export function closingCases(stand: Stand): void {
 
     it.runIf(supports.lock)("is what a second open of the directory waits for", async () => {
       const engine = await openHere();
-      await expect(open({ folder: stand.folder, tables: TABLES })).rejects.toMatchObject({
+      await expect(open({ folder: stand.directory, tables: TABLES })).rejects.toMatchObject({
         name: "StorageError",
         code: "LOCKED",
       });

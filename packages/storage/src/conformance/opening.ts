@@ -37,8 +37,8 @@ export function openingCases(stand: Stand): void {
       const key = Buffer.from("key");
       await first.state.commit([{ table: 0, key, value: Buffer.from("limit=00000007") }], entries[1] as LogEntry);
       await first.close();
-      if (damage !== undefined) await damage(stand.folder, "limit=00000007");
-      else if (!(await corruptFiles(stand.folder, "limit=00000007"))) skip("this engine has no files to corrupt");
+      if (damage !== undefined) await damage(stand.directory, "limit=00000007");
+      else if (!(await corruptFiles(stand.directory, "limit=00000007"))) skip("this engine has no files to corrupt");
       let shown: Uint8Array | undefined;
       let applied = 0;
       try {
@@ -125,16 +125,16 @@ export function openingCases(stand: Stand): void {
 
     it("refuses another member's directory and changes nothing", async () => {
       const identity = { sid: 2, clusterId: "00000000000000aa" };
-      await (await open({ folder: stand.folder, tables: TABLES, identity })).close();
+      await (await open({ folder: stand.directory, tables: TABLES, identity })).close();
       await expect(
-        open({ folder: stand.folder, tables: TABLES, identity: { ...identity, sid: 3 } }),
+        open({ folder: stand.directory, tables: TABLES, identity: { ...identity, sid: 3 } }),
       ).rejects.toMatchObject({
         code: "UNUSABLE",
       });
       await expect(
-        open({ folder: stand.folder, tables: TABLES, identity: { ...identity, clusterId: "00000000000000bb" } }),
+        open({ folder: stand.directory, tables: TABLES, identity: { ...identity, clusterId: "00000000000000bb" } }),
       ).rejects.toMatchObject({ code: "UNUSABLE" });
-      await using engine = await open({ folder: stand.folder, tables: TABLES, identity });
+      await using engine = await open({ folder: stand.directory, tables: TABLES, identity });
       expect(engine.meta).toMatchObject(identity);
     });
 

@@ -17,23 +17,23 @@ export const MOST = new Uint8Array(KEY_BYTES_MAX).fill(255);
 /** Gives each case of the suite in which it is made a new directory. At the end of the case it closes the engines opened there. */
 export class Stand {
   readonly subject: Subject;
-  folder = "";
+  directory = "";
   private opened: StorageEngine[] = [];
 
   constructor(subject: Subject) {
     this.subject = subject;
     beforeEach(async () => {
-      this.folder = await mkdtemp(join(tmpdir(), "rookery-storage-"));
+      this.directory = await mkdtemp(join(tmpdir(), "rookery-storage-"));
       this.opened = [];
     });
     afterEach(async () => {
       for (const engine of this.opened) await engine.close();
-      await rm(this.folder, { recursive: true, force: true });
+      await rm(this.directory, { recursive: true, force: true });
     });
   }
 
   readonly openHere = async (options?: Pick<OpenOptions, "logBytesMax">): Promise<StorageEngine> => {
-    const engine = await this.subject.open({ folder: this.folder, tables: TABLES, ...options });
+    const engine = await this.subject.open({ folder: this.directory, tables: TABLES, ...options });
     this.opened.push(engine);
     return engine;
   };

@@ -43,7 +43,7 @@ export interface Subject {
    * survives a reopen. By default the suite does so in the files of the directory. An engine that compresses or encrypts values, or
    * keeps them elsewhere, needs this function.
    */
-  readonly damage?: (folder: string, text: string) => Promise<void>;
+  readonly damage?: (directory: string, text: string) => Promise<void>;
   /** Without this function, the suite skips the cases about failures. */
   readonly faults?: (engine: StorageEngine) => Faults;
 }

@@ -124,7 +124,7 @@ class Probe implements PeerProbe {
       ({ host }) => proof && this.#security?.impostor(proof, { sid: hello.fromSid, host }),
     );
     const reason =
-      (proof && this.#security?.objectionTo(proof)) ??
+      (proof && this.#security?.rejectionReason(proof)) ??
       (hello.toSid === sid ? undefined : `server ${sid} answers there, not server ${hello.toSid}`) ??
       (doubts.includes(undefined) ? undefined : doubts[0]);
     const proto = PEER_PROTO.max;

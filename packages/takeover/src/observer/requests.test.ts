@@ -3,7 +3,7 @@ import { fromZooKeeper } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/scripted-leader.ts";
 import { at, transactionOf, written } from "../../test/stopped-host.ts";
-import { endingOf, objectionTo, STAND_IN, withResults } from "./requests.ts";
+import { endingOf, rejectionCode, STAND_IN, withResults } from "./requests.ts";
 
 const creation = (path: string, flags = 0) => ({ path, data: null, acl: OPEN_ACL, flags });
 const create = (path: string, flags = 0) => bytesOf((out) => createRequest.encode(out, creation(path, flags)));
@@ -23,27 +23,27 @@ function multiOf(...parts: readonly (readonly [type: number, body: Buffer])[]) {
 
 describe("a write on its way to ZooKeeper's leader", () => {
   it("goes as it is, if it does no harm there", () => {
-    expect(objectionTo(OpCode.create, create("no path at all"))).toBeUndefined();
-    expect(objectionTo(STAND_IN.opcode, STAND_IN.body)).toBeUndefined();
-    expect(objectionTo(OpCode.closeSession, new Uint8Array(0))).toBeUndefined();
+    expect(rejectionCode(OpCode.create, create("no path at all"))).toBeUndefined();
+    expect(rejectionCode(STAND_IN.opcode, STAND_IN.body)).toBeUndefined();
+    expect(rejectionCode(OpCode.closeSession, new Uint8Array(0))).toBeUndefined();
   });
 
   it("is kept back when it is cut anywhere", () => {
     const complete = create("/a");
     for (let length = 0; length < complete.length; length++)
-      expect(objectionTo(OpCode.create, complete.subarray(0, length))).toBe(ErrorCode.MARSHALLINGERROR);
+      expect(rejectionCode(OpCode.create, complete.subarray(0, length))).toBe(ErrorCode.MARSHALLINGERROR);
   });
 
   it("is kept back when ZooKeeper would die of it, or would never answer it", () => {
     const withTtl = (flags: number) => Buffer.concat([create("/a", flags), Buffer.alloc(8, 0xff)]);
-    expect(objectionTo(OpCode.createTTL, withTtl(0))).toBe(ErrorCode.BADARGUMENTS);
-    expect(objectionTo(OpCode.createTTL, withTtl(5))).toBeUndefined();
+    expect(rejectionCode(OpCode.createTTL, withTtl(0))).toBe(ErrorCode.BADARGUMENTS);
+    expect(rejectionCode(OpCode.createTTL, withTtl(5))).toBeUndefined();
     const path = "/zookeeper/quota/zookeeper_limits";
-    expect(objectionTo(OpCode.create2, create(path))).toBe(ErrorCode.BADARGUMENTS);
+    expect(rejectionCode(OpCode.create2, create(path))).toBe(ErrorCode.BADARGUMENTS);
     const operations = [{ type: OpCode.create, request: creation(path) }];
     const multi = bytesOf((out) => multiRequest.encode(out, { operations }));
-    expect(objectionTo(OpCode.multi, multi)).toBe(ErrorCode.BADARGUMENTS);
-    expect(objectionTo(502, create("/a"))).toBe(ErrorCode.UNIMPLEMENTED);
+    expect(rejectionCode(OpCode.multi, multi)).toBe(ErrorCode.BADARGUMENTS);
+    expect(rejectionCode(502, create("/a"))).toBe(ErrorCode.UNIMPLEMENTED);
   });
 });
 

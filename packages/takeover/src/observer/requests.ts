@@ -29,7 +29,7 @@ const CREATES: readonly number[] = [OpCode.create, OpCode.create2, OpCode.create
  * The error with which a request is answered without the leader, as Rookery would answer it. Undefined if the leader may get it.
  * These requests harm ZooKeeper: a leader proposes an undecodable write with a zxid that it has used, and servers die of the others.
  */
-export function objectionTo(opcode: number, body: Uint8Array): number | undefined {
+export function rejectionCode(opcode: number, body: Uint8Array): number | undefined {
   if (opcode === OpCode.createSession || opcode === OpCode.closeSession) return undefined;
   const codec = kindOf(opcode) === "write" ? requestCodec(opcode) : undefined;
   if (codec === undefined) return ErrorCode.UNIMPLEMENTED;

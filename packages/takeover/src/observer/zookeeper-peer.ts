@@ -25,7 +25,7 @@ import { idsIn } from "./config-text.ts";
 import type { Digests } from "./digests.ts";
 import { configBehind, type Held, isNews, refuseTaken, weightOf, ZOOKEEPER } from "./joining.ts";
 import { PACKET, type Packet, ping, request, revalidate, transactionIn, verdictIn } from "./packets.ts";
-import { endingOf, objectionTo, reconfigIn, STAND_IN, withResults } from "./requests.ts";
+import { endingOf, reconfigIn, rejectionCode, STAND_IN, withResults } from "./requests.ts";
 
 const BATCH = { entries: 1024, bytes: 1 << 20 };
 /** How many bytes the member may have that are not on its disk yet. */
@@ -273,7 +273,7 @@ export class ZooKeeperPeer implements OwnPeers {
       const session = sessionIdOf(forwarded);
       this.#cxid = (this.#cxid + 1) % CXID_MIN;
       const cxid = CXID_MIN + this.#cxid;
-      const rejection = objectionTo(opcode, body);
+      const rejection = rejectionCode(opcode, body);
       if (opcode === OpCode.createSession) term.timeouts.set(session, Buffer.from(body).readInt32BE());
       term.requests.push({ number: first + at, session, cxid, opcode, rejection });
       const sent = rejection === undefined ? { opcode, body } : STAND_IN;

@@ -211,7 +211,7 @@ class Request {
   private watch({ watch, children }: KeeperRead, path: string): boolean {
     if (!watch) return true;
     const { watches } = this.tree;
-    if (!watches.hasRoom(this.reader, 1, path.length)) return false;
+    if (!watches.hasCapacity(this.reader, 1, path.length)) return false;
     if (children === undefined) watches.addData(path, this.reader);
     else watches.addChild(path, this.reader);
     return true;

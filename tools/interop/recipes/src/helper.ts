@@ -33,7 +33,7 @@ export class Helper {
   /** A recipe in this program. */
   async open(kind: string, ...args: readonly (string | number)[]): Promise<Handle> {
     const handle = new Handle(this, `${kind}-${++this.count}`);
-    await handle.tell(kind, ...args);
+    await handle.call(kind, ...args);
     return handle;
   }
 
@@ -101,7 +101,7 @@ export class Handle {
     this.name = name;
   }
 
-  tell(verb: string, ...args: readonly (string | number)[]): Promise<string> {
+  call(verb: string, ...args: readonly (string | number)[]): Promise<string> {
     return this.helper.ask(this.name, verb, args);
   }
 }

@@ -15,7 +15,7 @@ for (const { name, helper } of MAKES) {
       const ours = new Barrier(world.zk, path);
       const theirs = await helper().open("barrier", path);
       await ours.set();
-      const waits = theirs.tell("wait", LONG_MS);
+      const waits = theirs.call("wait", LONG_MS);
       await expectWaits(waits);
       await ours.remove();
       expect(await waits).toBe("true");
@@ -26,11 +26,11 @@ for (const { name, helper } of MAKES) {
       const ours = new Barrier(world.zk, path);
       const theirs = await helper().open("barrier", path);
       await ours.wait({ timeoutMs: LONG_MS });
-      await theirs.tell("set");
+      await theirs.call("set");
       expect(await ours.isSet()).toBe(true);
       const waits = ours.wait({ timeoutMs: LONG_MS });
       await expectWaits(waits);
-      await theirs.tell("remove");
+      await theirs.call("remove");
       await waits;
     });
 
@@ -38,11 +38,11 @@ for (const { name, helper } of MAKES) {
       const path = freshPath("barrier");
       const ours = new Barrier(world.zk, path);
       const theirs = await helper().open("barrier", path);
-      await theirs.tell("set");
+      await theirs.call("set");
       await ours.remove();
-      expect(await theirs.tell("wait", 1000)).toBe("true");
+      expect(await theirs.call("wait", 1000)).toBe("true");
       await ours.set();
-      await theirs.tell("remove");
+      await theirs.call("remove");
       expect(await ours.isSet()).toBe(false);
     });
   });
@@ -55,11 +55,11 @@ for (const { name, helper } of MAKES) {
         const theirs = await helper().open("double-barrier", path, 2);
         const enter = {
           ours: () => ours.enter({ timeoutMs: LONG_MS }),
-          theirs: () => theirs.tell("enter", ...(name.startsWith("kazoo") ? [] : [LONG_MS])),
+          theirs: () => theirs.call("enter", ...(name.startsWith("kazoo") ? [] : [LONG_MS])),
         };
         const leave = {
           ours: () => ours.leave({ timeoutMs: LONG_MS }),
-          theirs: () => theirs.tell("leave", ...(name.startsWith("kazoo") ? [] : [LONG_MS])),
+          theirs: () => theirs.call("leave", ...(name.startsWith("kazoo") ? [] : [LONG_MS])),
         };
         const first = last === "ours" ? "theirs" : "ours";
         const entered = enter[first]();
@@ -86,18 +86,18 @@ describe("DoubleBarrier and several", () => {
       // Curator's can be used once.
       const curator = await Promise.all([1, 2].map(() => world.curator.open("double-barrier", path, 5)));
       const kazoo = await world.kazoo.open("double-barrier", path, 5);
-      const first = [...ours.map((each) => each.enter({ timeoutMs: LONG_MS })), kazoo.tell("enter")];
-      const one = curator[0]?.tell("enter", LONG_MS);
+      const first = [...ours.map((each) => each.enter({ timeoutMs: LONG_MS })), kazoo.call("enter")];
+      const one = curator[0]?.call("enter", LONG_MS);
       await eventually(async () => (await children(path)).length, 4);
       await expectWaits(Promise.race([...first, one]));
-      expect(await curator[1]?.tell("enter", LONG_MS)).toBe("true");
+      expect(await curator[1]?.call("enter", LONG_MS)).toBe("true");
       await Promise.all([...first, one]);
       const left = [
         ...ours.map((each) => each.leave({ timeoutMs: LONG_MS })),
-        ...curator.map((each) => each.tell("leave", LONG_MS)),
+        ...curator.map((each) => each.call("leave", LONG_MS)),
       ];
       await expectWaits(Promise.all(left));
-      await Promise.all([...left, kazoo.tell("leave")]);
+      await Promise.all([...left, kazoo.call("leave")]);
       expect(await children(path)).toEqual([]);
     }
   });

@@ -14,17 +14,17 @@ function latchCases(): void {
     await first.start();
     await first.awaitLeadership({ timeoutMs: LONG_MS });
     const theirs = await world.curator.open("latch", path, "Curator's");
-    await theirs.tell("start");
+    await theirs.call("start");
     await queued(path, 2);
     const last = new LeaderLatch(world.other, path, { id: "ours 2" });
     await last.start();
     await queued(path, 3);
-    expect(await theirs.tell("await", 250)).toBe("false");
+    expect(await theirs.call("await", 250)).toBe("false");
     expect(last.isLeader).toBe(false);
     await first.close();
-    expect(await theirs.tell("await", LONG_MS)).toBe("true");
+    expect(await theirs.call("await", LONG_MS)).toBe("true");
     expect(last.isLeader).toBe(false);
-    await theirs.tell("close");
+    await theirs.call("close");
     await last.awaitLeadership({ timeoutMs: LONG_MS });
     await last.close();
   });
@@ -32,27 +32,27 @@ function latchCases(): void {
   it("both see the same participants, in order, and the same leader", async () => {
     const path = freshPath("leader");
     const theirs = await world.curator.open("latch", path, "Curator's");
-    await theirs.tell("start");
+    await theirs.call("start");
     await queued(path, 1);
     await using ours = new LeaderLatch(world.zk, path, { id: "ours" });
     await ours.start();
-    await eventually(() => theirs.tell("leads"), "true");
-    expect(await theirs.tell("participants")).toBe("Curator's,ours");
+    await eventually(() => theirs.call("leads"), "true");
+    expect(await theirs.call("participants")).toBe("Curator's,ours");
     expect((await ours.participants()).map(({ id, isLeader }) => ({ id, isLeader }))).toEqual([
       { id: "Curator's", isLeader: true },
       { id: "ours", isLeader: false },
     ]);
-    expect(await theirs.tell("leader")).toBe("Curator's");
+    expect(await theirs.call("leader")).toBe("Curator's");
     expect(await ours.leader()).toMatchObject({ id: "Curator's" });
-    await theirs.tell("close");
+    await theirs.call("close");
   });
 
   it("a program with Curator that is killed while it leads is followed by ours when its session expires", async () => {
     const path = freshPath("leader");
     const killed = world.anotherCurator();
     const theirs = await killed.open("latch", path, "Curator's");
-    await theirs.tell("start");
-    expect(await theirs.tell("await", LONG_MS)).toBe("true");
+    await theirs.call("start");
+    expect(await theirs.call("await", LONG_MS)).toBe("true");
     await using ours = new LeaderLatch(world.zk, path);
     await ours.start();
     const leads = ours.awaitLeadership({ timeoutMs: LONG_MS });
@@ -68,22 +68,22 @@ function selectorCases(): void {
     const first = leaderOf(path, "ours 1");
     await first.leads;
     const theirs = await world.curator.open("selector", path, "Curator's");
-    await theirs.tell("start");
+    await theirs.call("start");
     await queued(path, 2);
     const last = leaderOf(path, "ours 2");
     await queued(path, 3);
-    expect(await theirs.tell("participants")).toBe("ours 1,Curator's,ours 2");
+    expect(await theirs.call("participants")).toBe("ours 1,Curator's,ours 2");
     expect((await first.selector.participants()).map(({ id }) => id)).toEqual(["ours 1", "Curator's", "ours 2"]);
-    expect(await theirs.tell("leader")).toBe("ours 1");
-    expect(await theirs.tell("leads")).toBe("false");
+    expect(await theirs.call("leader")).toBe("ours 1");
+    expect(await theirs.call("leads")).toBe("false");
     await first.stepDown();
-    await eventually(() => theirs.tell("leads"), "true");
+    await eventually(() => theirs.call("leads"), "true");
     await expectWaits(last.leads);
-    await theirs.tell("step-down");
+    await theirs.call("step-down");
     await last.leads;
-    expect(await theirs.tell("leads")).toBe("false");
+    expect(await theirs.call("leads")).toBe("false");
     await last.stepDown();
-    await theirs.tell("close");
+    await theirs.call("close");
   });
 }
 
@@ -93,16 +93,16 @@ function electionCases(): void {
     const first = leaderOf(path, "ours 1");
     await first.leads;
     const theirs = await world.kazoo.open("election", path, "kazoo's", "-lock-");
-    await theirs.tell("start");
+    await theirs.call("start");
     await queued(path, 2);
     const last = leaderOf(path, "ours 2");
     await queued(path, 3);
     expect((await first.selector.participants()).map(({ id }) => id)).toEqual(["ours 1", "kazoo's", "ours 2"]);
-    expect(await theirs.tell("leads")).toBe("false");
+    expect(await theirs.call("leads")).toBe("false");
     await first.stepDown();
-    await eventually(() => theirs.tell("leads"), "true");
+    await eventually(() => theirs.call("leads"), "true");
     await expectWaits(last.leads);
-    await theirs.tell("step-down");
+    await theirs.call("step-down");
     await last.leads;
     await last.stepDown();
   });
@@ -112,10 +112,10 @@ function electionCases(): void {
     const ours = leaderOf(path, "ours");
     await ours.leads;
     const theirs = await world.kazoo.open("election", path, "kazoo's");
-    await theirs.tell("start");
-    await eventually(() => theirs.tell("leads"), "true");
+    await theirs.call("start");
+    await eventually(() => theirs.call("leads"), "true");
     expect(ours.selector.isLeader).toBe(true);
-    await theirs.tell("step-down");
+    await theirs.call("step-down");
     await ours.stepDown();
   });
 }

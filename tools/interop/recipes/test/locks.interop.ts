@@ -116,11 +116,11 @@ function severalCases(): void {
   it("Curator takes no notice of kazoo's Lock, pattern or not: those two must not share a path", async () => {
     const path = freshPath("mutex");
     const kazoo = await world.kazoo.open("lock", path, "-lock-");
-    await kazoo.tell("acquire", LONG_MS);
+    await kazoo.call("acquire", LONG_MS);
     const curator = await world.curator.open("mutex", path);
-    expect(await curator.tell("acquire", LONG_MS)).toBe("true");
-    await curator.tell("release");
-    await kazoo.tell("release");
+    expect(await curator.call("acquire", LONG_MS)).toBe("true");
+    await curator.call("release");
+    await kazoo.call("release");
   });
 }
 
@@ -129,7 +129,7 @@ function curatorMutexCases(): void {
     const path = freshPath("mutex");
     await using _lease = await new Mutex(world.zk, path).acquire();
     const theirs = await world.curator.open("mutex", path);
-    expect(await theirs.tell("acquire", 200)).toBe("false");
+    expect(await theirs.call("acquire", 200)).toBe("false");
     await queued(path, 1);
   });
 
@@ -138,23 +138,23 @@ function curatorMutexCases(): void {
     const mutex = new Mutex(world.zk, path, { id: "ours" });
     const lease = await mutex.acquire();
     const theirs = await world.curator.open("mutex", path);
-    const acquired = theirs.tell("acquire", LONG_MS);
+    const acquired = theirs.call("acquire", LONG_MS);
     await queued(path, 2);
     const [first, second] = await mutex.contenders();
     expect(first).toMatchObject({ path: lease.path, id: "ours", token: lease.token, session: world.zk.sessionId });
     expect(second?.token).toBeGreaterThan(lease.token);
     const asks = await world.curator.open("mutex", path);
-    expect(await asks.tell("participants")).toBe(`${first?.path},${second?.path}`);
+    expect(await asks.call("participants")).toBe(`${first?.path},${second?.path}`);
     await lease.release();
     await acquired;
-    await theirs.tell("release");
+    await theirs.call("release");
   });
 
   it("Curator's Revoker asks ours to let go", async () => {
     const path = freshPath("mutex");
     await using lease = await new Mutex(world.zk, path).acquire();
     expect(lease.revocation.aborted).toBe(false);
-    await (await world.curator.open("mutex", path)).tell("revoke", lease.path);
+    await (await world.curator.open("mutex", path)).call("revoke", lease.path);
     await eventually(() => lease.revocation.aborted, true);
     expect(lease.signal.aborted).toBe(false);
   });
@@ -162,18 +162,18 @@ function curatorMutexCases(): void {
   it("ours asks Curator's revocable mutex to let go", async () => {
     const path = freshPath("mutex");
     const theirs = await world.curator.open("mutex", path);
-    await theirs.tell("make-revocable");
-    await theirs.tell("acquire", LONG_MS);
-    expect(await theirs.tell("is-revoked")).toBe("false");
+    await theirs.call("make-revocable");
+    await theirs.call("acquire", LONG_MS);
+    expect(await theirs.call("is-revoked")).toBe("false");
     expect(await new Mutex(world.zk, path).requestRelease()).toBe(true);
-    await eventually(() => theirs.tell("is-revoked"), "true");
-    await theirs.tell("release");
+    await eventually(() => theirs.call("is-revoked"), "true");
+    await theirs.call("release");
   });
 
   it("a program with Curator that is killed while it holds lets ours in when its session expires", async () => {
     const path = freshPath("mutex");
     const killed = world.anotherCurator();
-    await (await killed.open("mutex", path)).tell("acquire", LONG_MS);
+    await (await killed.open("mutex", path)).call("acquire", LONG_MS);
     const acquired = new Mutex(world.zk, path).acquire();
     await queued(path, 2);
     await killed.kill();
@@ -185,12 +185,12 @@ function curatorMutexCases(): void {
     const closed = await world.anotherClient();
     const lease = await new Mutex(closed, path).acquire();
     const theirs = await world.curator.open("mutex", path);
-    const acquired = theirs.tell("acquire", LONG_MS);
+    const acquired = theirs.call("acquire", LONG_MS);
     await queued(path, 2);
     await closed.close();
     expect(await acquired).toBe("true");
     expect(lease.signal.aborted).toBe(true);
-    await theirs.tell("release");
+    await theirs.call("release");
   });
 }
 
@@ -199,19 +199,19 @@ function kazooLockCases(): void {
     const path = freshPath("mutex");
     await using lease = await new Mutex(world.zk, path).acquire();
     const theirs = await world.kazoo.open("lock", path);
-    expect(await theirs.tell("acquire", LONG_MS)).toBe("true");
+    expect(await theirs.call("acquire", LONG_MS)).toBe("true");
     expect(lease.signal.aborted).toBe(false);
-    await theirs.tell("release");
+    await theirs.call("release");
   });
 
   it("without the pattern ours waits for kazoo all the same", async () => {
     const path = freshPath("mutex");
     const theirs = await world.kazoo.open("lock", path);
-    await theirs.tell("acquire", LONG_MS);
+    await theirs.call("acquire", LONG_MS);
     const acquired = new Mutex(world.zk, path).acquire();
     await queued(path, 2);
     await expectWaits(acquired);
-    await theirs.tell("release");
+    await theirs.call("release");
     await (await acquired).release();
   });
 
@@ -219,7 +219,7 @@ function kazooLockCases(): void {
     const path = freshPath("mutex");
     await using _lease = await new Mutex(world.zk, path).acquire();
     const theirs = await world.kazoo.open("lock", path, "-lock-");
-    expect(await theirs.tell("acquire", 200)).toBe("false");
+    expect(await theirs.call("acquire", 200)).toBe("false");
     await queued(path, 1);
   });
 
@@ -228,19 +228,19 @@ function kazooLockCases(): void {
     const mutex = new Mutex(world.zk, path);
     const lease = await mutex.acquire();
     const theirs = await world.kazoo.open("lock", path, "-lock-");
-    const acquired = theirs.tell("acquire", LONG_MS);
+    const acquired = theirs.call("acquire", LONG_MS);
     await queued(path, 2);
     expect(await mutex.contenders()).toHaveLength(2);
-    expect(await (await world.kazoo.open("lock", path, "-lock-")).tell("contenders")).toBe("2");
+    expect(await (await world.kazoo.open("lock", path, "-lock-")).call("contenders")).toBe("2");
     await lease.release();
     await acquired;
-    await theirs.tell("release");
+    await theirs.call("release");
   });
 
   it("a program with kazoo that is killed while it holds lets ours in when its session expires", async () => {
     const path = freshPath("mutex");
     const killed = world.anotherKazoo();
-    await (await killed.open("lock", path, "-lock-")).tell("acquire", LONG_MS);
+    await (await killed.open("lock", path, "-lock-")).call("acquire", LONG_MS);
     const acquired = new Mutex(world.zk, path).acquire();
     await queued(path, 2);
     await killed.kill();
@@ -253,13 +253,13 @@ function kazooLockCases(): void {
     const theirs = await world.kazoo.open("lock", path, "-lock-");
     // The container may have gone before kazoo came: then kazoo has made the path, and it stays.
     const lease = await new Mutex(world.zk, path).acquire();
-    const acquired = theirs.tell("acquire", LONG_MS);
+    const acquired = theirs.call("acquire", LONG_MS);
     await queued(path, 2);
     await lease.release();
     await acquired;
-    await theirs.tell("release");
+    await theirs.call("release");
     await expect.poll(() => world.zk.exists(path), { timeout: 20 * CONTAINER_CHECK_MS, interval: 100 }).toBeUndefined();
-    await expect(theirs.tell("acquire", 1000)).rejects.toThrow("NoNodeError");
+    await expect(theirs.call("acquire", 1000)).rejects.toThrow("NoNodeError");
   });
 
   it("a path that is created as persistent beforehand stays for kazoo", async () => {
@@ -268,11 +268,11 @@ function kazooLockCases(): void {
     const theirs = await world.kazoo.open("lock", path, "-lock-");
     for (let round = 0; round < 3; round++) {
       const lease = await new Mutex(world.zk, path).acquire();
-      const acquired = theirs.tell("acquire", LONG_MS);
+      const acquired = theirs.call("acquire", LONG_MS);
       await queued(path, 2);
       await lease.release();
       await acquired;
-      await theirs.tell("release");
+      await theirs.call("release");
     }
     expect(await world.zk.exists(path)).toMatchObject({ numChildren: 0 });
   });
@@ -287,32 +287,32 @@ function readWriteCases(): void {
   it("readers of both kinds read together", async () => {
     const { ours, theirs } = await open(freshPath("table"));
     await using _first = await ours.read.acquire();
-    expect(await theirs.tell("read-acquire", LONG_MS)).toBe("true");
+    expect(await theirs.call("read-acquire", LONG_MS)).toBe("true");
     await using _second = await ours.read.acquire();
-    await theirs.tell("read-release");
+    await theirs.call("read-release");
   });
 
   it("Curator's writer waits for our reader", async () => {
     const path = freshPath("table");
     const { ours, theirs } = await open(path);
     const reader = await ours.read.acquire();
-    const writes = theirs.tell("write-acquire", LONG_MS);
+    const writes = theirs.call("write-acquire", LONG_MS);
     await queued(path, 2);
     await expectWaits(writes);
     await reader.release();
     expect(await writes).toBe("true");
-    await theirs.tell("write-release");
+    await theirs.call("write-release");
   });
 
   it("our writer waits for Curator's reader", async () => {
     const path = freshPath("table");
     const { ours, theirs } = await open(path);
-    await theirs.tell("read-acquire", LONG_MS);
+    await theirs.call("read-acquire", LONG_MS);
     expect(await ours.write.tryAcquire()).toBeUndefined();
     const writes = ours.write.acquire();
     await queued(path, 2);
     await expectWaits(writes);
-    await theirs.tell("read-release");
+    await theirs.call("read-release");
     await (await writes).release();
   });
 
@@ -330,7 +330,7 @@ function readWriteCases(): void {
     const writer = await ours.write.acquire();
     const next = ours.write.acquire();
     await queued(path, 2);
-    const reads = theirs.tell("read-acquire", LONG_MS);
+    const reads = theirs.call("read-acquire", LONG_MS);
     await queued(path, 3);
     await expectWaits(reads);
     await writer.release();
@@ -338,23 +338,23 @@ function readWriteCases(): void {
     await expectWaits(reads);
     await held.release();
     expect(await reads).toBe("true");
-    await theirs.tell("read-release");
+    await theirs.call("read-release");
   });
 
   it("our reader waits for Curator's writer, and behind a writer of Curator's that waits", async () => {
     const path = freshPath("table");
     const { ours, theirs } = await open(path);
     const another = await world.curator.open("read-write", path);
-    await theirs.tell("write-acquire", LONG_MS);
-    const next = another.tell("write-acquire", LONG_MS);
+    await theirs.call("write-acquire", LONG_MS);
+    const next = another.call("write-acquire", LONG_MS);
     await queued(path, 2);
     const reads = ours.read.acquire();
     await queued(path, 3);
     await expectWaits(reads);
-    await theirs.tell("write-release");
+    await theirs.call("write-release");
     await next;
     await expectWaits(reads);
-    await another.tell("write-release");
+    await another.call("write-release");
     await (await reads).release();
   });
 
@@ -363,30 +363,30 @@ function readWriteCases(): void {
     const { ours, theirs } = await open(path);
     const another = await world.curator.open("read-write", path);
     const writer = await ours.write.acquire();
-    const reads = theirs.tell("read-acquire", LONG_MS);
+    const reads = theirs.call("read-acquire", LONG_MS);
     await queued(path, 2);
-    const writes = another.tell("write-acquire", LONG_MS);
+    const writes = another.call("write-acquire", LONG_MS);
     await queued(path, 3);
     await expectWaits(reads);
     const reader = await writer.downgrade();
     expect(await reads).toBe("true");
-    await theirs.tell("read-release");
+    await theirs.call("read-release");
     await expectWaits(writes);
     await reader.release();
     expect(await writes).toBe("true");
-    await another.tell("write-release");
+    await another.call("write-release");
   });
 
   it("a writer of Curator's that becomes a reader keeps our writer out, even one that waited before", async () => {
     const path = freshPath("table");
     const { ours, theirs } = await open(path);
-    await theirs.tell("write-acquire", LONG_MS);
+    await theirs.call("write-acquire", LONG_MS);
     const writes = ours.write.acquire();
     await queued(path, 2);
-    await theirs.tell("read-acquire", LONG_MS);
-    await theirs.tell("write-release");
+    await theirs.call("read-acquire", LONG_MS);
+    await theirs.call("write-release");
     await expectWaits(writes);
-    await theirs.tell("read-release");
+    await theirs.call("read-release");
     await (await writes).release();
   });
 }
@@ -402,38 +402,38 @@ function kazooReadWriteCases(): void {
     const path = freshPath("table");
     const { ours, writer } = await open(path);
     const held = await ours.read.acquire();
-    const writes = writer.tell("acquire", LONG_MS);
+    const writes = writer.call("acquire", LONG_MS);
     await queued(path, 2);
     await expectWaits(writes);
     await held.release();
     expect(await writes).toBe("true");
-    await writer.tell("release");
+    await writer.call("release");
   });
 
   it('kazoo\'s reader with extra_lock_patterns=["-__WRIT__"] waits for our writer, and not for our reader', async () => {
     const path = freshPath("table");
     const { ours, reader } = await open(path);
     const writer = await ours.write.acquire();
-    const reads = reader.tell("acquire", LONG_MS);
+    const reads = reader.call("acquire", LONG_MS);
     await queued(path, 2);
     await expectWaits(reads);
     await writer.release();
     expect(await reads).toBe("true");
-    await reader.tell("release");
+    await reader.call("release");
     await using _lease = await ours.read.acquire();
-    expect(await reader.tell("acquire", LONG_MS)).toBe("true");
-    await reader.tell("release");
+    expect(await reader.call("acquire", LONG_MS)).toBe("true");
+    await reader.call("release");
   });
 
   it("our writer waits for kazoo's reader and writer", async () => {
     const path = freshPath("table");
     const { ours, reader, writer } = await open(path);
     for (const theirs of [reader, writer]) {
-      await theirs.tell("acquire", LONG_MS);
+      await theirs.call("acquire", LONG_MS);
       const writes = ours.write.acquire();
       await queued(path, 2);
       await expectWaits(writes);
-      await theirs.tell("release");
+      await theirs.call("release");
       await (await writes).release();
     }
   });
@@ -441,11 +441,11 @@ function kazooReadWriteCases(): void {
   it("our reader waits for kazoo's reader, too, which it takes for a writer", async () => {
     const path = freshPath("table");
     const { ours, reader } = await open(path);
-    await reader.tell("acquire", LONG_MS);
+    await reader.call("acquire", LONG_MS);
     const reads = ours.read.acquire();
     await queued(path, 2);
     await expectWaits(reads);
-    await reader.tell("release");
+    await reader.call("release");
     await (await reads).release();
   });
 }
@@ -456,22 +456,22 @@ function semaphoreCases(): void {
     const ours = new Semaphore(world.zk, path, { limit: 2 });
     const theirs = await world.curator.open("semaphore", path, 2);
     const first = await ours.acquire();
-    expect(await theirs.tell("acquire", LONG_MS)).toBe("true");
-    expect(await theirs.tell("participants")).toBe("2");
+    expect(await theirs.call("acquire", LONG_MS)).toBe("true");
+    expect(await theirs.call("participants")).toBe("2");
     expect(await ours.holders()).toHaveLength(2);
     expect(await ours.tryAcquire()).toBeUndefined();
-    expect(await (await world.curator.open("semaphore", path, 2)).tell("acquire", 200)).toBe("false");
+    expect(await (await world.curator.open("semaphore", path, 2)).call("acquire", 200)).toBe("false");
     const waits = ours.acquire();
     await queued(`${path}/locks`, 1);
     await expectWaits(waits);
-    await theirs.tell("release");
+    await theirs.call("release");
     const second = await waits;
-    const waitsAgain = theirs.tell("acquire", LONG_MS);
+    const waitsAgain = theirs.call("acquire", LONG_MS);
     await queued(`${path}/locks`, 1);
     await expectWaits(waitsAgain);
     await first.release();
     expect(await waitsAgain).toBe("true");
-    await theirs.tell("release");
+    await theirs.call("release");
     await second.release();
     expect(await children(`${path}/leases`)).toEqual([]);
   });
@@ -503,7 +503,7 @@ function semaphoreCases(): void {
     const ours = new Semaphore(world.zk, path, { limit: { path: countPath } });
     const theirs = await world.curator.open("counted-semaphore", path, countPath);
     const lease = await ours.acquire();
-    const waits = theirs.tell("acquire", LONG_MS);
+    const waits = theirs.call("acquire", LONG_MS);
     await queued(`${path}/locks`, 1);
     await expectWaits(waits);
     await count.set(2);
@@ -512,9 +512,9 @@ function semaphoreCases(): void {
     await queued(`${path}/locks`, 1);
     await expectWaits(waitsToo);
     const curatorCount = await world.curator.open("shared-count", countPath, 0);
-    await curatorCount.tell("set", 3);
+    await curatorCount.call("set", 3);
     await (await waitsToo).release();
-    await theirs.tell("release");
+    await theirs.call("release");
     await lease.release();
   });
 }
@@ -536,9 +536,9 @@ function ourLock(path: string, lock?: { acquire(): Promise<{ release(): Promise<
 function lockOf(handle: Handle, prefix = ""): AnyLock {
   return {
     async acquire() {
-      expect(await handle.tell(`${prefix}acquire`, LONG_MS)).toBe("true");
+      expect(await handle.call(`${prefix}acquire`, LONG_MS)).toBe("true");
     },
-    release: () => handle.tell(`${prefix}release`),
+    release: () => handle.call(`${prefix}release`),
   };
 }
 

@@ -30,30 +30,30 @@ function simpleCases(): void {
   it("items of both are taken by both, in the order in which they were put", async () => {
     const { ours, theirs } = await open(freshPath("queue"));
     await ours.offer("1");
-    await theirs.tell("offer", "2");
+    await theirs.call("offer", "2");
     await ours.offerAll(["3", "4"]);
-    await theirs.tell("offer", "5");
-    expect(await theirs.tell("peek")).toBe("1");
+    await theirs.call("offer", "5");
+    expect(await theirs.call("peek")).toBe("1");
     expect(await ours.size()).toBe(5);
     expect(await ours.poll()).toBe("1");
-    expect(await theirs.tell("poll")).toBe("2");
-    expect(await theirs.tell("poll")).toBe("3");
+    expect(await theirs.call("poll")).toBe("2");
+    expect(await theirs.call("poll")).toBe("3");
     expect(await ours.peek()).toBe("4");
     expect(await ours.poll()).toBe("4");
     expect(await ours.poll()).toBe("5");
-    expect(await theirs.tell("poll")).toBe("none");
+    expect(await theirs.call("poll")).toBe("none");
     expect(await ours.poll()).toBeUndefined();
   });
 
   it("who waits for an item is woken by one of the other's", async () => {
     const { ours, theirs } = await open(freshPath("queue"));
-    const taken = theirs.tell("take", LONG_MS);
+    const taken = theirs.call("take", LONG_MS);
     await expectWaits(taken);
     await ours.offer("ours");
     expect(await taken).toBe("ours");
     const takenByOurs = ours.take({ timeoutMs: LONG_MS });
     await expectWaits(takenByOurs);
-    await theirs.tell("offer", "theirs");
+    await theirs.call("offer", "theirs");
     expect(await takenByOurs).toBe("theirs");
   });
 
@@ -76,9 +76,9 @@ function simpleCases(): void {
     const other = new Queue<string>(world.other, path, { codec });
     await Promise.all([
       put((item) => ours.offer(item), "o"),
-      put((item) => theirs.tell("offer", item), "c"),
+      put((item) => theirs.call("offer", item), "c"),
       takeAll(async () => (await other.poll()) ?? "none"),
-      takeAll(() => takes.tell("poll")),
+      takeAll(() => takes.call("poll")),
     ]);
     expect([...taken].sort()).toEqual([...names.map((n) => `c${n}`), ...names.map((n) => `o${n}`)].sort());
   });
@@ -88,7 +88,7 @@ function simpleCases(): void {
     const stop = new AbortController();
     const seen: string[] = [];
     const consumed = ours.consume((item) => void seen.push(item), { signal: stop.signal });
-    for (const item of ["1", "2", "3"]) await theirs.tell("offer", item);
+    for (const item of ["1", "2", "3"]) await theirs.call("offer", item);
     await eventually(() => seen, ["1", "2", "3"]);
     await eventually(() => ours.size(), 0);
     stop.abort();
@@ -99,7 +99,7 @@ function simpleCases(): void {
     const { ours, theirs } = await open(freshPath("queue"));
     await ours.offer("item");
     const work = await holdItem(ours);
-    expect(await theirs.tell("poll")).toBe("item");
+    expect(await theirs.call("poll")).toBe("item");
     await work.finish();
   });
 }
@@ -109,19 +109,19 @@ function priorityCases(): void {
     const path = freshPath("queue");
     const ours = new PriorityQueue<string>(world.zk, path, { codec });
     const theirs = await world.kazoo.open("queue", path);
-    await theirs.tell("put", "c", 100);
+    await theirs.call("put", "c", 100);
     await ours.offer("d");
     await ours.offer("a", { priority: 5 });
-    await theirs.tell("put", "b", 7);
-    await theirs.tell("put", "e", 999);
-    expect(await theirs.tell("size")).toBe("5");
+    await theirs.call("put", "b", 7);
+    await theirs.call("put", "e", 999);
+    expect(await theirs.call("size")).toBe("5");
     expect(await ours.size()).toBe(5);
-    expect(await theirs.tell("get")).toBe("a");
+    expect(await theirs.call("get")).toBe("a");
     expect(await ours.poll()).toBe("b");
     expect(await ours.poll()).toBe("c");
-    expect(await theirs.tell("get")).toBe("d");
+    expect(await theirs.call("get")).toBe("d");
     expect(await ours.poll()).toBe("e");
-    expect(await theirs.tell("get")).toBe("none");
+    expect(await theirs.call("get")).toBe("none");
   });
 
   it("kazoo's Queue knows no locks: it takes the item that a consumer of ours works on", async () => {
@@ -129,7 +129,7 @@ function priorityCases(): void {
     const ours = new PriorityQueue<string>(world.zk, path, { codec });
     await ours.offer("item");
     const work = await holdItem(ours);
-    expect(await (await world.kazoo.open("queue", path)).tell("get")).toBe("item");
+    expect(await (await world.kazoo.open("queue", path)).call("get")).toBe("item");
     await work.finish();
   });
 
@@ -137,7 +137,7 @@ function priorityCases(): void {
     const path = freshPath("queue");
     const taken = new PriorityQueue<string>(world.zk, path, { codec }).take({ timeoutMs: LONG_MS });
     await expectWaits(taken);
-    await (await world.kazoo.open("queue", path)).tell("put", "item", 100);
+    await (await world.kazoo.open("queue", path)).call("put", "item", 100);
     expect(await taken).toBe("item");
   });
 }
@@ -151,21 +151,21 @@ function lockingCases(): void {
   it("with its paths, what kazoo holds is not taken by ours, and comes to ours when kazoo lets go of it", async () => {
     const { ours, theirs } = await open(freshPath("queue"));
     await ours.offer("1");
-    await theirs.tell("put", "2", 100);
-    expect(await theirs.tell("get", LONG_MS)).toBe("1");
+    await theirs.call("put", "2", 100);
+    expect(await theirs.call("get", LONG_MS)).toBe("1");
     expect(await ours.poll()).toBe("2");
     expect(await ours.poll()).toBeUndefined();
     const taken = ours.take({ timeoutMs: LONG_MS });
     await expectWaits(taken);
-    await theirs.tell("release");
+    await theirs.call("release");
     expect(await taken).toBe("1");
   });
 
   it("with its paths, what kazoo has consumed is gone for ours", async () => {
     const { ours, theirs } = await open(freshPath("queue"));
     await ours.offerAll(["1", "2"]);
-    expect(await theirs.tell("get", LONG_MS)).toBe("1");
-    expect(await theirs.tell("consume")).toBe("true");
+    expect(await theirs.call("get", LONG_MS)).toBe("1");
+    expect(await theirs.call("consume")).toBe("true");
     expect(await ours.size()).toBe(1);
     expect(await ours.poll()).toBe("2");
   });
@@ -174,9 +174,9 @@ function lockingCases(): void {
     const { ours, theirs } = await open(freshPath("queue"));
     await ours.offerAll(["1", "2"]);
     const work = await holdItem(ours);
-    expect(await theirs.tell("get", LONG_MS)).toBe("2");
-    expect(await theirs.tell("consume")).toBe("true");
-    expect(await theirs.tell("get", 300)).toBe("none");
+    expect(await theirs.call("get", LONG_MS)).toBe("2");
+    expect(await theirs.call("consume")).toBe("true");
+    expect(await theirs.call("get", 300)).toBe("none");
     await work.finish();
     await eventually(() => ours.size(), 0);
   });
@@ -187,8 +187,8 @@ function delayCases(): void {
     const path = freshPath("queue");
     const ours = new DelayQueue<string>(world.zk, path, { codec });
     const producer = await world.curator.open("delay-queue", path, "", "producer");
-    await producer.tell("put", "later", 1500);
-    await producer.tell("put", "now", 0);
+    await producer.call("put", "later", 1500);
+    await producer.call("put", "now", 0);
     expect(await ours.poll()).toBe("now");
     expect(await ours.poll()).toBeUndefined();
     expect(await ours.size()).toBe(1);
@@ -196,15 +196,15 @@ function delayCases(): void {
     await ours.offer("later", { delayMs: 1500 });
     await ours.offer("now", { delayMs: 0 });
     const consumer = await world.curator.open("delay-queue", path, "", "consumer");
-    await eventually(() => consumer.tell("received"), "now");
-    await eventually(() => consumer.tell("received"), "now,later");
+    await eventually(() => consumer.call("received"), "now");
+    await eventually(() => consumer.call("received"), "now,later");
     await close(producer, consumer);
   });
 
   it("several items that Curator has put as one are taken one by one", async () => {
     const path = freshPath("queue");
     const producer = await world.curator.open("delay-queue", path, "", "producer");
-    await producer.tell("put-several", "1", "2", "3");
+    await producer.call("put-several", "1", "2", "3");
     const ours = new DelayQueue<string>(world.zk, path, { codec });
     for (const item of ["1", "2", "3"]) expect(await ours.poll()).toBe(item);
     expect(await ours.size()).toBe(0);
@@ -217,12 +217,12 @@ function idCases(): void {
     const path = freshPath("queue");
     const ours = new IdQueue<string>(world.zk, path, { codec });
     const producer = await world.curator.open("id-queue", path, "", "producer");
-    await producer.tell("put", "theirs", "a");
+    await producer.call("put", "theirs", "a");
     expect(await ours.hasId("a")).toBe(true);
     expect(await ours.poll()).toBe("theirs");
     const consumer = await world.curator.open("id-queue", path, "", "consumer");
     await ours.offer("ours", "b");
-    await eventually(() => consumer.tell("received"), "ours");
+    await eventually(() => consumer.call("received"), "ours");
     await close(producer, consumer);
   });
 
@@ -230,13 +230,13 @@ function idCases(): void {
     const path = freshPath("queue");
     const ours = new IdQueue<string>(world.zk, path, { codec });
     const theirs = await world.curator.open("id-queue", path, "", "producer");
-    await theirs.tell("put", "1", "a");
+    await theirs.call("put", "1", "a");
     await ours.offer("2", "a");
     await ours.offer("3", "b");
-    await theirs.tell("put", "4", "b");
-    await theirs.tell("put", "5", "c");
+    await theirs.call("put", "4", "b");
+    await theirs.call("put", "5", "c");
     expect(await ours.removeId("a")).toBe(2);
-    expect(await theirs.tell("remove", "b")).toBe("2");
+    expect(await theirs.call("remove", "b")).toBe("2");
     expect(await ours.poll()).toBe("5");
     expect(await ours.size()).toBe(0);
     await close(theirs);
@@ -250,12 +250,12 @@ function idCases(): void {
     const work = await holdItem(ours);
     const consumer = await world.curator.open("id-queue", path, locksPath, "consumer");
     await ours.offer("free", "b");
-    await eventually(() => consumer.tell("received"), "free");
+    await eventually(() => consumer.call("received"), "free");
     // Curator deletes an item only after its consumer has returned.
     await eventually(() => ours.size(), 1);
     await work.finish();
     await eventually(() => ours.size(), 0);
-    expect(await consumer.tell("received")).toBe("free");
+    expect(await consumer.call("received")).toBe("free");
     await close(consumer);
   });
 
@@ -283,7 +283,7 @@ function plainCases(): void {
     const path = freshPath("queue");
     const ours = new IdQueue<string>(world.zk, path, { codec });
     const producer = await world.curator.open("queue", path, "", "producer");
-    for (const item of ["1", "2", "3"]) await producer.tell("put", item);
+    for (const item of ["1", "2", "3"]) await producer.call("put", item);
     for (const item of ["1", "2", "3"]) expect(await ours.poll()).toBe(item);
     expect(await children(path)).toEqual([]);
     await close(producer);
@@ -293,9 +293,9 @@ function plainCases(): void {
     const path = freshPath("queue");
     const ours = new IdQueue<string>(world.zk, path, { codec });
     const producer = await world.curator.open("queue", path, "", "producer");
-    await producer.tell("put", "1");
-    await producer.tell("put-several", "2", "3");
-    await producer.tell("put", "4");
+    await producer.call("put", "1");
+    await producer.call("put-several", "2", "3");
+    await producer.call("put", "4");
     for (const item of ["1", "2", "3", "4"]) expect(await ours.poll()).toBe(item);
     await close(producer);
   });
@@ -305,17 +305,17 @@ function plainCases(): void {
     const ours = new IdQueue<string>(world.zk, path, { codec });
     const consumer = await world.curator.open("queue", path, "", "consumer");
     await ours.offerAll(["1", "2"], "a");
-    await eventually(() => consumer.tell("received"), "1,2");
+    await eventually(() => consumer.call("received"), "1,2");
     await close(consumer);
   });
 }
 
 async function received(consumer: Handle): Promise<string[]> {
-  return (await consumer.tell("received")).split(",").filter((item) => item !== "");
+  return (await consumer.call("received")).split(",").filter((item) => item !== "");
 }
 
 async function close(...handles: readonly Handle[]): Promise<void> {
-  await Promise.all(handles.map((handle) => handle.tell("close")));
+  await Promise.all(handles.map((handle) => handle.call("close")));
 }
 
 /** A consumer of ours that has got the first item, and works on it until it is told to finish. */

@@ -70,8 +70,8 @@ export class Endpoint implements PeerNetwork {
     for (const [caller, callee] of [[one, other] as const, [other, one] as const]) {
       if (!caller.calls(callee)) continue;
       const reason =
-        callee.objectionTo(caller.hello, caller.self.host, false) ??
-        caller.objectionTo(callee.hello, callee.self.host, true);
+        callee.rejectionReason(caller.hello, caller.self.host, false) ??
+        caller.rejectionReason(callee.hello, callee.self.host, true);
       if (reason === undefined) {
         callee.expect(caller, false);
         caller.expect(callee, true);
@@ -143,11 +143,11 @@ export class Endpoint implements PeerNetwork {
     return this.members.some(isLine) || peers.some((peer) => peer?.leader === self.sid && peer.members.some(isLine));
   }
 
-  private objectionTo(caller: Caller, host: number, dialled: boolean): string | undefined {
+  private rejectionReason(caller: Caller, host: number, dialled: boolean): string | undefined {
     const present = this.connected.get(caller.fromSid);
     // A link has one connection at a time, so an earlier one from the same host has ended.
     const bootId = present?.host === host ? undefined : present?.bootId;
-    return this.admission.objectionToEnsemble(caller) ?? this.admission.objectionToProcess(caller, dialled, bootId);
+    return this.admission.checkEnsemble(caller) ?? this.admission.checkProcess(caller, dialled, bootId);
   }
 
   private expect({ self, hello }: Endpoint, dialled: boolean): void {
@@ -164,7 +164,7 @@ export class Endpoint implements PeerNetwork {
     const next = this.pending.get(host)?.shift();
     if (next === undefined) throw new Error(`a connection from host ${host} without a handshake`);
     const { caller, dialled } = next;
-    if (this.objectionTo(caller, host, dialled) !== undefined) {
+    if (this.rejectionReason(caller, host, dialled) !== undefined) {
       this.hosts.links.flap(this.self.host, host, 0);
       return;
     }

@@ -70,7 +70,7 @@ export class Checker {
   /** The index of each zxid. */
   private readonly zxids = new Map<number, number>([[0, 0]]);
   /** From this time on every disk has room, and no request may be refused for want of it. */
-  roomSinceUs = Number.POSITIVE_INFINITY;
+  diskSpaceSinceUs = Number.POSITIVE_INFINITY;
   private readonly watches = new Map<number, Map<string, Watch>>();
   private readonly refused = new Set<string>();
   /** Ends of sessions that must not be committed, by zxid. */
@@ -239,7 +239,7 @@ export class Checker {
     this.counts.replies++;
     if (code === ErrorCode.SYSTEMERROR) {
       this.counts.refused++;
-      if (operation.invokedUs > this.roomSinceUs)
+      if (operation.invokedUs > this.diskSpaceSinceUs)
         throw new Violation("L1", `${told(operation)} is refused, and every disk has room`);
       const key = `${operation.session}/${operation.xid}`;
       if (

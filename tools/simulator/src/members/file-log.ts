@@ -66,7 +66,7 @@ export class FileLog {
     if (notes.plannedStart?.position === disk.base && notes.start?.position !== disk.base)
       notes.start = notes.plannedStart;
     const { clean, start } = notes;
-    const where = { files: this.sectors.mount(timing), folder: DIRECTORY, segmentBytes };
+    const where = { files: this.sectors.mount(timing), directory: DIRECTORY, segmentBytes };
     const identity = meta ?? newMeta({ sid }, nonce);
     const place = notes.places.get(applied.index);
     const recovered = await recoverLog({ ...where, meta, identity, clean, start, applied, place });

@@ -170,7 +170,7 @@ export class Model {
       request.type === "multi"
         ? this.multi(session, request.operations, timeMs)
         : this.single(session, request, timeMs);
-    const told = this.tell(change, request);
+    const told = this.describe(change, request);
     const expected = summary(outcome);
     if (told !== expected)
       throw new Violation(
@@ -279,7 +279,7 @@ export class Model {
   }
 
   /** The leader's decision, in the words that {@link summary} uses. */
-  private tell(change: Change | Operation, request: Request): string {
+  private describe(change: Change | Operation, request: Request): string {
     switch (change.type) {
       case "failure":
         return `error ${change.code}`;
@@ -293,7 +293,7 @@ export class Model {
         return "done";
       case "multi": {
         const asked = request.type === "multi" ? request.operations : [];
-        return `[${change.operations.map((operation, at) => this.tell(operation, asked[at] ?? request)).join(", ")}]`;
+        return `[${change.operations.map((operation, at) => this.describe(operation, asked[at] ?? request)).join(", ")}]`;
       }
       default:
         return change.type;

@@ -733,7 +733,7 @@ class World implements Host {
     this.quiet = true;
     this.dirty = true;
     this.say(0, () => "faults are over");
-    this.checker.roomSinceUs = this.now + 4000 * plan.electionMs + 1_000_000;
+    this.checker.diskSpaceSinceUs = this.now + 4000 * plan.electionMs + 1_000_000;
     for (const process of this.processes) {
       process.pausedUntil = Math.min(process.pausedUntil, this.now);
       process.hurry();

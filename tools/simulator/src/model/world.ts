@@ -109,7 +109,7 @@ class World {
     const leader = chance.one(leaders.length > 0 ? leaders : servers);
     const victim = chance.happens(0.5) ? leader : chance.one(servers);
     const times = <T>(count: number, action: T): T[] => Array.from({ length: count }, () => action);
-    const tell = (from: Server, type: "transferLead" | "followMe") =>
+    const sendFrom = (from: Server, type: "transferLead" | "followMe") =>
       this.queue.unshift({ from, to: victim.sid, message: { type, epoch: victim.promises.acceptedEpoch } });
     const cut = () => {
       const untilMs = now + chance.between(1, 4 * TIMEOUTS.electionMs);
@@ -124,8 +124,8 @@ class World {
       () => this.start(victim.sid, victim.disk),
       () => leader.core.transfer(now),
       // Elections are advice, so any server may be told to lead, or to follow any other.
-      () => tell(leader, "transferLead"),
-      () => tell(chance.one(servers), "followMe"),
+      () => sendFrom(leader, "transferLead"),
+      () => sendFrom(chance.one(servers), "followMe"),
       ...times(changes, () => this.resize(leader)),
       ...times(losses, () => this.lose(victim)),
     ])();

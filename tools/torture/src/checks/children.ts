@@ -19,31 +19,34 @@ export function checkChildren({ history, trees }: Evidence): Violation[] {
   const lists = new Map<string, Operation[]>();
   for (const operation of history) {
     const { call } = operation;
-    if (call.type === "append") group(appends, call.folder, operation);
-    else if (call.type === "list") group(lists, call.folder, operation);
+    if (call.type === "append") group(appends, call.directory, operation);
+    else if (call.type === "list") group(lists, call.directory, operation);
   }
-  const contents = trees.map((tree) => ({ tree, folders: childrenByFolder(tree, new Set(appends.keys())) }));
-  for (const [folder, operations] of appends) {
-    for (const { tree, folders } of contents) {
-      const children = folders.get(folder) ?? [];
-      violations.push(...checkFolder(folder, operations, children, tree.server), ...checkNumbers(folder, children));
+  const contents = trees.map((tree) => ({ tree, directories: childrenByDirectory(tree, new Set(appends.keys())) }));
+  for (const [directory, operations] of appends) {
+    for (const { tree, directories } of contents) {
+      const children = directories.get(directory) ?? [];
+      violations.push(
+        ...checkDirectory(directory, operations, children, tree.server),
+        ...checkNumbers(directory, children),
+      );
     }
     const [first] = contents;
     if (first === undefined) continue;
-    violations.push(...checkLists(lists.get(folder) ?? [], first.folders.get(folder) ?? []));
+    violations.push(...checkLists(lists.get(directory) ?? [], first.directories.get(directory) ?? []));
   }
   return violations.slice(0, VIOLATIONS_MAX);
 }
 
-function checkFolder(
-  folder: string,
+function checkDirectory(
+  directory: string,
   operations: readonly Operation[],
   children: readonly Child[],
   server: number,
 ): Violation[] {
   const violations: Violation[] = [];
   const fail = (message: string, ...shown: readonly Operation[]) =>
-    violations.push({ check: "children", message: `${folder} at server ${server}: ${message}`, operations: shown });
+    violations.push({ check: "children", message: `${directory} at server ${server}: ${message}`, operations: shown });
   const byName = new Map(children.map((child) => [child.name, child]));
   const byRequest = new Map(operations.map((operation) => [requestedName(operation), operation]));
   for (const operation of operations) {
@@ -67,11 +70,11 @@ function checkFolder(
 }
 
 /** Nothing is ever deleted. So the n-th child has the number n, counted from 0. */
-function checkNumbers(folder: string, children: readonly Child[]): Violation[] {
+function checkNumbers(directory: string, children: readonly Child[]): Violation[] {
   return children.flatMap(({ name }, at) => {
     const match = /^s\d+-(\d+)$/.exec(name);
     if (match === null || Number(match[1]) === at) return [];
-    const message = `${folder}: ${name} is child ${at} in the order of zxids`;
+    const message = `${directory}: ${name} is child ${at} in the order of zxids`;
     return [{ check: "children", message, operations: [] } satisfies Violation];
   });
 }
@@ -95,12 +98,12 @@ function checkLists(lists: readonly Operation[], children: readonly Child[]): Vi
   return violations;
 }
 
-function childrenByFolder({ nodes }: Tree, folders: ReadonlySet<string>): ReadonlyMap<string, readonly Child[]> {
+function childrenByDirectory({ nodes }: Tree, directories: ReadonlySet<string>): ReadonlyMap<string, readonly Child[]> {
   const found = new Map<string, Child[]>();
   for (const [path, { czxid }] of nodes) {
     const slash = path.lastIndexOf("/");
-    const folder = path.slice(0, slash);
-    if (folders.has(folder)) group(found, folder, { name: path.slice(slash + 1), czxid });
+    const directory = path.slice(0, slash);
+    if (directories.has(directory)) group(found, directory, { name: path.slice(slash + 1), czxid });
   }
   for (const children of found.values()) children.sort((a, b) => a.czxid - b.czxid);
   return found;

@@ -20,7 +20,7 @@ export interface EnsembleGuard {
   /** The disk was empty when the process started, and has no vote yet. */
   readonly isNew: boolean;
   /** Why this server may not join the other one's ensemble. @param dialled - Whether this server has opened the connection. */
-  objectionTo(other: Rival, dialled: boolean): string | undefined;
+  rejectionReason(other: Rival, dialled: boolean): string | undefined;
   /** A server of another ensemble has called. Returns what follows from that, for operators. */
   meet(rival: Rival): string;
   /** Server `from` reports that it stops for an older ensemble. */

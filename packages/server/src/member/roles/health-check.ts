@@ -13,8 +13,8 @@ export function checkHealth(
   committingMs: number,
 ): void {
   const { core } = replication;
-  const { fitness, isBehind: wasBehind } = role;
-  const changed = fitness.look(turn.nowMs, {
+  const { health, isBehind: wasBehind } = role;
+  const changed = health.look(turn.nowMs, {
     space: engine.space,
     last: core.last.index,
     durable: core.durable,
@@ -23,17 +23,17 @@ export function checkHealth(
     applied: tree.applied.index,
     committingMs,
   });
-  if (changed && fitness.why === undefined) logger.warn({ code: "SERVER_HEALTHY" }, "this server is healthy again");
+  if (changed && health.why === undefined) logger.warn({ code: "SERVER_HEALTHY" }, "this server is healthy again");
   else if (changed)
     logger.warn(
-      { code: "SERVER_UNHEALTHY", why: fitness.why },
-      `this server is unhealthy and should not lead: ${fitness.why}`,
+      { code: "SERVER_UNHEALTHY", why: health.why },
+      `this server is unhealthy and should not lead: ${health.why}`,
     );
-  replication.setFit(fitness.fit);
-  replication.setRoom(engine.space === "ok");
+  replication.setHealthy(health.isHealthy);
+  replication.setHasDiskSpace(engine.space === "ok");
   if (wasBehind || !role.isBehind) return;
   logger.warn(
-    { code: "APPLY_LAG", behindMs: fitness.behindMs },
+    { code: "APPLY_LAG", behindMs: health.behindMs },
     "this server lags behind the committed log; its clients are sent to other servers",
   );
   connections.dropAll("this server's data is behind the committed log");

@@ -9,8 +9,8 @@ const MULTIS = 40;
 /** Two of these fill a session's window. */
 const multi = (xid: number) => requests.multi(xid, ...range(10).map(() => ({ type: "set" as const, path: "/" })));
 
-type Place = "leader" | "follower" | "other";
-const PAIRS: [Place, Place][] = [
+type Position = "leader" | "follower" | "other";
+const PAIRS: [Position, Position][] = [
   ["leader", "leader"],
   ["leader", "follower"],
   ["follower", "leader"],

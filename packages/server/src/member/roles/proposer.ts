@@ -181,7 +181,7 @@ export class Proposer {
       );
       return ErrorCode.BADARGUMENTS;
     }
-    if (engine.space !== "low" && !replication.core.lacksRoom) return ErrorCode.OK;
+    if (engine.space !== "low" && !replication.core.lacksDiskSpace) return ErrorCode.OK;
     const { input } = this;
     const { position } = input;
     const isFreeing = freesSpace(opcode, input);

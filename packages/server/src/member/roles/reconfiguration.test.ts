@@ -53,10 +53,10 @@ describe("a change of the ensemble", () => {
     const client = await operator(cluster, cluster.leader);
     await cluster.add(4);
     await cluster.untilAllServe();
-    cluster.network.objection = (members) => members.find(({ sid }) => sid === 4) && "it is for another host";
+    cluster.network.rejection = (members) => members.find(({ sid }) => sid === 4) && "it is for another host";
     expect(await cluster.ask(client, requests.reconfig(1, { joining: line(4) }))).toEqual(["1: error -8"]);
     expect(cluster.member(cluster.leader).replication.core.configurationRows).toEqual([]);
-    cluster.network.objection = () => undefined;
+    cluster.network.rejection = () => undefined;
     const [answer] = await cluster.ask(client, requests.reconfig(2, { joining: line(4) }));
     expect(configOf(answer).text).toHaveLength(4);
   });

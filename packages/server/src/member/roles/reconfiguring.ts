@@ -73,8 +73,8 @@ export class Reconfiguring {
     const members = changed(ensemble.members, request, ensemble.standaloneEnabled === false ? 1 : 2);
     if (typeof members === "string") return refuse(ErrorCode.BADARGUMENTS, members);
     // Once the change has begun, the old members alone cannot end it any more. A new one must not be refused then.
-    const objection = membership.objectionTo(members);
-    if (objection !== undefined) return refuse(ErrorCode.BADARGUMENTS, objection);
+    const rejection = membership.rejectionReason(members);
+    if (rejection !== undefined) return refuse(ErrorCode.BADARGUMENTS, rejection);
     const { members: specs } = configurationOf(members);
     const may = replication.mayReconfigure(specs);
     if (may !== "yes")

@@ -18,7 +18,7 @@ export class Role {
   servesFromMs = Number.POSITIVE_INFINITY;
   /** Since when there is no leader, by the monotonic clock. Means nothing while there is one. */
   leaderlessSinceMs: number;
-  readonly fitness: Health;
+  readonly health: Health;
 
   constructor(
     private readonly base: Base,
@@ -28,7 +28,7 @@ export class Role {
     const { electionMs } = replication.timeouts;
     const syncMs = (options.ensemble?.syncLimit ?? 5) * options.tickTimeMs;
     // When many clients write large values, a healthy disk may need a second to flush them.
-    this.fitness = new Health({ lookMs: checkMs, flushMs: electionMs, syncMs, recoveryMs: electionMs }, turn.nowMs);
+    this.health = new Health({ lookMs: checkMs, flushMs: electionMs, syncMs, recoveryMs: electionMs }, turn.nowMs);
     this.leaderlessSinceMs = turn.nowMs;
   }
 
@@ -43,7 +43,7 @@ export class Role {
    */
   get isBehind(): boolean {
     // mutation: stale-leader
-    return !this.fitness.follows && this.hasLeader && !this.leadsAlone;
+    return !this.health.follows && this.hasLeader && !this.leadsAlone;
   }
 
   private get leadsAlone(): boolean {

@@ -4,7 +4,7 @@
  */
 import { quorumSystemOf } from "@rookery/consensus";
 import type { Base } from "../base/base.ts";
-import { toldBy } from "../state/belonging.ts";
+import { recordedConfiguration } from "../state/belonging.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Role } from "./role.ts";
 
@@ -28,7 +28,7 @@ export class Voteless {
     if (!this.role.serving || this.role.mode !== "observer") return undefined;
     if (!this.replication.core.lostDisks.some((lost) => lost.sid === sid)) return undefined;
     // A server that waits for its reconfig is a voter by its own lines alone.
-    const members = toldBy(tree)?.configuration.members;
+    const members = recordedConfiguration(tree)?.configuration.members;
     if (members === undefined || !quorumSystemOf(members).voters.includes(sid)) return undefined;
     return (
       "This server's new disk has no vote yet, so stop no other server. During an upgrade's rollback window, the vote is not granted automatically: " +

@@ -3,7 +3,7 @@ import { openMemoryEngine } from "@rookery/storage";
 import { applyTransaction, STATE_TABLES, Tree } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
-import { othersOf, refuseOthersData, withMembersTold } from "./belonging.ts";
+import { othersOf, refuseOthersData, withRecordedMembers } from "./belonging.ts";
 import { configurationOf } from "./boot.ts";
 
 const ALONE = { sid: 1, nonce: 11, founders: [{ sid: 1, nonce: 11 }], belongs: true };
@@ -44,7 +44,7 @@ describe("the data of a server", () => {
     const meta = { ...engine.meta, ...ALONE };
     const others = (...starts: number[]) => {
       const rows = starts.map((epoch) => ({ epoch, leader: 1, startIndex: epoch }));
-      return othersOf({ meta, epochs: withMembersTold(rows, tree, meta), configurations: [] });
+      return othersOf({ meta, epochs: withRecordedMembers(rows, tree, meta), configurations: [] });
     };
     expect(others(1, 5, 6)).toEqual([2, 3]);
     expect(others(1, 5, 1006)).toEqual([]);

@@ -61,11 +61,15 @@ export function refuseOthersData(belonging: Belonging): void {
  * Adds to the epochs of an earlier release what that release has told clients of the members. An ensemble that was founded by one server
  * shows in no other way that it has grown.
  */
-export function withMembersTold(epochs: readonly EpochRow[], tree: Tree, { sid, founders }: Meta): readonly EpochRow[] {
+export function withRecordedMembers(
+  epochs: readonly EpochRow[],
+  tree: Tree,
+  { sid, founders }: Meta,
+): readonly EpochRow[] {
   const last = epochs.at(-1);
   if (last === undefined || epochs.some(({ members }) => members !== undefined)) return epochs;
   if (founders.length !== 1 || founders[0]?.sid !== sid) return epochs;
-  const told = toldBy(tree);
+  const told = recordedConfiguration(tree);
   // What was told before the data was restored is of another ensemble.
   const begun = epochs.findLast(({ epoch }, at) => epoch - (epochs[at - 1]?.epoch ?? 0) >= EPOCHS_SKIPPED);
   if (told === undefined || told.epoch < (begun?.epoch ?? 0)) return epochs;
@@ -73,15 +77,17 @@ export function withMembersTold(epochs: readonly EpochRow[], tree: Tree, { sid, 
 }
 
 /** The members as a leader has last told them to clients. */
-export function toldBy(tree: Tree): { readonly epoch: number; readonly configuration: Configuration } | undefined {
+export function recordedConfiguration(
+  tree: Tree,
+): { readonly epoch: number; readonly configuration: Configuration } | undefined {
   const node = tree.find(CONFIG_PATH);
-  const members = toldMembers(tree);
+  const members = recordedMembers(tree);
   if (node === undefined || members.length === 0) return undefined;
   return { epoch: node.modifiedIn, configuration: configurationOf(members) };
 }
 
 /** The lines in /zookeeper/config. */
-export function toldMembers(tree: Tree): readonly EnsembleMember[] {
+export function recordedMembers(tree: Tree): readonly EnsembleMember[] {
   const text = tree.find(CONFIG_PATH)?.data()?.toString("utf8") ?? "";
   const lines = text.split("\n").filter((line) => /^(server|group|weight)\./.test(line));
   try {

@@ -11,7 +11,7 @@ import { CONFIG_PATH, membersOf } from "../../ensemble/configuration-data.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { Base } from "../base/base.ts";
 import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER, type Older, type Rival } from "../base/peers.ts";
-import { toldMembers } from "./belonging.ts";
+import { recordedMembers } from "./belonging.ts";
 import { foundersId } from "./boot.ts";
 import type { Membership } from "./membership.ts";
 import type { Replication } from "./replication.ts";
@@ -136,7 +136,7 @@ export class ClusterIdentity implements EnsembleGuard {
   /** Must be called now and then. */
   look(): void {
     const { settings, base } = this;
-    this.readTold();
+    this.readRecorded();
     // mutation: listen-before-bootstrap
     const hasListened = base.turn.nowMs >= this.listensUntilMs;
     // mutation: bootstrap-permit
@@ -150,7 +150,7 @@ export class ClusterIdentity implements EnsembleGuard {
   // ── Handshakes ─────────────────────────────────────────────────────────────────────────────────────────────
 
   /** An empty server joins an ensemble that its own lines lead to, or one whose members are at the addresses in these lines. */
-  objectionTo({ fromSid, clusterId, members }: Rival, dialled: boolean): string | undefined {
+  rejectionReason({ fromSid, clusterId, members }: Rival, dialled: boolean): string | undefined {
     if (this.own !== undefined || !this.isNew || (clusterId === NO_CLUSTER && members === undefined)) return undefined;
     const { settings, reached } = this;
     if (dialled && reached.size < KNOWN_MAX) reached.add(clusterId);
@@ -278,13 +278,13 @@ export class ClusterIdentity implements EnsembleGuard {
     return this.told?.members ?? [];
   }
 
-  private readTold(): void {
+  private readRecorded(): void {
     const { tree } = this.base;
     const { index } = tree.applied;
     if (index === this.told?.index || tree.busy || this.replication.installing) return;
     const text = tree.find(CONFIG_PATH)?.data()?.toString("utf8") ?? "";
     if (text === this.told?.text) this.told.index = index;
-    else this.told = { index, text, members: toldMembers(tree) };
+    else this.told = { index, text, members: recordedMembers(tree) };
   }
 }
 

@@ -10,10 +10,10 @@ const DAY = 86_400_000;
 const STEP = 600_000;
 
 /** The leader of three servers. `known` has what each of the others knows; undefined: it is not connected. */
-function ensemble(known: (number | undefined)[], folder = BEFORE) {
+function ensemble(known: (number | undefined)[], directory = BEFORE) {
   const { state, log } = openMemoryEngine({ tables: STATE_TABLES });
   const engine = {
-    format: folder,
+    format: directory,
     useFormat: async (format: number) => void Object.assign(engine, { format }),
   } as unknown as StorageEngine;
   const told: number[] = [];

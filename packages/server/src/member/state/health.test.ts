@@ -12,7 +12,7 @@ const WELL: Condition = {
   committingMs: 0,
 };
 
-function fitness(): Health {
+function health(): Health {
   return new Health({ lookMs: 100, flushMs: 500, syncMs: 1000, recoveryMs: 300 }, 0);
 }
 
@@ -25,15 +25,15 @@ function watch(of: Health, fromMs: number, toMs: number, condition: (nowMs: numb
 
 describe("a member is healthy", () => {
   it("until its disk has not taken a write for its bound, and again when all has been well for a while", () => {
-    const one = fitness();
+    const one = health();
     expect(watch(one, 0, 1000, () => ({ ...WELL, last: 11 }))).toEqual([700]);
-    expect([one.fit, one.follows]).toEqual([false, true]);
+    expect([one.isHealthy, one.follows]).toEqual([false, true]);
     expect(watch(one, 1000, 2000, () => ({ ...WELL, last: 11, durable: 11 }))).toEqual([1300]);
-    expect(one.fit).toBe(true);
+    expect(one.isHealthy).toBe(true);
   });
 
   it("while its disk is only busy with very much", () => {
-    const one = fitness();
+    const one = health();
     expect(watch(one, 0, 3000, () => ({ ...WELL, last: 11, flushingBytes: 48_000_000 }))).toEqual([]);
     expect(watch(one, 3000, 5000, () => ({ ...WELL, last: 11, flushingBytes: 48_000_000 }))).toEqual([3700]);
   });
@@ -46,29 +46,29 @@ describe("a member is healthy", () => {
       committed: nowMs,
       applied: nowMs - 250,
     });
-    expect(watch(fitness(), 0, 10_000, of)).toEqual([]);
+    expect(watch(health(), 0, 10_000, of)).toEqual([]);
   });
 
   it("until its state has been behind for syncLimit", () => {
-    const one = fitness();
+    const one = health();
     expect(watch(one, 0, 2000, () => ({ ...WELL, committed: 11 }))).toEqual([1200]);
     expect(one.follows).toBe(false);
   });
 
   it("after a pause of its process, in which nothing could be written", () => {
-    const one = fitness();
+    const one = health();
     watch(one, 0, 200, () => ({ ...WELL, last: 11, committed: 11 }));
     expect(one.look(60_000, { ...WELL, last: 11, committed: 11 })).toBe(false);
   });
 
   it("when what was not durable has been cut off the log", () => {
-    const one = fitness();
+    const one = health();
     watch(one, 0, 300, () => ({ ...WELL, last: 20 }));
     expect(watch(one, 300, 2000, () => WELL)).toEqual([]);
   });
 
   it("only with space on its disk", () => {
-    const one = fitness();
+    const one = health();
     expect(watch(one, 0, 100, () => ({ ...WELL, space: "low" }))).toEqual([100]);
   });
 });
@@ -132,7 +132,7 @@ describe("a leader with a hung disk that no healthy quorum can replace", () => {
     const { leader } = cluster;
     const [unhealthy, healthy] = cluster.followers as [number, number];
     cluster.engine(unhealthy).setSpace("low");
-    await cluster.until(() => !cluster.member(unhealthy).role.fitness.fit);
+    await cluster.until(() => !cluster.member(unhealthy).role.health.isHealthy);
     const reader = await cluster.open(leader);
     const writer = await cluster.open(healthy, { timeoutMs: 20_000 });
     cluster.engine(leader).hold();
@@ -174,7 +174,7 @@ describe("the leader of an ensemble with one voter, whose state commit hangs", (
     const writer = await cluster.open(1, { timeoutMs: 20_000 });
     cluster.engine(1).state.commit = () => new Promise(() => {});
     for (let xid = 1; xid <= 10; xid++) await cluster.ask(writer, requests.create(xid, `/n${xid}`));
-    await cluster.until(() => !cluster.member(1).role.fitness.follows);
+    await cluster.until(() => !cluster.member(1).role.health.follows);
     expect(reader.closed).toBe(closed);
   });
 });

@@ -66,7 +66,7 @@ export class Health {
     this.lookedMs = nowMs;
   }
 
-  get fit(): boolean {
+  get isHealthy(): boolean {
     return this.why === undefined;
   }
 

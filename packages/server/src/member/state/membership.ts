@@ -74,7 +74,7 @@ export class Membership {
   }
 
   /** Why these cannot be the members, as far as the connections show it; for people. */
-  objectionTo(members: readonly EnsembleMember[]): string | undefined {
+  rejectionReason(members: readonly EnsembleMember[]): string | undefined {
     return this.base.peers?.objectionToMembers?.(members);
   }
 

@@ -41,12 +41,12 @@ describe("entries", () => {
 
   it("wait for a state machine that has no space, and go on when it says so", async () => {
     const { replication, machine, settle } = await alone();
-    machine.room = 2;
+    machine.capacity = 2;
     for (const text of ["a", "b", "c", "d"]) replication.propose(Buffer.from(text));
     await settle();
     expect(machine.applied).toEqual(["a", "b"]);
     expect(replication.level).toBe(false);
-    machine.room = 10;
+    machine.capacity = 10;
     replication.resume();
     await settle();
     expect(machine.applied).toEqual(["a", "b", "c", "d"]);
@@ -55,13 +55,13 @@ describe("entries", () => {
 
   it("come from the log when they are in memory no longer", async () => {
     const { replication, machine, settle } = await alone({ tailEntries: 2 });
-    machine.room = 0;
+    machine.capacity = 0;
     const texts = Array.from({ length: 20 }, (_, n) => `n${n}`);
     for (const text of texts) {
       replication.propose(Buffer.from(text));
       await settle();
     }
-    machine.room = 100;
+    machine.capacity = 100;
     replication.resume();
     await settle();
     expect(machine.applied).toEqual(texts);
@@ -225,7 +225,7 @@ describe("runs of entries", () => {
 class Machine implements StateMachine, ReplicationEvents {
   readonly applied: string[] = [];
   readonly failures: (Error & { code?: string })[] = [];
-  room = Number.POSITIVE_INFINITY;
+  capacity = Number.POSITIVE_INFINITY;
   /** Entries that one run takes. */
   perRun = Number.POSITIVE_INFINITY;
   private inRun = 0;
@@ -247,7 +247,7 @@ class Machine implements StateMachine, ReplicationEvents {
   }
 
   mayApply(): boolean {
-    return this.applied.length < this.room && this.inRun < this.perRun;
+    return this.applied.length < this.capacity && this.inRun < this.perRun;
   }
 
   beforeReplace(): Promise<void> {

@@ -44,7 +44,7 @@ export interface ReplicationEvents {
   /** Other servers have a say than before. */
   onConfigurations?(configurations: readonly Configuration[]): void;
   /** The log has space for a proposal that {@link Replication.mayPropose} put off. */
-  onRoom?(): void;
+  onCapacity?(): void;
   /** Consensus has looked at the clock. {@link Replication.isOverdue} says why that matters. */
   onLooked?(): void;
   /** A message that is not for the consensus core. */
@@ -159,7 +159,7 @@ export class Replication implements Driver {
     return this.ports.peers?.isAbsent?.(sid) ?? false;
   }
 
-  /** Whether a short proposal would be taken now. If not, {@link ReplicationEvents.onRoom} says when. */
+  /** Whether a short proposal would be taken now. If not, {@link ReplicationEvents.onCapacity} says when. */
   get canPropose(): boolean {
     return this.mayPropose(1) === "yes";
   }
@@ -167,7 +167,7 @@ export class Replication implements Driver {
   /**
    * Whether a proposal of so many bytes would be taken now.
    * - `yes`: {@link propose} takes the next proposal of this turn, if it is told the same number of bytes.
-   * - `later`: {@link ReplicationEvents.onRoom} says when.
+   * - `later`: {@link ReplicationEvents.onCapacity} says when.
    * - `never`: the proposal is too long for the log.
    */
   mayPropose(bytes: number): Capacity {
@@ -228,12 +228,12 @@ export class Replication implements Driver {
    * Tells the core whether this member is healthy: its disk takes writes in time and its state keeps up. The lead goes to members that are healthy.
    * A repeated call is cheap.
    */
-  setFit(fit: boolean): void {
-    if (fit !== this.fit) this.input((now) => this.core.setFit(now, fit));
-    this.fit = fit;
+  setHealthy(isHealthy: boolean): void {
+    if (isHealthy !== this.isHealthy) this.input((now) => this.core.setHealthy(now, isHealthy));
+    this.isHealthy = isHealthy;
   }
 
-  private fit = true;
+  private isHealthy = true;
 
   /** Tells the core whether it may bootstrap an ensemble. A repeated call is cheap. */
   setMayBootstrap(isAllowed: boolean): void {
@@ -247,9 +247,9 @@ export class Replication implements Driver {
   }
 
   /** Tells the core whether this member's disk has space for new data. A repeated call is cheap. */
-  setRoom(hasRoom: boolean): void {
-    if (hasRoom !== this.hasSpace) this.input((now) => this.core.setRoom(now, hasRoom));
-    this.hasSpace = hasRoom;
+  setHasDiskSpace(hasSpace: boolean): void {
+    if (hasSpace !== this.hasSpace) this.input((now) => this.core.setHasDiskSpace(now, hasSpace));
+    this.hasSpace = hasSpace;
   }
 
   private hasSpace = true;
@@ -289,7 +289,7 @@ export class Replication implements Driver {
     this.turning = true;
     if (this.ahead.length > 0) for (const { to, message } of this.ahead.splice(0)) this.send(to, message);
     this.guard(() => {
-      if (this.logSpace.poll()) this.events.onRoom?.();
+      if (this.logSpace.poll()) this.events.onCapacity?.();
       if (this.delivery.awaitsLog) this.delivery.deliver();
       for (let effects = this.core.takeEffects(); effects !== undefined; effects = this.core.takeEffects()) {
         this.carryOut(effects);
@@ -331,7 +331,7 @@ export class Replication implements Driver {
     }
     this.delivery.onCommitted(effects.deliverTo);
     if (role !== undefined) this.events.onRole(role);
-    if (room) this.events.onRoom?.();
+    if (room) this.events.onCapacity?.();
     for (const { cookie, index } of reads) this.readDone(cookie, index);
     for (const cookie of failedReads) this.readDone(cookie, undefined);
     for (const { id, from, to, bytesMax } of logReads) this.readLog(id, from, to, bytesMax);

@@ -149,7 +149,7 @@ export class Snapshots {
   }
 
   /** Frees space for a snapshot that somebody waits for. Those that were called off go first, and then those that were sent whole. */
-  private makeRoom(): void {
+  private freeSpace(): void {
     const all = [...this.sendings.values()];
     // mutation: reuse-finished-transfer
     const spare = all.find(({ wanted }) => !wanted) ?? all.find(({ finished }) => finished);
@@ -159,7 +159,7 @@ export class Snapshots {
   private offer(to: number): void {
     if (!this.preparing.delete(to) || this.stopped) return;
     const { engine, logger } = this.base;
-    this.makeRoom();
+    this.freeSpace();
     if (this.sendings.size >= KEPT_MAX) {
       this.replication.snapshotFailed(to);
       return;

@@ -14,11 +14,11 @@ final class Server {
   private final Path log;
   private volatile Process process;
 
-  /** @param folder - Must hold zoo.cfg; takes the log. */
-  Server(Path folder, int port) {
+  /** @param directory - Must hold zoo.cfg; takes the log. */
+  Server(Path directory, int port) {
     this.port = port;
-    this.config = folder.resolve("zoo.cfg");
-    this.log = folder.resolve("log");
+    this.config = directory.resolve("zoo.cfg");
+    this.log = directory.resolve("log");
     // Also when a case runs out of time, or somebody stops the suite.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> {
       if (process != null) {

@@ -33,7 +33,7 @@ final class Target implements AutoCloseable {
   final List<Server> servers = new ArrayList<>();
   /** What /zookeeper/config says, line by line: nothing for a server alone. */
   final List<String> configuration = new ArrayList<>();
-  private final Path folder = Files.createTempDirectory("interop-java-");
+  private final Path directory = Files.createTempDirectory("interop-java-");
 
   Target() throws Exception {
     if (SERVERS > 1) {
@@ -43,7 +43,7 @@ final class Target implements AutoCloseable {
       configuration.add("version=0");
     }
     for (int id = 1; id <= SERVERS; id++) {
-      Path own = Files.createDirectory(folder.resolve("" + id));
+      Path own = Files.createDirectory(directory.resolve("" + id));
       Path data = Files.createDirectory(own.resolve("data"));
       int clients = freePort();
       List<String> lines = new ArrayList<>(List.of(
@@ -120,7 +120,7 @@ final class Target implements AutoCloseable {
   @Override
   public void close() throws Exception {
     kill();
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -1,4 +1,4 @@
-/** Makes the folder that the archive, the Debian package and the image all hold: scripts, Node, the packages, and their list. */
+/** Makes the directory that the archive, the Debian package and the image all hold: scripts, Node, the packages, and their list. */
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -12,7 +12,7 @@ const IN_CONSOLE = ["preact", "uplot"];
 const LICENSE = /^(licen[sc]e|notice|copying)/i;
 
 /** @param {string} repository a built clone @param {string} target */
-export function makeFolder(repository, target) {
+export function makeDirectory(repository, target) {
   const product = packageIn(join(repository, "apps/rookery"));
   const places = layOut([product, packageIn(join(repository, "apps/container"))]);
   for (const [place, one] of places) copyPackage(one, join(target, "lib", place));
@@ -20,9 +20,9 @@ export function makeFolder(repository, target) {
     ...[...places.values()].filter(isOurs).flatMap(bundledIn),
     ...IN_CONSOLE.map((name) => packageIn(join(repository, "apps/console/node_modules", name))),
   ];
-  for (const { folder, name } of bundled) {
-    for (const file of readdirSync(folder).filter((each) => LICENSE.test(each)))
-      cpSync(join(folder, file), join(target, "licenses", name, file));
+  for (const { directory, name } of bundled) {
+    for (const file of readdirSync(directory).filter((each) => LICENSE.test(each)))
+      cpSync(join(directory, file), join(target, "licenses", name, file));
   }
   copyNode(target);
   cpSync(join(repository, "packaging/bin"), join(target, "bin"), { recursive: true });
@@ -34,9 +34,9 @@ export function makeFolder(repository, target) {
 
 /** @param {Package} one @param {string} target */
 function copyPackage(one, target) {
-  const names = isOurs(one) ? ["package.json", "dist"] : readdirSync(one.folder);
+  const names = isOurs(one) ? ["package.json", "dist"] : readdirSync(one.directory);
   for (const name of names.filter((each) => !["node_modules", "test", "docs", "benchmarks"].includes(each)))
-    cpSync(join(one.folder, name), join(target, name), { recursive: true, filter: isUsed });
+    cpSync(join(one.directory, name), join(target, name), { recursive: true, filter: isUsed });
 }
 
 /** Types, maps, C sources, and native code for another Node or another C library are never loaded. @param {string} path */

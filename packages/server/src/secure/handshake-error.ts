@@ -1,7 +1,7 @@
 /** Translates TLS handshake errors into a cause and a remedy. */
 
 /** Explains the error that ended a handshake. */
-export function handshakeObjection({ code = "", message }: NodeJS.ErrnoException): string {
+export function describeHandshakeError({ code = "", message }: NodeJS.ErrnoException): string {
   switch (code) {
     case "ERR_SSL_UNSUPPORTED_PROTOCOL":
     case "ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION":
