@@ -1,16 +1,15 @@
 /**
- * How an ensemble is founded, and how it keeps emptied disks out afterwards (D11, §13.4).
+ * Bootstraps an ensemble, and keeps wiped disks from voting afterwards (D11, §13.4).
  *
- * A voter with an empty disk must know two things before it takes part. Nobody has voted before it. And nobody whose disk is
- * emptied later can pass for new. Therefore founding takes two steps:
+ * Before a voter with an empty disk takes part, it must know that nobody has voted yet, and that a server whose disk is wiped later cannot
+ * be mistaken for a new one. So the bootstrap has two steps:
  *
- * 1. When every voter has an empty disk and the same configuration, each writes down all of them
- *    as the founders, with the identity of each disk.
- * 2. When every voter has written down the same founders, they belong to the ensemble and take part.
+ * 1. When every voter has an empty disk and the same configuration, each persists the list of initial members (`founders`), with the id of
+ * each disk.
+ * 2. When every voter has persisted the same list, they belong to the ensemble and take part.
  *
- * An emptied disk has a new identity. The server may have promised and acknowledged things that it no longer knows, so this disk has no
- * vote. A member that serves lets it follow as a guest, and the leader gives it the vote of the lost one (`reconfiguring.ts`). If that is
- * switched off, it is refused.
+ * A wiped disk has a new id. Its server may have forgotten promises and acknowledgements, so this disk has no vote. A serving member lets
+ * it follow as a guest, and the leader moves the lost disk's vote to it (`reconfiguring.ts`). If that is disabled, it is refused.
  */
 import type { Context } from "./context.ts";
 import { NO_DISK } from "./roster.ts";
@@ -25,9 +24,9 @@ export class Bootstrap {
   private readonly seen = new Map<number, Hail>();
   /** The last hail on each present connection. */
   private readonly hails = new Map<number, Hail>();
-  /** The founders, as a member that belongs has told them. */
+  /** The initial members, as reported by a bootstrapped member. */
   private founders: readonly Founder[] = [];
-  /** A change of the persistent record is on its way to the disk. It does not count until it is there. */
+  /** A change of the persistent record is being written. It takes effect when it is durable. */
   private writing = false;
   private hailAt: number;
 
@@ -45,7 +44,7 @@ export class Bootstrap {
       return;
     }
     const { promises, log } = context;
-    // This disk was written before founders were recorded. Its log or its promise proves that it belongs to an ensemble.
+    // This disk was written before the initial members were recorded. Its log or its promise proves that it belongs to an ensemble.
     const older = promises.founders.length === 0 && (log.last.index > 0 || promises.acceptedEpoch > 0);
     if (older) this.write({ founders: [this.self()], belongs: true });
     else this.consider();
@@ -55,7 +54,7 @@ export class Bootstrap {
     return this.writing;
   }
 
-  /** Hails are repeated until this member belongs, since a lost one must not hold up the founding for ever. */
+  /** Hails are repeated until this member is bootstrapped, so that a lost hail cannot block the bootstrap. */
   get nextWakeup(): number {
     return this.context.belongs ? Number.POSITIVE_INFINITY : this.hailAt;
   }
@@ -78,27 +77,27 @@ export class Bootstrap {
   }
 
   linkDown(sid: number): void {
-    // A hail holds only for the life of the process that sent it. The next connection brings a new one.
+    // A hail is valid only for the process that sent it. The next connection brings a new one.
     this.seen.delete(sid);
     this.hails.delete(sid);
   }
 
-  /** Voters with another disk than the one that has their vote, as far as this member hears. It may be one of them. */
+  /** Voters, possibly including this member, that report a different disk from the one that holds their vote. */
   get lost(): readonly number[] {
     const { context } = this;
     const { roster, membership, promises, sid: self } = context;
     const all = [...this.hails.values()];
     if (!promises.belongs && !all.some(({ belongs }) => belongs)) return [];
-    // A vouched disk that has no log yet knows the disks of the founders alone.
+    // A vouched-for disk without a log knows only the disks of the initial members.
     const logged = context.log.last.index === 0 ? undefined : context.translation.logged.at(-1);
     const known = logged === undefined ? promises.founders : (logged.disks ?? []);
-    // The lines of a guest name itself, and may name other servers that never had a vote to lose.
+    // A guest's server lines name the guest itself, and may name other servers that never had a vote to lose.
     // mutation: guest-not-lost
     const wasMember = (sid: number) => !context.guest || logged?.members.some((one) => one.sid === sid) === true;
     return membership.voters.filter((sid) => {
       const disk = sid === self ? promises : this.hails.get(sid);
       if (disk === undefined) return false;
-      // A disk that has taken its server's vote without an entry is not lost, unless it has only just come.
+      // A disk that took over its server's vote without a log entry is not reported as lost, unless it is still empty.
       const isEmpty = sid === self ? context.vouchedEmpty : this.hails.get(sid)?.vouched;
       if (context.translation.areNamesStale && disk.belongs && !isEmpty) return false;
       const named = roster.diskOf(sid) || known.find((one) => one.sid === sid)?.nonce;
@@ -119,7 +118,7 @@ export class Bootstrap {
     }
     if (!context.isVoter) return;
     const { founders } = context.promises;
-    // Where members change, the server lines of a new disk may be older than the sender's vote.
+    // With dynamic reconfiguration, the sender may have become a voter after the new disk's server lines were written.
     const mayVote = context.config.guests === true && hail.belongs && !context.belongs;
     if (!context.membership.isVoter(from) && !mayVote) {
       if (!hail.belongs) this.meet(from, hail, founders);
@@ -133,18 +132,18 @@ export class Bootstrap {
   }
 
   /**
-   * Notes the disk of a member that belongs. What another disk of that member acknowledged before does not count for this one.
+   * Records the disk of a bootstrapped member. Acknowledgements by another disk of that member do not count for this one.
    *
-   * The new disk may know less than the old one only if it was empty and vouched for. Any other disk may be an older one that was
-   * put back, so what was seen of the member stays on record against it.
+   * The new disk may know less than the old one only if it was empty and vouched for. Any other disk may have been restored from an old
+   * copy, so the member's witnessed promises and acknowledgements are kept and checked against it.
    */
   private noteDisk(from: number, { nonce, vouched }: Hail, founders: readonly Founder[]): void {
     const before = this.disks.get(from) ?? founders.find(({ sid }) => sid === from)?.nonce;
     this.disks.set(from, nonce);
-    // A server that has joined the founders since is not among them. What was seen of it before can only be of another disk.
+    // A server that joined after the bootstrap is no initial member. Whatever was witnessed of it before came from another disk.
     if (before === undefined && vouched === true) this.context.witnessed.delete(from);
     if (before === undefined || before === nonce) return;
-    // Members that do not report `vouched` have to be believed.
+    // Members that do not report `vouched` have to be trusted.
     // mutation: needs-vouching
     const believed = vouched !== false;
     this.context.trace(believed ? "a new disk, vouched for" : "another disk than before", { peer: from });
@@ -152,7 +151,7 @@ export class Bootstrap {
     this.onNewDisk(from);
   }
 
-  /** Answers a server that does not belong yet, once this server has recorded the founders. */
+  /** Answers a server that is not bootstrapped yet, once this server has recorded the initial members. */
   private judge(from: number, hail: Hail, founders: readonly Founder[]): void {
     const { context } = this;
     const named = founders.some(({ sid, nonce }) => sid === from && nonce === hail.nonce);
@@ -161,24 +160,24 @@ export class Bootstrap {
     if (!named && disk !== hail.nonce) {
       // mutation: admit-empty-disk
       if (replacesDisks === true || disk === NO_DISK) {
-        // Who serves has a leader, so a quorum of other disks is there. Who is vouched for asks nobody.
+        // A serving member has a leader, so a quorum of other disks is available. A vouched-for disk needs no invitation.
         if (context.level && hail.vouched !== true) {
           context.send(from, { ...this.hail(), guest: true });
           return;
         }
       } else if (context.level || guests !== true) {
-        // Where members change, a member that has not served yet may not know to whom a vote was given since.
+        // With dynamic reconfiguration, a member that has not served yet may not know the current voters.
         context.trace("refused an empty disk", { peer: from });
         context.send(from, { type: "refuse", reason: "emptied", epoch: 0, leader: 0, index: 0, disk: hail.nonce });
       }
     }
-    // In both cases the sender needs the founders: to belong with them, or because its operator vouches for it.
+    // In both cases the sender needs the list of initial members: to complete its bootstrap, or because its operator vouches for it.
     if (context.belongs) context.send(from, this.hail());
   }
 
   /**
-   * A server without a vote, with a disk that belongs to no ensemble. It may follow as a guest, whatever its own server lines say. If its
-   * id had a vote with another disk, its operator must first vouch for it, as for any emptied disk.
+   * Handles a non-voter whose disk belongs to no ensemble. It may follow as a guest, whatever its own server lines say. If its id had a
+   * vote with another disk, its operator must first vouch for it, as for any wiped disk.
    */
   private meet(from: number, hail: Hail, founders: readonly Founder[]): void {
     const { context } = this;
@@ -188,13 +187,13 @@ export class Bootstrap {
     else if (disk !== hail.nonce) this.judge(from, hail, founders);
   }
 
-  /** A member that serves says that no configuration gives this disk a vote. So this server founds nothing, and follows as a guest. */
+  /** A serving member reports that no configuration gives this disk a vote. So this server skips the bootstrap, and follows as a guest. */
   private invited({ founders }: Hail): void {
     const { context } = this;
     const { guests, replacesDisks } = context.config;
     if (context.belongs || context.vouched || this.writing || (guests !== true && replacesDisks !== true)) return;
     this.writing = true;
-    // The founders on this disk do not include it. By that a later start knows that it is a guest's.
+    // The persisted initial members do not include this disk. That is how a later start recognises a guest.
     context.persist({ founders }, () => {
       this.writing = false;
       context.guest = true;
@@ -204,8 +203,8 @@ export class Bootstrap {
   }
 
   /**
-   * A reconfiguration that gave this disk its vote is committed. From then on it belongs like any other. The founders name the ensemble, so
-   * a server that was an observer must have heard of them.
+   * Marks this disk as a full member once a reconfiguration that gave it a vote is committed. The initial members identify the ensemble, so
+   * a former observer must have learned them first.
    */
   settle(): void {
     const { context } = this;
@@ -232,8 +231,8 @@ export class Bootstrap {
         this.failRolledBack("the ensemble was founded with this disk, and it knows nothing of that");
         return;
       }
-      // The sender belongs, so it has seen every founder write down the same founders. This server
-      // must be one of those that did, or be vouched for.
+      // The sender is bootstrapped, so it has seen all initial members persist the same list. This server must be one of them, or be
+      // vouched for.
       // mutation: initial-disk
       if (context.vouched || (promises.founders.length > 0 && sameFounders(promises.founders, hail.founders))) {
         this.write({ founders: hail.founders, belongs: true });
@@ -245,8 +244,8 @@ export class Bootstrap {
   }
 
   /**
-   * First step. If another voter has already written down the founders, this one takes them over, provided that they include its
-   * disk or that its operator vouches for it. Otherwise all voters must have empty disks.
+   * First step of the bootstrap. If another voter has already persisted the initial members, this one adopts them, provided that they
+   * include its disk or that its operator vouches for it. Otherwise all voters must have empty disks.
    */
   private writeDown(): void {
     const { context } = this;
@@ -306,11 +305,11 @@ export class Bootstrap {
     return { type: "hail", nonce, configHash, founders: promises.founders, belongs, vouched };
   }
 
-  /** Another member refuses this one. The refusal counts only if this member's own records agree with it. */
+  /** Handles a refusal by another member. It counts only if this member's own records confirm it. */
   refused(from: number, { reason, epoch, leader, index, disk }: Refuse): void {
     const { context } = this;
     if (reason === "emptied") {
-      // A late hail of another disk may have been refused.
+      // The refusal may answer a delayed hail of another disk.
       const isOther = disk !== undefined && disk !== context.promises.nonce;
       const isSafe = context.guest ? context.holdsVote : context.belongs;
       // mutation: refusal-of-other-disk
@@ -327,7 +326,7 @@ export class Bootstrap {
     // The refusal is about this server's previous disk. A leader that does not know the new one yet may still send it; ignore it.
     if (context.vouchedEmpty || context.guestDisk !== undefined) return;
     const { promises, log, roster } = context;
-    // A server that does not know to which disk an entry gave the vote means the one before.
+    // A sender that has not seen the entry that gave this disk its vote is refusing the previous disk.
     const isAdded = roster.entry.index > 0 && roster.diskOf(context.sid) === promises.nonce;
     if (disk === undefined ? isAdded : disk !== promises.nonce) return;
     const shorter = promises.acceptedEpoch === epoch && log.last.index < index;

@@ -1,6 +1,6 @@
 /**
- * The entries of the log that say who belongs (D9, §11.2). Such an entry names whole configurations: the new one alone, or the old one
- * and the new one while both count. So the last one of them says everything, and no member needs an earlier one.
+ * The log entries that set the membership (D9, §11.2). Each holds complete configurations: the new one alone, or the old one and the new
+ * one during joint consensus. So the last such entry is sufficient, and no member needs an earlier one.
  *
  * The payload begins with a format number and the number of configurations. Integers are little-endian.
  */
@@ -66,10 +66,10 @@ export function encodeConfigurations(configurations: readonly Configuration[]): 
 }
 
 /**
- * The configurations that an entry puts in force: the old one and the new one for {@link ENTRY.reconfig}, the new one for
- * {@link ENTRY.reconfigDone}. Their `data` are views of the payload.
+ * The configurations that an entry puts in force: the old one and the new one for {@link ENTRY.reconfig}, the new one for {@link
+ * ENTRY.reconfigDone}. Their `data` are views of the payload.
  *
- * @throws {@link InvariantError} if the payload is malformed, which only a bug or damage can cause.
+ * @throws {@link InvariantError} if the payload is malformed, which only a bug or corruption can cause.
  */
 export function configurationsOf({ index, kind, payload }: ConfigurationRow): readonly Configuration[] {
   const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
@@ -111,7 +111,7 @@ function isUint32(value: number): boolean {
   return Number.isInteger(value) && value >= 0 && value <= 0xffff_ffff;
 }
 
-/** Whether the sids are valid and ascend, so that none comes twice. */
+/** Whether the sids are valid and strictly ascending. */
 function ascend(list: readonly { readonly sid: number }[]): boolean {
   return list.every(({ sid }, at) => sid > (list[at - 1]?.sid ?? 0) && sid <= 255);
 }

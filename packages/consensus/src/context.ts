@@ -27,13 +27,13 @@ export interface PeerView {
   readonly heardAt: number;
 }
 
-/** Both summands of a name are below this, so that their sum is an exact integer. */
+/** Both summands of a connection id ({@link Context.lifeFor}) are below this, so that their sum is an exact integer. */
 const HALF = 2 ** 52;
-/** The distance between the names of two connections. It is a prime number, so that few names of two lives are the same. */
+/** The step between the ids of consecutive connections. It is prime, so that the ids of two process incarnations rarely collide. */
 const LIFE_STEP = 4_294_967_311;
 /** How many of its own promises this member remembers. */
 const PROMISED_MAX = 16;
-/** Subtracted from the priority of an unfit member. It is more than the priorities that operators set differ by. */
+/** Subtracted from the priority of an unhealthy member. It exceeds any difference between configured priorities. */
 const UNHEALTHY_PENALTY = 1_000_000;
 
 export class Context {
@@ -45,28 +45,28 @@ export class Context {
   readonly vouchedEmpty: boolean;
   /** Whether this disk may bootstrap an ensemble although nobody vouches for it (§13.5). */
   autocreate: boolean;
-  /** This member has served since its start. By then it held everything that was committed. */
+  /** This member has served since it started, so it has held everything that was committed at that time. */
   level = false;
   readonly log: CoreLog;
   translation: Translation;
   roster: Roster;
-  /** Called when {@link roster} is another one than before. */
+  /** Called when {@link roster} changes. */
   onRoster: () => void = () => {};
-  /** This disk has no vote before an entry of the log gives it one: a member that serves has let it follow as a guest (§11.3). */
+  /** This disk has no vote until a log entry gives it one: a serving member has let it follow as a guest (§11.3). */
   guest: boolean;
   /** Members with a connection. */
   readonly links = new Set<number>();
-  /** How many connections each member has had in the life of this process. */
+  /** How many connections each member has had since this process started. */
   private readonly connected = new Map<number, number>();
   /** Members whose connection has too much queued. They get no more entries for now. */
   readonly paused = new Set<number>();
   readonly views = new Map<number, PeerView>();
-  /** What each voter was seen to promise and acknowledge. A disk that knows less was put back to an older day. */
+  /** The promises and acknowledgements witnessed of each voter. A disk that reports less was restored from an old copy. */
   readonly witnessed = new Map<number, Witnessed>();
   /** The newest promises of this member: the one that was on the disk at the start, and those made since. */
   private readonly promised: { readonly epoch: number; readonly leader: number }[];
   now: number;
-  /** The newest format of what may be written. Members of earlier versions know only lower ones. */
+  /** The newest format that may be written. Members of earlier versions know only lower ones. */
   private format: number = Number.POSITIVE_INFINITY;
   /** The newest record. Its write may still be under way. */
   promises: Promises;
@@ -78,7 +78,7 @@ export class Context {
   failed: Fatal | undefined;
   /** The driver reports that this member's disk takes writes in time and that its state keeps up. */
   isHealthy = true;
-  /** This member's own disk has too little room for new data. */
+  /** This member's disk has too little free space for new data. */
   full = false;
   private seed: number;
 
@@ -154,7 +154,7 @@ export class Context {
     this.translation = this.translate();
     this.roster = new Roster(this.translation.entries, this.commit);
     const { configurations } = this.roster;
-    // A configuration is known by its version.
+    // A configuration is identified by its version.
     const nameOf = ({ version }: Configuration) => `${version.epoch}/${version.counter}`;
     if (configurations.map(nameOf).join() !== before.map(nameOf).join()) this.out.configurations = configurations;
     this.onRoster();
@@ -175,7 +175,7 @@ export class Context {
     return this.isAmong(this.membership.voters);
   }
 
-  /** Whether this member has a say in elections. A removed one has, as long as it does not know that its removal is committed (E5). */
+  /** Whether this member takes part in elections. A removed member does until it knows that its removal is committed (E5). */
   get isElector(): boolean {
     return this.isAmong(this.roster.electors);
   }
@@ -186,8 +186,8 @@ export class Context {
   }
 
   /**
-   * The identity of this disk, if it has no vote for certain: it belongs to no ensemble yet, or this log gives the vote to another disk. A
-   * leader whose log names the disk counts it all the same.
+   * The id of this disk, unless it certainly has a vote: it belongs to no ensemble yet, or this log gives the vote to another disk. A
+   * leader whose log names the disk still counts it.
    */
   get guestDisk(): number | undefined {
     return this.promises.belongs && this.holdsVote ? undefined : this.promises.nonce;
@@ -198,7 +198,7 @@ export class Context {
     return [...this.links].sort((a, b) => a - b);
   }
 
-  /** Whether any configuration that counts, or may count again, names this server. */
+  /** Whether any configuration that is in force, or may be again after a truncation, names this server. */
   isKnown(sid: number): boolean {
     return this.roster.configurations.some(({ members }) => members.some((member) => member.sid === sid));
   }
@@ -208,7 +208,7 @@ export class Context {
     return this.config.guests === true || this.isKnown(from);
   }
 
-  /** The disk of this member joined an ensemble that had already begun, and has not yet been seen to hold what was committed there. */
+  /** This member's disk joined an ensemble that was already running, and is not yet known to hold what was committed there. */
   get isNewcomer(): boolean {
     const { founders, nonce } = this.promises;
     const isKnown = founders.some((founder) => founder.nonce === nonce) || this.roster.diskOf(this.sid) === nonce;
@@ -222,8 +222,8 @@ export class Context {
   }
 
   /**
-   * Names the life of this process and its present connection to `sid`. An answer that repeats it was given over this connection, and not
-   * by an earlier life of that server (P3).
+   * Identifies this process incarnation and its current connection to `sid`. A reply that echoes the id was sent over this connection, and
+   * not by an earlier incarnation of that server (P3).
    */
   lifeFor(sid: number): number {
     const before = (this.connected.get(sid) ?? 1) - 1;
@@ -239,11 +239,11 @@ export class Context {
     for (const sid of to) this.send(sid, message);
   }
 
-  /** Writes a changed record behind everything appended so far, and calls `then` when it is durable. */
+  /** Persists a changed record after everything appended so far, and calls `then` when it is durable. */
   persist(change: Partial<Promises>, then: () => void): void {
     const promises = { ...this.promises, ...change };
     this.promises = promises;
-    // Whether the log is of this life of the data depends on the founders.
+    // The initial members decide whether the log belongs to this ensemble, or was restored from an earlier one.
     if (change.founders !== undefined || change.belongs !== undefined) this.renewRoster();
     if (change.acceptedEpoch !== undefined) {
       this.promised.push({ epoch: promises.acceptedEpoch, leader: promises.acceptedLeader });
@@ -292,7 +292,7 @@ export class Context {
       this.witnessed.set(sid, { epoch, leader, index, disk });
   }
 
-  /** Whether this disk lacks a promise of `epoch` to `leader` that it would know if it had lost nothing. */
+  /** Whether this disk has lost its promise of `epoch` to `leader`. */
   hasForgotten(epoch: number, leader: number): boolean {
     if (epoch > this.promises.acceptedEpoch) return true;
     // The refusal does not name the leader, so it proves nothing.
@@ -303,11 +303,11 @@ export class Context {
   }
 
   /**
-   * Whether server `from` knows less than it was seen to promise or acknowledge. Its disk was then put back to an
-   * older day, so its votes and promises do not count.
+   * Whether server `from` reports less than it was seen to promise or acknowledge. Its disk was then restored from an old copy, so its
+   * votes and promises do not count.
    *
-   * The server is told. It believes that only if its own records agree.
-   * `acceptedLeader` and the disk are undefined for messages that do not carry them.
+   * The server is sent a refusal, which it accepts only if its own records confirm it. `acceptedLeader` and the disk are undefined for
+   * messages that do not carry them.
    */
   isRolledBack(
     from: number,
@@ -336,7 +336,7 @@ export class Context {
   }
 }
 
-/** Only the position of something that has more fields. */
+/** Copies only the position's fields from a larger object. */
 export function positionOf({ index, epoch, counter, chain }: Position | Entry): Position {
   return { index, epoch, counter, chain };
 }

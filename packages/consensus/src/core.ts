@@ -1,11 +1,11 @@
 /**
- * The consensus core of one member: inputs go in, effects come out. The core knows no clock, socket, disk or dice. Each input
- * brings the time. {@link Core.takeEffects} hands out what must be written and sent. It hands out a message only when everything
- * that must be durable before that message is durable (D14).
+ * The consensus core of one member: inputs go in, effects come out. The core has no clock, socket, disk or random source. Each input brings
+ * the time. {@link Core.takeEffects} hands out what must be written and sent. It hands out a message only when everything that must be
+ * durable before that message is durable (D14).
  *
- * The driver calls all inputs of a turn, then takes the effects once. So everything that came in during the turn
- * shares one write and one message per peer. When {@link Core.nextWakeup} has come, the driver first passes in the
- * messages that have arrived, then calls {@link Core.tick}.
+ * The driver calls all inputs of an event-loop iteration, then takes the effects once. So everything that came in during the iteration
+ * shares one write and one message per peer. When {@link Core.nextWakeup} has come, the driver first passes in the messages that have
+ * arrived, then calls {@link Core.tick}.
  */
 import { Bootstrap } from "./bootstrap.ts";
 import { isConfiguration } from "./configuration.ts";
@@ -58,7 +58,7 @@ export class Core {
   private follower: Follower | undefined;
   private leader: Leader | undefined;
   private reportedRole: RoleState = IDLE;
-  /** Joins of servers that counted the votes for this member before it did. They wait until this member knows that it leads. */
+  /** Joins from servers that saw this member win the election before it did. They are held until this member knows that it leads. */
   private readonly early = new Map<number, { readonly message: Join; readonly at: number }>();
 
   constructor(config: CoreConfig, boot: BootState, now: number) {
@@ -79,11 +79,11 @@ export class Core {
       this.bootstrap.settle();
     };
     this.bootstrap.begin();
-    // A disk that is only now written down as one that belongs takes part when that is durable.
+    // A disk whose membership is still being persisted takes part once that is durable.
     if (this.context.belongs && !this.bootstrap.isWriting) this.look("started");
   }
 
-  // ── What is ────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── State ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   get role(): RoleState {
     return this.reportedRole;
@@ -119,7 +119,7 @@ export class Core {
     return this.context.log.rows;
   }
 
-  /** The configurations that count, or may count again if the end of the log is cut, oldest first. */
+  /** The configurations that are in force, or may be again if the log is truncated, oldest first. */
   get configurations(): readonly Configuration[] {
     return this.context.roster.configurations;
   }
@@ -141,16 +141,16 @@ export class Core {
   }
 
   /**
-   * Whether server `sid` has a part in this ensemble: it is a member, or may follow as a guest, or this member follows it. Others may be
-   * connected, since one of the two may have slept through a change. They get nothing, and nothing is done for them.
+   * Whether server `sid` takes part in this ensemble: it is a member, or may follow as a guest, or this member follows it. Other servers
+   * may be connected, since either side may have missed a reconfiguration. They are sent nothing, and their requests are ignored.
    */
   admits(sid: number): boolean {
     return this.context.admits(sid) || this.follower?.leader === sid;
   }
 
   /**
-   * The voters that are there with another disk than the one that has their vote (§13.4). This member may be one of them. Empty in good
-   * times.
+   * Voters, possibly including this member, that are connected with a different disk from the one that holds their vote (§13.4). Normally
+   * empty.
    */
   get lostDisks(): readonly LostDisk[] {
     const serving = this.leader?.serving === true || this.follower?.serving === true;
@@ -165,7 +165,7 @@ export class Core {
     return this.context.log.entry(index);
   }
 
-  /** What each voter was seen to promise and acknowledge. A disk that knows less was put back to an older day. */
+  /** The promises and acknowledgements witnessed of each voter. A disk that reports less was restored from an old copy. */
   get witnessed(): ReadonlyMap<number, Witnessed> {
     return this.context.witnessed;
   }
@@ -185,10 +185,10 @@ export class Core {
     return this.leader?.uncommittedBytes ?? 0;
   }
 
-  // ── What happens ───────────────────────────────────────────────────────────────────────────────────────────
+  // ── Inputs ─────────────────────────────────────────────────────────────────────────────────────────────────
 
   receive(now: number, from: number, message: Message): void {
-    // The driver decides with whom to connect. A server that slept through a change does not know its new leader (E4).
+    // The driver decides with whom to connect. A server that missed a reconfiguration does not know its new leader (E4).
     const isKnown = this.context.links.has(from) || this.context.isKnown(from);
     if (!this.at(now) || !isKnown || from === this.context.sid) return;
     if (message.type === "hail") {
@@ -292,7 +292,7 @@ export class Core {
     return { accepted: true, entry: this.leader.reconfiguring.begin(next) };
   }
 
-  /** Asks for a read that is not stale. The effect `reads` or `failedReads` answers it. */
+  /** Requests a linearizable read. The effect `reads` or `failedReads` answers it. */
   readIndex(now: number, cookie: number): void {
     if (!this.at(now)) return;
     if (this.leader !== undefined) this.reads.lead(cookie, this.leader);
@@ -319,10 +319,11 @@ export class Core {
   }
 
   /**
-   * Reports whether this member is fit: its disk takes writes in time, and its state
-   * keeps up with what is committed. True at the start.
+   * Reports whether this member is healthy: its disk completes writes in time, and its state keeps up with the commit index. True at the
+   * start.
    *
-   * An unfit voter leaves the lead to fit ones if they can take it. It still votes and follows, and leads when nobody is fit.
+   * An unhealthy voter leaves the leadership to healthy ones if they can take it. It still votes and follows, and leads if no voter is
+   * healthy.
    */
   setHealthy(now: number, isHealthy: boolean): void {
     if (!this.at(now) || isHealthy === this.context.isHealthy) return;
@@ -333,8 +334,8 @@ export class Core {
   }
 
   /**
-   * Says which format of entries and messages may be written. Without it, all that this version knows may be. Members of earlier versions
-   * know only lower formats, and so does the version to which an ensemble may still go back.
+   * Sets the newest format of entries and messages that may be written. The default is the newest that this version knows. Members of
+   * earlier versions know only lower formats, and so does the version to which an ensemble may still roll back.
    */
   setFormat(format: number): void {
     this.context.setFormat(format);
@@ -348,7 +349,7 @@ export class Core {
     if (this.at(now)) this.bootstrap.setAllowed(isAllowed);
   }
 
-  /** Reports whether this member's disk has room for new data. The member passes that on to its leader. */
+  /** Reports whether this member's disk has space for new data. The member passes that on to its leader. */
   setHasDiskSpace(now: number, hasSpace: boolean): void {
     if (!this.at(now) || hasSpace === !this.context.full) return;
     this.context.full = !hasSpace;
@@ -388,7 +389,7 @@ export class Core {
     if (this.at(now)) this.leader?.sending.logRead(id, undefined);
   }
 
-  /** The whole snapshot at `position` has been sent to a learner. */
+  /** The complete snapshot at `position` has been sent to a learner. */
   snapshotSent(now: number, to: number, position: Position): void {
     if (this.at(now)) this.leader?.sending.snapshotSent(to, position);
   }
@@ -400,8 +401,8 @@ export class Core {
   /**
    * A snapshot at `position` that server `from` sent has arrived in full.
    * @param configuration - The last entry up to there that set the configuration, if any did. The state comes with it.
-   * @returns True: a store operation follows that puts the snapshot in the place of log and state. False: throw the snapshot
-   *   away. This member's log has overtaken it, or this member does not follow `from` any more.
+   * @returns True: a store operation follows that replaces log and state with the snapshot. False: discard the snapshot. This member's log
+   *   has overtaken it, or this member does not follow `from` any more.
    */
   install(
     now: number,
@@ -414,7 +415,7 @@ export class Core {
     return this.follower.install(position, epochs, configuration);
   }
 
-  /** Hands the lead over to server `to`. With 0, any voter that holds everything gets it (§6.2). */
+  /** Transfers the leadership to server `to`. With 0, any voter that has caught up gets it (§6.2). */
   transfer(now: number, to = 0): void {
     if (this.at(now)) this.leader?.transfer.begin(to);
   }
@@ -479,7 +480,7 @@ export class Core {
       },
     );
     this.leader = leader;
-    // This is no part of the constructor, since an ensemble of one claims its epoch at once.
+    // This is not done in the constructor, since an ensemble of one claims its epoch at once.
     leader.claimWhenJoined();
     const since = this.context.now - 2 * this.context.config.timeouts.heartbeatMs;
     for (const [from, { message, at }] of this.early)
@@ -536,8 +537,8 @@ export class Core {
         if (led?.stage === "led" && this.context.isVoter) this.takeOver(message.epoch);
         return;
       case "followMe":
-        // Safety does not rest on this message, as on no election (D4). The old leader may be gone
-        // already, and this member may be looking for another.
+        // Like an election, this message has no bearing on safety (D4). The old leader may be gone already, and this member may be looking
+        // for another.
         if (message.epoch !== this.context.promises.acceptedEpoch || from === follower?.leader) return;
         if (follower !== undefined || this.election.active) this.follow(from);
         return;
@@ -558,7 +559,7 @@ export class Core {
     const own = notify.state === "looking" && notify.vote.sid === from;
     // mutation: rollback-in-election
     if (own && context.isRolledBack(from, notify.acceptedEpoch, indexOf(context.log.rows, notify.vote), {})) {
-      // The message does not name the disk. One that has no vote any more may follow, and has to hear whom.
+      // The message does not name the disk. A disk that has lost its vote may still follow, so it needs to learn who leads.
       if (context.roster.diskOf(from) && !this.election.active) context.send(from, this.notifyMessage());
       return;
     }

@@ -1,6 +1,6 @@
 /**
- * Leader election: each voter tells the others which server it would follow, and the newest log wins (§6). The result is advice.
- * Nothing of it is kept on the disk. Safety rests on the promises and on the comparison of logs in discovery (D4).
+ * Leader election: each voter broadcasts which server it would follow, and the newest log wins (§6). The result is only advisory, and is
+ * not persisted. Safety rests on the promises and on the comparison of logs in discovery (D4).
  */
 import type { Context } from "./context.ts";
 import type { Notify, Vote } from "./types.ts";
@@ -25,18 +25,18 @@ export class Election {
    * quorum was heard, had the time to agree, and did not.
    */
   private splits = 0;
-  /** Whether this member may stand in this round. After a split vote chance decides that, or the next round would end the same way. */
+  /** Whether this member may stand in this round. After a split vote that is chosen at random, or the next round would end the same way. */
   private standsByChance = true;
   private roundSince = 0;
   private readonly votes = new Map<number, Vote>();
   private notifyAt = Number.POSITIVE_INFINITY;
   private notifyMs = 0;
   private finalizeAt = Number.POSITIVE_INFINITY;
-  /** When a round without a decision gives way to a new one. The new round drops votes for a server that hears nobody (E1). */
+  /** When an undecided round is replaced by a new one. The new round drops votes for a server that receives no messages (E1). */
   private anewAt = Number.POSITIVE_INFINITY;
 
   /**
-   * @param lost - Gives the voters that are there with another disk than the one that has their vote.
+   * @param lost - Returns the voters that are connected with a different disk from the one that holds their vote.
    * @param decide - Called with the outcome of the vote. This member then follows `leader`, or leads if it is `leader` itself.
    */
   constructor(context: Context, lost: () => readonly number[], decide: (leader: number) => void) {
@@ -99,14 +99,14 @@ export class Election {
     else this.check();
   }
 
-  /** This member has become fit or unfit. Votes for it as it was before do not count, so it begins a new round. */
+  /** This member's health has changed. Votes for its previous priority do not count, so it begins a new round. */
   healthChanged(): void {
     if (this.active) this.start();
   }
 
   /**
    * Makes this member a candidate in the middle of a round, if it may stand and ranks before its present candidate.
-   * @returns True when this member has become a candidate and has told everybody.
+   * @returns True when this member has become a candidate and has broadcast its vote.
    */
   private standUp(): boolean {
     const own = this.ownVote();
@@ -142,14 +142,14 @@ export class Election {
     this.votes.set(from, notify.vote);
     // mutation: only-candidate-stands
     if (!this.standsByChance && this.blocks(notify.vote)) this.standsByChance = true;
-    // An unfit member stands as soon as no fit one is left.
+    // An unhealthy member stands as soon as no healthy one is left.
     if (this.vote.sid !== context.sid) this.standUp();
     this.check();
   }
 
   /**
-   * Whether the candidate cannot win: its log is older than this one, and the other disks are no quorum. Then it helps nobody that this
-   * member stays out of the round (E5).
+   * Whether the candidate cannot win: its log is older than this one, and the other disks do not form a quorum. This member must then
+   * stand, or the round is wasted (E5).
    */
   private blocks(vote: Vote): boolean {
     const { log, membership, sid: self } = this.context;
@@ -158,15 +158,15 @@ export class Election {
     return !membership.isQuorum((sid) => sid !== self && !lost.includes(sid));
   }
 
-  /** Whether `sid` has a say in elections by this log, or by its own, which may know of a newer configuration (E4). */
+  /** Whether `sid` takes part in elections according to this log, or to its own, which may hold a newer configuration (E4). */
   private hasSay(sid: number): boolean {
     const { roster, views } = this.context;
     return roster.electors.includes(sid) || views.get(sid)?.notify.asks === true;
   }
 
   /**
-   * A server without a vote agrees with who asks, if that vote is for no older log than its own. The asking server may know of a
-   * configuration that gives this one a vote, and then needs it (E4).
+   * A non-voter echoes the vote of a server that asks, unless that vote is for an older log than its own. The asking server may know of a
+   * configuration in which this one is a voter, and then needs its vote (E4).
    */
   private echo(from: number, { round, vote }: Notify): void {
     const { context } = this;
@@ -177,8 +177,8 @@ export class Election {
   }
 
   /**
-   * Whether this member would follow `sid`, which leads without being established and whose own vote is `vote` (E6): it votes for it, or for
-   * nobody with so new a log.
+   * Whether this member would follow `sid`, which leads without being established and whose own vote is `vote` (E6): this member votes for
+   * `sid`, or for a candidate with an older log.
    */
   wouldFollow(sid: number, vote: Vote): boolean {
     const { context } = this;
@@ -208,7 +208,7 @@ export class Election {
   notify(): Notify {
     const { context } = this;
     const { roster, sid, promises, translation } = context;
-    // The log must give this disk its vote, and not only the settings of its own server.
+    // The log must give this disk its vote. Its own server's settings are not enough.
     const hasLoggedVote =
       roster.entry.index > 0 && (!translation.followsLines || roster.diskOf(sid) === promises.nonce);
     return {
@@ -233,10 +233,10 @@ export class Election {
   /**
    * Whether this member stands as a candidate (E5).
    *
-   * - A member that is not connected to a quorum cannot win, and takes votes from those that can. If it stays out, the best of
-   *   the others is known to a quorum. The first round ignores this, since connections are still being made.
-   * - An unfit member leaves the lead to fit ones. It stands if no other is fit, or after a split vote: the
-   *   others may lack entries that only this member has.
+   * - A member that is not connected to a quorum cannot win, and takes votes from those that can. If it stays out, the best of the others
+   *   is known to a quorum. The first round ignores this, since connections are still being made.
+   * - An unhealthy member leaves the leadership to healthy ones. It stands if no other is healthy, or after a split vote: the others may
+   *   lack entries that only this member has.
    * - A newcomer never stands (§13.6).
    */
   private stands(): boolean {
@@ -249,22 +249,22 @@ export class Election {
     return this.standsByChance && (context.isHealthy || this.splits > 0 || !this.isAnyVoterHealthy());
   }
 
-  /** Whether any connected voter is fit. A voter that has reported nothing counts as fit. */
+  /** Whether any connected voter is healthy. A voter that has reported nothing counts as healthy. */
   private isAnyVoterHealthy(): boolean {
     const { membership, links, views, sid: self } = this.context;
     return membership.voters.some((sid) => sid !== self && links.has(sid) && views.get(sid)?.notify.unfit !== true);
   }
 
-  /** Takes over a vote that is better than the present one. True when it did. */
+  /** Adopts a vote that is better than the current one. True if it did. */
   private adopt(vote: Vote, from: number): boolean {
     const { context } = this;
     if (!context.isElector || vote.sid === 0) return false;
-    // A member that does not stand itself still votes for no log that is older than its own, since it could not promise it an epoch (I10).
+    // A member that does not stand still never votes for a log older than its own, since it could not promise that server an epoch (I10).
     if (this.vote === NOBODY ? compareZxid(vote, context.log.last) < 0 : compareVote(vote, this.vote) <= 0)
       return false;
     if (vote.sid === context.sid) {
-      // E2: a vote for this member counts only if it equals the vote that this member casts
-      // for itself now. Another comes from an earlier life.
+      // E2: a vote for this member counts only if it equals the vote that this member casts for itself now. Any other is for an earlier
+      // incarnation.
       const own = this.ownVote();
       if (own === NOBODY || compareVote(own, vote) !== 0) return false;
     } else if (!this.canBeReached(vote.sid, from)) {
@@ -317,7 +317,7 @@ export class Election {
   private broadcast(): void {
     const { context } = this;
     const { electionMs } = context.config.timeouts;
-    // E4: voters are told. Observers, which have no vote, ask. Where members change, anybody may have got a vote since.
+    // E4: the vote goes to the voters; observers have to ask. With dynamic reconfiguration, any server may have become a voter.
     const { guests } = context.config;
     const receivers = context.peers.filter((sid) => guests === true || this.hasSay(sid) || !context.isKnown(sid));
     context.broadcast(receivers, this.notify());

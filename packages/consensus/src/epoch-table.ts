@@ -1,6 +1,6 @@
 /**
- * The epochs of a log, one row per epoch, and the point where two logs part (§7.2). Within an epoch, the counter grows by one per
- * entry, as the index does. So the rows alone give the zxid of any entry.
+ * The epochs of a log, one row per epoch, and the point where two logs diverge (§7.2). Within an epoch, the counter grows by one per entry,
+ * as the index does. So the rows alone give the zxid of any entry.
  */
 import { encodeConfigurations } from "./configuration.ts";
 import type { Configuration, EpochRow, Zxid } from "./types.ts";
@@ -55,8 +55,8 @@ function endOf(rows: readonly EpochRow[], at: number, last: number): number {
 }
 
 /**
- * The payload of an epoch start: one byte with the sid of the leader that opens the epoch, and behind it the members, if the settings of
- * the servers give them (§11.2). Earlier versions read the first byte alone.
+ * The payload of an epoch start: one byte with the sid of the leader that opens the epoch, followed by the members, if the settings of the
+ * servers give them (§11.2). Earlier versions read only the first byte.
  */
 export function encodeEpochStart(leader: number, members?: Configuration): Uint8Array {
   if (members === undefined) return Uint8Array.of(leader);

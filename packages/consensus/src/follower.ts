@@ -1,6 +1,6 @@
 /**
- * A member that follows: it promises its leader an epoch, brings its log in line with the leader's, and acknowledges what is
- * durable (§7, S1–S4). Observers do the same, and belong to no quorum (§9).
+ * A member that follows: it promises its leader an epoch, synchronises its log with the leader's, and acknowledges what is durable (§7,
+ * S1–S4). Observers do the same, and belong to no quorum (§9).
  */
 import { type Context, positionOf } from "./context.ts";
 import { matchPoint } from "./epoch-table.ts";
@@ -9,7 +9,7 @@ import type { Append, ConfigurationRow, EpochRow, Heartbeat, NewEpoch, Notify, P
 import { UNKNOWN_CHAIN } from "./types.ts";
 import { compareZxid, nameOf, sameZxid } from "./zxid.ts";
 
-/** `join`: the member asks to be led. `promising`: its promise is on the way to the disk. `led`: it has acknowledged the epoch. */
+/** `join`: the member asks to be led. `promising`: its promise is being persisted. `led`: it has acknowledged the epoch. */
 type Stage = "join" | "promising" | "led";
 
 export class Follower {
@@ -31,7 +31,9 @@ export class Follower {
   private heardInEpoch = false;
   /** The highest commit index that the leader has reported, even if this log does not reach so far. 0 before the first report. */
   leaderCommit = 0;
-  /** What the leader had committed when it was first heard. A member that was away serves nobody before it has applied that much (S4). */
+  /**
+   * What the leader had committed when it was first heard. A member that was offline serves no client until it has applied that much (S4).
+   */
   private committedThen = Number.POSITIVE_INFINITY;
   private ackDue = false;
   private ackSentAt = 0;
@@ -94,7 +96,7 @@ export class Follower {
     const { acceptedEpoch, acceptedLeader } = context.promises;
     this.contactAt = context.now;
     const again = message.epoch === acceptedEpoch && acceptedLeader === this.leader;
-    // The next regular `join` reports the higher promise. If it were sent at once, two members could answer each other without end.
+    // The next regular `join` reports the higher promise. If it were sent at once, two members could answer each other forever.
     // mutation: epoch-acceptance
     if (message.epoch < acceptedEpoch || (message.epoch === acceptedEpoch && !again)) {
       if (this.stage === "led") this.stage = "join";
@@ -195,7 +197,7 @@ export class Follower {
     this.heard(message.sentAt, message.commit);
     this.ackDue = true;
     this.ackReadSeq = Math.max(this.ackReadSeq, message.readSeq);
-    // A log that lacks something committed may name disks whose votes others have got since.
+    // A log that lacks committed entries may name disks whose votes have since moved to other disks.
     // mutation: levels-need-current-log
     if (this.verified >= message.commit)
       for (const level of message.levels) context.witness(message.epoch, this.leader, level);
@@ -220,7 +222,7 @@ export class Follower {
     return own.chain === prev.chain || own.chain === UNKNOWN_CHAIN || prev.chain === UNKNOWN_CHAIN;
   }
 
-  /** S2: skips entries that are here already, cuts the log at the first conflict, and appends the rest. */
+  /** S2: skips entries that are here already, truncates the log at the first conflict, and appends the rest. */
   private take({ prev, entries }: Append): void {
     const { context } = this;
     const { log } = context;
@@ -266,7 +268,7 @@ export class Follower {
     );
   }
 
-  /** Puts a snapshot of the leader's in the place of log and state. False if the snapshot is not needed or must not be used. */
+  /** Replaces log and state with the leader's snapshot. False if the snapshot is not needed or must not be used. */
   install(position: Position, rows: readonly EpochRow[], configuration: ConfigurationRow | undefined): boolean {
     const { context } = this;
     const { log } = context;
@@ -282,7 +284,7 @@ export class Follower {
       this.ackDue = true;
       return false;
     }
-    // The logs share no epoch. Nothing shows that the entries behind the snapshot were not committed, so they must stay.
+    // The logs share no epoch. Nothing shows that the entries after the snapshot were not committed, so they must stay.
     // mutation: snapshot-of-unrelated-log
     if (match === undefined && log.last.index > position.index) return false;
     context.trace("installs a snapshot", { index: position.index });
@@ -318,7 +320,9 @@ export class Follower {
     if (!this.serving) this.serving = this.isUpToDate();
   }
 
-  /** The leader must hear of the change at once: it hands the lead over to fit members, and refuses new data when disks are full. */
+  /**
+   * The leader must learn of the change at once: it transfers the leadership to healthy members, and refuses new data when disks are full.
+   */
   healthChanged(): void {
     this.ackDue = true;
   }

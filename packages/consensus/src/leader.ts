@@ -1,7 +1,7 @@
 /**
- * A member that leads. It claims an epoch (discovery, P1–P4), brings a quorum in line, opens the epoch in the log, and replicates
- * from then on (§7, §8). It can leave the epoch for a higher one by the same steps, without an election (§10).
- * `sending.ts` brings the learners in line, and `transfer.ts` hands the lead over.
+ * A member that leads. It claims an epoch (discovery, P1–P4), synchronises a quorum, opens the epoch in the log, and replicates from then
+ * on (§7, §8). It can leave the epoch for a higher one by the same steps, without an election (§10). `sending.ts` synchronises the
+ * learners, and `transfer.ts` transfers the leadership.
  */
 import { type Context, positionOf } from "./context.ts";
 import { matchPoint } from "./epoch-table.ts";
@@ -36,13 +36,13 @@ interface Epoch {
 
 /** An epoch that is not open yet. `newEpoch` may be sent when this member's own promise is `durable` (§5.3). */
 type Claim = Epoch & { durable: boolean; readonly acks: Map<number, AckEpoch | undefined> };
-/** An epoch whose start is in the log, directly behind `last`. */
+/** An epoch whose start is in the log, directly after `last`. */
 type Open = Epoch & { readonly electedAt: number };
 
-/** What a server says of its disk. */
+/** What a server reports about its disk. */
 type Reported = Pick<Join, "disk" | "guest">;
 
-/** Where a leader stands. It steps down at `until`, unless the phase has moved on. */
+/** The leader's phase. It steps down at `until`, unless it has reached the next phase. */
 type Phase =
   /** No epoch is open, and there are no learners. The claim follows when a quorum has joined. */
   | { readonly state: "claiming"; readonly open: undefined; claim: Claim | undefined; readonly until: number }
@@ -58,7 +58,7 @@ const WHY_TOO_LATE: Readonly<Record<Phase["state"], string>> = {
 };
 /** How many heartbeats a leader that is not elected yet waits before it listens to better votes (E6). */
 const PATIENCE = 3;
-/** The next epoch becomes due when this many counters are left, at most. They serve the proposals that come before it is claimed. */
+/** The next epoch becomes due when at most this many counters are left. They are for the proposals that arrive before it is claimed. */
 const COUNTER_RESERVE = 65_536;
 
 export class Leader {
@@ -67,7 +67,7 @@ export class Leader {
   serving = false;
   readonly learners = new Map<number, Progress>();
   uncommittedBytes = 0;
-  /** Length of the shortest proposal that was put off. Infinity when none was. */
+  /** Length of the shortest deferred proposal. Infinity if there is none. */
   private putOff = Number.POSITIVE_INFINITY;
   private readonly context: Context;
   readonly leave: (why: string) => void;
@@ -99,7 +99,7 @@ export class Leader {
       this.uncommittedBytes += context.log.entry(at)?.payload.length ?? 0;
   }
 
-  /** When a server was last forgotten, on this member's clock. What it had been sent by then may have gone to another disk. */
+  /** When each server was last forgotten, on this member's clock. Messages sent before that may have gone to another disk. */
   private readonly forgotten = new Map<number, number>();
 
   /** The open epoch. 0 before there is one. */
@@ -140,7 +140,7 @@ export class Leader {
     const { limits } = context.config;
     const { last, durable, undurableBytes } = context.log;
     // The other voters may commit entries that this disk does not hold yet. The limits therefore also bound how far this disk lags behind.
-    // The last number of the epoch is for the end of a change of members: a leader without a vote opens no other epoch.
+    // The last counter of the epoch is reserved for the entry that ends a reconfiguration: a leader without a vote opens no other epoch.
     return (
       this.canPropose &&
       last.index - Math.min(context.commit, durable) < limits.uncommittedEntries &&
@@ -156,7 +156,7 @@ export class Leader {
 
   // ── Who counts ─────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** The configurations in force are others than before. */
+  /** Call this when the configurations in force have changed. */
   recount(): void {
     for (const progress of this.learners.values()) this.judgeVotes(progress);
     this.ownVotes = undefined;
@@ -249,9 +249,9 @@ export class Leader {
     const { claim, open } = this.phase;
     // mutation: own-promise-first
     if (claim !== undefined && !claim.durable) return;
-    // The receiver compares `last` with its own log and refuses a leader with an older one. Every claim is an election in this
-    // respect, also the claim of a leader in place (§10). `established` lifts the check once the epoch is open: a
-    // quorum has passed it, so what a later server has beyond this log was not committed in a lower epoch.
+    // The receiver compares `last` with its own log and refuses a leader with an older one. Every claim is an election in this respect,
+    // also the claim of a leader in place (§10). `established` lifts the check once the epoch is open: a quorum has passed it, so what a
+    // server that joins later has beyond this log was not committed in a lower epoch.
     const { epoch, last } = claim ?? (open as Open);
     const leaderBoot = this.context.lifeFor(to);
     // mutation: new-epoch-established
@@ -263,7 +263,7 @@ export class Leader {
     const { claim } = this.phase;
     // mutation: ack-to-earlier-life
     if (message.leaderBoot !== context.lifeFor(from)) {
-      // P3: to an earlier life, or over an earlier connection. Behind this one there may be another disk.
+      // P3: the promise was made to an earlier incarnation, or over an earlier connection. This connection may lead to another disk.
       if (this.elected || claim !== undefined) this.offerEpochIfJoined(from);
       return;
     }
@@ -307,7 +307,8 @@ export class Leader {
       // mutation: bump-frees-snapshot
       this.sending.freeSnapshot(progress);
       this.learners.delete(progress.sid);
-      // It is offered the epoch over the connection by which it joined. On another connection it joins anew, and its log is checked anew.
+      // It is offered the epoch over the connection by which it joined. On another connection it must join again, and its log is checked
+      // again.
       if (progress.active) this.joins.set(progress.sid, { acceptedEpoch: 0 });
     }
     const entry = this.append(ENTRY.epochStart, start, claim.epoch, 0);
@@ -325,7 +326,8 @@ export class Leader {
   /** The disk of each voter, for the start of the epoch (§11.2). 0 where it is not known. */
   private disksToName({ acks }: Claim, kept: readonly Founder[]): Founder[] {
     const { context } = this;
-    // Nobody but the founders can have had a vote before the first epoch. A name stays until another entry gives the vote to another disk.
+    // Before the first epoch, only the initial members can have had a vote. A disk stays named until an entry moves its vote to another
+    // disk.
     const before = context.log.last.index === 0 ? context.promises.founders : kept;
     return context.membership.voters.map((sid) => {
       const known = before.find((disk) => disk.sid === sid)?.nonce;
@@ -340,14 +342,14 @@ export class Leader {
     const { context } = this;
     const { log } = context;
     if (context.roster.entry.index > 0 && ack.disk === undefined) {
-      // An earlier version would go by its server lines, with a log that is as new as any.
+      // An earlier version would count votes by its server lines, while its log is new enough to win an election.
       context.trace("is too old to follow", { peer: sid });
       this.forget(sid);
       return;
     }
     const match = matchPoint(log.rows, log.last.index, ack.epochs, ack.last.index);
     const known = this.learners.get(sid);
-    // Behind another disk is another life of the server, whatever an old message has said since.
+    // Another disk means another incarnation of the server, whatever a delayed message has reported since.
     // mutation: progress-of-same-disk
     if (known?.active && known.disk === ack.disk) {
       known.guest = ack.guest;
@@ -377,8 +379,8 @@ export class Leader {
   // ── Epochs in place (§10) ──────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Opens another epoch if a voter is in line whose disk the log does not name yet, since its start names the disk. Until then, a disk that takes
-   * the place of this one could pass for it.
+   * Opens another epoch if a voter is in sync whose disk the log does not name yet, since the epoch start records the disk. Until then, a
+   * replacement disk could be mistaken for this one.
    */
   nameDisks(isReady: (sid: number) => boolean): void {
     const { roster, translation } = this.context;
@@ -407,7 +409,7 @@ export class Leader {
 
   // ── Proposals ──────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** The only place that decides whether there is room for a proposal (B1). A caller that is put off is told when there is room. */
+  /** The only place that decides whether there is capacity for a proposal (B1). A deferred caller is notified when there is. */
   mayPropose(bytes: number): Capacity {
     if (bytes > this.context.config.limits.uncommittedBytes) return "never";
     if (this.hasCapacityFor(bytes)) return "yes";
@@ -415,7 +417,7 @@ export class Leader {
     return "later";
   }
 
-  /** @param asked - For how many bytes there must be room. The payload may be longer. */
+  /** @param asked - The number of bytes for which there must be capacity. The payload may be longer. */
   propose(kind: number, payload: Uint8Array, asked: number): Proposal {
     const capacity = this.mayPropose(asked);
     if (capacity === "yes") return { accepted: true, entry: this.append(kind, payload) };
@@ -487,7 +489,7 @@ export class Leader {
     if (!this.elected || message.epoch !== this.epoch) return;
     const progress = this.learners.get(from);
     if (progress === undefined) return;
-    // Another disk of that server has sent this, in its time.
+    // This is a delayed message from an earlier disk of that server.
     const isOther = message.guest !== undefined && progress.disk !== undefined && message.guest !== progress.disk;
     // mutation: ack-of-earlier-life
     if (isOther || message.sentAt < progress.since) return;
@@ -497,8 +499,8 @@ export class Leader {
       if (progress.broken) progress.rewind(context.now);
       progress.link = "heard";
     }
-    // What counts is when the answered message was sent, by this clock. The answer may have waited here while this process stood
-    // still, and then says nothing about the present (§6.1).
+    // What counts is when the answered message was sent, by this clock. The answer may have waited here while this process was paused, and
+    // then says nothing about the present (§6.1).
     progress.ackAt = Math.max(progress.ackAt, Math.min(message.sentAt, context.now));
     progress.readSeq = Math.max(progress.readSeq, message.readSeq);
     progress.applied = message.applied;
@@ -522,15 +524,15 @@ export class Leader {
     this.witness(progress);
   }
 
-  /** Records at once what a voter has acknowledged. Its disk may be put back to an older day before the next heartbeat. */
+  /** Records at once what a voter has acknowledged. Its disk may be restored from an old copy before the next heartbeat. */
   private witness({ sid, voter, match, disk }: Progress): void {
     const { context } = this;
     if (voter) context.witness(this.epoch, context.sid, { sid, index: match }, disk);
   }
 
   /**
-   * Forgets all about a server. Either it has another disk than before, and what the old disk
-   * acknowledged does not count any more. Or it was removed and is not let in as a guest.
+   * Forgets a server. Either its disk has changed, and the old disk's acknowledgements no longer count, or it was removed and is not
+   * admitted as a guest.
    */
   forget(sid: number): void {
     this.forgotten.set(sid, this.context.now);
@@ -542,7 +544,7 @@ export class Leader {
     this.learners.delete(sid);
   }
 
-  /** A server names its disk on a new connection. What another disk has acknowledged, and may still seem to, is not of this one. */
+  /** A server reports its disk on a new connection. Acknowledgements by another disk, including delayed ones, do not count for this one. */
   meet(sid: number, disk: number): void {
     const known = this.learners.get(sid)?.disk;
     if (known !== undefined && known !== disk) this.forget(sid);
@@ -607,10 +609,10 @@ export class Leader {
   }
 
   /**
-   * Stops speaking to a learner that has been silent for an election timeout, until it joins anew.
+   * Stops sending to a learner that has been silent for an election timeout, until it joins again.
    *
-   * The learner then hears nobody either, leaves, and closes its clients' connections. Otherwise it would go on serving clients
-   * whose sessions this leader lets expire (I14, §6.1).
+   * The learner then times out too, leaves, and closes its clients' connections. Otherwise it would go on serving clients whose sessions
+   * this leader expires (I14, §6.1).
    */
   private judge(progress: Progress): void {
     const { context } = this;
@@ -622,7 +624,7 @@ export class Leader {
 
   private heartbeatMessage(): Heartbeat {
     const { context } = this;
-    // A disk that is only now getting its vote is left out: who has not heard of that would take it for the one before.
+    // A disk that is just getting its vote is left out: a member that has not seen that entry would mistake it for the previous disk.
     const levels: Level[] = this.isOwnVote(0) ? [{ sid: context.sid, index: context.log.durable }] : [];
     // mutation: levels-of-committed-voters
     for (const { sid, votes, match } of this.learners.values()) if (votes[0]) levels.push({ sid, index: match });
@@ -659,7 +661,7 @@ export class Leader {
     this.digest = { index, value };
   }
 
-  // ── Other claimants, room, end ─────────────────────────────────────────────────────────────────────────────
+  // ── Other claimants, capacity, end ─────────────────────────────────────────────────────────────────────────
 
   heard(from: number, notify: Notify): void {
     const { context } = this;
@@ -689,10 +691,13 @@ export class Leader {
     };
   }
 
-  /** A learner has reported a full disk since all of them last had room. While this is false, {@link lacksDiskSpace} need not ask anybody. */
+  /**
+   * A learner has reported a full disk since all of them last had space. While this is false, {@link lacksDiskSpace} need not check the
+   * learners.
+   */
   private someAreFull = false;
 
-  /** Whether too few disks for a quorum have room for new data. A server that is away counts as one without room. */
+  /** Whether the disks with space for new data are too few for a quorum. A disconnected server counts as full. */
   get lacksDiskSpace(): boolean {
     if (!this.someAreFull) return false;
     this.someAreFull = [...this.learners.values()].some(({ full }) => full);
@@ -707,7 +712,7 @@ export class Leader {
 
   private stopped = false;
 
-  /** Ends the lead. Writes and snapshots that are still under way have no effect any more. */
+  /** Ends the leadership. Writes and snapshots that are still under way have no effect any more. */
   stop(): void {
     this.stopped = true;
     for (const progress of this.learners.values()) this.sending.freeSnapshot(progress);

@@ -32,9 +32,9 @@ export class CoreLog {
   last: Position;
   durable: number;
   rows: EpochRow[];
-  /** The entries that set the configuration (D9): the last one that is applied, and all behind it. */
+  /** The entries that set the configuration (D9): the last one that is applied, and all after it. */
   configurations: ConfigurationRow[];
-  /** Called when the last of {@link configurations} is another one than before, or the last epoch start that names the members is. */
+  /** Called when the last of {@link configurations} changes, or the last epoch start that names the members does. */
   onConfiguration: () => void = () => {};
   /** The commit index of the core. */
   committed: number;
@@ -98,7 +98,7 @@ export class CoreLog {
     return entries;
   }
 
-  /** The position of the entry at `index`. Its chain may be unknown. Undefined behind the last entry, and where no row reaches. */
+  /** The position of the entry at `index`. Its chain may be unknown. Undefined after the last entry, and where no row reaches. */
   positionAt(index: number): Position | undefined {
     if (index === this.last.index) return this.last;
     if (index === this.before.index) return this.before;
@@ -151,7 +151,7 @@ export class CoreLog {
     this.onConfiguration();
   }
 
-  /** Deletes everything behind `position`. The caller passes the whole position, since the log may not have its chain in memory. */
+  /** Deletes everything after `position`. The caller passes the whole position, since the log may not have its chain in memory. */
   truncate(position: Position, stores: StoreOperation[], commit: number): void {
     const { index } = position;
     // mutation: truncate-below-commit
@@ -176,7 +176,7 @@ export class CoreLog {
   }
 
   /**
-   * Puts a snapshot in the place of all entries. It counts as durable once it is stored.
+   * Replaces all entries with a snapshot. It counts as durable once it is stored.
    * @param configuration - The configuration that the log has set up to there, if it has set any.
    */
   install(
@@ -212,7 +212,7 @@ export class CoreLog {
     stores.push({ sequence, type: "append", entries, commit });
   }
 
-  /** Writes promises behind everything appended before, and calls `then` when they are durable. */
+  /** Writes promises after everything appended before, and calls `then` when they are durable. */
   promise(promises: Promises, stores: StoreOperation[], commit: number, then: () => void): void {
     this.store(stores, commit);
     const sequence = this.push(this.last.index, then);

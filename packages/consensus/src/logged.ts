@@ -1,26 +1,26 @@
 /**
- * Who belongs to the ensemble, as the log alone says it (§11.2). Entries that change the members say it, and so does the start of each
- * epoch as long as the settings of the servers give them.
+ * The ensemble's members according to the log alone (§11.2). Reconfiguration entries record them, and so does each epoch start as long as
+ * the members come from the servers' settings.
  */
 import { configurationsOf } from "./configuration.ts";
 import { type Configuration, type ConfigurationRow, ENTRY, type EpochRow, type Promises } from "./types.ts";
 
 /**
- * How votes were counted when an epoch was opened. Under `byId`, another disk can take a server's place without any entry. The disks that
- * such an epoch start names may therefore be gone, and have no claim to the votes.
+ * How votes were counted when an epoch was opened. Under `byId`, another disk can take over a server's vote without any entry. The disks
+ * that such an epoch start names may therefore be gone, and have no claim to the votes.
  */
 export type Voting = "byId" | "byDisk";
 
 /** Members that the log names. */
 export interface LoggedMembers extends Configuration {
-  /** Undefined unless an epoch start names them and says it. Those of release 1.0 do not. */
+  /** Undefined unless the members come from an epoch start that records its voting. Those of release 1.0 do not. */
   readonly voting?: Voting | undefined;
 }
 
 /** An epoch start records its voting as the one byte of its configuration's `data`, which earlier versions do not read. */
 const VOTINGS: readonly Voting[] = ["byId", "byDisk"];
 
-/** What a member's disk holds of it. */
+/** The stored records from which the members are derived. */
 export interface LoggedRows {
   readonly sid: number;
   readonly promises: Pick<Promises, "nonce" | "founders" | "belongs">;
@@ -33,7 +33,7 @@ export function isGiven({ version }: Configuration): boolean {
   return version.epoch === 0 && version.counter === 0;
 }
 
-/** The newest members that the log names. Undefined if it has been written by earlier versions alone, and has never changed them. */
+/** The newest members that the log names. Undefined if only earlier versions have written the log, and it has no reconfiguration. */
 export function loggedMembers({ sid, promises, epochs, configurations }: LoggedRows): LoggedMembers | undefined {
   const row = configurations.at(-1);
   const changed = row && configurationsOf(row).at(-1);
@@ -42,7 +42,7 @@ export function loggedMembers({ sid, promises, epochs, configurations }: LoggedR
   if (row !== undefined && row.index > (start?.startIndex ?? 0)) return changed;
   const named = start && membersOfEpoch(start);
   const { nonce, founders, belongs } = promises;
-  // A disk that has joined no others may hold a log from before, which was restored. That log names other disks.
+  // A disk that has joined no ensemble may hold a log that was restored from a backup. That log names other disks.
   const isAlone = founders.every((founder) => founder.sid === sid && founder.nonce === nonce);
   if (!isAlone || names(named, sid, nonce)) return named;
   return belongs ? aloneWith(sid, nonce) : undefined;

@@ -43,7 +43,7 @@ export class Membership {
     return undefined;
   }
 
-  /** @param has - Asked for each configuration, by its place in {@link inForce}: a server may have a vote in one with another disk. */
+  /** @param has - Asked for each configuration, by its index in {@link inForce}: a server may have a vote in one with a different disk. */
   isQuorum(has: (sid: number, at: number) => boolean): boolean {
     return this.inForce.every(({ quorum }, at) => quorum.isQuorum((sid) => has(sid, at)));
   }

@@ -6,30 +6,30 @@ interface Sent {
   readonly bytes: number;
 }
 
-/** Whether the leader speaks to a learner. An acknowledgement in the open epoch leads from each state to `heard`. */
+/** Whether the leader sends to a learner. An acknowledgement in the open epoch leads from each state to `heard`. */
 export type LearnerLink =
-  /** The learner has acknowledged the epoch over its present connection. The leader speaks to it in this state alone. */
+  /** The learner has acknowledged the epoch over its present connection. The leader sends to it only in this state. */
   | "heard"
   /** The connection is up, but the learner has not answered for an election timeout. Nothing that was sent is lost. */
   | "silent"
-  /** The connection has broken, and all that was on its way is lost. */
+  /** The connection has broken, and all that was in flight is lost. */
   | "broken"
   /** The learner fell silent, and then the connection broke. The learner may not have noticed that. */
   | "silentAndBroken"
   /** The leader has opened another epoch. This progress is of the one before, and is about to be replaced. */
   | "outdated";
 
-/** How a learner's log is brought in line. */
+/** How a learner's log is being synchronised. */
 export type LearnerFlow =
   /** Entries go out from `next` on, as far as the window allows. */
   | { readonly state: "entries" }
   /** The entries from `next` on are not in memory. The log read `id` fetches them, and no second one begins. */
   | { readonly state: "reading"; readonly id: number }
-  /** Entries alone cannot bring this log in line, so none go out. The learner waits for its turn. */
+  /** Entries alone cannot synchronise this log, so none are sent. The learner waits for a snapshot slot. */
   | { readonly state: "snapshotWanted" }
-  /** A snapshot is on its way, and takes one of the leader's places for snapshots. No entries go out. */
+  /** A snapshot is in flight, and occupies one of the leader's snapshot slots. No entries are sent. */
   | { readonly state: "snapshotSending" }
-  /** The snapshot up to `index` was sent. Entries fit only when it is in force there, so they wait for its acknowledgement. */
+  /** The snapshot up to `index` was sent. Further entries match only once it is installed, so they wait for its acknowledgement. */
   | { readonly state: "installing"; readonly index: number };
 
 export const ENTRIES: LearnerFlow = { state: "entries" };
@@ -43,11 +43,11 @@ export class Progress {
   votes: readonly boolean[] = [];
   /** The identity of the learner's disk, if it does not know for certain that it has a vote. */
   guest: number | undefined;
-  /** The identity of the learner's disk. Undefined if its version knows no change of the members. */
+  /** The identity of the learner's disk. Undefined if its version does not support reconfiguration. */
   disk: number | undefined;
   /** The learner's operator has vouched for its disk, which was empty. */
   isVouched = false;
-  /** Answers to messages that were sent earlier come from another disk of that server. In milliseconds on the leader's clock. */
+  /** Replies to messages sent before this time come from another disk of that server. In milliseconds on the leader's clock. */
   since = Number.NEGATIVE_INFINITY;
   link: LearnerLink = "heard";
   flow: LearnerFlow;
@@ -129,7 +129,7 @@ export class Progress {
     this.isHealthy = isHealthy;
   }
 
-  /** Notes that entries up to `to` are on their way. */
+  /** Notes that entries up to `to` are in flight. */
   sending(to: number, bytes: number, now: number): void {
     if (this.sent.length === 0) this.movedAt = now;
     this.sent.push({ to, bytes });
@@ -146,7 +146,7 @@ export class Progress {
       this.inFlightBytes -= (this.sent.shift() as Sent).bytes;
   }
 
-  /** Goes back to sending from behind `index`, or from behind `match` if that is higher. */
+  /** Resumes sending after `index`, or after `match` if that is higher. */
   rewind(now: number, index = 0): void {
     this.next = Math.max(this.match, index) + 1;
     this.sent.length = 0;

@@ -1,12 +1,12 @@
 /**
- * Reads that must not be stale, such as `sync` (D10, §12). The leader notes where its log ends, and asks a quorum in one round
- * whether it still leads. The member that asked then waits until it has applied that much. All reads of a turn share a round.
+ * Linearizable reads, such as `sync` (D10, §12). The leader notes where its log ends, and asks a quorum in one round whether it still
+ * leads. The member that asked then waits until it has applied that much. All reads of an event-loop iteration share a round.
  */
 import type { Context } from "./context.ts";
 import type { Leader } from "./leader.ts";
 
 interface Waiting {
-  /** The member that asks. `id` is the driver's cookie if that is this member, and the id of a follower's question otherwise. */
+  /** The member that asks. `id` is the driver's cookie if that is this member, and the id of a follower's request otherwise. */
   readonly from: number;
   readonly id: number;
   readonly index: number;
@@ -14,7 +14,7 @@ interface Waiting {
   round: number;
 }
 
-/** How many lives of a process the ids of their questions tell apart. */
+/** How many incarnations of a process the request ids can distinguish. */
 const LIVES = 1 << 20;
 
 interface Asked {
@@ -26,10 +26,10 @@ export class Reads {
   private readonly context: Context;
   private waiting: Waiting[] = [];
   private round = 0;
-  /** On a follower: cookies that no question has asked for yet, and questions that are on their way. */
+  /** On a follower: cookies that no request covers yet, and requests in flight. */
   private cookies: number[] = [];
   private readonly asked = new Map<number, Asked>();
-  /** Each life of the process has its own range of ids. An answer to an earlier life thus cannot pass for an answer to this one. */
+  /** Each incarnation of the process has its own range of ids, so a reply to an earlier one cannot be mistaken for a reply to this one. */
   private nextId: number;
   private askedCookies = 0;
 
@@ -48,7 +48,7 @@ export class Reads {
     this.enqueue(this.context.sid, cookie, leader);
   }
 
-  /** A follower's question. */
+  /** A follower's request. */
   asks(from: number, id: number, leader: Leader | undefined): void {
     // mutation: read-when-established
     if (leader?.established === true) this.enqueue(from, id, leader);
@@ -91,7 +91,7 @@ export class Reads {
     const { context } = this;
     for (const [id, asked] of this.asked) {
       if (context.now < asked.sentAt + this.patienceMs) break;
-      // Goes to the end of the map, so that the first question is always the one that has waited longest.
+      // Goes to the end of the map, so that the first request is always the one that has waited longest.
       this.asked.delete(id);
       this.asked.set(id, { cookies: asked.cookies, sentAt: context.now });
       context.send(followed, { type: "readIndex", id });
@@ -115,7 +115,7 @@ export class Reads {
 
   private enqueue(from: number, id: number, leader: Leader): void {
     const { context } = this;
-    // A follower may repeat a question. The cookies of this member's own driver are unique.
+    // A follower may repeat a request. The cookies of this member's own driver are unique.
     const repeated = from !== context.sid && this.waiting.some((read) => read.from === from && read.id === id);
     if (repeated) return;
     // mutation: refuse-early-read

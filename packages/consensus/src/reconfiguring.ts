@@ -1,6 +1,6 @@
 /**
- * How a leader changes the configuration (§11.3): one entry makes the old one and the new one count together, and when both have committed
- * it, a second entry makes the new one count alone.
+ * How a leader changes the configuration by joint consensus (§11.3). One entry puts the old and the new configuration in force together.
+ * When both have committed it, a second entry leaves only the new one in force.
  */
 import type { Context } from "./context.ts";
 import type { Progress } from "./progress.ts";
@@ -29,9 +29,9 @@ interface Lead {
 export class Reconfiguring {
   private readonly context: Context;
   private readonly lead: Lead;
-  /** The end of the last change by which this leader lost its vote, and when it was seen to be committed. */
+  /** The `reconfigDone` entry by which this leader lost its vote, and when it was seen to be committed. */
   private ended: { readonly index: number; readonly at: number } | undefined;
-  /** A disk could get a vote, and the log had no room for the entry. */
+  /** A disk could get a vote, but the log had no capacity for the entry. */
   private awaitsCapacity = false;
 
   constructor(context: Context, lead: Lead) {
@@ -39,7 +39,7 @@ export class Reconfiguring {
     this.lead = lead;
   }
 
-  /** Every change that the log has begun is committed to its end. */
+  /** Every reconfiguration in the log is complete and committed. */
   get isOver(): boolean {
     const { roster, commit } = this.context;
     return !roster.isJoint && roster.entry.index <= commit;
@@ -54,8 +54,8 @@ export class Reconfiguring {
   }
 
   /**
-   * Whether a quorum of these members could commit at once, as ZooKeeper demands it. Others may be away, also those that get a vote: the
-   * vote then waits for a disk. Nobody who follows may be of a version that knows no such change.
+   * Whether a quorum of these members could commit at once, as ZooKeeper requires. Others may be offline, including new voters, whose votes
+   * then wait for a disk. Every learner must run a version that supports reconfiguration.
    */
   private isInLine(members: readonly MemberSpec[]): boolean {
     const { context, lead } = this;
@@ -76,7 +76,7 @@ export class Reconfiguring {
     return progress?.active === true && progress.ackAt > now - config.timeouts.electionMs;
   }
 
-  /** Whether this server has been heard, and holds nearly everything. */
+  /** Whether this server is responsive and nearly caught up. */
   private isReady(sid: number): boolean {
     const { context, lead } = this;
     if (sid === context.sid) return true;
@@ -108,8 +108,8 @@ export class Reconfiguring {
   }
 
   /**
-   * Gives the vote of a lost disk to the disk that its server has now, one at a time (§13.4). The members stay the same. The lost disk
-   * still counts in the old configuration, so that one needs its quorum of other disks.
+   * Moves the vote of a lost disk to its server's current disk, one at a time (§13.4). The members stay the same. The lost disk still
+   * counts in the old configuration, so that one needs its quorum of other disks.
    */
   replaceDisk(): void {
     const { context, lead } = this;
@@ -141,8 +141,9 @@ export class Reconfiguring {
   }
 
   /**
-   * Every server that has had a vote, and the disks of those that get one by this change. A server that is away keeps the disk with which it
-   * had a vote before. If it never had one, the first disk that comes gets it: the one with which it was here may be lost.
+   * Every server that has had a vote, and the disks of those that get one by this change. An offline server keeps the disk with which it
+   * last had a vote. If it never had one, the first disk that connects gets the vote, since the disk that it was last seen with may be
+   * lost.
    */
   private disksOf({ disks = [] }: Configuration, members: readonly MemberSpec[]): Founder[] {
     const { membership, sid: self, promises } = this.context;
@@ -160,12 +161,12 @@ export class Reconfiguring {
   }
 
   /**
-   * Ends a change that is committed, also one that an earlier leader began. A leader that has no vote any more hands over when the end is
-   * committed, too, and the others know it.
+   * Completes a committed reconfiguration, including one that an earlier leader began. A leader that has lost its vote transfers the
+   * leadership when `reconfigDone` is committed too, and the others have applied it.
    */
   goOn(): void {
     const { context, lead } = this;
-    // This comes before the proposers hear of the room. They could otherwise take all of it, for ever.
+    // This runs before deferred proposers are notified. Otherwise they could use up the capacity every time.
     // mutation: disk-vote-before-clients
     if (this.awaitsCapacity) this.replaceDisk();
     const last = context.roster.entry;
@@ -179,8 +180,8 @@ export class Reconfiguring {
   }
 
   /**
-   * Whether the learners have applied the end of the change. Their clients wait for it, and lose their connections when the lead moves. A
-   * learner that lags is not waited for longer than for an election timeout.
+   * Whether the learners have applied the end of the change. Their clients wait for it, and lose their connections when the leader changes.
+   * The wait for a lagging learner is at most an election timeout.
    */
   private isKnown(index: number): boolean {
     const { context, lead } = this;

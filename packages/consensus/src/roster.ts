@@ -1,8 +1,8 @@
 /**
- * The configurations that this member has to do with, as a function of its log and its commit index (D9, §11.2). They are computed when
- * the log's configuration changes, and never per entry.
+ * The configurations that concern this member, as a function of its log and its commit index (D9, §11.2). They are computed when the log's
+ * configuration changes, and never per entry.
  *
- * A vote belongs to a disk and not to a server id. So each configuration is asked for itself whether a disk counts (§13.4).
+ * A vote belongs to a disk and not to a server id. So whether a disk counts is decided for each configuration separately (§13.4).
  */
 import { type ConfigurationInForce, Membership } from "./membership.ts";
 import type { Configuration } from "./types.ts";
@@ -41,7 +41,7 @@ export class Roster {
   readonly entry: ConfigurationEntry;
   /** The configurations in force as of the end of the log. Only they count. */
   readonly membership: Membership;
-  /** Those in force, and those that are in force again if the end of the log is cut. Oldest first. */
+  /** Those in force, and those that are in force again if the log is truncated. Oldest first. */
   readonly configurations: readonly Configuration[];
   /**
    * Voters of any of these. A server that was removed belongs to them until its removal is committed. It may be the only one that holds
@@ -93,7 +93,8 @@ export class Roster {
     if (here?.quorum.voters.includes(sid) !== true) return false;
     if (!holdsVote(here.configuration, disk)) return false;
     if (nonce === undefined || nonceIn(here.configuration, sid)) return true;
-    // A vote without a named disk belongs to the one that had it when the configuration was made. A disk that a later one names has come since.
+    // A vote without a named disk belongs to the disk that held it when the configuration was made. A disk that a later configuration names
+    // is a replacement.
     const isLater = ({ configuration }: ConfigurationInForce) => nonceIn(configuration, sid) === nonce;
     return !inForce.slice(at + 1).some(isLater);
   }
@@ -103,7 +104,7 @@ function nonceIn({ disks }: Configuration, sid: number): number | undefined {
   return disks?.find((disk) => disk.sid === sid)?.nonce;
 }
 
-/** An entry names the configuration before its own once more. The newest one stays the last. */
+/** A joint entry repeats the previous configuration. The newest one stays the last. */
 function distinct(configurations: readonly Configuration[]): Configuration[] {
   const keys = configurations.map(({ version, disks = [] }) =>
     [version.epoch, version.counter, ...disks.flatMap(({ sid, nonce }) => [sid, nonce])].join(),

@@ -1,4 +1,4 @@
-/** How a leader brings its learners in line, by entries or by a snapshot (B3, §7). Only this file changes the `flow` of a learner. */
+/** How a leader synchronises its learners, by entries or by a snapshot (B3, §7). Only this file changes the `flow` of a learner. */
 import { type Context, positionOf } from "./context.ts";
 import { matchPoint } from "./epoch-table.ts";
 import { ENTRIES, type Progress, SNAPSHOT_WANTED } from "./progress.ts";
@@ -28,7 +28,7 @@ export class Sending {
     this.scheduleSnapshots();
   }
 
-  /** Goes on sending behind `point`, up to which the two logs are the same. `match` stays: only what is durable there raises it. */
+  /** Goes on sending after `point`, up to which the two logs are the same. `match` stays: only what is durable there raises it. */
   continueFrom(progress: Progress, point: number | undefined): void {
     const fits = point !== undefined && point + 1 >= this.context.log.firstIndex;
     if (fits && progress.needsSnapshot) {
@@ -45,7 +45,7 @@ export class Sending {
     if (progress.needsSnapshot && match + 1 >= this.context.log.firstIndex) this.continueFrom(progress, match);
   }
 
-  /** An append did not fit. Those behind it do not fit either, so one rejection counts for a heartbeat. */
+  /** An append did not match the learner's log. Those after it will not match either, so only one rejection per heartbeat is handled. */
   onRejected(progress: Progress, reject: NonNullable<AppendAck["reject"]>): void {
     const { context } = this;
     if (context.now < progress.rejectAt || progress.installing > 0) return;
@@ -55,7 +55,7 @@ export class Sending {
     this.continueFrom(progress, matchPoint(log.rows, log.last.index, reject.epochs, reject.last.index));
   }
 
-  /** The learner has joined again over the same connection. A snapshot that arrived while it followed nobody was thrown away. */
+  /** The learner has joined again over the same connection. A snapshot that arrived while it followed nobody was discarded. */
   onRejoined(progress: Progress): void {
     // mutation: rejoin-rewinds
     progress.rewind(this.context.now);
@@ -117,7 +117,7 @@ export class Sending {
     if (last !== undefined) progress.sending(last.index, bytes, context.now);
   }
 
-  /** Learners that have come equally far get the same array, so that it is encoded once. */
+  /** Learners at the same position get the same array, so that it is encoded once. */
   private slice(from: number, to: number): { entries: readonly Entry[]; bytes: number } {
     if (this.shared.from === from && this.shared.to === to) return this.shared;
     const { limits } = this.context.config;
@@ -174,10 +174,10 @@ export class Sending {
   }
 
   /**
-   * Asks a learner that has acknowledged nothing for a while how far it is, with an append that has no entries (B3).
+   * Probes a learner that has acknowledged nothing for a while with an empty append (B3).
    *
-   * As a rule, what was sent is only late, and sending it again would make it later. If something was lost, the
-   * append does not fit, and the answer says where to go on.
+   * Usually what was sent is only delayed, and resending it would delay it further. If something was lost, the learner rejects the append,
+   * and the rejection says where to resume.
    */
   probe(progress: Progress): void {
     if (progress.needsSnapshot || progress.installing > 0 || this.context.paused.has(progress.sid)) return;
@@ -205,7 +205,7 @@ export class Sending {
     }
   }
 
-  /** Calls off a snapshot that is on its way, so that its place is free. */
+  /** Cancels a snapshot in flight, and frees its slot. */
   freeSnapshot(progress: Progress): void {
     if (!progress.sendingSnapshot) return;
     progress.flow = SNAPSHOT_WANTED;

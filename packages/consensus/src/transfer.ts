@@ -1,4 +1,4 @@
-/** How a leader hands the lead over to a voter that holds everything (§6.2). */
+/** How a leader transfers the leadership to a voter that has caught up (§6.2). */
 import type { Context } from "./context.ts";
 import type { Progress } from "./progress.ts";
 
@@ -37,7 +37,7 @@ export class Transfer {
     this.tryTransfer();
   }
 
-  /** An unfit leader hands over if a quorum of fit members can take the lead. Otherwise it stays, so that at least reads go on. */
+  /** An unhealthy leader hands over if the healthy members form a quorum. Otherwise it stays, so that at least reads go on. */
   private handOverIfUnhealthy(): void {
     const { context } = this;
     if (context.isHealthy || !this.lead.settled || this.draining) return;
@@ -53,7 +53,7 @@ export class Transfer {
     });
   }
 
-  /** Begins to hand the lead over: takes no more proposals, and waits for a voter that holds everything (§6.2). */
+  /** Begins a leadership transfer: accepts no more proposals, and waits for a voter to catch up (§6.2). */
   begin(to: number): void {
     const { context } = this;
     if (!this.lead.established || this.draining) return;

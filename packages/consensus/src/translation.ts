@@ -1,6 +1,6 @@
 /**
- * The edge between the log's formats and the core (§13.6). Releases have stored the configuration in three kinds of entries, or left it to
- * the server lines. The rest of the core sees one kind, {@link ConfigurationEntry}, and never compares formats.
+ * The boundary between the log's formats and the core (§13.6). Releases have stored the configuration in three kinds of entries, or left it
+ * to the server lines. The rest of the core sees one kind, {@link ConfigurationEntry}, and never compares formats.
  */
 import { configurationsOf, encodeConfigurations } from "./configuration.ts";
 import { encodeEpochStart } from "./epoch-table.ts";
@@ -8,11 +8,11 @@ import { isGiven, type LoggedMembers, type LoggedRows, loggedMembers, withVoting
 import type { ConfigurationEntry } from "./roster.ts";
 import { type Configuration, type ConfigurationRow, ENTRY, type Entry, type Founder } from "./types.ts";
 
-/** Releases that know only lower formats go by server ids, and would count a new disk in the place of the lost one. */
+/** Releases that know only lower formats count votes by server id, and would count a new disk in the place of the lost one. */
 const DISKS_FORMAT = 4;
 
 export class Translation {
-  /** The newest entry that sets the configuration, behind the one before it. Never empty. */
+  /** The newest entry that sets the configuration, preceded by the one before it. Never empty. */
   readonly entries: readonly ConfigurationEntry[];
   /**
    * The configurations that the log itself names. They differ from those in force after the server lines were edited, and their disks may
@@ -35,7 +35,7 @@ export class Translation {
     this.mayNameDisks = format >= DISKS_FORMAT;
     // mutation: named-disks
     const disks = this.mayNameDisks ? named?.disks : undefined;
-    // Names without a claim to the votes still prove that the ensemble exists. An observer would otherwise bootstrap one of its own.
+    // Named disks without a claim to the votes still prove that the ensemble exists. An observer would otherwise bootstrap one of its own.
     this.hasBegun = disks !== undefined || rows.configurations.length > 0;
     this.entries = entriesOf(rows.configurations, { ...lines, disks: this.areNamesStale ? undefined : disks });
     this.inForce = (this.entries.at(-1) as ConfigurationEntry).configurations;
@@ -50,16 +50,16 @@ export class Translation {
 
   /**
    * The payload of the next epoch start. It repeats the configuration while the server lines give it, and no change is under way.
-   * @param name - Returns the disk of each voter, from those that keep their names.
+   * @param name - Returns the disk of each voter, given the disks that stay named.
    */
   epochStart(leader: number, name: (kept: readonly Founder[]) => Founder[]): Uint8Array {
     const { named, mayNameDisks } = this;
     const [inForce, next] = this.inForce;
     if (inForce === undefined || next !== undefined || !this.followsLines) return encodeEpochStart(leader, undefined);
-    // When votes begin to go by disk, only the names that count by then stay.
+    // When votes begin to be counted by disk, only the disks that hold votes at that point stay named.
     // mutation: rename-disks
     const kept = mayNameDisks ? inForce : (named ?? inForce);
-    // A leader that has just started may not have applied the change of format yet, so `byDisk` is never taken back.
+    // A leader that has just started may not have applied the change of format yet, so `byDisk` is never reverted.
     // mutation: record-voting
     const voting = mayNameDisks || named?.voting === "byDisk" ? "byDisk" : "byId";
     const members = [...inForce.members].sort((a, b) => a.sid - b.sid);

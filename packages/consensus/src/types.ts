@@ -6,7 +6,7 @@
 
 import type { Entry, EpochRow, Founder, Message, PeerState, Position, Zxid } from "@rookery/protocol/peer";
 
-/** Positions, entries and messages are what members send to each other, so the wire's package defines them. */
+/** Positions, entries and messages are what members send to each other, so the protocol package defines them. */
 export type {
   AckEpoch,
   Append,
@@ -70,13 +70,13 @@ export interface Configuration {
   /** What the driver needs to know of the members, such as their addresses. The core keeps it and never reads it. */
   readonly data?: Uint8Array | undefined;
   /**
-   * Every server that has had a vote, in the order of their sids. `nonce` is the disk to which an entry gave the vote. It is 0 for
-   * a server that had its vote before, by the founding or by the word of its operator. The core sets this list.
+   * Every server that has had a vote, in the order of their sids. `nonce` is the disk to which an entry gave the vote. It is 0 for a server
+   * that had its vote before, from the bootstrap or because its operator vouched for it. The core sets this list.
    */
   readonly disks?: readonly Founder[] | undefined;
 }
 
-/** An entry of the log that sets the configuration. It says everything by itself. {@link configurationsOf} reads it. */
+/** An entry of the log that sets the configuration. It is self-contained. {@link configurationsOf} reads it. */
 export interface ConfigurationRow extends Zxid {
   readonly index: number;
   /** {@link ENTRY.reconfig} or {@link ENTRY.reconfigDone}. */
@@ -105,7 +105,7 @@ export interface Limits {
   /** What one `append` message may hold. A single longer entry travels alone. */
   readonly appendEntries: number;
   readonly appendBytes: number;
-  /** What may be on its way to one learner without being acknowledged. */
+  /** What may be in flight to one learner without being acknowledged. */
   readonly windowBytes: number;
   readonly windowEntries: number;
   /** Entries that stay in memory for learners. Older entries are read from the log. */
@@ -128,8 +128,8 @@ export interface CoreConfig {
   /** The configuration given to a new ensemble. It holds until the log has another one (§11.2). */
   readonly configuration: Configuration;
   /**
-   * Lets servers follow that no configuration names. They have no vote. A server that is to be added comes in line that way,
-   * and one that was removed stays in line. False by default.
+   * Lets servers follow that no configuration names. They have no vote. A server that is to be added catches up that way, and one that was
+   * removed stays in sync. False by default.
    */
   readonly guests?: boolean | undefined;
   /**
@@ -141,7 +141,7 @@ export interface CoreConfig {
   readonly limits: Limits;
   /** Decides between votes with equal zxids, before the sid does (§6). With 0 on all servers, nobody is preferred. */
   readonly priority: number;
-  /** Hash of the configuration text. Servers that disagree on who belongs must not found an ensemble together. */
+  /** Hash of the configuration text. Servers that disagree on the members must not bootstrap an ensemble together. */
   readonly configHash: number;
   /**
    * Computes the chain of an entry that follows one with chain `previous`. The log's
@@ -156,20 +156,20 @@ export interface CoreConfig {
 export interface Promises {
   readonly acceptedEpoch: number;
   readonly acceptedLeader: number;
-  /** Identity of this disk. It is drawn when the data directory is made, and is never 0. */
+  /** Identity of this disk. It is chosen at random when the data directory is created, and is never 0. */
   readonly nonce: number;
-  /** The disks that found the ensemble, ordered by sid. Empty until they are known. */
+  /** The initial members' disks, which bootstrap the ensemble, ordered by sid. Empty until they are known. */
   readonly founders: readonly Founder[];
-  /** Every founder has written down the same founders. From then on this member takes part. */
+  /** The bootstrap is complete: all initial members have persisted the same `founders`. From then on this member takes part. */
   readonly belongs: boolean;
 }
 
 /** What recovery found on the disk. */
 export interface BootState {
   readonly promises: Promises;
-  /** Drawn anew at each start of the process, from 1 to 2^53−1. */
+  /** Chosen at random at each start of the process, from 1 to 2^53−1. */
   readonly bootId: number;
-  /** Seed of all chance in the core, such as the variation of timers. Any 32 bits. */
+  /** Seed of all randomness in the core, such as the jitter of timers. Any 32 bits. */
   readonly jitterSeed: number;
   /** Oldest entry that the log still holds, or `last.index + 1` when it holds none. */
   readonly firstIndex: number;
@@ -178,21 +178,21 @@ export interface BootState {
   readonly applied: Position;
   /** One row for every epoch in state and log, oldest first. */
   readonly epochs: readonly EpochRow[];
-  /** The configuration of the state, if a reconfiguration set one, and those of the log behind it, oldest first. */
+  /** The configuration of the state, if a reconfiguration set one, and those of the log after it, oldest first. */
   readonly configurations?: readonly ConfigurationRow[] | undefined;
   /** The operator vouches with the `initialize` marker that an empty disk may vote. Stays true until this member has served. */
   readonly vouched: boolean;
-  /** Whether servers with empty disks may found an ensemble without that marker. True by default. */
+  /** Whether servers with empty disks may bootstrap an ensemble without that marker. True by default. */
   readonly autocreate?: boolean | undefined;
 }
 
 /**
- * A voter whose disk is another one than that which has its vote, and why it has not got the vote yet.
- * - `noLeader`: too few voters with the disks of old are there, so nobody leads. Only these disks can help, or a backup.
- * - `noQuorum`: too few voters with the disks of old are in line with the leader.
- * - `notInLine`: the new disk does not hold everything yet.
+ * A voter whose current disk is not the one that holds its vote, and why the vote has not moved yet.
+ * - `noLeader`: too few voters with their original disks are connected, so there is no leader. Only those disks or a backup can help.
+ * - `noQuorum`: too few voters with their original disks are in sync with the leader.
+ * - `notInLine`: the new disk has not caught up yet.
  * - `off`: `CoreConfig.replacesDisks` is not set.
- * - `format`: the ensemble may still go back to a version that does not know of this.
+ * - `format`: the ensemble may still roll back to a version that does not support disk replacement.
  */
 export interface LostDisk {
   readonly sid: number;
@@ -236,7 +236,7 @@ export interface RoleState {
   readonly epoch: number;
   /** 0 when no leader is known. */
   readonly leader: number;
-  /** Clients may be served: the state has everything up to the epoch's start, and what the leader had committed when this member came. */
+  /** Clients may be served: the state has everything up to the epoch's start, and what the leader had committed when this member joined. */
   readonly canServe: boolean;
   readonly canPropose: boolean;
 }
@@ -260,8 +260,8 @@ export interface Effects {
   readonly stores: StoreOperation[];
   readonly sends: Send[];
   /**
-   * The configurations that count, or may count again if the end of the log is cut, oldest first. Stay connected to the members of
-   * all of them. Undefined when nothing has changed.
+   * The configurations that are in force, or may be again if the log is truncated, oldest first. Stay connected to the members of all of
+   * them. Undefined when nothing has changed.
    */
   configurations: readonly Configuration[] | undefined;
   /** Entries up to this index are committed. Deliver those that were not delivered yet, in order, then call {@link Core.applied}. */
@@ -271,7 +271,7 @@ export interface Effects {
   /** Reads that have failed, since no leader answered. */
   readonly failedReads: number[];
   role: RoleState | undefined;
-  /** There is room again for a proposal that {@link Core.mayPropose} or {@link Core.propose} put off. The driver may ask again. */
+  /** There is capacity again for a proposal that {@link Core.mayPropose} or {@link Core.propose} deferred. The driver may retry. */
   room: boolean;
   readonly logReads: LogReadRequest[];
   /** Stop sending snapshots to these learners. This comes before `snapshots`, which may start a new one to the same learner. */
@@ -282,8 +282,8 @@ export interface Effects {
 }
 
 /**
- * Whether an entry may be proposed. After `later`, the effect `room` says when to ask
- * again. `never`: the entry is too long for any time.
+ * Whether an entry may be proposed. After `later`, the effect `room` says when to ask again. `never`: the entry exceeds the limit by
+ * itself.
  */
 export type Capacity = "yes" | "later" | "never";
 
@@ -295,8 +295,8 @@ export type Proposal =
  * Whether the configuration may be changed now.
  * - `notLeader`: this member does not lead an established epoch.
  * - `inProgress`: an earlier change has not ended.
- * - `noQuorum`: too few members of the new configuration are in line and heard, or a server follows that knows no such change.
- * - `later`: the log has no room. The effect `room` says when to ask again.
+ * - `noQuorum`: too few members of the new configuration are in sync and responsive, or a learner does not support reconfiguration.
+ * - `later`: the log has no capacity. The effect `room` says when to ask again.
  */
 export type MayReconfigure = "yes" | "notLeader" | "inProgress" | "noQuorum" | "later";
 
