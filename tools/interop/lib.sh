@@ -70,7 +70,7 @@ install_package() {
   exec {lock}>&-
 }
 
-# The machine's own updates may hold the lock of dpkg meanwhile. Lists that are incomplete or old are fetched anew.
+# The machine's own updates may hold the lock of dpkg meanwhile. Lists that are incomplete or old are fetched again.
 apt_install() {
   local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600)
   [ "$(id -u)" = 0 ] || apt=(sudo "${apt[@]}")

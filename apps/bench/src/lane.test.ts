@@ -48,7 +48,7 @@ describe("a connection under load", () => {
     now.mockRestore();
   });
 
-  it("counts the time that a request waited for room, as its client would", () => {
+  it("counts the time that a request waited for capacity, as its client would", () => {
     const now = vi.spyOn(performance, "now").mockReturnValue(0);
     const { lane, sent, answer, tally } = start({ depth: 1, schedule: { startsAt: 0, every: 10 } });
     lane.send();

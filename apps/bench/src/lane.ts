@@ -21,7 +21,7 @@ export class Lane {
   #scheduled = 0;
   #stopped = false;
 
-  /** @param schedule - Without one, every answer makes room for the next request at once. */
+  /** @param schedule - Without one, every answer frees a slot for the next request at once. */
   constructor(
     connection: Connection,
     requests: Requests,
@@ -48,7 +48,7 @@ export class Lane {
     connection.onChunkEnd = () => this.send();
   }
 
-  /** Sends what is due and has room. What has none waits, and its latency counts from when it was due. */
+  /** Sends what is due and has a free slot. The rest waits, and its latency counts from when it was due. */
   send(): void {
     if (this.#stopped) return;
     const now = performance.now();

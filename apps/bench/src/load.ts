@@ -3,7 +3,7 @@ import { oneOf, readFlags, seconds, wholeNumber } from "@rookery/testkit/flags";
 import { addresses, processIds, znodePath } from "./arguments.ts";
 import { generate, MODES } from "./generator.ts";
 
-/** As ZooKeeper's default jute.maxbuffer, less room for the rest of a request. */
+/** As ZooKeeper's default jute.maxbuffer, less space for the rest of a request. */
 const SIZE_MAX = 1_000_000;
 
 export const LOAD_FLAGS = {

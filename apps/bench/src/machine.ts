@@ -1,4 +1,4 @@
-/** Where figures come from: without it they mean nothing to anybody else. */
+/** The machine on which results were measured. Without it they mean nothing to anybody else. */
 import { cpus, release, totalmem, type } from "node:os";
 import { javaVersion } from "./servers.ts";
 

@@ -75,7 +75,7 @@ export async function report(words: readonly string[]): Promise<number> {
   return runs.some((run) => run.report.errors > 0) ? 1 : 0;
 }
 
-/** Undefined for one server alone, and for servers that cannot be killed and started here. */
+/** Undefined for a standalone server, and for servers that cannot be killed and started here. */
 async function failovers(
   { reference, ours }: Sides<Peer>,
   { servers, rounds, data }: { readonly servers: number; readonly rounds: number; readonly data: string | undefined },

@@ -25,7 +25,7 @@ export const SCALE_FLAGS = {
 interface Measured {
   /** By their labels. */
   readonly figures: Record<string, number>;
-  /** Why the figures end early. */
+  /** Why the results end early. */
   failure?: string;
 }
 

@@ -70,7 +70,7 @@ export async function startServers(subject: Subject, directory: string, size: nu
   return servers;
 }
 
-/** What the figures depend on, besides the two servers. */
+/** What the results depend on, besides the two servers. */
 export function javaVersion(): string {
   return spawnSync("java", ["-version"]).stderr.toString().split("\n")[0] ?? "";
 }
@@ -121,8 +121,8 @@ export async function untilLed(servers: readonly Server[]): Promise<void> {
 }
 
 /**
- * Asks every 50 ms, whether or not the last question has been answered: ZooKeeper, while it starts, leaves some
- * connections without an answer for good, and to wait for those would count against it.
+ * Polls every 50 ms, whether or not the last probe has been answered. A starting ZooKeeper never answers some connections, and waiting for
+ * those would count against it.
  */
 export function poll(what: string, servers: readonly Server[], ready: () => Promise<boolean>): Promise<void> {
   const processes = servers.map((server) => server.process);

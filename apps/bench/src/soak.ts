@@ -108,7 +108,7 @@ async function lanesOf(
   });
 }
 
-/** Of eight requests, four read a random znode and two write one. Then one znode is deleted, and made anew. */
+/** Of eight requests, four read a random znode and two write one. Then one znode is deleted, and created again. */
 function changing(nodes: number, lane: number): Requests {
   const random = xorshift(lane);
   const data = payload(SIZE);

@@ -1,4 +1,4 @@
-/** `versus`: Apache ZooKeeper and Rookery side by side, or any two others, and what the figures of both say. */
+/** `versus`: Apache ZooKeeper and Rookery side by side, or any two others, and a comparison of their results. */
 import { readFlags, seconds, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { CASES, type Case, WORKLOADS } from "./cases.ts";
 import { type Figure, figureRows, layOut, timesBetter } from "./comparison.ts";

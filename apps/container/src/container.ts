@@ -20,7 +20,7 @@ export type Line = readonly [key: string, value: string | undefined];
 export interface Plan {
   readonly lines: readonly Line[];
   readonly myid: string;
-  /** Whether zoo.cfg is written once, to where the container's command may edit it. Otherwise each start makes it anew. */
+  /** Whether zoo.cfg is written once, to where the container's command may edit it. Otherwise each start generates it again. */
   readonly keepsFile: boolean;
   /** Files with secrets, by their names. */
   readonly files?: Readonly<Record<string, string>>;

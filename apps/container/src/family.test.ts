@@ -86,7 +86,7 @@ describe("the official image", () => {
 });
 
 describe("Bitnami's image", () => {
-  it("takes ids from behind the servers, and runs one server alone", () => {
+  it("takes ids from behind the servers, and runs a single server standalone", () => {
     const { text } = planned({ ...BITNAMI, ZOO_SERVERS: "a:1:2::0 b:1:2:observer::7 ", ZOO_PORT_NUMBER: "3" });
     expect(text).toContain("server.0=a:1:2;3\nserver.7=b:1:2:observer;3\n");
     expect(planned({ ...BITNAMI, ZOO_SERVERS: "a:1:2::1" }).text).not.toContain("server.1");

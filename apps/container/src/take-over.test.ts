@@ -37,7 +37,7 @@ it("ZooKeeper's data is imported once, and stays", () => {
   expect(imports).toBe(1);
 });
 
-it("a start that was cut off begins anew", () => {
+it("a start that was cut off starts over", () => {
   write("taking-over/log/1", "meta", "state/earlier");
   start();
   expect(readdirSync(join(dataDir, "state"))).toEqual(["whole"]);
@@ -63,7 +63,7 @@ function writeStage(stage: string, hasRun: boolean): void {
   utimesSync(join(dataDir, hasRun ? "takeover/stage.json" : "version-2/currentEpoch"), 1000, 1000);
 }
 
-it("with a login, the volume of an ensemble is left as it is for the server", () => {
+it("with credentials, the volume of an ensemble is left as it is for the server", () => {
   expect(start(ROLLS)).toEqual(["version-2"]);
 });
 

@@ -1,6 +1,7 @@
 /**
- * Takes over a volume on which ZooKeeper has its data. ZooKeeper's files are only read. A server refuses the directory until `log` is in it,
- * so that name comes last, and a start that was cut off begins anew. The volume of an ensemble that goes on is left to `rookery serve`.
+ * Takes over a volume on which ZooKeeper has its data. ZooKeeper's files are only read. A server refuses the directory until `log` is in
+ * it, so that name comes last, and a start that was interrupted starts over. The volume of an ensemble that goes on is left to `rookery
+ * serve`.
  */
 import {
   closeSync,
@@ -34,7 +35,7 @@ export interface Volume {
 /** Has the names of ZooKeeper's logs at the time of the import. ZooKeeper begins a new log with its first write after a start. */
 const TAKEN = "taken-over";
 const DRAFT = "taking-over";
-/** `rookery serve` writes these two: the stage of its takeover, and a log that keeps ZooKeeper from starting for good. */
+/** `rookery serve` writes these two: the stage of its takeover, and a log that keeps ZooKeeper from ever starting again. */
 const STAGE = "takeover/stage.json";
 const FENCE = "log.7fffffffffffffff";
 

@@ -47,8 +47,8 @@ export async function installTree(
 }
 
 /**
- * Puts the data in the place of all that the engine holds, in one step. It is for a server that runs alone and has stopped: the data of an
- * ensemble is that of its log, and no server's can be replaced. The next zxids are above all that clients have seen.
+ * Atomically replaces all that the engine holds. It is for a stopped standalone server: the data of an ensemble is that of its log, and no
+ * server's can be replaced. The next zxids are above all that clients have seen.
  */
 export async function replaceTree(engine: StorageEngine, tree: ZkTree, clock: Clock = SYSTEM_CLOCK): Promise<void> {
   const { log, meta } = engine;

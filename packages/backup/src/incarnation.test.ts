@@ -20,7 +20,7 @@ class OwnClock implements Clock {
   }
 }
 
-describe("data that was made anew", { timeout: 120_000 }, () => {
+describe("data that was created again", { timeout: 120_000 }, () => {
   it("serves the clients of every earlier life of it", async () => {
     await using origin = await startWorld();
     await origin.zk.create("/a");

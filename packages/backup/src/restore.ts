@@ -90,8 +90,8 @@ class Tail {
   readonly #engine: StorageEngine;
   readonly until: Until;
   /**
-   * The full backup of a stopped server has its whole log. The end of that may never have been committed, and then the servers went on without
-   * it. So its entries wait here, and count only where no increment has others.
+   * The full backup of a stopped server has its whole log. The end of that may never have been committed, and then the servers went on
+   * without it. So its entries wait here, and count only where no incremental backup has others.
    */
   #held: LogEntry[] = [];
   /** Up to when the full backup is complete, with those entries. */

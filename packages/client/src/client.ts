@@ -884,7 +884,7 @@ export class Client implements AsyncDisposable {
   }
 }
 
-/** If the removal fails for good, an ephemeral znode goes with the session. */
+/** If the removal fails permanently, an ephemeral znode goes with the session. */
 function removeSoon(remove: () => Promise<void>): void {
   remove().catch(() => {});
 }

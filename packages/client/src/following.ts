@@ -1,4 +1,4 @@
-/** Keeps a client's list of servers in line with the ensemble's members, as Curator's EnsembleTracker does, or with its SRV records. */
+/** Keeps a client's list of servers in sync with the ensemble's members, as Curator's EnsembleTracker does, or with its SRV records. */
 import { type Host, parseConnectString } from "./connect-string.ts";
 import type { Session } from "./session.ts";
 import type { GetResult, WatchableOptions } from "./types.ts";

@@ -49,8 +49,9 @@ function isSafeToRepeat(error: unknown): boolean {
 }
 
 /**
- * Runs `act` until it succeeds or fails for good. `act` must be safe to run again after a run that may have been applied. That is true of a
- * read, and of a set or delete with a version if you can tell why it failed. A create whose reply was lost is not repeated, see `when`.
+ * Runs `act` until it succeeds or fails permanently. `act` must be safe to run again after a run that may have been applied. That is true
+ * of a read, and of a set or delete with a version if you can tell why it failed. A create whose reply was lost is not repeated, see
+ * `when`.
  *
  * @throws What `act` threw last; `signal`'s reason if it is aborted before a try; CoordinationError `BAD_ARGUMENTS`.
  */

@@ -21,7 +21,7 @@ function environmentOf(servers: Record<string, FakeServer>, resolve: (host: stri
 }
 
 describe("names", () => {
-  it("are resolved anew at each attempt", async () => {
+  it("are resolved again at each attempt", async () => {
     await using one = await FakeServer.start(serves);
     await using two = await FakeServer.start(serves);
     let address = "one";

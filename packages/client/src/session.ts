@@ -563,7 +563,7 @@ export class Session implements SearchHost {
     };
   }
 
-  /** Ends the session for good by an error. */
+  /** Ends the session permanently with an error. */
   fail(state: "closed" | "auth-failed", error: CoordinationError): void {
     if (!this.isOver) this.over(state, error, error);
   }

@@ -289,7 +289,7 @@ describe("one-shot watches", () => {
     expect(said.splice(0)).toEqual([{ type: "deleted", path: "/b" }]);
   });
 
-  it("warn when they pile up, as those do that a poll gives anew each time", async () => {
+  it("warn when they pile up, as they do when each poll passes a new one", async () => {
     await using zk = await open();
     const warned = new Promise<Error>((resolve) => process.once("warning", resolve));
     await Promise.all(Array.from({ length: 1000 }, () => zk.exists("/settings", { watch: () => {} })));
@@ -475,12 +475,12 @@ describe("access", () => {
     expect(await zk.whoAmI()).toContainEqual({ scheme: "sasl", id: user });
   });
 
-  it.runIf(sasl !== undefined)("is refused for good after a wrong SASL password", async () => {
+  it.runIf(sasl !== undefined)("is refused permanently after a wrong SASL password", async () => {
     const refused = connect(address, { sasl: { user: sasl?.[0] ?? "", password: "wrong" } });
     await expect(refused).rejects.toThrow(code("AUTH_FAILED"));
   });
 
-  it.runIf(sasl === undefined)("is refused for good by a server that speaks no SASL", async () => {
+  it.runIf(sasl === undefined)("is refused permanently by a server that speaks no SASL", async () => {
     await expect(connect(address, { sasl: { user: "u", password: "p" } })).rejects.toThrow(code("AUTH_FAILED"));
   });
 });

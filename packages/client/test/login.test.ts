@@ -4,7 +4,7 @@ import { connect } from "../src/index.ts";
 
 const sasl = { users: new Map([["bob", "bobsecret"]]) };
 
-describe("a login by SASL", () => {
+describe("SASL authentication", () => {
   it("gives this client what ACLs give its user", async () => {
     await using server = await startTestServer({ sasl });
     await using bob = await connect(server.connectString, { sasl: { user: "bob", password: "bobsecret" } });

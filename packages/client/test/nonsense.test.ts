@@ -321,7 +321,7 @@ describe("watches in a server that cannot set them again", () => {
 });
 
 describe("limits", () => {
-  it("keep calls waiting until there is room, and refuse what is more than may wait", () =>
+  it("keep calls waiting until there is capacity, and refuse what is more than may wait", () =>
     withHeld(async (zk, answerNext) => {
       const calls = [zk.sync("/1"), zk.sync("/2"), zk.sync("/3"), zk.sync("/4")];
       const refused = await errorOf(zk.sync("/5"));
@@ -334,7 +334,7 @@ describe("limits", () => {
       expect(zk.stats).toMatchObject({ inFlight: 0, waiting: 0, callsSent: 4 });
     }));
 
-  it("give the room of a waiting call that is given up to others", () =>
+  it("give the capacity of a waiting call that is given up to others", () =>
     withHeld(async (zk, answerNext) => {
       const controller = new AbortController();
       const calls = [zk.sync("/1"), zk.sync("/2")];

@@ -99,7 +99,7 @@ it("does not talk to a server whose certificate is for another name", async () =
   expect(String(error)).toContain("does not match");
 });
 
-it("fails connect with the reason if the options cannot be had", async () => {
+it("fails connect with the reason if the options cannot be loaded", async () => {
   const tls = () => Promise.reject(new Error("no such file"));
   const error = await errorOfTrying(`localhost:${port}`, { tls });
   expect(String(error)).toContain("no such file");

@@ -70,7 +70,7 @@ export class World {
     this.heldUntilMs = Math.max(this.heldUntilMs, this.nowMs + ms);
   }
 
-  /** The machine does nothing, and its monotonic clock stands still. */
+  /** The machine is suspended, and so is its monotonic clock. */
   sleep(ms: number): void {
     this.hold(ms);
     const untilMs = this.nowMs + ms;

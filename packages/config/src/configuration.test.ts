@@ -315,7 +315,7 @@ describe("ZooKeeper's other keys", () => {
     expect(withoutEffect.map(({ key }) => key)).toEqual([
       ...["snapCount", "autopurge.snapRetainCount", "autopurge.purgeInterval"],
       ...["serverCnxnFactory", "electionAlg"],
-      // These are settings of ensembles, and this server runs alone.
+      // These are settings of ensembles, and this server is standalone.
       ...["peerType", "initLimit", "syncLimit", "quorumListenOnAllIPs", "sslQuorum"],
     ]);
     expect(values).toEqual({

@@ -33,7 +33,7 @@ export interface Configuration {
   readonly values: Values;
   /** Where the value of each key comes from. */
   readonly origins: ReadonlyMap<SettingKey, Assignment>;
-  /** Undefined if the server runs alone. */
+  /** Undefined for a standalone server. */
   readonly ensemble: Ensemble | undefined;
   /** The server.N, weight.N and group.N lines that count. */
   readonly numbered: readonly Assignment[];

@@ -29,7 +29,7 @@ export function staticTextOf(file: NamedFile, dynamic: DynamicFile, sources: Con
     path === dynamic.path ? { text: dynamic.text } : sources.read(path);
   const starts = (text: string) => {
     const outcome = configure({ ...sources, read, file: { ...file, text } });
-    // With the line of one other server alone, a removed server would start as a standalone one.
+    // With only the line of one other server, a removed server would start as a standalone one.
     return outcome.ok && outcome.configuration.ensemble !== undefined;
   };
   // The client port may have moved into this server's line.

@@ -32,7 +32,7 @@ function refused(...input: Parameters<typeof outcome>): readonly string[] {
 }
 
 describe("a JAAS file", () => {
-  it("says who can log in, in a configuration as container images write it", () => {
+  it("says who can authenticate, in a configuration as container images write it", () => {
     const text = `authProvider.1=${PROVIDER}\njaasLoginRenew=3600000\nsuperUser=super`;
     const variables = { JVMFLAGS: "-Xmx1g -Djava.security.auth.login.config=/conf/zoo_jaas.conf" };
     const { logins, origins } = accepted(text, { "/conf/zoo_jaas.conf": USERS }, variables);

@@ -17,7 +17,7 @@ import { jaasFilePath } from "./text/jvm-flags.ts";
 
 export interface SaslConfiguration {
   readonly sasl: SaslOptions | undefined;
-  /** For logins among the servers. */
+  /** For authentication among the servers. */
   readonly peers: PeerSaslOptions | undefined;
   /** The packages and files of authentication providers. */
   readonly providers: readonly string[];
@@ -85,7 +85,7 @@ function saslOf({ read, variables }: ConfigurationInput, values: Values, blame: 
   };
 }
 
-/** ZooKeeper's three steps to logins among the servers. Each step needs the one before. */
+/** ZooKeeper's three steps to authentication among the servers. Each step needs the one before. */
 function settlePeers(
   values: Values,
   sections: Sections | undefined,
@@ -166,7 +166,7 @@ function sectionsOf(values: Values, read: ConfigurationInput["read"], blame: Bla
   }
 }
 
-/** The secrets of one section, with which logins are checked. */
+/** The secrets of one section, against which credentials are checked. */
 function secretsOf(
   modules: readonly JaasModule[],
   realm: string | undefined,

@@ -16,7 +16,7 @@ export function joined(host: string, port: number): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
-/** The line of this server. Undefined if it runs alone. */
+/** The line of this server. Undefined if it is standalone. */
 export function ownOf(ensemble: EnsembleOptions | undefined): EnsembleMember | undefined {
   return ensemble?.members.find(({ sid }) => sid === ensemble.sid);
 }

@@ -26,7 +26,7 @@ function fresh(options: Partial<LoneOptions> = {}): Lone {
   return new Lone({ sid: 1, promises: { founders: [], belongs: false }, ...options });
 }
 
-describe("founding an ensemble (D11)", () => {
+describe("bootstrapping an ensemble (D11)", () => {
   it("first step: when every voter is new, each writes all of them down", () => {
     const lone = fresh();
     lone.hear(2, hail(2));
@@ -85,7 +85,7 @@ describe("founding an ensemble (D11)", () => {
     expect(lone.stores).toMatchObject([{ promises: { founders: FOUNDERS, belongs: false } }]);
   });
 
-  it("a founder that was away while the others finished belongs as soon as it hears one of them", () => {
+  it("an initial member that was away while the others finished belongs as soon as it hears one of them", () => {
     const lone = fresh({ promises: { founders: FOUNDERS, belongs: false } });
     lone.hear(2, hail(2, { founders: FOUNDERS, belongs: true }));
     lone.persist();
@@ -106,7 +106,7 @@ describe("founding an ensemble (D11)", () => {
     expect(lone.stores).toEqual([]);
   });
 
-  it("a log from before founders were recorded speaks for itself", () => {
+  it("a log from before initial members were recorded speaks for itself", () => {
     const log = history({ epoch: 1, leader: 2, writes: 2 });
     const lone = fresh({ log });
     lone.persist();
@@ -114,7 +114,7 @@ describe("founding an ensemble (D11)", () => {
     expect(lone.core.promises.founders).toEqual([{ sid: 1, nonce: 101 }]);
   });
 
-  it("observers need not be there, and take part without being founders", () => {
+  it("observers need not be there, and take part without being initial members", () => {
     const cluster = new Cluster({ members: ensembleOf(3, 1) });
     cluster.start(1, 2, 3);
     expect(cluster.elect()).toBe(3);
@@ -123,7 +123,7 @@ describe("founding an ensemble (D11)", () => {
     expect(cluster.core(4).role).toMatchObject({ role: "observing", canServe: true });
   });
 
-  it("a voter that starts late holds up the founding, and nothing after it", () => {
+  it("a voter that starts late holds up the bootstrap, and nothing after it", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start(1, 2);
     cluster.advance(60_000);
@@ -153,7 +153,7 @@ describe("a disk that was emptied (D11)", () => {
     expect(lone.taken("refuse")).toEqual([]);
   });
 
-  it("is recognised also while the founding is under way", () => {
+  it("is recognised also while the bootstrap is under way", () => {
     const lone = fresh({ promises: { founders: FOUNDERS, belongs: false } });
     lone.hear(2, hail(2, { nonce: 999, founders: [] }));
     lone.hear(3, hail(3, { founders: FOUNDERS }));
@@ -201,7 +201,7 @@ describe("a disk that was emptied (D11)", () => {
     expect(cluster.values(1)).toEqual(["a"]);
   });
 
-  it("takes part when its operator vouches for it, and is brought in line", () => {
+  it("takes part when its operator vouches for it, and is synchronised", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();
@@ -248,7 +248,7 @@ describe("an ensemble that grows", () => {
     }
   });
 
-  it("is not begun anew by the new servers, though they are a quorum and know of the one with the data", () => {
+  it("is not started over by the new servers, though they are a quorum and know of the one with the data", () => {
     const cluster = grown();
     cluster.start();
     cluster.advanceUntil(() => cluster.core(2).belongs && cluster.core(3).belongs);
@@ -287,7 +287,7 @@ describe("an ensemble that grows", () => {
 });
 
 describe("without autocreate", () => {
-  it("an empty disk founds nothing unless its operator vouches for it", () => {
+  it("an empty disk bootstraps nothing unless its operator vouches for it", () => {
     const lone = fresh({ autocreate: false });
     for (const sid of [2, 3]) lone.hear(sid, hail(sid));
     lone.hear(2, hail(2, { founders: FOUNDERS }));
@@ -297,14 +297,14 @@ describe("without autocreate", () => {
     expect(vouched.stores).toMatchObject([{ promises: { founders: FOUNDERS } }]);
   });
 
-  it("a server alone founds nothing either", () => {
+  it("a standalone server bootstraps nothing either", () => {
     const alone = { members: ensembleOf(1), autocreate: false };
     expect(fresh(alone).stores).toEqual([]);
     expect(fresh({ ...alone, vouched: true }).stores).not.toEqual([]);
   });
 });
 
-describe("a disk that was put back to an older day", () => {
+describe("a disk that was restored from an old copy", () => {
   const older = history({ epoch: 1, leader: 3, writes: 2 });
 
   it("is recognised by a leader that saw more acknowledged, which refuses it and does not count it", () => {
@@ -470,7 +470,7 @@ describe("a disk that was put back to an older day", () => {
     expect(cluster.values(2)).toEqual(["a", "b", "c"]);
   });
 
-  it("is recognised by itself when it knows no founders and hears one that belongs with exactly this disk", () => {
+  it("is recognised by itself when it knows no initial members and hears one that belongs with exactly this disk", () => {
     const lone = fresh();
     lone.hear(2, hail(2, { founders: FOUNDERS, belongs: true }));
     expect(lone.fatal?.code).toBe("rolledBack");

@@ -98,7 +98,7 @@ describe("a server whose disk was lost (§13.4)", () => {
     expect(cluster.core(cluster.leader).lostDisks).toEqual([]);
   });
 
-  it("gets its old disk back: that one has no say until it has been brought in line", () => {
+  it("gets its old disk back: that one has no say until it has been synchronised", () => {
     const cluster = ensemble(3);
     const [lost, other] = followersOf(cluster) as [number, number];
     const { leader } = cluster;

@@ -39,7 +39,7 @@ describe("an election", () => {
     expect(lone.taken("notify").at(-1)?.message.round).toBe(2);
   });
 
-  it("E1 begins a round anew that has led to nothing for some election timeouts: it may wait for one that hears nobody", () => {
+  it("E1 restarts a round that has led to nothing for some election timeouts: it may wait for one that hears nobody", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(5) });
     lone.hear(2, looking(2, 1));
     lone.wait(2 * lone.electionMs);
@@ -331,7 +331,7 @@ describe("links that are cut for some", () => {
   });
 });
 
-describe("members that are not fit", () => {
+describe("members that are unhealthy", () => {
   const makeUnhealthy = (cluster: Cluster, ...sids: readonly number[]) => {
     for (const sid of sids) cluster.core(sid).setHealthy(cluster.now, false);
   };
@@ -382,7 +382,7 @@ describe("members that are not fit", () => {
     cluster.advanceUntil(() => cluster.leader === 3 && cluster.values(1).includes("kept"));
   });
 
-  it("lead when nobody is fit, and at once", () => {
+  it("lead when nobody is healthy, and at once", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();

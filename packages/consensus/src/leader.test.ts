@@ -149,7 +149,7 @@ describe("discovery", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("§7.4 who is elected and brings no quorum in line gives up after syncMs without progress, and not while there is some", () => {
+  it("§7.4 who is elected and synchronises no quorum gives up after syncMs without progress, and not while there is some", () => {
     const lone = prospective();
     for (const from of [1, 2]) lone.hear(from, join(2, 3));
     lone.persist();
@@ -432,7 +432,7 @@ describe("commitment", () => {
   });
 
   // kills mutation: note-new-disk
-  it("a server with a new disk is not taken for one that is in line, whatever its lost disk says late", () => {
+  it("a server with a new disk is not taken for one that is in sync, whatever its lost disk says late", () => {
     const lone = established({}, 1);
     lone.hear(4, { ...join(), disk: 9 });
     lone.hear(4, { ...ackEpoch(1), disk: 9 });
@@ -526,7 +526,7 @@ describe("a learner that is not heard (I14)", () => {
     expect(toFirst(lone)).toEqual([]);
   });
 
-  it("is spoken to again when it joins anew, or is heard after all", () => {
+  it("is spoken to again when it joins again, or is heard after all", () => {
     const joined = halfHeard();
     joined.hear(1, join(1, 3, joined.core.last));
     expect(toFirst(joined).map(({ message }) => message.type)).toEqual(["newEpoch"]);
@@ -583,7 +583,7 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.core.propose(lone.now, bytes("123")).accepted).toBe(true);
   });
 
-  it("who was put off is told once there is room for it, whatever made the room", () => {
+  it("who was put off is told once there is capacity for it, whatever freed it", () => {
     const lone = established({ uncommittedBytes: 10 });
     propose(lone, "12345678");
     expect(lone.core.mayPropose(5)).toBe("later");
@@ -618,7 +618,7 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.core.mayPropose(1)).toBe("later");
   });
 
-  it("a proposal that can never fit is refused for good", () => {
+  it("a proposal that can never fit is refused permanently", () => {
     const lone = established({ uncommittedBytes: 10 });
     expect(lone.core.mayPropose(11)).toBe("never");
     expect(lone.core.propose(lone.now, bytes("12345678901"))).toEqual({ accepted: false, reason: "tooLarge" });

@@ -51,7 +51,7 @@ describe("the log in memory (§5.2)", () => {
     expect(log.durable).toBe(2);
   });
 
-  it("an entry that was cut off and written anew is not confirmed by the completion of the old one", () => {
+  it("an entry that was cut off and written again is not confirmed by the completion of the old one", () => {
     append(...ten.slice(0, 2));
     const old = append(ten[2] as Entry);
     log.truncate(ten[1] as Entry, stores, 0);

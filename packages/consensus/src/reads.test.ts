@@ -96,7 +96,7 @@ describe("reads of a leader (D10)", () => {
     expect(lone.reads).toEqual([]);
   });
 
-  it("pendingReads: those beyond fail at once, and there is room again when some are answered", () => {
+  it("pendingReads: those beyond fail at once, and there is capacity again when some are answered", () => {
     lone = new Lone({ sid: 3, limits: { pendingReads: 2 } });
     lone.lead([1, 2]);
     read(1, 2, 3);

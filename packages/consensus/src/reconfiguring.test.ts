@@ -47,7 +47,7 @@ describe("changing the members (§11.3)", () => {
     expect(cluster.elect()).toBeGreaterThan(0);
   });
 
-  it("an observer that gets a vote belongs with the founders of its ensemble", () => {
+  it("an observer that gets a vote belongs with the initial members of its ensemble", () => {
     const members = ensembleOf(3, 1);
     const cluster = new Cluster({ members, guests: true });
     cluster.start();
@@ -336,7 +336,7 @@ describe("a change of members is refused", () => {
     expect(lone.taken("append").filter(({ to }) => to === 3)).toEqual([]);
   });
 
-  it("when the log has no room, and the effect `room` says when it has", () => {
+  it("when the log has no capacity, and the effect `room` says when it has", () => {
     const cluster = ensemble(1, 2, { limits: { uncommittedEntries: 1 } });
     cluster.setDisk(1, Number.POSITIVE_INFINITY);
     cluster.propose(1, "a");

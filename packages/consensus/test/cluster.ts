@@ -443,7 +443,7 @@ export class Cluster {
     for (const group of groups) this.network.cut(group, groups.filter((other) => other !== group).flat(), loud);
   }
 
-  /** Lets everything pass again, and makes closed connections anew. */
+  /** Ends all partitions, and reopens closed connections. */
   heal(): void {
     this.network.heal();
   }

@@ -57,7 +57,7 @@ export interface LoneOptions {
 
 export const TIMEOUTS = timeoutsOf(2000, 10, 5);
 const BOOT_ID = 77;
-/** In an acknowledgement: the disk with which its sender founded the ensemble. {@link Lone.hear} fills it in. */
+/** In an acknowledgement: the disk with which its sender bootstrapped the ensemble. {@link Lone.hear} fills it in. */
 const ITS_OWN = 1;
 
 function diskOf(sid: number): number {
@@ -76,7 +76,7 @@ export class Lone {
   readonly logReads: LogReadRequest[] = [];
   readonly snapshots: number[] = [];
   readonly snapshotsCancelled: number[] = [];
-  /** How many times the core has reported that there is room again. */
+  /** How many times the core has reported that there is capacity again. */
   capacityEffects = 0;
   deliveredTo = 0;
   fatal: Fatal | undefined;

@@ -14,7 +14,7 @@ export function wordsOfMessage(message: Message, name: NameOf): string {
     case "hail":
       if (message.belongs) return `hail: I belong, with ${listOf(message.founders, name)}`;
       if (message.founders.length > 0)
-        return `hail: I have written down the founders ${listOf(message.founders, name)}`;
+        return `hail: I have persisted the initial members ${listOf(message.founders, name)}`;
       return "hail: my disk is new";
     case "notify": {
       const { vote, round, state, leader, established, acceptedEpoch } = message;
@@ -46,7 +46,7 @@ export function wordsOfMessage(message: Message, name: NameOf): string {
         : `heartbeat, committed ${message.commit}`;
     case "appendAck": {
       const { durable, reject, readSeq } = message;
-      if (reject !== undefined) return `does not fit: my log ends at ${reject.last.index} (${zxid(reject.last)})`;
+      if (reject !== undefined) return `does not match: my log ends at ${reject.last.index} (${zxid(reject.last)})`;
       return readSeq > 0 ? `have ${durable}, you still lead (${readSeq})` : `have ${durable}`;
     }
     case "readIndex":
@@ -105,7 +105,7 @@ export function wordsOfTrace({ sid, what, detail }: TraceEvent, name: NameOf): s
     case "takes over":
       return `${self} takes over`;
     case "founders written down":
-      return `${self} has written down the founders`;
+      return `${self} has persisted the initial members`;
     case "belongs":
       return `${self} belongs to the ensemble`;
     case "is a guest":
@@ -113,7 +113,7 @@ export function wordsOfTrace({ sid, what, detail }: TraceEvent, name: NameOf): s
     case "replaces a disk":
       return `${self} gives the vote of the lost disk of ${peer("peer")} to the new one`;
     case "refused an empty disk":
-      return `${self} refuses ${peer("peer")}: its disk is not the one that founded the ensemble`;
+      return `${self} refuses ${peer("peer")}: its disk is not the one that bootstrapped the ensemble`;
     default:
       return undefined;
   }
@@ -130,7 +130,7 @@ export function wordsOfStore(operation: StoreOperation, name: NameOf): string {
     case "promise": {
       const { acceptedEpoch, acceptedLeader, founders, belongs } = operation.promises;
       if (acceptedEpoch > 0) return `epoch ${acceptedEpoch} promised to ${name(acceptedLeader)}`;
-      return belongs ? "belongs" : `founders ${listOf(founders, name)}`;
+      return belongs ? "belongs" : `initial members ${listOf(founders, name)}`;
     }
   }
 }

@@ -32,7 +32,7 @@ export class Fifo<T> {
     this.items[this.head] = undefined;
     this.head++;
     if (this.head === this.items.length) {
-      // After a burst, the large array must not stay in memory for good.
+      // After a burst, the large array must not stay in memory forever.
       if (this.head > 4096) this.items = [];
       else this.items.length = 0;
       this.head = 0;

@@ -1,4 +1,4 @@
-/** Decodes damaged bytes, to see that nothing but a ProtocolError ever comes of it. All chance comes from a seed. */
+/** Decodes corrupt bytes, to see that nothing but a ProtocolError ever comes of it. All randomness comes from a seed. */
 import { crc32 } from "node:zlib";
 import fc from "fast-check";
 import { FrameSplitter, JuteReader, JuteWriter, ProtocolError } from "../src/client/index.ts";
@@ -26,7 +26,7 @@ export function fuzz(seed: number, cases: number): Tally {
   const random = randomFrom(seed);
   const out = new JuteWriter();
   const reader = new JuteReader();
-  // The arbitraries are slow beside the decoding: a few values of each record are made, and damaged many times.
+  // The arbitraries are slow beside the decoding: a few values of each record are made, and corrupted many times.
   const kinds = recordKinds.map(({ name, codec, value }) => ({
     name,
     decode: (bytes: Buffer) => void codec.decode(reader.reset(bytes)),
@@ -45,7 +45,7 @@ export function fuzz(seed: number, cases: number): Tally {
   for (const [name, message] of Object.entries(messagesByType)) {
     kinds.push({
       name,
-      // The checksum is made to fit, or nothing damaged would get past it.
+      // The checksum is recomputed, or no corrupt input would get past it.
       decode: (bytes) => void decodePeerMessage(frameOf(bytes)),
       seeds: fc
         .sample<WireMessage>(message, { seed, numRuns: 30 })

@@ -221,7 +221,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
 
 type Clients = readonly [Client, Client, Client];
 
-/** Runs `act` while leader and follower are killed and started in turn. `isOver` says when all servers run for good. */
+/** Runs `act` while leader and follower are killed and started in turn. `isOver` says when all servers stay up. */
 async function underKills(act: (clients: Clients, isOver: () => boolean) => Promise<void>): Promise<void> {
   await using ensemble = await startTestEnsemble({ servers: 3 });
   const opened = [1, 2, 3].map(() => connect(ensemble.connectString, { sessionTimeoutMs: 15_000 }));

@@ -5,7 +5,7 @@ import { run } from "@rookery/testkit/process";
 import { expect, it } from "vitest";
 import { worldOfTest } from "./world.ts";
 
-/** Garbage that is not collected yet, and code that is compiled anew. */
+/** Garbage that is not collected yet, and code that is recompiled. */
 const GROWN_BYTES_MAX = 600_000;
 
 it("memory is flat over thousands of locks, caches and waits, and nothing is left", { timeout: 600_000 }, async () => {

@@ -15,7 +15,7 @@ export class TestCertificates implements Disposable {
     this.file("ca.pem", toPem(this.authority.certificate));
   }
 
-  /** Signed by the authority, unless another is named; good for a year. */
+  /** Signed by the CA, unless another is named; valid for a year. */
   issue(wanted: Partial<Wanted> & Pick<Wanted, "commonName">, by: Credential = this.authority): Credential {
     return issue(by, { ...validity(-1, 365), ...wanted });
   }

@@ -200,7 +200,7 @@ type MultiOperation =
   | { readonly type: "create"; readonly path: string; readonly flags?: number }
   | { readonly type: "delete" | "set" | "check"; readonly path: string; readonly version?: number };
 
-/** What a client can ask, beside what a server alone is asked. */
+/** What a client can ask, beside what a standalone server is asked. */
 export const requests = {
   ...ask,
   sync: (xid: number, path = "/") => request(xid, OpCode.sync, { path }),

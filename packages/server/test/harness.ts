@@ -70,7 +70,7 @@ export class HandRuntime implements Runtime {
     clock.now = end;
   }
 
-  /** The process stood still, or worked: time passed and no timer ran. */
+  /** The process was paused or busy: time passed and no timer ran. */
   stall(ms: number): void {
     this.clock.now += ms;
   }

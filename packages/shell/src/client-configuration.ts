@@ -66,7 +66,7 @@ async function tlsOf(properties: Properties): Promise<ConnectionOptions> {
   if ("unknown" in ciphers) throw new Failure(`zookeeper.ssl.ciphersuites: Node's OpenSSL has no ${ciphers.unknown}`);
   return {
     ...(own === undefined ? {} : identityOptions(own)),
-    // Without a trust store, the authorities that Node knows are trusted. Java's client does the same with its own.
+    // Without a trust store, the CAs that Node knows are trusted. Java's client does the same with its own.
     ...(trust === undefined ? {} : { ca: trust.trusted.map(toPem), allowPartialTrustChain: true }),
     ...(versions.length === 0
       ? {}

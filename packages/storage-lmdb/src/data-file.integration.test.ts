@@ -149,7 +149,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
         code: "CORRUPT",
       });
     }
-    // Damage the kind of page, the magic, the version and the page size, in both meta pages. No checksum covers their other fields.
+    // Corrupt the kind of page, the magic, the version and the page size, in both meta pages. No checksum covers their other fields.
     for (const at of [18, 24, 28, 48, PAGE + 18, PAGE + 27, PAGE + 28, PAGE + 49]) {
       const damaged = Buffer.from(whole);
       damaged.writeUInt8((damaged[at] as number) ^ 0xff, at);
@@ -227,7 +227,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
       const outcome = refusals.join();
       outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
     }
-    // Whatever damage a page in use has is found. Pages that are not in use may hold anything.
+    // Any corruption of a page in use is found. Pages that are not in use may hold anything.
     expect([...outcomes.keys()].sort()).toEqual(["CORRUPT,CORRUPT,CORRUPT,CORRUPT", "passes,passes,passes,passes"]);
     // 3,000 rows of more than 70 bytes are in 52 leaves or more.
     expect(outcomes.get("CORRUPT,CORRUPT,CORRUPT,CORRUPT")).toBeGreaterThan(52);

@@ -235,7 +235,7 @@ describe("a directory", () => {
     await engine.close();
   });
 
-  it("has space for many founders, and refuses more than its record holds before it writes", async () => {
+  it("has space for many initial members, and refuses more than its record holds before it writes", async () => {
     const founders = (count: number) =>
       Array.from({ length: count }, (_, n) => ({ sid: n + 1, nonce: 2 ** 53 - 1 - n }));
     {

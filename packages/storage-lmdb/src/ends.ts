@@ -40,7 +40,7 @@ export type End =
  *
  * | End       | Found                                   | Recovery                                                |
  * | --------- | --------------------------------------- | ------------------------------------------------------- |
- * | corrupt   | the segments end before a proven entry  | refuses the directory, and changes nothing                 |
+ * | corrupt   | the segments end before a proven entry  | refuses the directory, and changes nothing              |
  * | corrupt   | the log ends before the state           | the same                                                |
  * | corrupt   | a witness lies behind the bad record    | the same                                                |
  * | continued | side files hold the next entries        | takes them, and goes on as for a torn end               |

@@ -43,10 +43,9 @@ export interface Files {
 }
 
 /**
- * O_DSYNC, on systems where a write with this flag is durable when it returns. Such a write takes one trip to the thread pool. A
- * write and a separate flush take two (figures in bench/README.md).
- * 0 on systems where each write must be followed by a flush. Windows has no such flag. On macOS the flag leaves the bytes in the
- * drive's cache, which only F_FULLFSYNC empties. libuv's fsync does that.
+ * O_DSYNC, on systems where a write with this flag is durable when it returns. Such a write takes one trip to the thread pool. A write and
+ * a separate flush take two (results in bench/README.md). 0 on systems where each write must be followed by a flush. Windows has no such
+ * flag. On macOS the flag leaves the bytes in the drive's cache, which only F_FULLFSYNC empties. libuv's fsync does that.
  */
 export function durableFlag(platform: NodeJS.Platform): number {
   return platform === "darwin" ? 0 : ((fs.constants.O_DSYNC as number | undefined) ?? 0);

@@ -1,8 +1,7 @@
 /**
- * The member's small meta record, in two slots that are written in turn. So a torn write can only damage the slot that is not in
- * force.
- * A slot has 4096 bytes: magic, format version u32, body length u32, sequence u64, checksum u32, body (JSON). The first twelve bytes
- * keep their meaning in all later versions, so that an older program can refuse a newer directory.
+ * The member's small meta record, in two slots that are written in turn. So a torn write can only corrupt the slot that is not in force. A
+ * slot has 4096 bytes: magic, format version u32, body length u32, sequence u64, checksum u32, body (JSON). The first twelve bytes keep
+ * their meaning in all later versions, so that an older program can refuse a newer directory.
  */
 import { type LogPosition, type Meta, StorageError } from "@rookery/storage";
 import { checksumOf, invariant } from "@rookery/storage/internal";

@@ -16,9 +16,9 @@ export interface Meta {
   readonly damaged: boolean;
   /** Identity of this disk, a random number from 1 to 2^53−1, drawn when the directory was made. */
   readonly nonce: number;
-  /** The disks that founded the ensemble. Empty until this member belongs to an ensemble. */
+  /** The disks that bootstrapped the ensemble. Empty until this member belongs to an ensemble. */
   readonly founders: readonly FounderDisk[];
-  /** True once every founder has written down the same founders. Only then does this member take part. */
+  /** True once all initial members have persisted the same `founders`. Only then does this member take part. */
   readonly belongs: boolean;
 }
 
@@ -46,8 +46,8 @@ export interface Recovery {
   readonly commitHint: number;
   readonly elapsedMs: number;
   /**
-   * Why there is no state, although the log and the meta record are whole: the disk has corrupt the state. The only operation that
-   * such an engine allows is an installation. The installation keeps the log if the log holds the installed position.
+   * Why there is no state, although the log and the meta record are intact: the state on the disk is corrupt. The only operation that such
+   * an engine allows is an installation. The installation keeps the log if the log holds the installed position.
    */
   readonly stateLost?: string | undefined;
 }

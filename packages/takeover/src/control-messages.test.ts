@@ -64,7 +64,7 @@ describe("the order of a takeover", () => {
     expect(due({ 1: { stage: "member" }, 2: { stage: "member" }, 5: { stage: "taking" } })).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it("is refused for a server that is missing, behind or unfit, and for copies that differ", () => {
+  it("is refused for a server that is missing, behind or unhealthy, and for copies that differ", () => {
     const answer = (rest: Partial<Answer> = {}) => ({
       answer: { question: "q", clusterId: "c", fingerprint: "f", findings: [], ...rest } as Answer,
     });

@@ -431,7 +431,7 @@ describe("a multi", () => {
     expect(results.map(({ path }) => path)).toEqual(["/t/n/s0000000003", "/t/n/s0000000004", "/t/n/s0000000005"]);
   });
 
-  it("M7: a failed one leaves nothing of itself to what stands in line behind it", () => {
+  it("M7: a failed one leaves nothing of itself to what is pending behind it", () => {
     const made = member();
     const line: Ask[] = [
       {
@@ -520,7 +520,7 @@ describe("a multi", () => {
   });
 });
 
-describe("what stands in line", () => {
+describe("what is pending", () => {
   it("S12: a failure is a transaction that changes nothing but the position", () => {
     const made = member();
     const { nodeCount, applied } = made.tree;

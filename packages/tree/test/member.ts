@@ -192,7 +192,7 @@ export class Member {
     return this.tree.applied.index + this.inFlight.length + 1;
   }
 
-  /** Prepares a request; it stands in line until it is applied. */
+  /** Prepares a request; it is pending until it is applied. */
   propose(ask: Ask, who: Requester): Proposal {
     return this.proposeBytes(opcodeOf(ask), encodeAsk(ask), who);
   }
@@ -222,7 +222,7 @@ export class Member {
     return proposal;
   }
 
-  /** Applies what has stood in line longest. */
+  /** Applies the oldest pending transaction. */
   applyNext(): Outcome {
     const proposal = this.inFlight.shift();
     if (proposal === undefined) throw new Error("nothing to apply");
@@ -274,13 +274,13 @@ export class Member {
     return { index: entry.index, epoch, counter, chain };
   }
 
-  /** Prepares and applies. Nothing else may be in line. */
+  /** Prepares and applies. Nothing else may be pending. */
   do(ask: Ask, who: Requester = requester(1n)): Outcome {
     this.propose(ask, who);
     return this.applyAll();
   }
 
-  /** Applies all that stands in line; the outcome of the last. */
+  /** Applies all pending transactions, and returns the outcome of the last. */
   applyAll(): Outcome {
     let outcome = this.applyNext();
     while (this.inFlight.length > 0) outcome = this.applyNext();
@@ -339,7 +339,7 @@ export class Member {
     await this.finishCommit();
   }
 
-  /** Power loss, then a start from the store and the log. What was in line is lost. */
+  /** Power loss, then a start from the store and the log. What was pending is lost. */
   async restart(survives = false): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve));
     const state = survives && this.committing?.landed === false;

@@ -8,7 +8,7 @@ export type BackupErrorCode =
   | "GAP"
   /** The requested moment is not in the given parts. */
   | "OUT_OF_RANGE"
-  /** The log does not reach back to where the increment should begin. */
+  /** The log does not reach back to where the incremental backup should begin. */
   | "TRIMMED"
   /** An object of this name is there already. It was not touched. */
   | "EXISTS"

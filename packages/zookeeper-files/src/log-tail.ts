@@ -12,7 +12,7 @@ export class LogTail {
   /** The zxid of the last transaction that was given out. */
   last: bigint;
   readonly #directories: ZooKeeperDirectories;
-  /** The time of that transaction, if it is known. A server whose data was put back to an older day gives its zxids again. */
+  /** The time of that transaction, if it is known. A server whose data was restored from an old copy reuses its zxids. */
   #lastMs: bigint | undefined;
   /** Where the record of {@link last} begins. Undefined until it was read. */
   #place: { readonly path: string; readonly offset: number } | undefined;
@@ -58,7 +58,7 @@ export class LogTail {
         if (!isAnchored) throw lost();
         if (until !== undefined && zxid > until) return;
         if (zxid !== this.last + 1n) this.#checkLeap(zxid, snapshots);
-        // A server that runs alone lets its counter run over into the epoch.
+        // A standalone server lets its counter overflow into the epoch.
         else if ((zxid & 0xffff_ffffn) === 0n) throw this.#gap("the zxid counter has overflowed");
         [this.last, this.#lastMs, this.#place] = [zxid, timeMs, { path, offset: begins }];
         yield transaction;

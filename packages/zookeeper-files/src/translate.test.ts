@@ -172,7 +172,7 @@ describe("the tail of a log", () => {
     expect(await zxidsOf(tail)).toEqual([at(2, 2)]);
   });
 
-  it("is a gap where the server's data was put back to an older day, whichever zxids it has given since", async () => {
+  it("is a gap where the server's data was restored from an old copy, whichever zxids it has given since", async () => {
     await log(at(1, 1), at(1, 2), at(1, 3));
     const tail = new LogTail({ dataDir }, at(1, 0));
     await zxidsOf(tail);

@@ -247,7 +247,7 @@ export const DIFFERENCES = {
     subject: "ensembles",
     title: "New voters in a reconfig",
     zookeeper:
-      "takes a voter that has never connected, if enough others are in line, and writes the new members into files beside zoo.cfg",
+      "takes a voter that has never connected, if enough others are in sync, and writes the new members into files beside zoo.cfg",
     rookery: "takes such a voter too, and writes the same files, but the members in its data count",
     why: "files can differ from what was agreed",
     untested: ENSEMBLE,
@@ -288,7 +288,7 @@ export const DIFFERENCES = {
   "peer-names": {
     subject: "configuration",
     title: "Names in the certificates of servers",
-    zookeeper: "takes any certificate of a trusted authority for a server's, unless fips-mode is off",
+    zookeeper: "takes any certificate of a trusted CA for a server's, unless fips-mode is off",
     rookery: "demands one for the host in the server.N line, in both directions",
     why: "a certificate of any client would open the port that can do everything",
     untested: "packages/server/src/peer/peer-security.integration.test.ts has both directions",
@@ -314,7 +314,7 @@ export const DIFFERENCES = {
     title: "Kerberos principals that no rule fits",
     zookeeper:
       "lets a client in by whatever name it wishes for, when no rule of security.auth_to_local fits its principal",
-    rookery: "refuses the login",
+    rookery: "refuses the authentication",
     why: "anybody of another realm that is trusted could be anybody here",
     untested: "packages/credentials/src/kerberos/kerberos-name.test.ts has the rules",
   },
@@ -361,9 +361,9 @@ export const DIFFERENCES = {
   jmx: {
     subject: "operators",
     title: "JMX",
-    zookeeper: "has beans that tell figures, change limits while the server runs, and end sessions and connections",
+    zookeeper: "has beans that report metrics, change limits while the server runs, and end sessions and connections",
     rookery:
-      "has the figures and the commands end_session, close_connection and shed_connections at the admin port; set_limits changes some limits on all servers at run time, and the others need a restart",
+      "has the metrics and the commands end_session, close_connection and shed_connections at the admin port; set_limits changes some limits on all servers at run time, and the others need a restart",
     why: "JMX is Java's; a limit that is replicated is still there after the next start",
     untested: OPERATORS,
   },

@@ -66,7 +66,7 @@ export function testOn(configuration: ConfigurationName) {
   });
 }
 
-/** Closes a session for good: one that expired later would take a zxid in the middle of another test. */
+/** Closes a session explicitly: one that expired later would take a zxid in the middle of another test. */
 async function end(client: Client, port: number): Promise<void> {
   client.abandon();
   const again = await Client.attempt(port, client.renewal()).catch(() => "closed");

@@ -248,7 +248,7 @@ describe.concurrent("expiry", () => {
     expect(performance.now() - since).toBeGreaterThan(5900);
   });
 
-  test("a renewal starts the session's time anew, with the timeout it asks", async ({ connect, root }) => {
+  test("a renewal restarts the session's timer, with the timeout it asks", async ({ connect, root }) => {
     const first = await connect({ timeoutMs: 4000 });
     await first.ok(create(`${root}/e`, { flags: FLAGS.ephemeral }));
     const second = await connect({ ...first.renewal(), timeoutMs: 20_000 });

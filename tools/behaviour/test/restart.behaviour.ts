@@ -188,7 +188,7 @@ describe.concurrent("after a kill and a restart", () => {
     again.abandon();
   });
 
-  test("quotas are counted anew and go on being enforced", async ({ throwaway }) => {
+  test("quotas are counted again and go on being enforced", async ({ throwaway }) => {
     const server = await throwaway(CONFIGURATIONS.quota);
     const client = await Client.open(server.port, LONG);
     for (const request of [

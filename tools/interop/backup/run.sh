@@ -68,7 +68,7 @@ for kind in ${SNAPSHOTS:-plain gz snappy undigested}; do
   node "$here/move.mjs" compare "$port" "$directory/seen.json"
   case $kind in gz | snappy) stop TERM; continue ;; esac
 
-  heading "the way back, snapshots $kind"
+  heading "rollback, snapshots $kind"
   node "$here/move.mjs" snapshot "$((port + 1))" "$directory/snapshot-$kind"
   node "$ROOKERY_MAIN" export "$directory/back-$kind" --data-dir "$directory/rookery-$kind"
   # Comes before the server stops, and stays while ZooKeeper takes the same port: first with what Rookery has, then with its old data.

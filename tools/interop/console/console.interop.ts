@@ -57,7 +57,7 @@ it("changes an ACL by the keyboard alone, and leaves no form behind for the next
   await client.create("/other", "");
   await stand.visit("#/tree/plain?tab=acl");
   await page.getByRole("button", { name: "Edit …" }).press("Enter");
-  // What was asked for before the login goes on behind it.
+  // The action that was requested before the login goes on after it.
   await page.locator("input[name=user]:focus").waitFor();
   await page.keyboard.type("ann");
   await page.keyboard.press("Tab");

@@ -237,7 +237,7 @@ func (s *server) end(how syscall.Signal) {
 	}
 }
 
-// wire is a dialer that can be cut: its connections end and new ones are refused until it is mended.
+// wire is a dialer that can be cut: its connections end and new ones are refused until it is restored.
 type wire struct {
 	sync.Mutex
 	cut   bool

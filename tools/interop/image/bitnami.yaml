@@ -1,4 +1,4 @@
-# Three servers with logins, as people describe them for `bitnami/zookeeper`.
+# Three servers with authentication, as people describe them for `bitnami/zookeeper`.
 x-variables: &variables
   ZOO_SERVERS: zoo1:2888:3888,zoo2:2888:3888,zoo3:2888:3888
   ZOO_ENABLE_AUTH: "yes"

@@ -104,7 +104,7 @@ bitnami() {
   quietly compose restart zoo1
   zk zoo1 'create /c' | has Created
   on zoo1 /opt/bitnami/scripts/zookeeper/healthcheck.sh
-  right "servers and clients log in, and the root belongs to the users"
+  right "servers and clients authenticate, and the root belongs to the users"
 }
 
 pem() {

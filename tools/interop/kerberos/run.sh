@@ -64,13 +64,13 @@ together() {
 for type in "${types[@]:0:4}"; do
   principal "$type" "$type"
   pair "$type"
-  together "servers log in with $type"
+  together "servers authenticate with $type"
   if grep RC4 1.log 2.log; then fail "a warning without a cause"; fi
 done
 
 principal zookeeper rc4-hmac
 pair zookeeper
-together "servers log in with RC4"
+together "servers authenticate with RC4"
 grep -q 'Kerberos uses RC4' 1.log || fail "the log warns of RC4"
 admin "modprinc +requires_preauth alice" "delstr krbtgt/KAZOOTEST.ORG session_enctypes"
 echo "Client { $module useKeyTab=true keyTab=\"$work/kdc/alice.keytab\" principal=alice; };" >client.conf
@@ -79,12 +79,12 @@ timeout 240 java -XX:TieredStopAtLevel=1 -Djava.security.auth.login.config=clien
 kinit -kt kdc/alice.keytab alice
 timeout 240 "$kazoo/python" "$interop/sasl/logins.py" "localhost:$port" GSSAPI >client.log 2>&1 || fail "kazoo with RC4"
 [[ $(klist -e) == *arcfour-hmac,*arcfour-hmac* ]] || fail "the ticket and its session use RC4"
-echo "  Java's client and kazoo log in with RC4"
+echo "  Java's client and kazoo authenticate with RC4"
 
 principal cached aes256-cts
 kinit -c "$work/cache" -kt cached.keytab cached/localhost
 pair cached "useTicketCache=true ticketCache=\"$work/cache\""
-together "servers log in with the tickets of kinit"
+together "servers authenticate with the tickets of kinit"
 
 principal mended aes256-cts
 by_hand mended wrong mended.keytab

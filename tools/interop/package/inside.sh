@@ -45,7 +45,7 @@ right "an upgrade leaves the server and its settings alone"
 echo ROOKERY_TICK_TIME=soon >/etc/default/rookery
 fails systemctl start rookery 2>/dev/null
 [ "$(unit ActiveState) $(unit ExecMainStatus)" = "failed 2" ]
-right "a wrong setting fails the start for good"
+right "a wrong setting fails the start permanently"
 
 printf '%s\n' ROOKERY_MYID=1 ROOKERY_STANDALONE_ENABLED=false ROOKERY_QUORUM_LISTEN_ON_ALL_IPS=true \
   ROOKERY_SERVERS=1=localhost:2888:3888 >/etc/default/rookery

@@ -1,4 +1,4 @@
-// Our client, which logs in: logins.mjs SERVER DIGEST-MD5|GSSAPI.
+// Our client, which authenticates: logins.mjs SERVER DIGEST-MD5|GSSAPI.
 import assert from "node:assert/strict";
 import { connect } from "@rookery/client";
 

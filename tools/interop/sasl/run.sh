@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Logins by SASL with passwords and with Kerberos, against a real KDC: Apache's Java and C clients, the shell zkCli, Curator, kazoo and our
-# own client, all as they are, with ACLs by name. Then what clients are told whose login fails, beside ZooKeeper, and three servers that
-# log in to each other. See ../README.md.
+# SASL authentication with passwords and with Kerberos, against a real KDC: Apache's Java and C clients, the shell zkCli, Curator, kazoo and our
+# own client, all as they are, with ACLs by name. Then the replies to clients whose authentication fails, beside ZooKeeper, and three servers that
+# authenticate to each other. See ../README.md.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$interop/sasl/kdc.sh"
 source "$interop/tls/c-client.sh"
-heading "logins by SASL"
+heading "SASL authentication"
 need_java
 need_target
 need_kdc
@@ -43,7 +43,7 @@ try() {
   echo "  $what"
 }
 
-# serve <name> <port> <JAAS section Server> [line of zoo.cfg]...: a server of TARGET with the login file in its JVM's flags.
+# serve <name> <port> <JAAS section Server> [line of zoo.cfg]...: a server of TARGET with the JAAS file in its JVM's flags.
 serve() {
   local directory=$work/$1 port=$2
   mkdir -p "$directory"
@@ -60,7 +60,7 @@ serve() {
 start_kdc "$work/kdc" alice bob zookeeper/localhost zkquorum/localhost learner/localhost zkquorum/127.0.0.{1,2,3,4}
 pids+=("$kdc_pid")
 javac -nowarn --release 17 -cp "$INTEROP_JARS/*" -d "$work/classes" "$interop/sasl/Logins.java"
-# Our client as people install it, with the package that its logins by Kerberos need.
+# Our client as people install it, with the package that its Kerberos authentication needs.
 installed=$cache/kerberos
 if [ ! -e "$installed/node_modules/kerberos" ]; then
   need npm npm
@@ -114,7 +114,7 @@ clients() {
     try "$mechanism: rookery shell reads it, too" env CLIENT_JVMFLAGS="-Djava.security.auth.login.config=$work/shell.conf" \
       node "$ROOKERY_MAIN" shell -server "$server" get /java
   fi
-  try "$mechanism: a failed login is AuthFailed" java_as "$5" Logins "$server" refused
+  try "$mechanism: a failed authentication is AuthFailed" java_as "$5" Logins "$server" refused
   try "$mechanism: kazoo" timeout 240 "$kazoo/python" "$interop/sasl/logins.py" "$server" "$mechanism"
   try "$mechanism: the C client" c_as "$mechanism" "$server" alicesecret
   grep -q '^sasl:alice' "$work/said" || fail "the C client is somebody else"
@@ -133,7 +133,7 @@ clients DIGEST-MD5 "$port" "$digest required username=alice password=alicesecret
 kinit -kt "$work/kdc/alice.keytab" alice
 clients GSSAPI $((port + 1)) "$(ticket_of alice)" "$(ticket_of bob)" "$digest required username=alice password=alicesecret"
 
-# refusals <line of zoo.cfg>: who fails to log in is told the same as by ZooKeeper, and closed or kept as there.
+# refusals <line of zoo.cfg>: a client that fails to authenticate gets the same reply as from ZooKeeper, and closed or kept as there.
 refusals() {
   local port tries asked users="Server { $digest required user_alice=\"alicesecret\"; };"
   port=$(free_ports 2)
@@ -157,7 +157,7 @@ if [ "$TARGET" = rookery ]; then
   for line in tickTime=2000 sessionRequireClientSASLAuth=true allowSaslFailedClients=true; do refusals "$line"; done
 fi
 
-# ensemble <what> <servers> <its sections of the login file>: servers that log in to each other.
+# ensemble <what> <servers> <its sections of the JAAS file>: servers that authenticate to each other.
 ensemble() {
   local count=$2 port n lines=()
   port=$(free_ports 9)
@@ -168,8 +168,8 @@ ensemble() {
     serve "$1$n" $((port + n - 1)) "$3" tickTime=1000 initLimit=10 syncLimit=5 \
       quorum.auth.{enableSasl,learnerRequireSasl,serverRequireSasl}=true "${lines[@]}"
   done
-  until_serving $(seq "$port" $((port + count - 1))) || fail "servers log in to each other with $1"
-  echo "  $count servers log in to each other with $1"
+  until_serving $(seq "$port" $((port + count - 1))) || fail "servers authenticate to each other with $1"
+  echo "  $count servers authenticate to each other with $1"
 }
 
 ensemble passwords 3 "QuorumServer { $digest required user_zookeeper=\"peersecret\"; };
@@ -199,7 +199,7 @@ joining() {
       quorum.auth.{enableSasl,learnerRequireSasl,serverRequireSasl}=true "${@:2}"
   }
   for n in 1 2 3; do member "$n" "${lines[@]:0:3}"; done
-  until_serving $(seq "$port" $((port + 2))) || fail "servers log in to each other on hosts of their own"
+  until_serving $(seq "$port" $((port + 2))) || fail "servers authenticate to each other on hosts of their own"
   member 4 "${lines[@]}"
   for n in {1..600}; do
     if grep -q 'zkquorum/127.0.0.4@KAZOOTEST.ORG is not a member of this ensemble' "$work/joining4/log"; then break; fi
@@ -209,7 +209,7 @@ joining() {
   try "a new server is added, and refused until then" \
     node "$ROOKERY_MAIN" shell -q -server "127.0.0.1:$port" reconfig -add "${lines[3]}"
   until_serving $((port + 3)) || fail "the added server is let in"
-  echo "  the new server logs in with a ticket of its own"
+  echo "  the new server authenticates with a ticket of its own"
 }
 if [ "$TARGET" = rookery ]; then joining; fi
 if grep -rhE 'secret' "$work"/*/log; then fail "a secret is in a log"; fi

@@ -19,7 +19,7 @@ def cut(host, chance):
     kind, ports = chance.choice([("clients", [host.port]), ("peers", [host.peer_port, host.election_port]),
                                  ("all", [host.port, host.peer_port, host.election_port])])
     side = chance.choice(["--sport", "--sport", "--dport"])
-    # TCP sends again what was dropped. After a reset, a reply is lost for good.
+    # TCP sends again what was dropped. After a reset, a reply is lost permanently.
     how = chance.choice([["DROP"], ["REJECT", "--reject-with", "tcp-reset"]])
     for port in ports:
         iptables("-A", "INPUT", "-p", "tcp", side, str(port), "!", "--tcp-flags", "RST", "RST", "-j", *how)

@@ -21,7 +21,7 @@ UNKNOWN = (ConnectionLoss, SessionMovedError)
 
 
 def connect(addresses, timeout=SESSION, login="ann:secret"):
-    # By default kazoo doubles its pause between attempts, and the figures would be kazoo's.
+    # By default kazoo doubles its pause between attempts, and the results would be kazoo's.
     retry = partial(KazooRetry, max_tries=-1, delay=0.05, backoff=1, max_jitter=0.2)
     client = KazooClient(addresses, timeout, connection_retry=retry(), command_retry=retry(), auth_data=[("digest", login)])
     client.start(120)
@@ -124,7 +124,7 @@ class Load:
         self.held["kazoo"] += 1
 
     def watch(self, client):
-        """One watch at a time, which must last through whatever comes. kazoo sets its watches anew after each connection."""
+        """One watch at a time, which must last through whatever comes. kazoo sets its watches again after each connection."""
         client.DataWatch("/load/bell", lambda _, stat: self.watching.update(kazoo=stat.version))
 
     def change(self, client):

@@ -168,7 +168,7 @@ def observer_under_load(release):
                 result.get()
             close(direct)
             observer.process.send_signal(signal.SIGCONT)
-            until(lambda: "SNAP" in observer.joins()[joins:], "the observer begins anew")
+            until(lambda: "SNAP" in observer.joins()[joins:], "the observer starts over")
             load.works()
             expect(not observer.lines("OBSERVER_DIGEST_MISMATCH"), "a digest differs")
             observer.process.kill(), observer.process.wait()

@@ -1,4 +1,4 @@
-// Apache's C client over TLS or with a login: makes a znode that only its creator may read, reads it, and prints who that is.
+// Apache's C client over TLS or with SASL: makes a znode that only its creator may read, reads it, and prints who that is.
 // Arguments: a server; a path; `tls` and CA,CERTIFICATE,KEY, or `sasl`, a mechanism, a user, a file with a password and the server's name.
 #include <sasl/sasl.h>
 #include <stdio.h>
@@ -31,7 +31,7 @@ int main(int count, char **words) {
     zk = zookeeper_init_sasl(server, watcher, 10000, NULL, NULL, 0, NULL, &login);
   }
   if (zk == NULL) return 1;
-  // A refused login closes the handle for good, a refused certificate only the connection.
+  // A failed authentication closes the handle permanently, a refused certificate only the connection.
   for (int tries = 0; zoo_state(zk) != ZOO_CONNECTED_STATE; tries++) {
     if (is_unrecoverable(zk) || tries > 300) {
       printf("refused: %s\n", zoo_state(zk) == ZOO_AUTH_FAILED_STATE ? "AUTH_FAILED" : "no session");

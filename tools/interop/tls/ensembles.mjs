@@ -1,7 +1,7 @@
 /**
- * Ensembles with TLS and logins among their servers: files that set what the containers of Strimzi, Stackable, Bitnami and KubeBlocks set, each with what it
- * promises; and ensembles that are switched from plain to TLS, or to logins, and back, server by server, while a client writes.
- * Arguments: Rookery's main.js; a part of a case's name.
+ * Ensembles with TLS and SASL among their servers: files that set what the containers of Strimzi, Stackable, Bitnami and KubeBlocks set,
+ * each with what it guarantees; and ensembles that are switched from plain to TLS, or to SASL, and back, server by server, while a client
+ * writes. Arguments: Rookery's main.js; a part of a case's name.
  */
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -85,7 +85,7 @@ quorumListenOnAllIPs=false
 ${stores("ssl", id)}${stores("ssl.quorum", id)}${lines(({ plain }) => `;${plain}`)}`,
 };
 
-/** A login file as Bitnami's container writes it; `peers` is what the servers tell each other. */
+/** A JAAS file as Bitnami's container writes it; `peers` is for the servers among themselves. */
 const DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule required";
 const logins = (peers) => {
   const path = join(directory, `${peers}.conf`);

@@ -1,6 +1,6 @@
 /**
- * Checks what must hold, always and everywhere (§17). The checker watches from outside and knows what no member knows: every log,
- * every disk and every commit. It throws a {@link Violation} at the moment when a rule is broken, and not when the damage shows.
+ * Checks what must hold, always and everywhere (§17). The checker watches from outside and knows what no member knows: every log, every
+ * disk and every commit. It throws a {@link Violation} at the moment when a rule is broken, and not when the consequences show.
  */
 import {
   type AckEpoch,

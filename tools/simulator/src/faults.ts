@@ -199,7 +199,7 @@ export class Faults {
       // Put back followers only. What a leader has acknowledged is known only to the others, and only from its last messages.
       if (world.quiet || member.life !== life || member.role?.role !== "following") return;
       world.crash(member, "is killed");
-      // A copy from before the founding has no founders. The member must not find out anew that it has a vote.
+      // A copy from before the bootstrap lists no initial members. The member must not conclude again that it has a vote.
       const isUnaware = copy.promises.founders.length === 0 && member.disk.promises.belongs;
       member.restored = true;
       if (member.disk.promises.acceptedEpoch > copy.promises.acceptedEpoch)

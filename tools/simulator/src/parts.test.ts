@@ -92,7 +92,7 @@ describe("plans", () => {
     expect(() => parse("# a\n")).toThrow("no line begins with plan");
   });
 
-  it("never damage the disks of so many voters that the others are no quorum", () => {
+  it("never corrupt the disks of so many voters that the others are no quorum", () => {
     for (let seed = 1; seed <= 500; seed++) {
       const { voters, faults, weights } = planOf(seed);
       const damaged = new Set(

@@ -25,7 +25,7 @@ export type Fault = { readonly at: number } & (
   /** Everything that one member sends to the other arrives late, and in order. */
   | { readonly kind: "clog"; readonly member: number; readonly peer: number; readonly ms: number }
   | { readonly kind: "slowDisk"; readonly member: number; readonly ms: number; readonly factor: number }
-  /** The member's disk completes no write until the time is over. Its process finds out that it is not fit. */
+  /** The member's disk completes no write until the time is over. Its process detects that it is unhealthy. */
   | { readonly kind: "hang"; readonly member: number; readonly ms: number }
   | { readonly kind: "storageFailure"; readonly member: number; readonly downMs: number }
   /** The data directory is emptied while the process is down. */
@@ -116,7 +116,7 @@ export interface Plan {
   readonly vouched: boolean;
   /** Server 1 was alone before, and has data. The others are new. */
   readonly grown?: boolean;
-  /** That data was restored from a backup or imported: a state without a log, and nobody who founded the ensemble. */
+  /** That data was restored from a backup or imported: a state without a log, and no initial members. */
   readonly restored?: boolean;
   /** How many servers run that are no members at first. The members change in such a run. Undefined: they stay. */
   readonly joiners?: number;
@@ -398,7 +398,7 @@ function faultsOf(plan: Shape, swarm: Swarm | undefined): Fault[] {
 /** The faults of runs in which disks are lost again and again. */
 const DISK_KINDS: readonly string[] = ["empty", "oldDisk", "sleep", "alone"];
 
-/** Damages so few disks that the other voters are still a quorum. An ensemble cannot survive more. */
+/** Corrupts so few disks that the other voters are still a quorum. An ensemble cannot survive more. */
 function damageOf(plan: Shape): Fault[] {
   const chance = stream(plan.seed, "faults damage");
   if (!chance.happens(0.25)) return [];

@@ -1,6 +1,6 @@
 /**
- * The phase after the faults. A quorum is healed, and the others stay as they are or are cut off for good. Then the ensemble must
- * work (L1), agree (L2) and keep still (L4). At last every other intact member comes back, and must not unseat the leader (L5).
+ * The phase after the faults. A quorum is healed, and the others stay as they are or are cut off permanently. Then the ensemble must work
+ * (L1), agree (L2) and keep its leader (L4). At last every other intact member comes back, and must not unseat the leader (L5).
  */
 
 import { stream } from "@rookery/stage";
@@ -152,8 +152,8 @@ export class Quiet {
   }
 
   /**
-   * A single voter stays the leader even while it stands still, since nobody can replace it. Its followers leave it, and must find
-   * it again over a connection that never broke (L2).
+   * A single voter stays the leader even while it is paused, since nobody can replace it. Its followers leave it, and must find it again
+   * over a connection that never broke (L2).
    */
   private standStill(leader: Member | undefined): void {
     const { world } = this;
@@ -255,7 +255,7 @@ export class Quiet {
   }
 
   /**
-   * Chooses the members to heal. Returns false when the ensemble was never founded and has lost a disk, since it then needs its
+   * Chooses the members to heal. Returns false when the ensemble was never bootstrapped and has lost a disk, since it then needs its
    * operator.
    */
   private choose(): boolean {

@@ -1,6 +1,6 @@
 /**
- * Checks that nothing is sent twice over a connection that stands (I19). What was sent arrives, however late. It may be sent again
- * only if its receiver says that something is missing, or joins anew. This is checked only where the network loses nothing and makes
+ * Checks that nothing is sent twice over a connection that is still open (I19). What was sent arrives, however late. It may be sent again
+ * only if its receiver says that something is missing, or joins again. This is checked only where the network loses nothing and makes
  * nothing up.
  */
 import type { Append, Message } from "@rookery/consensus";

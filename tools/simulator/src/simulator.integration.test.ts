@@ -64,7 +64,7 @@ describe("ensembles under faults", () => {
 describe("what once failed", () => {
   for (const name of readdirSync(scripts)) {
     const text = readFileSync(`${scripts}${name}`, "utf8");
-    it(`stays mended: ${name}, ${text.split("\n")[0]?.slice(2)}`, () => {
+    it(`stays fixed: ${name}, ${text.split("\n")[0]?.slice(2)}`, () => {
       const { violation } = run(parse(text));
       expect(violation && `${violation.rule}: ${violation.message}`).toBeUndefined();
     });

@@ -136,7 +136,7 @@ export const SWARMS: Readonly<Record<string, Swarm>> = {
     },
     every: { cut: 0.7, clog: 0.7, pause: 1, transfer: 2 },
   },
-  /** Almost nothing is proposed. So faults that the next proposal would mend can be seen. */
+  /** Almost nothing is proposed. So faults that the next proposal would fix can be seen. */
   idle: {
     shape: (plan) => {
       const shape = small(plan, plan.seed % 2 === 0 ? 1 : 3);
@@ -213,7 +213,7 @@ export const SWARMS: Readonly<Record<string, Swarm>> = {
     shape: (plan) => ({ ...losingDisks(small(plan, 5), false), joiners: plan.seed % 2 }),
     every: { empty: 3, reconfigure: 3, crash: 2, cut: 2, replay: 0.5 },
   },
-  /** One server founded the ensemble, or its data was restored. Others have joined it since. Then disks are lost, its own, too. */
+  /** One server bootstrapped the ensemble, or its data was restored. Others have joined it since. Then disks are lost, its own, too. */
   "one founder": {
     shape: (plan) => ({
       ...losingDisks(small(plan, plan.seed % 3 === 0 ? 5 : 3), true),

@@ -472,9 +472,9 @@ export class World {
   }
 
   /**
-   * Judges whether a disk that was put back counts as damaged. It does if it lacks promises or entries that a leader has counted, or
-   * if another member has seen that it lacks something. The rest was never promised to anybody.
-   * This is judged again each time before it matters, since answers from before the kill may arrive after it.
+   * Judges whether a disk that was restored from an old copy counts as corrupt. It does if it lacks promises or entries that a leader has
+   * counted, or if another member has seen that it lacks something. The rest was never promised to anybody. This is judged again each time
+   * before it matters, since answers from before the kill may arrive after it.
    */
   judge(member: Member): void {
     const { sid, disk, restored } = member;
@@ -547,7 +547,7 @@ export class World {
     this.turn(member);
   }
 
-  /** Gives server 1 its past: it was alone, founded an ensemble of its own, and wrote to it. */
+  /** Gives server 1 its past: it was standalone, bootstrapped an ensemble of its own, and wrote to it. */
   private grow(): void {
     const first = this.member(1);
     const { disk } = first;

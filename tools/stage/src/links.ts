@@ -24,7 +24,7 @@ export class Lane {
   readonly from: number;
   readonly to: number;
   readonly chance: Stream;
-  /** Cuts may overlap. Nothing passes until each of them is mended. */
+  /** Cuts may overlap. Nothing passes until each of them is healed. */
   cuts = 0;
   /** A cut has swallowed something. The connection breaks once the cut ends. */
   broken = false;

@@ -147,7 +147,7 @@ export class PeerLinks extends Links<Control> {
     if (a !== b) this.endBulk(this.link(a, b));
   }
 
-  /** Ends all faults, and makes every connection anew. What was held up arrives now, and not as late as during the faults. */
+  /** Ends all faults, and reopens every connection. What was held up arrives now, and not as late as during the faults. */
   renew(): void {
     const now = this.time.now();
     const lanes = this.links.flatMap(({ lanes }) => lanes).sort((a, b) => a.from - b.from);

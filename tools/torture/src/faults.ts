@@ -389,7 +389,7 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
     context.expectCrash(server, true);
     ensemble.supervise(server, false);
     await fill(file);
-    // The space that the server has set aside may last for a while. A start needs more.
+    // The space that the server has reserved may last for a while. A start needs more.
     await sleep(lastsMs / 3);
     await ensemble.kill(server);
     ensemble.start(server);

@@ -142,7 +142,7 @@ function NameOf({ id, host, port, isSelf }: ServerState & { readonly isSelf: boo
 function Servers(answer: StateAnswer) {
   const { servers, self, now } = answer;
   const isNarrow = useNarrow(servers.length > 3 ? 1100 : 680);
-  // A server alone follows nobody.
+  // A standalone server follows nobody.
   const rows = servers.length === 1 ? ROWS.filter(({ name }) => name !== "Role" && name !== "Replication lag") : ROWS;
   // What was last heard of one that is silent is old, and looks it.
   const classOf = ({ role }: ServerState) => (role === undefined ? "old" : undefined);

@@ -23,7 +23,7 @@ export function useUser(): string | undefined {
 }
 
 let openLogin: () => void = () => {};
-/** What somebody wanted to do who had to log in first. */
+/** The action that waits for the user to log in. */
 let wanted: string | undefined;
 
 /** For what needs a login. */
@@ -32,8 +32,8 @@ export function askForLogin(): void {
 }
 
 /**
- * What a button does that needs a login: without one it asks for it, and goes on when it is there. The page is built again for another user, so
- * `name` says which button it was; it must be the only one on the page.
+ * Runs a button's action that needs authentication. If nobody is logged in, it asks for credentials and then goes on. The page is rebuilt
+ * for another user, so `name` identifies the button; it must be unique on the page.
  */
 export function useLoggedIn(name: string, act: () => void): () => void {
   const current = useUser();

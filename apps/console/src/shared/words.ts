@@ -1,4 +1,4 @@
-/** Figures and times as people say them. The exact value is for the hover. */
+/** Formats numbers and times for people. The tooltip has the exact value. */
 
 /** As "12 s", "3 min" or "2 days": how long something is so. */
 export function span(ms: number): string {

@@ -10,7 +10,7 @@ import { ZnodePanel } from "./znode.tsx";
 
 export function TreeScreen({ address }: { readonly address: Address }) {
   const user = useUser();
-  // Another login may see other parts.
+  // Another user may see other parts.
   return <TreeOf key={user ?? ""} address={address} />;
 }
 

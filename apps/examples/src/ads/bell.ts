@@ -1,4 +1,4 @@
-/** Wakes a loop that looks at everything anew each time: what rings while it works is heard afterwards. */
+/** Wakes a loop that checks everything on each iteration. A ring during an iteration causes another one. */
 import { setTimeout as pause } from "node:timers/promises";
 
 export class Bell {

@@ -86,7 +86,7 @@ export class Claims implements AsyncDisposable {
     }
   }
 
-  /** Serves nothing from now on, for good. The claims go with the session: close the client next. */
+  /** Stops serving permanently. The claims go with the session: close the client next. */
   leaveAll(): void {
     this.isOver = true;
     for (const slot of this.held.keys()) this.told("leaves", slot);

@@ -24,10 +24,10 @@ export interface NodeOptions {
 }
 
 /**
- * Runs until the signal is aborted, and closes the client then: with its session go the registration, the claims and the place
- * in the election, all at once.
+ * Runs until the signal is aborted, and closes the client then: with its session go the registration, the claims and the place in the
+ * election, all at once.
  *
- * @throws what cannot be mended by waiting.
+ * @throws Errors that a retry cannot fix.
  */
 export async function runNode(options: NodeOptions): Promise<void> {
   const { client, id, root = "/ads", slots = 12, port: wanted = 0, settleMs = 100, out, signal } = options;

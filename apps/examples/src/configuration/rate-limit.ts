@@ -17,7 +17,7 @@ export class RateLimit {
     this.tokens = Math.min(this.tokens, perSecond);
   }
 
-  /** Whether there is room for another request. */
+  /** Whether the limit allows another request. */
   take(nowMs: number): boolean {
     this.fill(nowMs);
     if (this.tokens < 1) return false;

@@ -25,7 +25,7 @@ import type { Database } from "./database.ts";
 export interface AgentOptions {
   readonly client: Client;
   readonly root: string;
-  /** The node's name, for good: its database is known by it. */
+  /** The node's permanent name, which identifies its database. */
   readonly id: string;
   readonly database: Database;
   readonly out: (line: string) => void;

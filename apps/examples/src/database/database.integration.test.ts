@@ -210,7 +210,7 @@ describe("a primary that has been deposed", () => {
       await stateIs({ primary: "a", standby: "b" });
       const pid = Number(/database runs, pid (\d+)/.exec(a.agent.output)?.[1]);
       await store.put(a.port, "kept");
-      // Only the agent stands still: its database runs on, as if it were primary.
+      // Only the agent is paused: its database runs on, as if it were primary.
       await sendSignal(a, "SIGSTOP");
       await b.agent.said(/b: primary of epoch 2/);
       const late = askStore(a.port, { op: "set", key: "split", value: "1" }, 1000);

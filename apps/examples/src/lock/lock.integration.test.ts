@@ -22,7 +22,7 @@ describe("the example lock", () => {
     expect(new Set(invoices.slice(0, 20).map(({ by }) => by)).size).toBeGreaterThan(1);
   }, 120_000);
 
-  it("refuses what a holder writes that stood still while another one took over", async () => {
+  it("refuses what a holder writes that was paused while another one took over", async () => {
     await using server = await startTestServer();
     const book = await openBook(programs);
     const words = ["--book", book, "--invoices", "1", "--work-ms", "5", "--session-timeout-ms", "2000"];

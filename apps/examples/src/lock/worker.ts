@@ -13,7 +13,7 @@ export interface WorkerOptions extends Surroundings {
   readonly invoices: number;
   /** How long it holds the lock for one, ms. */
   readonly workMs: number;
-  /** How long the whole process stands still in the middle of the first one, ms. */
+  /** How long the whole process pauses in the middle of the first one, ms. */
   readonly stallMs: number;
 }
 

@@ -1,5 +1,5 @@
 /**
- * An account in a file. What a transfer will take is set aside when it is prepared, and so can neither be spent twice nor be
+ * An account in a file. What a transfer will take is reserved when it is prepared, and so can neither be spent twice nor be
  * missing later. Each step is in the file before it is answered, and doing one again does no harm:
  *
  * ```text
@@ -37,7 +37,7 @@ export class Account implements Disposable {
     return this.total;
   }
 
-  /** What can be spent: what is to leave has been set aside, and what is to come is not here yet. */
+  /** The available balance: outgoing amounts are reserved, and incoming ones do not count yet. */
   get available(): number {
     let available = this.total;
     for (const amount of this.prepared.values()) available += Math.min(0, amount);

@@ -38,7 +38,7 @@ export async function keepAccount(options: KeeperOptions): Promise<void> {
         { signal },
       )
       .catch((error) => {
-        // The lock was lost while the participant began: the next turn begins anew.
+        // The lock was lost while the participant began: the next iteration starts over.
         if (signal.aborted || error?.name !== "AbortError") throw error;
       });
 }

@@ -31,7 +31,7 @@ describe("the example transaction", () => {
     expect(balances(programs)).toEqual({ anna: 100, ben: 100, pending: [] });
   }, 120_000);
 
-  it("does not spend twice what is set aside for a transfer that is not decided", async () => {
+  it("does not spend twice what is reserved for a transfer that is not decided", async () => {
     await using server = await startTestServer();
     const [anna] = await keepBoth(programs, server.connectString, "ben");
     const words = ["--hold", "begun", "--decision-timeout-ms", "600000"];
@@ -70,7 +70,7 @@ describe("the example transaction", () => {
     expect(balances(programs)).toEqual({ anna: 70, ben: 130, pending: [] });
   }, 120_000);
 
-  it("is called off when its time is over before an account could vote, and the other gets back what it set aside", async () => {
+  it("is called off when its time is over before an account could vote, and the other gets back what it reserved", async () => {
     await using server = await startTestServer();
     const anna = await keep(programs, server.connectString, "anna");
     const words = ["--hold", "begun", "--decision-timeout-ms", "4000"];

@@ -34,7 +34,7 @@ const AWS_SOURCES: AwsSources = {
   provide: fromProviders,
 };
 
-/** @throws {@link Refusal} if the target is not one, or the settings do not fit together. */
+/** @throws {@link Refusal} if the target is not one, or the settings contradict each other. */
 export async function bucketAt(
   target: string,
   sources: AwsSources = AWS_SOURCES,

@@ -51,8 +51,8 @@ const WAITING_MAX = 16;
 const LEADER_MS = 10_000;
 
 /**
- * Gives away what a running server has, to one reader at a time. A copy of the state holds a snapshot open, and the server needs snapshots
- * itself, too. Increments read only the log, so they have a line of their own: they do not wait for a large full backup.
+ * Streams a running server's data to one reader at a time. A copy of the state holds a snapshot open, and the server needs snapshots
+ * itself, too. Incremental backups read only the log, so they have a queue of their own: they do not wait for a large full backup.
  */
 export class Backed {
   readonly engine: StorageEngine;

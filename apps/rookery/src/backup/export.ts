@@ -33,7 +33,7 @@ export async function exportData({ directory, logDirectory, target, signal }: Ex
   const { bytes, zxid, epoch, warnings, close }: Exported = isZooKeepers
     ? await fromZooKeeper(directory, logDirectory)
     : ((await askForSnapshot(directory, signal)) ?? (await fromStopped(directory)));
-  // A server that runs alone goes on at the snapshot's zxid, which stands in its name. An ensemble opens the next epoch.
+  // A standalone server goes on at the snapshot's zxid, which is in its name. An ensemble opens the next epoch.
   const first = firstEpoch(Math.max(epoch, Number(zxid >> 32n)), Date.now());
   try {
     // ZooKeeper would take half a snapshot for a whole one, so the file must appear complete.

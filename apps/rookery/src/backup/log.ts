@@ -74,7 +74,7 @@ export async function cut(directory: string, zxid: bigint): Promise<string> {
       if (last <= zxid) index = entry.index;
     }
   } catch (error) {
-    // Damage behind the part that stays is what the cut removes.
+    // The truncation removes any corruption after the part that stays.
     if (last < zxid || index === undefined) throw error;
   }
   if (index === undefined)

@@ -65,7 +65,7 @@ describe("a restore", () => {
     );
   });
 
-  it("that ended at any step is refused by a start, and done anew by the next restore", async () => {
+  it("that ended at any step is refused by a start, and done again by the next restore", async () => {
     await restoreHere();
     const whole = (await readdir(directory)).sort();
     expect(whole).toEqual(["log", "meta", "state.1"]);

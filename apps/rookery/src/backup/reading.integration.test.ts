@@ -70,7 +70,7 @@ const COMMANDS: { readonly [name: string]: (directory: string) => Promise<unknow
   },
 };
 
-/** A server alone in its ensemble, to which clients have added another one. The rest of its life is in the log alone. */
+/** The only initial member of an ensemble to which clients have added another server. That change is only in the log. */
 async function reconfigured(directory: string): Promise<void> {
   const { ports, release } = await reservePorts(3);
   onTestFinished(release);

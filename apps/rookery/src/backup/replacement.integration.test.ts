@@ -8,7 +8,7 @@ const at = useRookery();
 const headers = { authorization: "digest operator:any" };
 
 describe("the admin command restore", { timeout: 60_000 }, () => {
-  it("takes a server that runs alone back to a snapshot, and keeps what was there before", async () => {
+  it("takes a standalone server back to a snapshot, and keeps what was there before", async () => {
     const [port, adminPort] = [await freePorts(), await freePorts()];
     const flags = [`--client-port=${port}`, `--admin-server-port=${adminPort}`, "--data-dir=data"];
     const { child, ended, problems } = await at.start(...flags, "--admin-rate-limiter-interval-in-ms=0");

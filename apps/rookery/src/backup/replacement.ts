@@ -1,6 +1,6 @@
 /**
- * The admin command `restore`: a snapshot takes the place of the data of a server that runs alone. The server stops for it and starts again
- * in the same process. The data from before stays beside it as a snapshot.
+ * The admin command `restore`: a snapshot replaces the data of a standalone server. The server stops for it and starts again in the same
+ * process. The data from before stays beside it as a snapshot.
  */
 import { BackupError, readSnapshot, replaceTree, replay, type ZkTree } from "@rookery/backup";
 import type { StorageEngine } from "@rookery/storage";
@@ -23,7 +23,7 @@ export class Replacement {
 
   /** Puts the data in force, in one step, in the engine of a server that has stopped. Returns the snapshot of what was there before. */
   async install(directory: string, engine: StorageEngine): Promise<Snapshot> {
-    // A server alone has committed all that its log holds.
+    // A standalone server has committed all that its log holds.
     await replay(engine, engine.log.last.index);
     const before = await writeState(directory, engine);
     await replaceTree(engine, this.tree);

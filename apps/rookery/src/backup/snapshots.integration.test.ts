@@ -13,7 +13,7 @@ beforeEach(async () => {
   await mkdir(join(directory, "snapshots"));
 });
 
-/** A snapshot of this size. It takes no room on the disk, whose free room is what the test is about. */
+/** A sparse snapshot of this size. It takes no disk space, since the test is about the free space. */
 async function copy(name: string, bytes: number): Promise<void> {
   await writeFile(join(directory, "snapshots", name), "");
   await truncate(join(directory, "snapshots", name), bytes);
@@ -35,7 +35,7 @@ describe("the server's own snapshots", { timeout: 60_000 }, () => {
     expect(left.sort()).toEqual(["snapshot.2", "snapshot.3", path.slice(path.lastIndexOf("/") + 1)].sort());
   });
 
-  it("make room for the next one, which is refused when there is none", async () => {
+  it("free space for the next one, which is refused when there is none", async () => {
     const engine = await withData();
     await copy("snapshot.1", HUGE);
     await expect(writeState(directory, engine)).rejects.toThrow("Not enough disk space");
@@ -45,7 +45,7 @@ describe("the server's own snapshots", { timeout: 60_000 }, () => {
     expect(await readdir(join(directory, "snapshots"))).not.toContain("snapshot.1");
   });
 
-  it("leave when the data needs their room, the oldest first", async () => {
+  it("leave when the data needs their space, the oldest first", async () => {
     const engine: { space: Space } = { space: "ok" };
     const removed: unknown[] = [];
     const warn = (fields: object) => removed.push(fields);

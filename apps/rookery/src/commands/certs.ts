@@ -1,7 +1,6 @@
 /**
- * `rookery certs`: makes an authority, and certificates of servers and clients, to try TLS with. It also writes the lines for zoo.cfg and
- * for Java's clients. A second run renews the certificates and keeps the authority. For production, an organisation has an authority of its
- * own.
+ * `rookery certs`: generates a test CA, and certificates for servers and clients. It also writes the lines for zoo.cfg and for Java's
+ * clients. A second run renews the certificates and keeps the CA. For production, use your organisation's CA.
  */
 
 import { createPrivateKey, randomBytes, X509Certificate } from "node:crypto";
@@ -13,7 +12,7 @@ import picocolors from "picocolors";
 
 export interface CertsRequest {
   readonly dir: string;
-  /** Names and addresses of a server that runs alone. */
+  /** Names and addresses of a standalone server. */
   readonly hosts: readonly string[];
   /** The servers of an ensemble, each as `N=host`. More names of the same server follow behind commas. */
   readonly servers: readonly string[];
@@ -102,7 +101,7 @@ async function make(
   return made;
 }
 
-/** The authority that exists already, so that the certificates that it has signed stay good. If there is none, makes one. */
+/** The existing CA, so that the certificates that it has signed stay valid. Creates one if there is none. */
 async function authorityIn(directory: string, maker: Maker): Promise<Credential> {
   const [certificate, key] = await Promise.all(["ca.pem", "ca.key"].map((name) => readIfThere(join(directory, name))));
   if (certificate !== undefined && key !== undefined) {
@@ -138,9 +137,7 @@ async function readIfThere(path: string): Promise<string | undefined> {
   }
 }
 
-/**
- * Writes a file whole or not at all, since a server may be reading it. Only the owner may read it, except for the authority's certificate.
- */
+/** Writes a file atomically, since a server may be reading it. Only the owner may read it, except for the CA certificate. */
 async function put(directory: string, name: string, content: string | Buffer): Promise<void> {
   await replaceFile(join(directory, name), content, name === "ca.pem" ? 0o644 : 0o600);
 }

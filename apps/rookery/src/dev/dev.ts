@@ -14,7 +14,7 @@ import { LocalServer, type Role } from "./local-server.ts";
 import { BECAME, COMMANDS_HELP, type Deed, describeEnd, parseCommand, readable, serves, table } from "./prompt.ts";
 
 export interface DevRequest {
-  /** How many servers there are, 1 to {@link SERVERS_MAX}. A single one runs alone. */
+  /** How many servers there are, 1 to {@link SERVERS_MAX}. A single one is standalone. */
   readonly servers: number;
   /** The client port of the first server; the others have the next ones. 1 to {@link CLIENT_PORT_MAX}. */
   readonly clientPort: number;

@@ -37,7 +37,7 @@ export interface End {
 export interface LocalServerOptions {
   readonly sid: number;
   readonly clientPort: number;
-  /** Undefined if the server runs alone. */
+  /** Undefined for a standalone server. */
   readonly peerPort: number | undefined;
   /** The command that starts the server: a program and its arguments. */
   readonly command: readonly [string, ...string[]];

@@ -39,7 +39,7 @@ export const BECAME: Readonly<Record<Role, string>> = {
   "not answering": "does not answer",
 };
 
-/** Whether this role means that clients are served: the server leads, or it runs alone. */
+/** Whether this role means that clients are served: the server leads, or is standalone. */
 export function serves(role: Role): boolean {
   return role === "leader" || role === "standalone";
 }

@@ -1,4 +1,4 @@
-/** The ports for operators beside a server. They are opened as the settings say; a port that cannot be had causes a warning. */
+/** The ports for operators beside a server. They are opened as the settings say; a port that cannot be bound causes a warning. */
 import { resolve } from "node:path";
 import type {
   AdminOptions,
@@ -151,7 +151,7 @@ interface Secured {
 
 /**
  * TLS of the admin port; undefined if it has none. As in ZooKeeper, the admin port has the stores that are meant for the other servers. A
- * server alone may have only those for clients.
+ * standalone server may have only those for clients.
  */
 function tlsOfAdmin(values: Values): Secured | undefined {
   const isForced = values["admin.forceHttps"] === true;

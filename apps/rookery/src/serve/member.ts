@@ -138,7 +138,7 @@ async function runOnce(
     onWanted = resolve;
   });
   try {
-    // A server that runs alone is member 1. So its directory can later become that of an ensemble's first server, and of no other.
+    // A standalone server is member 1. So its directory can later become that of an ensemble's first server, and of no other.
     const sid = ensemble?.sid ?? 1;
     const stateElsewhere = (ensemble?.members.length ?? 1) > 1;
     const engine =

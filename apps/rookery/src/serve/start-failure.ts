@@ -9,7 +9,7 @@ export interface Attempt {
   readonly directory: string;
   readonly host: string;
   readonly port: number;
-  /** The server's own line of the ensemble. Undefined if the server runs alone. */
+  /** The server's own line of the ensemble. Undefined for a standalone server. */
   readonly own: EnsembleMember | undefined;
 }
 

@@ -56,7 +56,7 @@ describe("rookery takeover observe", () => {
     expect(await observed(used)).toEqual({ code: 3, output: expect.stringContaining("not empty") });
   });
 
-  it("refuses a ZooKeeper that runs alone", async () => {
+  it("refuses a standalone ZooKeeper", async () => {
     expect(await observed(() => ({}), [])).toEqual({ code: 2, output: expect.stringContaining("no quorum port") });
   });
 });

@@ -48,7 +48,7 @@ export interface ServerState {
 }
 
 export interface ServerMetrics {
-  /** When the server was asked for these figures. */
+  /** When the server was asked for these metrics. */
   readonly at: number;
   readonly zxid: string;
   /** How far the server is behind what the leader has committed: in transactions, and in milliseconds. */

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { Ensemble } from "./ensemble.ts";
 import type { History } from "./history.ts";
 
-/** Server 1 of three that take clients with TLS alone. Nobody can ask them for figures. */
+/** Server 1 of three that accept only TLS clients. Nobody can ask them for metrics. */
 function portOf(leader: number, missing: readonly number[]): AdminPort {
   const members = [1, 2, 3].map((sid) => ({ sid, host: `h${sid}`, role: "participant" }));
   const total = { count: 0, sum: 0 };

@@ -55,7 +55,7 @@ export async function backUp(directory: BackupDirectory, source: Source, options
     added = await directory.add(await source(undefined), how);
     ({ catalog, backup } = await directory.catalogWith(added.backup));
   }
-  // The moments between the last increment and this full backup would be in no file until the next increment.
+  // The points in time between the last incremental backup and this full backup would be in no file until the next incremental backup.
   const hole = backup.kind === "full" ? catalog.history(clusterId)?.holeBefore(backup) : undefined;
   if (hole !== undefined) {
     const between = await addBehind(directory, source, hole, { ...how, clusterId });
@@ -99,7 +99,7 @@ function mustAdd(
   );
 }
 
-/** Resolves to an error that says why there is no increment. Undefined stands for a directory that has nothing to follow. */
+/** Resolves to an error that says why there is no incremental backup. Undefined stands for a directory that has nothing to follow. */
 async function addIncrement(
   directory: BackupDirectory,
   source: Source,

@@ -69,7 +69,7 @@ describe("a run into a directory", () => {
     expect((await directory.catalog()).ranges()).toMatchObject([{ sinceMs: at(60), untilMs: at(100) }]);
   });
 
-  it("leaves no hole between the last increment and a full backup", async () => {
+  it("leaves no hole between the last incremental backup and a full backup", async () => {
     const { write, run, restored, at, folder: directory } = await stand();
     await write("first", 0);
     await run(1);
@@ -120,7 +120,7 @@ describe("a run into a directory", () => {
     expect([...objects.keys()].filter((name) => name.includes("-full."))).toHaveLength(4);
   });
 
-  it("does not build on an empty file, so that the next increment mends what is missing", async () => {
+  it("does not build on an empty file, so that the next incremental backup fills in what is missing", async () => {
     const { ensemble, write, run, restored, objects, at } = await stand();
     await write("first", 0);
     await run(1);
@@ -164,7 +164,7 @@ describe("a run into a directory", () => {
     expect(await restored()).toEqual({ "/orders": "last" });
   });
 
-  it("of an ensemble that was made anew begins a history of its own, and --keep removes the old one first", async () => {
+  it("of an ensemble that was created again begins a history of its own, and --keep removes the old one first", async () => {
     const before = await stand();
     for (let night = 0; night < 2; night++) {
       await before.write(`old ${night}`, night);
@@ -209,7 +209,7 @@ describe("a run into a directory", () => {
 });
 
 describe("a restore from a directory", () => {
-  it.each([true, false])("gives no older data when the newest file is empty (increment: %s)", async (incremental) => {
+  it.each([true, false])("gives no older data when the newest file is empty (incremental: %s)", async (incremental) => {
     const { write, run, objects } = await stand();
     await write("first", 0);
     await run(1);
@@ -264,7 +264,7 @@ describe("a restore from a directory", () => {
     expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
   });
 
-  it.each([true, false])("gives no older data when the newest file is damaged (increment: %s)", async (incremental) => {
+  it.each([true, false])("gives no older data when the newest file is corrupt (incremental: %s)", async (incremental) => {
     const { write, run, restored, objects, at } = await stand();
     await write("first", 0);
     await run(1);

@@ -38,7 +38,7 @@ describe("a backup directory", () => {
     expect(minutesOf(catalog)).toEqual([[0, 40]]);
     expect(namesOf(catalog.plan())).toEqual(["full 10", "10-20", "15-30"]);
     expect(namesOf(catalog.plan(minute(25)))).toEqual(["full 10", "10-20", "15-30"]);
-    // Only the empty increment shows that nothing came up to that moment.
+    // Only the empty incremental backup shows that nothing was written up to that time.
     expect(namesOf(catalog.plan(minute(35)))).toEqual(["full 10", "10-20", "15-30", "30-30"]);
   });
 
@@ -77,7 +77,7 @@ describe("a backup directory", () => {
     ]);
   });
 
-  it("gives the data of the ensemble that was made anew, though it counts from the beginning", () => {
+  it("gives the data of the ensemble that was created again, though it counts from the beginning", () => {
     const anew = { clusterId: "b".repeat(16) };
     const catalog = new Catalog([full(900, 0), full(3, 60, anew), increment(3, 5, 70, anew)]);
     expect(namesOf(catalog.plan())).toEqual(["full 3", "3-5"]);

@@ -1,9 +1,10 @@
 /**
- * The rules of a backup directory: which moments can be restored and from which files, where the next increment begins, and what may be
- * removed. The rules know histories, positions and times. Names and the order of files mean nothing to them.
+ * The rules of a backup directory: which points in time can be restored and from which files, where the next incremental backup begins, and
+ * what may be removed. The rules know histories, positions and times. Names and the order of files mean nothing to them.
  *
- * Several writers fill a directory without knowing of each other. So backups may overlap: two backups of one ensemble hold the same entries in
- * the same positions. A restore sees by the chain of the entries that this holds. The one exception is the tail of a full backup (`tails.ts`).
+ * Several writers fill a directory without knowing of each other. So backups may overlap: two backups of one ensemble hold the same entries
+ * in the same positions. A restore sees by the chain of the entries that this holds. The one exception is the tail of a full backup
+ * (`tails.ts`).
  */
 import type { LogPosition } from "@rookery/storage";
 import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
@@ -29,7 +30,7 @@ export interface Range {
 /** A full backup, and how far the incremental backups lead from there. */
 interface Reach {
   readonly path: readonly Backup[];
-  /** The last increment, if it is empty. It shows that nothing came up to its moment. */
+  /** The last incremental backup, if it is empty. It shows that nothing was written up to its time. */
   readonly quiet: Backup | undefined;
   readonly to: LogPosition;
   /** The last position that is known to be committed. It is before `to` if that is the end of the full backup's tail. */
@@ -240,8 +241,9 @@ export class History {
   }
 
   /**
-   * Positions behind which the next increment may begin, the best first. A server whose log does not have one is asked for the next.
-   * Where a full backup came after the last increment, the moments between the two are in no file yet. The next increment brings them.
+   * Positions after which the next incremental backup may begin, the best first. A server whose log does not have one is asked for the
+   * next. Where a full backup came after the last incremental one, the points in time between the two are in no file yet. The next
+   * incremental backup covers them.
    */
   bases(): readonly LogPosition[] {
     const newest = this.newest();
@@ -254,7 +256,10 @@ export class History {
     );
   }
 
-  /** Where the incremental backups before a full backup end, if they do not lead up to it. Undefined if there is no hole, or no increment. */
+  /**
+   * Where the incremental backups before a full backup end, if they do not lead up to it. Undefined if there is no gap, or no incremental
+   * backup.
+   */
   holeBefore(full: Backup): LogPosition | undefined {
     // A deposed leader's backup that nothing follows says nothing about the incremental backups.
     const isDeadEnd = (one: Backup) => this.isSuperseded(one) && this.#reachOf(one).path.length === 1;

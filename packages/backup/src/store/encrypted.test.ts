@@ -65,7 +65,7 @@ describe("an encrypted place for backups", { timeout: 60_000 }, () => {
     await expect(bytesOf(reader.read("none.age"))).rejects.toMatchObject({ code: "MISSING" });
   });
 
-  it("reads armored files, with either line ending, and finds damage in them", async () => {
+  it("reads armored files, with either line ending, and finds corruption in them", async () => {
     const { identity, recipient } = await newKey();
     const plain = localDirectory(directory);
     await encryptedStore(plain, { recipients: [recipient] }).write("a", pieces(TEXT));

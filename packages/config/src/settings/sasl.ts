@@ -1,4 +1,4 @@
-/** Logins by SASL, of clients and among servers, and the schemes that ACLs can name. */
+/** SASL authentication, of clients and among servers, and the schemes that ACLs can name. */
 import { validateKerberosRules } from "@rookery/server";
 import * as z from "zod";
 import { kind, trueOrFalse } from "./kinds.ts";

@@ -74,7 +74,7 @@ export class Extensions {
   }
 }
 
-/** The constructor and the getters throw for what is damaged. */
+/** The constructor and the getters throw for corrupt input. */
 export class Certificate {
   readonly x509: X509Certificate;
   /** The fingerprint. */

@@ -56,7 +56,7 @@ describe("Kerberos' encryption", () => {
   });
 });
 
-describe("a login by Kerberos", () => {
+describe("Kerberos authentication", () => {
   it.each([17, 18, 19, 20])(
     "with a ticket of type %i ends with the ticket's owner, whatever identity is wished for",
     (type) => {
@@ -106,7 +106,7 @@ describe("a login by Kerberos", () => {
     expect(() => server.step(client.wish(2))).toThrow("security layer");
   });
 
-  it("takes no more logins than it can remember", () => {
+  it("takes no more authentications than it can remember", () => {
     const replays = new ReplayCache(2);
     for (const token of ["a", "b"]) replays.check(Buffer.from(token), 0);
     expect(() => replays.check(Buffer.from("c"), 1000)).toThrow("more than 2 Kerberos authentications");
@@ -174,7 +174,7 @@ describe("a keytab", () => {
     expect(() => new Keytab(path, SERVICE)).toThrow("no AES key");
   });
 
-  it("that is damaged says so", () => {
+  it("that is corrupt says so", () => {
     const whole = keytabOf([{ principal: SERVICE, version: 1, key: newKey(18) }]);
     expect(() => parseKeytab(Buffer.from("[libdefaults]"))).toThrow("is not a keytab");
     expect(() => parseKeytab(whole.subarray(0, 40))).toThrow("is truncated");

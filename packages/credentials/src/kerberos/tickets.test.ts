@@ -55,7 +55,7 @@ function newService(type = 18) {
 }
 
 describe("a caller with a ticket", () => {
-  it.each(TYPES)("of type %i logs in, and only RC4 is called weak", (type) => {
+  it.each(TYPES)("of type %i authenticates, and only RC4 is called weak", (type) => {
     const { server, ticket, onWeak } = newService(type);
     const caller = new GssapiCaller(ticket, NOW);
     const offer = server.step(caller.answer(server.step(caller.answer(NOTHING)).token as Buffer)).token as Buffer;
@@ -65,7 +65,7 @@ describe("a caller with a ticket", () => {
     expect(onWeak.mock.calls).toEqual(type === 23 ? [[client]] : []);
   });
 
-  it("takes neither its own token nor the proof of an earlier login", () => {
+  it("takes neither its own token nor the proof of an earlier authentication", () => {
     const { server, ticket } = newService();
     const first = new GssapiCaller(ticket, NOW);
     const token = first.answer(NOTHING);
@@ -154,7 +154,7 @@ describe("tickets", () => {
     expect(fetch).toHaveBeenCalledTimes(2);
   });
 
-  it("are fetched anew after a login has failed", async () => {
+  it("are fetched again after authentication has failed", async () => {
     let nowMs = NOW;
     const newer = { ...ticket };
     const tickets = new Tickets(vi.fn().mockResolvedValueOnce(ticket).mockResolvedValue(newer), () => nowMs);
@@ -169,7 +169,7 @@ describe("tickets", () => {
     [{ ticketCache: "KCM:0" }, "is not a file"],
     [{ ticketCache: join(directory, "none") }, "run kinit"],
     [{ ticketCache: file("half", Buffer.from("0504000000000001ffffffff00000000", "hex")) }, "truncated"],
-  ])("that cannot be had come with a reason (%#)", async (source, reason) => {
+  ])("that cannot be fetched come with a reason (%#)", async (source, reason) => {
     const krb5Conf = file("quiet.conf", "[libdefaults]\ndns_lookup_kdc = false");
     await expect(fromKdc({ ...source, krb5Conf }, () => NOW)("a/b")).rejects.toThrow(reason);
   });

@@ -29,7 +29,7 @@ function problemOf(text: string): string {
   }
 }
 
-describe("a login file", () => {
+describe("a JAAS file", () => {
   it.each(cases.filter(({ name }) => name !== "unquoted"))("means what Java makes of it: $name", ({ text, java }) => {
     expect(shown(text)).toBe(java.replaceAll("<tab>", "\t"));
   });

@@ -33,7 +33,7 @@ const CONTENT: Readonly<Record<string, readonly [keys: string, trusted: number]>
 };
 
 describe("a key store", () => {
-  it("names every trial file that is opened, or why it is not", () => {
+  it("names every test file that is opened, or why it is not", () => {
     const others = ["enc-pbe-md5-des.pem", "openssl-empty.p12", "two.jks"];
     expect([...Object.keys(CONTENT), ...others].sort()).toEqual(readdirSync(directory).sort());
   });

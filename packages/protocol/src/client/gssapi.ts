@@ -15,7 +15,7 @@ export interface KerberosContext {
   wrap(challenge: string, options: { readonly user: string }): Promise<string | null>;
 }
 
-/** One login, from the first token to the last. Rejects with the message of the Kerberos library. */
+/** One authentication exchange, from the first token to the last. Rejects with the message of the Kerberos library. */
 export class GssapiClient {
   private readonly context: KerberosContext;
   private readonly user: string;

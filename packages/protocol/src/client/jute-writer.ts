@@ -126,14 +126,14 @@ export class JuteWriter {
     this.#slab.set(bytes, at);
   }
 
-  /** Leaves room for a frame's length. Returns the mark that `endFrame` needs. */
+  /** Reserves space for a frame's length. Returns the mark that `endFrame` needs. */
   beginFrame(): number {
     const mark = this.#at - this.#start;
     this.reserve(4);
     return mark;
   }
 
-  /** Writes the length of everything since `beginFrame` into the room that it left. */
+  /** Writes the length of everything since `beginFrame` into the space that it reserved. */
   endFrame(mark: number): void {
     const at = this.#start + mark;
     const length = this.#at - at - 4;
@@ -145,7 +145,7 @@ export class JuteWriter {
   }
 
   /**
-   * Makes room for `bytes` more bytes, and counts them as written. The caller fills them in itself.
+   * Reserves space for `bytes` more bytes, and counts them as written. The caller fills them in itself.
    *
    * @returns Where they start in `memory`. Valid until the next write.
    */

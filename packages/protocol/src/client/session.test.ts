@@ -23,7 +23,7 @@ describe("sessionPassword", () => {
 });
 
 describe("firstSessionId", () => {
-  it("has the server in the top byte, the clock's low 40 bits below it, and room for a counter", () => {
+  it("has the server in the top byte, the clock's low 40 bits below it, and space for a counter", () => {
     expect(formatSessionId(firstSessionId(1, 0x1480))).toBe("0x0100000014800000");
     expect(formatSessionId(firstSessionId(255, 0x1_89ab_cdef_0123))).toBe("0xffabcdef01230000");
   });

@@ -48,7 +48,7 @@ export interface Hail {
   readonly type: "hail";
   readonly nonce: number;
   readonly configHash: number;
-  /** The founders that the sender has written down. Empty before it has. */
+  /** The initial members that the sender has persisted. Empty until it has. */
   readonly founders: readonly Founder[];
   readonly belongs: boolean;
   /**
@@ -143,8 +143,8 @@ export interface Heartbeat {
   readonly digestIndex: number;
   readonly digest: number;
   /**
-   * Each voter that has promised this epoch, and up to which index it has acknowledged. A disk that was put back to
-   * an older day knows less, and is recognised by that.
+   * Each voter that has promised this epoch, and up to which index it has acknowledged. A disk that was restored from an old copy knows
+   * less, and is recognised by that.
    */
   readonly levels: readonly Level[];
 }
@@ -162,11 +162,11 @@ export interface AppendAck {
   /** `sentAt` of the newest message that this one answers. */
   readonly sentAt: number;
   readonly readSeq: number;
-  /** Set when an `append` did not fit. It describes the sender's log, so that the leader finds where the two logs part. */
+  /** Set when an `append` did not match. It describes the sender's log, so that the leader finds where the two logs diverge. */
   readonly reject: { readonly last: Position; readonly epochs: readonly EpochRow[] } | undefined;
   /** As in {@link Notify}. */
   readonly unfit?: boolean | undefined;
-  /** The sender's disk has too little room for new data. */
+  /** The sender's disk has too little space for new data. */
   readonly full?: boolean | undefined;
   /** As in {@link Join}. */
   readonly guest?: number | undefined;

@@ -23,7 +23,7 @@ export interface Hello {
   /** The sender and the member that it wants to speak to, 1 to 255. */
   readonly fromSid: number;
   readonly toSid: number;
-  /** Drawn anew at each start of the process, 1 to 2^53−1. */
+  /** Chosen at random at each start of the process, 1 to 2^53−1. */
   readonly bootId: number;
   /** `bulk` is for snapshots, `pulse` for heartbeats and acknowledgements, and `control` for everything else. */
   readonly plane: "control" | "bulk" | "pulse";

@@ -493,7 +493,7 @@ function readRow(input: ProtoReader, rows: EpochRow[]): void {
   rows.push({ epoch, leader, startIndex });
 }
 
-/** Reads a level or a founder. */
+/** Reads a `Level` or a `Founder`. */
 function readSidAndNumber(input: ProtoReader): readonly [sid: number, value: number] {
   let sid = 0;
   let value = 0;

@@ -82,7 +82,7 @@ export type SnapshotMessage =
       /** How many rows the receiver has so far, and their running checksum. */
       readonly rows: number;
       readonly checksum: number;
-      /** For how many chunks the receiver has room. */
+      /** How many chunks the receiver can buffer. */
       readonly credits: number;
     }
   | {
@@ -95,7 +95,7 @@ export type SnapshotMessage =
       readonly checksum: number;
       readonly done: boolean;
     }
-  /** The receiver has room for more chunks. */
+  /** The receiver can buffer more chunks. */
   | { readonly type: "snapshotCredit"; readonly position: Position; readonly credits: number }
   /** The sender does not have that snapshot any more. A new offer will come. */
   | { readonly type: "snapshotGone"; readonly position: Position };

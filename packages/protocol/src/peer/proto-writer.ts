@@ -224,7 +224,7 @@ function raw(value: Uint8Array): void {
   slab.set(value, at);
 }
 
-/** Makes room for `bytes` bytes. The primitives call this. So can callers that know better than doubling how much is to come. */
+/** Reserves space for `bytes` bytes. The primitives call this. So can callers that know better than doubling how much is to come. */
 export function reserve(bytes: number): void {
   if (at < bytes) {
     grow(bytes);

@@ -1,7 +1,7 @@
 /**
- * A transaction: a change that has been decided. It stands in the log in this form, and travels between members
- * in it. The schema with its comments is `transaction.proto`. Here are the types, an encoder and a decoder.
- * What a transaction does is decided where it is applied.
+ * A transaction: a change that has been decided. It is stored in the log in this form, and travels between members in it. The schema with
+ * its comments is `transaction.proto`. Here are the types, an encoder and a decoder. What a transaction does is decided where it is
+ * applied.
  */
 import { ProtocolError } from "../client/protocol-error.ts";
 import { rookery } from "./gen/transaction.js";

@@ -105,7 +105,7 @@ it("tells of a znode that was deleted and created again as of two changes", asyn
   expect(told).toEqual(["deleted /t/a", "created /t/a 2"]);
 });
 
-it("reads everything anew after a lost connection and tells only what differs", async () => {
+it("reads everything again after a lost connection and tells only what differs", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   await zk.transaction().create("/t").create("/t/same", "1").create("/t/changes", "1").create("/t/goes", "1").commit();
@@ -177,7 +177,7 @@ it("goes on in the next session after an expiry", async () => {
   await vi.waitFor(() => expect(cache.get("/t/next")).toBeDefined());
 });
 
-it("reads to the end what has to be read anew again and again during one slow read", async () => {
+it("reads to the end what has to be read repeatedly during one slow read", async () => {
   const { zk } = await start();
   await zk.transaction().create("/t").create("/t/a").create("/t/b").create("/t/c").commit();
   const watch = vi.spyOn(zk, "watch");
@@ -264,7 +264,7 @@ it("holds no data if it is told so, and sees changes all the same", async () => 
   await vi.waitFor(() => expect(cache.size).toBe(0));
 });
 
-it("leaves out data above the bound and makes use of room that becomes free", async () => {
+it("leaves out data above the bound and makes use of space that becomes free", async () => {
   const { zk } = await start();
   await zk.create("/t");
   await zk.create("/t/a", "12345");
@@ -278,7 +278,7 @@ it("leaves out data above the bound and makes use of room that becomes free", as
   await vi.waitFor(() => expect(text(cache.get("b"))).toBe("12345"));
   expect((await changes.next()).value).toMatchObject({ type: "deleted", path: "/t/a" });
   expect((await changes.next()).value).toMatchObject({ type: "changed", path: "/t/b" });
-  // The new data fits into the room of the old.
+  // The new data fits into the space of the old.
   await zk.set("/t/b", "12345678");
   await vi.waitFor(() => expect(text(cache.get("b"))).toBe("12345678"));
 });

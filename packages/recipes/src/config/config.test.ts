@@ -301,7 +301,7 @@ it.runIf(canRestart)(
 );
 
 // Only here it is certain that the configuration has not read the new value yet when it is asked.
-it.runIf(canRestart)("refuses the version of a value that was stored anew", async () => {
+it.runIf(canRestart)("refuses the version of a value that was stored again", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   await zk.create("/c/poolSize", "10", { parents: true });

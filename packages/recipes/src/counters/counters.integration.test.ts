@@ -154,7 +154,7 @@ describe("an atomic value", () => {
     expect((await value.get())?.value).toBe(3);
   });
 
-  it("is not overwritten when it was deleted and made anew, though the versions are equal", async () => {
+  it("is not overwritten when it was deleted and created again, though the versions are equal", async () => {
     const [client, other] = [await newClient(), await newClient()];
     await client.create("/value", "a");
     const value = new AtomicValue(client, "/value", { codec: textCodec });

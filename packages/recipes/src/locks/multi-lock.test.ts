@@ -61,7 +61,7 @@ describe("several locks as one", () => {
     await world.expectNothingLeft("/a", "/b");
   });
 
-  it("are acquired anew if one is lost while another is waited for", async () => {
+  it("are acquired again if one is lost while another is waited for", async () => {
     const [b] = (await mutexes("/b")) as [Mutex];
     const held = await b.acquire();
     const waiting = new MultiLock(await mutexes("/a", "/b")).acquire();

@@ -545,7 +545,7 @@ describe("a re-entrant mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is acquired anew by what was started inside and goes on after the release", async () => {
+  it("is acquired again by what was started inside and goes on after the release", async () => {
     const [mutex] = (await mutexes(1, { reentrant: true })) as [Mutex];
     const gate = new AbortController();
     let later: Promise<LockLease> | undefined;

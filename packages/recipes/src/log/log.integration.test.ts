@@ -466,7 +466,7 @@ describe("reading", () => {
     await expect(next).rejects.toMatchObject({ code: "CLOSED" });
   });
 
-  it("tells of a log that was deleted and made anew rather than count on", async () => {
+  it("tells of a log that was deleted and created again rather than count on", async () => {
     const log = open(one);
     await log.appendAll(["a", "b"]);
     const tail = open(two).tail("first");

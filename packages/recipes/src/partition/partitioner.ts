@@ -34,7 +34,7 @@ export type PartitionState = "allocating" | "acquired" | "release" | "failure" |
 
 /**
  * Chooses the items of one member. Every member computes its own share from the same members and items. Shares must not overlap, or members
- * wait for each other for good.
+ * wait for each other forever.
  *
  * @param identifier - The identifier of the member; it is among `members`.
  * @param members - All identifiers, sorted.
@@ -202,7 +202,7 @@ export class SetPartitioner implements AsyncDisposable {
       const unfollow = follow(ended, [share.signal, signal]);
       this.working = true;
       try {
-        // The share may have been lost before this code runs. `work` might then wait for good for an abort that has happened already.
+        // The share may have been lost before this code runs. `work` might then wait forever for an abort that has happened already.
         if (!ended.signal.aborted) await work(share.items, ended.signal);
         await aborted(ended.signal);
       } finally {

@@ -5,7 +5,7 @@
 import type { Zxid } from "@rookery/client";
 import { describeError } from "../support/describe-error.ts";
 
-/** A dead letter: an item that has failed for good. */
+/** A dead letter: an item that has failed permanently. */
 export interface FailedItem<T> {
   /** The path of its znode. Delete it with `discard`, or put the item back with `restore`. */
   readonly path: string;

@@ -267,7 +267,7 @@ describe("a queue", () => {
     ]);
   });
 
-  it("lets no item overtake one that waits for room, also one of another object", async () => {
+  it("lets no item overtake one that waits for capacity, also one of another object", async () => {
     const client = await newClient();
     const queue = textQueue(client, { maxItems: 2 });
     await queue.offer("a");
@@ -628,7 +628,7 @@ describe("a consumer", () => {
     expect(await queue.size()).toBe(0);
   });
 
-  it("ends with an error that no new connection mends", async () => {
+  it("ends with an error that no new connection fixes", async () => {
     const client = await newClient();
     const done = textQueue(client).consume(() => {});
     const ended = expect(done).rejects.toBeInstanceOf(CoordinationError);

@@ -17,7 +17,7 @@ const GRACE_MS = 250;
  * Runs `act` until the connection has held for long enough. `act` must be safe to run again even if it may have been applied.
  *
  * @param when - Decides which failures are worth another try.
- * @throws The error with which `act` failed for good; the signal's reason.
+ * @throws The error with which `act` failed permanently; the signal's reason.
  */
 export function persist<T>(
   signal: AbortSignal | undefined,

@@ -71,7 +71,7 @@ async function takePlace(client: Client): Promise<Ticket> {
   return place;
 }
 
-/** Resolves when the connection has broken and a call has taken the only room there is. */
+/** Resolves when the connection has broken and a call has taken the only free slot. */
 function fillUpWhenSuspended(zk: Client): Promise<void> {
   return new Promise((resolve) => {
     zk.events.once("state", () => {

@@ -115,7 +115,7 @@ export class Ticket {
     return this.path.slice(this.path.lastIndexOf("/") + 1);
   }
 
-  /** Aborted when the ticket is lost for good, or left; its reason is a CoordinationError. */
+  /** Aborted when the ticket is lost permanently, or left; its reason is a CoordinationError. */
   get signal(): AbortSignal {
     return this.over.signal;
   }
@@ -185,7 +185,7 @@ export class Ticket {
     return this.left;
   }
 
-  /** Does the same as {@link leave} in the background. If that fails for good, the znode stays until the end of the session. */
+  /** Does the same as {@link leave} in the background. If that fails permanently, the znode stays until the end of the session. */
   leaveSoon(): void {
     (this.queue.leftovers ?? new Leftovers()).clear(() => this.leave());
   }

@@ -18,7 +18,7 @@ export interface CoordinatorOptions {
 
 export interface BeginOptions extends WaitOptions {
   /**
-   * Data for the participants. Strings are stored as UTF-8. The whole transaction must fit into one request, which leaves room for some
+   * Data for the participants. Strings are stored as UTF-8. The whole transaction must fit into one request, which leaves space for some
    * hundred KiB.
    */
   readonly data?: Uint8Array | string | undefined;

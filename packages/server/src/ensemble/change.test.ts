@@ -32,7 +32,7 @@ describe("a change of the ensemble", () => {
     expect(change({ joining: "", leaving: "" })).toEqual(THREE);
   });
 
-  it("may name all servers anew, with groups and weights", () => {
+  it("may replace all servers, with groups and weights", () => {
     const lines = [...THREE, "group.1=1:2:3", "weight.2=3"];
     expect(change({ members: lines.join(",") })).toEqual(lines);
     expect(change({ members: `${lines.join("\n")}\nversion=100000002` })).toEqual(lines);

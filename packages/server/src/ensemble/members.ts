@@ -71,7 +71,7 @@ export function membership<L extends Line>(lines: Lines<L>): Membership<L> {
       const own = sid === id ? { sid } : { sid, id };
       return { member: { ...own, ...line, weight: weights.get(id) ?? 1, group: groups.get(id) ?? 0 }, given };
     });
-  // A single line belongs to a server that runs alone. It has no addresses to share and no vote to lose.
+  // A single line belongs to a standalone server. It has no addresses to share and no vote to lose.
   if (members.length > 1) {
     checkIds(members, problems, warnings);
     checkAddresses(members, problems);

@@ -34,7 +34,7 @@ describe("what a super user writes to /zookeeper/config", () => {
     },
   );
 
-  it("does not make a server alone believe that it has others", async () => {
+  it("does not make a standalone server believe that it has others", async () => {
     const { connect, send, runtime, member, engine } = await rig(options);
     send(await connect(), LOGIN, requests.set(1, CONFIG_PATH, STRANGERS));
     await runtime.advance(6000);

@@ -197,7 +197,7 @@ describe("requests at a follower (specification §3.5)", () => {
   });
 
   // kills mutation: send-held-writes
-  it("sends the leader no more at a time than the connection has room for, however many clients write", async () => {
+  it("sends the leader no more at a time than the connection has capacity for, however many clients write", async () => {
     const cluster = await Cluster.start({ ports: { bounds: { forwardedBytesMax: 2000 } } });
     const [follower] = two(cluster.followers);
     const clients = [];
@@ -669,7 +669,7 @@ describe("when the leader dies (specification §12)", () => {
 
 describe("servers that are not equally fast", () => {
   // kills mutation: resume-on-capacity, proposal-bytes
-  it("answer every forwarded write, also one that has room only when the log is empty", async () => {
+  it("answer every forwarded write, also one that has capacity only when the log is empty", async () => {
     const cluster = await Cluster.start({ ports: { limits: { uncommittedBytes: 500 } } });
     const client = await cluster.open(two(cluster.followers)[0]);
     const writes = [10, 300, 400, 10, 450, 2000, 10].map((bytes, at) =>
@@ -1016,7 +1016,7 @@ describe("a session that is asked for (§2.3 of the specification)", () => {
     expect(await cluster.ask(again, requests.exists(2, "/a"))).toEqual(["2: ok"]);
   });
 
-  it("is asked for anew when the leader could not say in time", async () => {
+  it("is asked for again when the leader could not say in time", async () => {
     const cluster = await Cluster.start({ ports: { limits: { counterMax: 20 } } });
     const [follower, other] = two(cluster.followers);
     const { leader } = cluster;
@@ -1062,7 +1062,7 @@ describe("a server that must not go on", () => {
     expect(await cluster.ask(client, requests.create(3, "/c"))).toEqual(["3: /c"]);
   });
 
-  it("refuses new data and takes deletes while most disks have little room, though the leader's has much", async () => {
+  it("refuses new data and takes deletes while most disks have little space, though the leader's has much", async () => {
     const cluster = await Cluster.start();
     const client = await cluster.open(cluster.leader);
     await cluster.ask(client, requests.create(1, "/a"), requests.create(2, "/b"));
@@ -1076,7 +1076,7 @@ describe("a server that must not go on", () => {
       "4: error -1",
       "5: ok",
     ]);
-    // One of the two servers is away, so the room of the other is needed.
+    // One of the two servers is down, so the other must have disk space.
     cluster.engine(one).setSpace("ok");
     cluster.crash(one);
     await cluster.advance(1000);
@@ -1086,7 +1086,7 @@ describe("a server that must not go on", () => {
     expect(await cluster.ask(client, requests.create(7, "/d"))).toEqual(["7: /d"]);
   });
 
-  it("applies nothing of what it is to truncate, while its disk has no room for that", async () => {
+  it("applies nothing of what it is to truncate, while its disk has no space for that", async () => {
     const cluster = await Cluster.start();
     const old = cluster.leader;
     const client = await cluster.open(old);

@@ -254,7 +254,7 @@ describe("sessions", () => {
     expect((await connect({ id: alive.sessionId, password: alive.password })).take()).toEqual(["opened"]);
   });
 
-  it("are given the time for which the server itself stood still", async () => {
+  it("are given the time for which the server itself was paused", async () => {
     const { connect, runtime, member } = await rig();
     await connect({ timeoutMs: 4000 });
     await runtime.advance(100);
@@ -265,7 +265,7 @@ describe("sessions", () => {
     expect(member.sessions.all.size).toBe(0);
   });
 
-  it("go on at a server that stood still", async () => {
+  it("go on at a server that was paused", async () => {
     const { connect, runtime, send } = await rig();
     const client = await connect();
     await runtime.advance(100);
@@ -284,7 +284,7 @@ describe("sessions", () => {
     expect([right.take(), right.timeoutMs, first.closed]).toEqual([["opened"], 5000, "destroyed"]);
   });
 
-  it("are kept through a crash with their ephemerals, and get their whole timeout anew", async () => {
+  it("are kept through a crash with their ephemerals, and get their whole timeout again", async () => {
     const before = await rig();
     const client = await before.connect({ timeoutMs: 4000 });
     before.send(client, ask.create(1, "/e", "", 1));
@@ -314,7 +314,7 @@ describe("sessions", () => {
 });
 
 describe("storage", () => {
-  it("refuses writes while there is little room, in their turn, and takes them again when there is", async () => {
+  it("refuses writes while there is little space, in their turn, and takes them again when there is", async () => {
     const { connect, send, engine, runtime } = await rig();
     const client = await connect();
     send(client, ask.create(1, "/a"));
@@ -330,7 +330,7 @@ describe("storage", () => {
     expect(client.take()).toEqual(["4: zxid 4 err 0 +68"]);
   });
 
-  it("names the heaviest znodes when there is little room", async () => {
+  it("names the heaviest znodes when there is little space", async () => {
     const told: unknown[] = [];
     const logger = { ...SILENT, warn: (fields: object) => told.push(fields) };
     const { connect, send, engine, runtime } = await rig({}, undefined, { logger });
@@ -346,7 +346,7 @@ describe("storage", () => {
     });
   });
 
-  it("takes deletes while there is little room, also some at a time", async () => {
+  it("takes deletes while there is little space, also some at a time", async () => {
     const { connect, send, engine, runtime } = await rig();
     const client = await connect();
     send(client, ask.create(1, "/a"), ask.create(2, "/b"));
@@ -375,7 +375,7 @@ describe("storage", () => {
     ]);
   });
 
-  it("keeps what was proposed when the log turns out to have no room, and writes it when there is", async () => {
+  it("keeps what was proposed when the log turns out to have no space, and writes it when there is", async () => {
     const { connect, send, engine, runtime, failures } = await rig();
     const client = await connect();
     client.take();
@@ -559,7 +559,7 @@ describe("what one client may cost the others", () => {
     expect(client.resumed).toBeGreaterThan(before);
   });
 
-  it("does not expire a client that the server itself does not read for want of room", async () => {
+  it("does not expire a client that the server itself does not read for lack of capacity", async () => {
     const { connect, send, engine, runtime, member } = await rig({ globalOutstandingLimit: 2 });
     const client = await connect({ timeoutMs: 4000 });
     engine.hold();
@@ -573,7 +573,7 @@ describe("what one client may cost the others", () => {
   });
 });
 
-it("tries again by itself what the log had no room for, and does not wait for it when it is stopped", async () => {
+it("tries again by itself what the log had no space for, and does not wait for it when it is stopped", async () => {
   const { connect, send, engine, runtime, member } = await rig();
   const client = await connect();
   client.take();
@@ -592,7 +592,7 @@ it("tries again by itself what the log had no room for, and does not wait for it
   expect(client.closed).toBe("ended");
 });
 
-it("gives no session id twice, though the clock stands still over a restart", async () => {
+it("gives no session id twice, though the clock does not advance over a restart", async () => {
   const before = await rig();
   const first = await before.connect();
   before.send(first, ask.close(1));
@@ -603,7 +603,7 @@ it("gives no session id twice, though the clock stands still over a restart", as
   expect((await after.connect({ id: first.sessionId, password: first.password })).take()).toEqual(["refused"]);
 });
 
-it("proposes no collecting while there is no room at all, and some while there is little", async () => {
+it("proposes no collecting while there is no space at all, and some while there is little", async () => {
   const { connect, send, engine, runtime, member } = await rig({ containerCheckIntervalMs: 1000 });
   const client = await connect({ timeoutMs: 20_000 });
   const ttl = request(1, OpCode.createTTL, { path: "/t", data: null, acl: OPEN_ACL, flags: 5, ttl: 100n });
@@ -658,7 +658,7 @@ async function stop({ member, runtime }: Rig): Promise<void> {
   await stopped;
 }
 
-describe("a log with little room", () => {
+describe("a log with little space", () => {
   it("refuses a write that it can never hold, in its turn, and goes on", async () => {
     const { connect, send, runtime, failures } = await rig({}, undefined, { limits: { uncommittedBytes: 1000 } });
     const client = await connect();

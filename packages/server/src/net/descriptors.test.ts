@@ -19,7 +19,7 @@ async function pair(): Promise<{ readonly own: Socket; readonly other: Socket }>
 }
 
 describe.skipIf(process.platform === "win32")("writeAtOnce", () => {
-  it("takes what the kernel has room for, and leaves the rest to the socket", async () => {
+  it("takes what the kernel has space for, and leaves the rest to the socket", async () => {
     const { own, other } = await pair();
     const much = Buffer.alloc(32 << 20, "0123456");
     const taken = writeAtOnce(own, much);

@@ -65,7 +65,7 @@ describe("listening", () => {
     ]);
   });
 
-  it("waits for a name that is published later, and asks for it anew each time", async () => {
+  it("waits for a name that is published later, and asks for it again each time", async () => {
     const asked: unknown[] = [];
     const find = async (name: string) => {
       if (asked.push(name) < 3) throw Object.assign(new Error("getaddrinfo ENOTFOUND pod-1"), { code: "ENOTFOUND" });

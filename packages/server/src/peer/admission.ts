@@ -7,8 +7,8 @@ import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../m
 import type { Runtime } from "../member/base/ports.ts";
 
 /**
- * How long an empty server that was refused as a duplicate stays away from all servers, in milliseconds. Each refusal starts the time
- * anew. The other process can restart or reconnect within it, and keeps its vote.
+ * How long an empty server that was refused as a duplicate stays away from all servers, in milliseconds. Each refusal restarts the timer.
+ * The other process can restart or reconnect within it, and keeps its vote.
  */
 const DUPLICATE_WAITS_MS = 10_000;
 

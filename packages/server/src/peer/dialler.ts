@@ -3,8 +3,8 @@ import type { Runtime, Timer } from "../member/base/ports.ts";
 import type { PeerConnection } from "./peer-connection.ts";
 
 /**
- * The first interval after a failure, and the longest, in milliseconds. The interval doubles each time. It starts anew after a connection
- * that lasted at least as long as the longest interval.
+ * The first interval after a failure, and the longest, in milliseconds. The interval doubles each time. It is reset after a connection that
+ * lasted at least as long as the longest interval.
  */
 const RETRY_MS = 50;
 const RETRY_MS_MAX = 1000;

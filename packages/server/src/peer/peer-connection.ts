@@ -46,8 +46,8 @@ const SILENT_CHECKS_DOUBTFUL = 2;
 
 export interface ConnectionOwner {
   /**
-   * Does what comes before the first message: TLS, or a login. If it is undefined, nothing comes before. Rejects with a reason for people.
-   * It must leave no listener behind, and must lose nothing that the other side sends afterwards.
+   * Does what comes before the first message: TLS, or authentication. If it is undefined, nothing comes before. Rejects with a reason for
+   * people. It must leave no listener behind, and must lose nothing that the other side sends afterwards.
    */
   readonly secure: ((socket: Socket, dialled: Dialled | undefined) => Promise<Secured>) | undefined;
   readonly runtime: Runtime;
@@ -109,7 +109,7 @@ export class PeerConnection {
   private delivered = false;
   /** The owner is handling a message. If that throws, the received bytes are not to blame. */
   private handling = false;
-  /** TLS or the login is under way, and no message may come yet. */
+  /** TLS or authentication is under way, and no message may come yet. */
   private securing = false;
   /** Undefined until messages may be sent. */
   private output: SocketOutput | undefined;
@@ -183,7 +183,7 @@ export class PeerConnection {
     this.socket = socket;
     socket.on("data", (chunk: Buffer) => this.onData(chunk));
     this.output = new SocketOutput(socket, () => this.onDrain());
-    // TLS or the login may have paused the socket.
+    // TLS or authentication may have paused the socket.
     socket.resume();
     if (dialled !== undefined) this.write(this.owner.helloTo(dialled.sid, dialled.plane, this));
   }
@@ -202,7 +202,7 @@ export class PeerConnection {
     this.deadline = this.owner.runtime.after(OPENING_MS_MAX, () => this.destroy("no connection in time"));
   }
 
-  /** What server `caller` says on this connection if it has the data of the ensemble with these founders. */
+  /** What server `caller` says on this connection if it has the data of the ensemble with these initial members. */
   proofOf(caller: number, founders: readonly Founder[]): Uint8Array | undefined {
     return ensembleProof(this.socket, founders, caller);
   }

@@ -68,7 +68,9 @@ export interface PeerMeshOptions {
   readonly bootId: number;
   /** 16 hexadecimal digits. They are zeros while this server belongs to no ensemble. */
   readonly clusterId: () => string;
-  /** The disks that founded the ensemble. They are known to its servers alone, so a server proves by them that it is one. */
+  /**
+   * The disks that bootstrapped the ensemble. Only its servers know them, so they are the secret by which a server proves its membership.
+   */
   readonly founders?: () => readonly Founder[];
   /** A host whose peer port leads to any running member. */
   readonly discoveryHost?: string | undefined;
@@ -86,11 +88,11 @@ export interface PeerMeshOptions {
   /** TLS with the other members. If it is undefined, there is none. */
   readonly security?: PeerSecurity;
   /**
-   * Logs in the member that calls, above TLS and before the first message. Rejects with a reason for people. It leaves no listener behind,
-   * and puts back any bytes that it has read too many.
+   * Authenticates the member that calls, above TLS and before the first message. Rejects with a reason for people. It leaves no listener
+   * behind, and puts back any bytes that it has read too many.
    */
   readonly authenticate?: (socket: Socket, dialled: Dialled | undefined) => Promise<void>;
-  /** Whether every member must log in. */
+  /** Whether every member must authenticate. */
   readonly loginDemanded?: boolean;
   readonly runtime: Runtime;
   /** Returns a number from 0 up to, but not including, 1. It varies the intervals between calls. */
@@ -590,7 +592,7 @@ export class PeerMesh implements PeerNetwork {
   private doubtOf(sid: number, line: EnsembleMember | undefined, proof: Proof): string | undefined {
     const { security, loginDemanded } = this.options;
     if (line !== undefined) return this.impostor(proof, line);
-    // Who has logged in knows what no client knows.
+    // An authenticated caller knows a secret that no client knows.
     // mutation: guest-needs-server-certificate
     if (loginDemanded === true || security?.couldBeServer(proof, this.peers.members.flatMap(addressesOf)) !== false)
       return undefined;

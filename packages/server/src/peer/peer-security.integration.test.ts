@@ -157,7 +157,7 @@ describe("TLS between members", () => {
       await tells(others.one, /a client could have its certificate/);
     });
 
-    it("takes a login, and asks for nothing while it takes connections without TLS", async () => {
+    it("accepts credentials, and asks for nothing while it takes connections without TLS", async () => {
       const authenticate = () => Promise.resolve();
       const first = await joining(client, good, { authenticate, loginDemanded: true });
       const second = await joining(client, good, {}, "TLS, takes both");
@@ -207,7 +207,7 @@ describe("TLS between members", () => {
     await once(silent.resume(), "close");
   });
 
-  it("lets a login happen behind it, before the first message", async () => {
+  it("lets authentication happen behind it, before the first message", async () => {
     const seen: string[] = [];
     const login = async (who: string): Promise<Partial<PeerMeshOptions>> => ({
       ...(await security("TLS")),

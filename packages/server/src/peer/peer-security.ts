@@ -116,8 +116,8 @@ export class PeerSecurity {
   }
 
   /**
-   * Whether a server that no configuration names may be one. An authority also signs the certificates of clients, so its signature proves
-   * nothing. Good are this server's own certificate, which servers may share, and one with which the caller could come as a member.
+   * Whether a server that no configuration names may be one. A CA also signs the certificates of clients, so its signature proves nothing.
+   * Two certificates are accepted: this server's own, which servers may share, and one with which the caller could connect as a member.
    */
   couldBeServer({ certificate }: Proof, members: readonly { readonly host: string }[]): boolean {
     if (this.takesStrangers) return true;

@@ -199,8 +199,7 @@ export interface AdminPort {
    */
   authorize(scheme: string, credentials: string, address: string, subject?: string): Permit;
   /**
-   * Gives up the way back to the release before, so that new formats may be used at once. Returns what is in the way, if anything is. Only the
-   * leader can do this.
+   * Ends the rollback window, so that new formats may be used at once. Returns the obstacle, if there is one. Only the leader can do this.
    */
   finishUpgrade(): string | undefined;
   /** The run-time limits that are in force on this server. */

@@ -1,6 +1,6 @@
 /**
- * What the web console asks of a running member, in addition to what every tool for operators may ask: the figures of one moment for its
- * charts, and znodes a page at a time. No answer takes longer for a larger tree.
+ * What the web console asks of a running member, in addition to what every tool for operators may ask: the current metrics for its charts,
+ * and znodes a page at a time. No answer takes longer for a larger tree.
  */
 import { kindOf, OpCode } from "@rookery/protocol/client";
 import type { Identity, PageStart, Registration, Size, Weight, Znode } from "@rookery/tree";

@@ -17,7 +17,7 @@ export class Report {
   /** How many TLS handshakes of clients are under way. */
   outstandingHandshakes: () => number = () => 0;
   traceMask = TRACE_MASK_DEFAULT;
-  /** Whether the figures of the start still count. They do until the statistics are reset. */
+  /** Whether the startup metrics still count. They do until the statistics are reset. */
   includesStartup = true;
 
   constructor(member: Member, runtime: Runtime, host: Host = THIS_HOST) {

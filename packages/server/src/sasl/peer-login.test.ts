@@ -13,7 +13,7 @@ const users = new Map([["rookery", "peersecret"]]);
 const learner = { user: "rookery", password: "peersecret" };
 const ALL: PeerSaslOptions = { server: { users }, learner, demanded: true };
 
-/** Two members with their own login options. The first calls the second. */
+/** Two members with their own SASL options. The first calls the second. */
 async function two(...options: readonly (PeerSaslOptions | undefined)[]) {
   const members = (await freePorts(2)).map((port, at) => member(at + 1, port));
   const stations = [];
@@ -27,7 +27,7 @@ async function two(...options: readonly (PeerSaslOptions | undefined)[]) {
   return { caller, called, port: members[1]?.peerPort ?? 0 };
 }
 
-describe("members that log in", () => {
+describe("members that authenticate", () => {
   it("talk to each other, on every connection between them", async () => {
     const { caller, called } = await two(ALL, ALL);
     await Promise.all([caller.hears("up 2"), called.hears("up 1")]);
@@ -44,7 +44,7 @@ describe("members that log in", () => {
     await Promise.all([caller.hears("up 2"), called.hears("up 1")]);
   });
 
-  it("refuse who does not log in, and both say why", async () => {
+  it("refuse who does not authenticate, and both say why", async () => {
     const { caller, called } = await two(undefined, ALL);
     await caller.hears(/^refused 2: this server requires SASL authentication/);
     await expect

@@ -239,7 +239,7 @@ describe("TLS for clients", () => {
     await expect(serve({ cipherSuites: ["TLS_NONE"] })).rejects.toThrow(/has no cipher suite TLS_NONE/);
   });
 
-  it("trusts no public authority where no trust store is named", async () => {
+  it("trusts no public CA where no trust store is named", async () => {
     await using server = await serve({ trustStore: undefined });
     expect(server.warnings.join("\n")).toMatch(/no client can connect over TLS: set ssl.trustStore.location/);
     expect(await ask(server.port, client)).toBe("");

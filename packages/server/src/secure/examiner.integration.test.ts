@@ -66,7 +66,7 @@ const noAuthority = forge("none", root, [extension(Extension.constraints, sequen
 const narrow = forge("narrow", root, [authority(0)]);
 const rsaRoot = forge("root", undefined, CA, { key: rsa(2048) });
 const rsaTwin = forge("root", undefined, CA, { key: rsa(2048) });
-/** A new certificate, shown with these authorities. */
+/** A new certificate, presented with these CA certificates. */
 const below = (...above: [Forged, ...Forged[]]): Chain => [forge("somebody", above[0]), ...above];
 const scope = (part: Buffer) => extension(Extension.listScope, sequence(part), true);
 const place = tagged(0, tagged(0, text(0x86, "http://lists.invalid/1")));
@@ -383,7 +383,7 @@ describe("OCSP", () => {
     expect(await atClientPort(tls, [forge("x", root, named)])).toContain(verdict);
   });
 
-  it("asks about the authorities below the anchor, too", async () => {
+  it("asks about the CAs below the anchor, too", async () => {
     const above = await responder((id) => ocspAnswer(id, root, "revoked"));
     const middle = forge("middle", root, [...CA, ...above.named]);
     const { named } = await responder((id) => ocspAnswer(id, middle, "good"));
@@ -446,7 +446,7 @@ describe("a server with TLS", () => {
   }
   const ending = forge("root", undefined, CA, { days: [-1, 20.5], key: root.key });
 
-  it("warns weeks before an authority or a list ends", async () => {
+  it("warns weeks before a CA or a list ends", async () => {
     expect(await warningsOf(trusting([oldRoot, ending]))).toMatch(/^a CA .* within 21 days.*CN=root.*"count":2}$/);
     expect(await warningsOf(trusting([root], listOf(root, [], [-1, 12.5])))).toMatch(/^a CRL .* within 13 days.*\.crl/);
   });
@@ -507,7 +507,7 @@ describe("a server with TLS", () => {
     expect((await knock(chain)).verdict).toBe(SERVED);
   });
 
-  it("gives up on authorities that all sign each other", async () => {
+  it("gives up on CAs that all sign each other", async () => {
     const maze = Array.from({ length: 9 }, () => forge("root", twin, CA, { key: twin.key }));
     expect(await atClientPort(trusting([issuing]), [carol, ...maze])).toContain("no CA");
   });

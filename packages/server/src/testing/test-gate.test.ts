@@ -45,7 +45,7 @@ it("ends a session by its password, which the server's kind derives from the id"
   await expect(RawClient.open(gate.port, { session: client.session })).rejects.toThrow(SessionExpired);
 });
 
-it("refuses a port that is none, and says so when its own cannot be had", async () => {
+it("refuses a port that is none, and says so when its own cannot be bound", async () => {
   await expect(startTestGate({ server: 0 })).rejects.toThrow(/server is 0/);
   const { gate, server } = await startBoth();
   await expect(startTestGate({ server: server.port, port: gate.port })).rejects.toMatchObject({ code: "EADDRINUSE" });

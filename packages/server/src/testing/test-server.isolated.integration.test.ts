@@ -21,7 +21,7 @@ describe("a test server", () => {
     expect(server.sessions).toEqual([client.id]);
   });
 
-  it("takes the port that it is told, and says so when it cannot be had", async () => {
+  it("takes the port that it is told, and says so when it cannot be bound", async () => {
     const { port } = await start();
     await expect(startTestServer({ port })).rejects.toMatchObject({ code: "EADDRINUSE" });
   });

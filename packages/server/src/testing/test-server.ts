@@ -27,7 +27,7 @@ export interface TestServer extends TestGate {
 /**
  * Starts a standalone server, in some milliseconds. The first start takes longer.
  * @throws TypeError or RangeError for an unknown option or an invalid value; the system's error if the port that was asked for cannot be
- *   had.
+ *   bound.
  */
 export async function startTestServer(options: TestServerOptions = {}): Promise<TestServer> {
   const server = new LocalServer(checkOptions("startTestServer", options));

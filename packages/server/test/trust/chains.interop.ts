@@ -80,7 +80,7 @@ function kindOf(ours: string, theirs: string, seed: number): string {
   const reason = ours.replace(/ \((CN|OU|email|1\.|[A-Z][a-z]{2} ).*?\)/g, "").replace(/: .*/, "");
   if (theirs === ACCEPTED) return ours === ACCEPTED ? AGREED : `only Rookery refuses: ${reason}`;
   if (ours !== ACCEPTED) return "both refuse";
-  // Java uses such an authority's list only if its search for another signing key happens to come back to the same one.
+  // Java uses such a CA's CRL only if its search for another signing key happens to come back to the same one.
   const lacksKeyUsage = (one: Forged) => read(one).extensions.find(Extension.keyUsage) === undefined;
   const isUndetermined = theirs.includes("Could not determine revocation status");
   if (isUndetermined && randomChain(seed).shown.slice(1).some(lacksKeyUsage))

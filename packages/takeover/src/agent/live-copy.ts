@@ -26,7 +26,10 @@ const CACHE_BYTES = 64 << 20;
 const BATCH = { entries: 2048, bytes: 4 << 20 };
 /** The state is committed after so long, or so many changed znodes or bytes. A member replays the rest when it starts. */
 const COMMIT = { ms: 1000, znodes: 4096, bytes: 8 << 20 };
-/** The first leader brings members in line from its log, also those whose votes were taken a while before. Other copies fill their gaps from it. */
+/**
+ * The first leader synchronises members from its log, also those whose votes were taken a while before. Other copies fill their gaps from
+ * it.
+ */
 const ENTRIES_KEPT = 500_000;
 
 export class LiveCopy {

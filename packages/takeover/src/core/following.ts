@@ -103,7 +103,8 @@ export class Following {
   *#poll(): Task<Followed | number> {
     const agent = this.#agent;
     if (!this.#hasCopy && agent.record.base !== undefined) yield* this.#openCopy();
-    // The session is at this host's server alone. So the zxid of a reply is one that this server has applied, and its log has nothing else below.
+    // The session is connected only to this host's server. So the zxid of a reply is one that this server has applied, and its log has
+    // nothing else below.
     yield* perform("connect", [localAddress(agent.settings)]);
     const { cutover, applied } = yield* perform("readCutoverZxid", FENCED_MS);
     this.#heardMs = agent.nowMs;

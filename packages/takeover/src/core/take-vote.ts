@@ -15,7 +15,7 @@ export function* beginTaking(agent: AgentState, change: Partial<TakeoverRecord> 
   yield* perform("block");
 }
 
-/** Stops ZooKeeper for good. */
+/** Stops ZooKeeper permanently. */
 export function* stopForGood(): Task<void> {
   yield* perform("block");
   // mutation: stop-before-vote

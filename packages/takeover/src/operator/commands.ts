@@ -173,7 +173,7 @@ export class Commands {
     return giveBack(this.#session, options);
   }
 
-  /** Ends a takeover for good. Resolves to false if the ensemble is ZooKeeper's: then each host removes its own data. */
+  /** Ends a takeover permanently. Resolves to false if the ensemble is ZooKeeper's: then each host removes its own data. */
   async finish({ without = [] }: CommandOptions): Promise<boolean> {
     const { say } = this.#session.host;
     if ((await whoServes(this.#session.host, this.#session.addresses)) !== "Rookery") return false;

@@ -1,6 +1,6 @@
 #!/bin/bash
 # The init container of a restore: restore.sh HOST-PATTERN FOUNDERS SOURCE [flag of rookery restore]...
-# Server 1 gets the backup. The other founders start empty and copy its data. A volume with data is never touched.
+# Server 1 gets the backup. The other initial members start empty and copy its data. A volume with data is never touched.
 set -eu
 pattern=$1 founders=$2
 shift 2

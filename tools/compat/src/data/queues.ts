@@ -3,7 +3,7 @@ import type { BaseQueue, ConsumeOptions } from "@rookery/recipes";
 import type { Context } from "../context.ts";
 import { connectLibrary, LIMIT } from "./library.ts";
 
-/** The item that failed for good. */
+/** The item that failed permanently. */
 export interface QueuesState {
   readonly path: string;
   readonly failedMs: number;

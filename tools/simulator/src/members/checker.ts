@@ -69,7 +69,7 @@ export class Checker {
   private readonly asked = new Map<string, Operation>();
   /** The index of each zxid. */
   private readonly zxids = new Map<number, number>([[0, 0]]);
-  /** From this time on every disk has room, and no request may be refused for want of it. */
+  /** From this time on every disk has space, and no request may be refused for lack of it. */
   diskSpaceSinceUs = Number.POSITIVE_INFINITY;
   private readonly watches = new Map<number, Map<string, Watch>>();
   private readonly refused = new Set<string>();

@@ -392,7 +392,7 @@ export class SimulatedClient {
     this.lastZxid = zxid;
     observer.onReturned(this, operation);
     if (operation.ask.type === "closeSession" && code !== 0) {
-      // The disk has no room, so the session lives on.
+      // The disk has no space, so the session lives on.
       this.connection?.close();
       this.disconnected();
     } else if (operation.ask.type === "closeSession") {

@@ -112,7 +112,7 @@ class Medium implements EngineMedium {
   readonly name = "a disk with sectors";
   readonly parallel = true;
   readonly found: EngineMedium["found"];
-  /** The old state, from the moment at which an installation replaces it until the log has begun anew. */
+  /** The old state, from the moment at which an installation replaces it until the log has been reset. */
   private replaced: ReturnType<MemoryMedium["snapshot"]> | undefined;
   private hasFailed = false;
 

@@ -164,7 +164,7 @@ export class Model {
       throw new Violation("integrity", `nobody asked for ${hex(session)}/${xid}: ${change.type}`);
     if (!this.sessions.has(session))
       throw new Violation("sessions", `a ${change.type} of ${hex(session)}/${xid} after the session's end`);
-    // The leader had too little room, so nothing is done.
+    // The leader had too little disk space, so nothing is done.
     if (change.type === "failure" && change.code === ErrorCode.SYSTEMERROR) return;
     const outcome =
       request.type === "multi"

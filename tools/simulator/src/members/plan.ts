@@ -165,7 +165,7 @@ function withOverload(plan: MembersPlan): MembersPlan {
     operations: chance.one([2, 6]),
     inOrder: chance.happens(0.3) ? chance.between(1, plan.voters) : 0,
   };
-  // Either the scheduler's windows or the log's room is what the floods fill.
+  // The floods fill either the scheduler's windows or the log's capacity.
   const hasWindows = chance.happens(0.5);
   return {
     ...plan,
@@ -217,7 +217,7 @@ function changingPlan(plan: MembersPlan, chance: Stream, joiners: number): Membe
     const observers = sids.filter((sid) => !voters.includes(sid) && chance.happens(0.3));
     changes.push({ atMs, kind: "reconfigure", voters, observers });
   }
-  // Which disks may be damaged depends on who votes, so they stay intact here.
+  // Which disks may be corrupted depends on who votes, so they stay intact here.
   const faults = plan.faults.filter(({ kind }) => kind !== "wipe" && kind !== "rollBack");
   return { ...plan, joiners, faults: [...faults, ...changes] };
 }

@@ -68,7 +68,7 @@ export class Process {
   renewed = false;
   /** An operator has vouched for the disk, and the member has not served with it yet. */
   vouched = false;
-  /** The ensemble must find out the damage: the disk lacks what it had acknowledged to a leader that is still there. */
+  /** The ensemble must detect the loss: the disk lacks what it had acknowledged to a leader that is still there. */
   lacking = false;
   /** Why the member stopped by itself. It is not started again. */
   refused: string | undefined;

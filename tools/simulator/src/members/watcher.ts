@@ -21,7 +21,7 @@ import type { Wire, WireEnd } from "./wire.ts";
 
 /** The `watchBytesMax` of a server that cannot restore the watcher's watches. The other clients need far less. */
 export const TIGHT_WATCH_BYTES = 128 << 10;
-/** A watch that never fires, and that such a server has no room for. */
+/** A watch that never fires, and that such a server has no capacity for. */
 const LONG_PATH = `/${"w".repeat(TIGHT_WATCH_BYTES)}`;
 const PATHS = ["/a", "/b", "/c", "/a/x", "/b/y", "/r0", "/r1"];
 /** The pause between two requests, in microseconds, and the chance that the watcher moves to another server instead. */

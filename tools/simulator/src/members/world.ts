@@ -569,7 +569,7 @@ class World implements Host {
   }
 
   /**
-   * Whether the disk of this member may be damaged. At most a minority may be, and only after all voters have founded the ensemble.
+   * Whether the disk of this member may be corrupted. At most a minority may be, and only after all voters have bootstrapped the ensemble.
    * Otherwise the ensemble could not go on, and rightly so.
    */
   private mayDamage(victim: Process): boolean {
@@ -628,8 +628,7 @@ class World implements Host {
       victim.putBack(copy, acknowledged > (copy.entries.at(-1)?.index ?? copy.base.index));
       victim.startLater(downMs);
       for (const process of this.processes) process.failStorage(undefined);
-      // Only members that have seen the acknowledgements can know of the damage. They must not forget them before they have told the
-      // others.
+      // Only members that have seen the acknowledgements can detect the loss. They must not forget them before they have passed them on.
       this.delicateUntil = this.now + downMs * 1000 + 3_000_000;
     });
   }
@@ -744,7 +743,7 @@ class World implements Host {
     for (const [sid] of this.backlogs) this.clock.after(0, { resumes: sid });
     this.links.rates = CALM;
     this.links.renew();
-    // The connections have just been made anew, so the present roles say nothing yet.
+    // The connections have just been reopened, so the present roles say nothing yet.
     this.after(2000 * plan.electionMs, () => this.awaitService());
   }
 

@@ -40,7 +40,7 @@ export interface Plan {
   readonly faultMs: number;
   /** The mean time of a message or a write. */
   readonly latencyMs: number;
-  /** How often a process stands still for seconds before a write. */
+  /** How often a process pauses for seconds before a write. */
   readonly stallChance: number;
   /** How often a ZooKeeper server that is behind gets a snapshot, which leaves a gap in its log. */
   readonly snapshotChance: number;

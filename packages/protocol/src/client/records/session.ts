@@ -41,7 +41,7 @@ export const connectRequest: Codec<ConnectRequest> = {
   },
 };
 
-/** The first frame from a server, without a header. A timeout of 0 or less refuses the session for good. */
+/** The first frame from a server, without a header. A timeout of 0 or less refuses the session permanently. */
 export interface ConnectResponse {
   readonly protocolVersion: number;
   /** The timeout that the server granted. */

@@ -218,7 +218,7 @@ describe("a turn of long work", () => {
 });
 
 describe("requests that wait for their client's turn", () => {
-  it("are counted over all clients, and clients go on when there is room again", async () => {
+  it("are counted over all clients, and clients go on when there is capacity again", async () => {
     const engine = openMemoryEngine({ tables: STATE_TABLES, disk: new MemoryDisk() });
     const { connect, send, runtime } = await rig({}, engine, { bounds: { allHeldBytesMax: 100 } });
     const [one, other, third] = [await connect(), await connect(), await connect()];

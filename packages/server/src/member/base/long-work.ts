@@ -22,7 +22,9 @@ interface Task {
   readonly lost: (error: Error) => void;
 }
 
-/** How many steps a lane may take in a turn. This limit is for a clock that stands still during a turn, as a simulator's does. */
+/**
+ * How many steps a lane may take in a time slice. This limit is for a clock that does not advance during a slice, as a simulator's does.
+ */
 // mutation: slice-steps
 const SLICE_STEPS = 16;
 

@@ -102,7 +102,7 @@ function newMetrics(): Metrics {
 }
 
 export class Stats {
-  /** One figure for each line of {@link MEASURES}. The other fields are figures that reports show in a way of their own. */
+  /** One value for each line of {@link MEASURES}. The other fields are metrics that reports show in a way of their own. */
   readonly metrics = newMetrics();
   /** From a request's arrival to its reply, in milliseconds. */
   readonly latency = new Summary();

@@ -17,7 +17,7 @@ function saslFrame(xid: number, token: Uint8Array | null): Buffer {
 const create = (xid: number, path: string, scheme: string, id: string) =>
   request(xid, OpCode.create, { path, data: null, acl: [{ perms: 31, scheme, id }], flags: 0 });
 
-/** Both steps of a login, and what the client was told. */
+/** Both steps of a SASL exchange, and the replies to the client. */
 async function login({ send, runtime }: Rig, client: HandTransport, user: string, password: string): Promise<string[]> {
   client.take();
   let last = Buffer.alloc(0);
@@ -41,7 +41,7 @@ async function told(client: HandTransport, { send, runtime }: Rig, ...frames: Bu
 }
 
 describe("SASL", () => {
-  it("gives znodes to who has logged in, and to nobody else", async () => {
+  it("gives znodes to who has authenticated, and to nobody else", async () => {
     const server = await rig({ sasl: { users } });
     const [bob, eve] = [await server.connect(), await server.connect()];
     expect(await login(server, bob, "bob", "bobsecret")).toEqual(["1: zxid 0 err 0 +105", "2: zxid 0 err 0 +44"]);
@@ -83,7 +83,7 @@ describe("SASL", () => {
     expect(eve.closed).toBe("ended");
   });
 
-  it("knows super users, and an id that stands for everybody who has logged in", async () => {
+  it("knows super users, and an id that stands for everybody who has authenticated", async () => {
     const server = await rig({ sasl: { users, superUsers: ["super"], anyUserId: "everybody" } });
     const [bob, admin, eve] = [await server.connect(), await server.connect(), await server.connect()];
     await login(server, bob, "bob", "bobsecret");

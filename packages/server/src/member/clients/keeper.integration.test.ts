@@ -20,7 +20,7 @@ async function start(settings: ClusterOptions = {}) {
 }
 
 describe("what ClickHouse is offered", () => {
-  it("is five features, also behind a login, and no znode", async () => {
+  it("is five features, also after authentication, and no znode", async () => {
     const { open } = await start();
     const ch = await open();
     ch.connection.send(requests.auth(-4, "digest", "a:b"), requests.ping());
@@ -247,7 +247,7 @@ describe("Keeper's writes", () => {
     expect(await ch.ask(ensure("/q/c"))).toEqual(["/q/c"]);
   });
 
-  it("make room on a disk that has little", async () => {
+  it("free space on a disk that has little", async () => {
     const { cluster, ch } = await start({ voters: 1 });
     await ch.ask(tree("/a", "/b"));
     cluster.engine(1).setSpace("low");

@@ -15,7 +15,7 @@ const startOf = (epoch: number, sids: number[], disks: Record<number, number> = 
 };
 
 describe("the data of a server", () => {
-  it("belongs to the members that the last start of an epoch names, whoever founded the ensemble", () => {
+  it("belongs to the members that the last start of an epoch names, whoever bootstrapped the ensemble", () => {
     const epochs = [GENESIS_ROW, startOf(1, [1]), startOf(2, [1, 2, 3], { 1: 11 })];
     expect(othersOf({ meta: ALONE, epochs, configurations: [] })).toEqual([2, 3]);
     expect(() => refuseOthersData({ meta: ALONE, epochs, configurations: [] })).toThrow("with the servers 2, 3");
@@ -28,7 +28,7 @@ describe("the data of a server", () => {
     for (const meta of [ALONE, fresh]) expect(othersOf({ meta, epochs, configurations: [] })).toEqual([]);
   });
 
-  it("belongs to the founders, if an earlier release has written it and says no more", () => {
+  it("belongs to the initial members, if an earlier release has written it and says no more", () => {
     const founders = [1, 2, 3].map((sid) => ({ sid, nonce: 10 + sid }));
     expect(othersOf({ meta: { ...ALONE, founders }, epochs: [GENESIS_ROW], configurations: [] })).toEqual([2, 3]);
   });

@@ -58,8 +58,8 @@ export function refuseOthersData(belonging: Belonging): void {
 }
 
 /**
- * Adds to the epochs of an earlier release what that release has told clients of the members. An ensemble that was founded by one server
- * shows in no other way that it has grown.
+ * Adds to the epochs of an earlier release the members that it has published to clients. Nothing else shows that an ensemble bootstrapped
+ * by one server has grown.
  */
 export function withRecordedMembers(
   epochs: readonly EpochRow[],

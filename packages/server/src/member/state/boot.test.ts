@@ -1,4 +1,4 @@
-/** How members begin: founding, disks that were lost or put back, and what recovery finds. */
+/** How members begin: the bootstrap, disks that were lost or restored from an old copy, and what recovery finds. */
 import { ENTRY, type EpochRow, encodeEpochStart, GENESIS_ROW } from "@rookery/consensus";
 import { chainOf, GENESIS, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
@@ -10,7 +10,7 @@ import { bootOf, configHash, configurationOf, foundersId, readEpochs, writeEpoch
 
 const LIFE = { bootId: 1, jitterSeed: 1, vouched: false };
 
-describe("founding an ensemble", () => {
+describe("bootstrapping an ensemble", () => {
   it("waits for every voter, however long, and for no observer", async () => {
     const cluster = new Cluster({ voters: 3, observers: 1 });
     for (const sid of [1, 2]) await cluster.restart(sid);
@@ -157,7 +157,7 @@ describe("an observer whose disk was emptied", () => {
   });
 });
 
-describe("a voter whose disk was put back to an older day", () => {
+describe("a voter whose disk was restored from an old copy", () => {
   it("is refused, and says why", async () => {
     const cluster = await Cluster.start();
     const [restored, other] = cluster.followers as [number, number];
@@ -219,7 +219,7 @@ describe("a server that stands alone", () => {
     expect(again.take()).toEqual(["1: zxid 1 err 0 +68", "2: zxid 2 err 0 +6"]);
   });
 
-  it("is a founder of its own, so that its data is known to belong to nobody else", async () => {
+  it("is an initial member of its own, so that its data is known to belong to nobody else", async () => {
     const { engine, member } = await rig();
     expect(engine.meta).toMatchObject({ belongs: true, acceptedEpoch: 1, acceptedLeader: 1 });
     expect(engine.meta.founders).toEqual([{ sid: 1, nonce: engine.meta.nonce }]);
@@ -313,7 +313,7 @@ describe("a configuration", () => {
 });
 
 describe("the identity of an ensemble", () => {
-  it("is that of its founders' disks", () => {
+  it("is that of its initial members' disks", () => {
     const ids = [
       [{ sid: 1, nonce: 1 }],
       [{ sid: 1, nonce: 2 }],

@@ -79,7 +79,7 @@ export function configHash({ members }: Configuration): number {
   return checksumOf(Buffer.from(text, "utf8"));
 }
 
-/** The identity of an ensemble: 16 hex digits, made from the disks that founded it. */
+/** The identity of an ensemble: 16 hex digits, made from the disks that bootstrapped it. */
 export function foundersId(founders: readonly Founder[]): string {
   const text = founders.map(({ sid, nonce }) => `${sid} ${nonce}`).join("\n");
   const half = (salt: string) =>

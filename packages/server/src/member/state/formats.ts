@@ -1,7 +1,7 @@
 /**
- * Which formats of data, log entries and messages the ensemble uses (`formats.ts` of the peer protocol). What an earlier release cannot read is
- * not written before every member knows it, and before nobody wants to go back: the operator says so, or a time is over. The leader decides,
- * and writes its decision to the log in a form that every release reads.
+ * Which formats of data, log entries and messages the ensemble uses (`formats.ts` of the peer protocol). What an earlier release cannot
+ * read is not written before every member knows it, and before the rollback window has ended: the operator ends it, or it expires. The
+ * leader decides, and writes its decision to the log in a form that every release reads.
  */
 import type { Entry } from "@rookery/consensus";
 import { FORMAT } from "@rookery/protocol/peer";
@@ -62,7 +62,7 @@ export class Formats {
     const { engine } = this.base;
     const { inUse } = this;
     this.watch();
-    // The first entry of an empty log will allow the format of founders, and is written in that format.
+    // The first entry of an empty log will allow the format of a newly bootstrapped ensemble, and is written in that format.
     const own = this.replication.core.last.index === 0 ? FORMAT_OF_FOUNDERS : inUse;
     // A member that is away knew the format when it was allowed. If it comes back with an earlier release, that counts from then on.
     this.replication.setFormat(Math.min(own, ...this.formatsOfMembers().map((format) => format ?? own)));
@@ -82,7 +82,7 @@ export class Formats {
     this.isAsked = false;
   }
 
-  /** The operator gives the way back up. Returns what is in the way, if anything is. */
+  /** The operator ends the rollback window. Returns the obstacle, if there is one. */
   ask(): string | undefined {
     const { known } = this;
     if (known === undefined) return "a server of the ensemble is not connected";
@@ -114,8 +114,8 @@ export class Formats {
   }
 
   /**
-   * The first entry of the log is applied. An ensemble that this release has founded has no release before it to go back to, so it may use the
-   * newest format at once. Earlier releases name no members there.
+   * The first entry of the log is applied. An ensemble that this release has bootstrapped has no earlier release to roll back to, so it may
+   * use the newest format at once. Earlier releases name no members there.
    */
   founded({ index, payload }: Entry): void {
     if (index === 1 && payload.length > 1) this.base.tree.setFormat(FORMAT_OF_FOUNDERS, undefined);

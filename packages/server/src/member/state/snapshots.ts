@@ -562,7 +562,7 @@ export class Snapshots {
 
   // ── Circumstances ──────────────────────────────────────────────────────────────────────────────────────────
 
-  /** @param serves - True if this member has just begun to serve clients. Its state is then in line, by whatever means. */
+  /** @param serves - True if this member has just begun to serve clients. Its state is then in sync, by whatever means. */
   onRole({ role }: RoleState, serves: boolean): void {
     if (role !== "leading") {
       for (const sending of [...this.sendings.values()]) this.close(sending);
