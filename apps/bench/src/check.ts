@@ -9,7 +9,10 @@ import { NotRun } from "@rookery/testkit/process";
 import { buildOf, git } from "./builds.ts";
 import { CASES, type Case } from "./cases.ts";
 import { layOut, spread } from "./comparison.ts";
+import { type CountCheck, checkCounts } from "./count-check.ts";
+import { countsTable } from "./counts.ts";
 import { machine } from "./machine.ts";
+import { needStrace } from "./meters.ts";
 import { makeDirectory } from "./processes.ts";
 import { progress } from "./progress.ts";
 import { type CpuPair, isSlower, ratiosOf } from "./regression.ts";
@@ -30,10 +33,13 @@ const CHECKED: Readonly<Record<string, CheckedCase>> = {
   ensemble: { ...CASES.writes, name: "three servers, pipelined writes", connections: 15, servers: 3 },
 };
 
+const COUNTS = "counts";
+const CASE_NAMES = [...Object.keys(CHECKED), COUNTS];
+
 export const CHECK_FLAGS = {
   against: text("commit to compare with (where the branch left main; on main, main a day before)", "commit"),
   rounds: wholeNumber("times that both are started and measured", 6, 4, 100),
-  cases: someOf("which cases", Object.keys(CHECKED)),
+  cases: someOf("which cases", CASE_NAMES),
   data: text("directory for the servers' data (the system's temporary directory)", "directory"),
   json: whether("print one JSON line instead of a table"),
 };
@@ -52,6 +58,10 @@ interface Result {
   readonly pairs: readonly CpuPair[];
 }
 
+interface CountResult extends CountCheck {
+  readonly verdict: Verdict;
+}
+
 /** On a busy machine starting takes long: after so many seconds no further round begins, once there are enough. */
 const ROUNDS_SECONDS = 70;
 const ROUNDS_MIN = 4;
@@ -63,23 +73,31 @@ const FIRST_SECONDS = 1.5;
 export async function check(words: readonly string[]): Promise<number> {
   const options = readCheckFlags(words);
   if (process.platform !== "linux") throw new NotRun("needs the CPU times in /proc");
+  if (options.cases.includes(COUNTS)) await needStrace();
   const revision = await revisionToCompare(git, options.against);
   const name = revision.commit.slice(0, 10);
   progress(`comparing with ${name} (${revision.why})`);
   const accepted = await acceptedSlower(git, revision.commit);
   for (const word of accepted) {
-    if (!(word in CHECKED))
-      progress(`a commit says "Slower: ${word}"; the cases are ${Object.keys(CHECKED).join(", ")}`);
+    if (!CASE_NAMES.includes(word)) progress(`a commit says "Slower: ${word}"; the cases are ${CASE_NAMES.join(", ")}`);
   }
   const sides = { before: rookery(await buildOf(revision.commit), name), after: rookery(undefined, "the work tree") };
-  const first = await measure(sides, options.cases, options);
+  const first = await measure(
+    sides,
+    options.cases.filter((key) => key !== COUNTS),
+    options,
+  );
   const suspects = [...first].filter(([, pairs]) => isSlower(pairs)).map(([key]) => key);
   if (suspects.length > 0) progress(`looks slower, and is measured again: ${suspects.join(", ")}`);
   // The second measurement alone decides: the first has chosen what looks worst.
   const second = await measure(sides, suspects, options);
   const results = [...first].map(([key, pairs]) => resultOf(key, second.get(key) ?? pairs, accepted));
-  report(options, name, results);
-  return results.some(({ verdict }) => verdict === "slower") ? 1 : 0;
+  const counted = options.cases.includes(COUNTS)
+    ? await checkCounts(sides.before, sides.after, options.data)
+    : undefined;
+  const counts = counted && { ...counted, verdict: verdictOf(COUNTS, counted.risen.length > 0, accepted) };
+  report(options, name, results, counts);
+  return [...results, counts].some((result) => result?.verdict === "slower") ? 1 : 0;
 }
 
 function readCheckFlags(words: readonly string[]) {
@@ -87,8 +105,11 @@ function readCheckFlags(words: readonly string[]) {
 }
 
 function resultOf(key: string, pairs: readonly CpuPair[], accepted: readonly string[]): Result {
-  const verdict = !isSlower(pairs) ? "as before" : accepted.includes(key) ? "slower, as a commit says" : "slower";
-  return { case: key, verdict, pairs };
+  return { case: key, verdict: verdictOf(key, isSlower(pairs), accepted), pairs };
+}
+
+function verdictOf(key: string, isWorse: boolean, accepted: readonly string[]): Verdict {
+  return !isWorse ? "as before" : accepted.includes(key) ? "slower, as a commit says" : "slower";
 }
 
 async function measure(
@@ -134,11 +155,21 @@ async function measureStarted(sides: Sides, size: number, keys: readonly string[
   }
 }
 
-function report({ json }: Options, before: string, results: readonly Result[]): void {
+function report({ json }: Options, before: string, results: readonly Result[], counts: CountResult | undefined): void {
   if (json) {
-    process.stdout.write(`${JSON.stringify({ machine: machine(), before, results })}\n`);
+    process.stdout.write(`${JSON.stringify({ machine: machine(), before, results, counts })}\n`);
     return;
   }
+  if (results.length > 0) reportCpu(before, results);
+  if (counts !== undefined) reportCounts(before, counts);
+}
+
+function reportCounts(name: string, { before, after, risen, verdict }: CountResult): void {
+  const table = countsTable(`Per write: work tree (${name})`, after, before);
+  process.stdout.write(`\n${table}\n${COUNTS}: ${verdict}\n${risen.map((what) => `  ${what}\n`).join("")}`);
+}
+
+function reportCpu(before: string, results: readonly Result[]): void {
   const rows = results.map(({ case: key, verdict, pairs }) => [
     `${key}: ${CHECKED[key]?.name}`,
     spread(pairs.map((pair) => pair.before)),

@@ -8,6 +8,7 @@ import { describeFlags, type Flags, UsageError } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
 import { CHECK_FLAGS, check } from "./check.ts";
 import { CLIENTS_FLAGS, clients } from "./clients.ts";
+import { COUNTS_FLAGS, counts } from "./counts.ts";
 import { FAILOVER_FLAGS, failover } from "./failover.ts";
 import { FLUSHES_FLAGS, flushes } from "./flushes.ts";
 import { GOALS_FLAGS, goals } from "./goals.ts";
@@ -28,6 +29,11 @@ interface Command {
 
 const COMMANDS: Readonly<Record<string, Command>> = {
   check: { about: "whether the work tree takes more CPU time than an earlier commit", flags: CHECK_FLAGS, run: check },
+  counts: {
+    about: "system calls, messages and allocations per write, beside the floor",
+    flags: COUNTS_FLAGS,
+    run: counts,
+  },
   load: { about: "put a running server under load", flags: LOAD_FLAGS, run: load },
   versus: { about: "the same load on ZooKeeper and on Rookery, in turn", flags: VERSUS_FLAGS, run: versus },
   goals: { about: "how far Rookery is ahead where it has a goal, beside the floor", flags: GOALS_FLAGS, run: goals },

@@ -111,6 +111,11 @@ export async function modesOf(servers: readonly Server[]): Promise<readonly (str
   return Promise.all(servers.map(({ address }) => kit.modeOf(dial(address), ASK_TIMEOUT_MS)));
 }
 
+/** @param modes - Of the same servers, in the same order. */
+export function followersFirst(servers: readonly Server[], modes: readonly (string | undefined)[]): readonly Server[] {
+  return [...servers.filter((_, i) => modes[i] !== "leader"), ...servers.filter((_, i) => modes[i] === "leader")];
+}
+
 /** Resolves when one leads and all the others follow. */
 export async function untilLed(servers: readonly Server[]): Promise<void> {
   await poll("a leader and its followers", servers, async () => {
