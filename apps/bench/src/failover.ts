@@ -73,7 +73,7 @@ const ROOT = "/failover";
 const FAILOVER_TIMEOUT_MS = 60_000;
 /** A server that has answered once may still have work to do that holds others up. */
 const REJOINED_MS = 1000;
-/** What a round takes besides what it is told to, about. */
+/** The approximate overhead of a round, beyond its configured duration. */
 const OVERHEAD_SECONDS = 8;
 
 export async function failover(words: readonly string[]): Promise<number> {

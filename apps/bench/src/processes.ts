@@ -43,8 +43,8 @@ export interface CpuTime {
 }
 
 /**
- * CPU time that a process has taken so far, by the system's own accounting; undefined where the system
- * does not tell, and for process 0, which stands for one on another machine.
+ * CPU time that a process has taken so far, by the system's own accounting; undefined where the system does not report it, and for process
+ * 0, which stands for one on another machine.
  */
 export function cpuTime(pid: number): CpuTime | undefined {
   if (process.platform !== "linux" || pid === 0) return undefined;

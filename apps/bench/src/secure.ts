@@ -1,4 +1,7 @@
-/** The same load over TLS: certificates for all that `versus --tls` starts. Where they are is told to other processes by a variable. */
+/**
+ * The same load over TLS: certificates for all that `versus --tls` starts. An environment variable passes their location to other
+ * processes.
+ */
 
 import { readFileSync } from "node:fs";
 import { connect as connectPlain, type Socket } from "node:net";

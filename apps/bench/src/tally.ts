@@ -6,7 +6,7 @@ import { type CpuTime, cpuTime } from "./processes.ts";
 export interface Percentiles {
   readonly p50: number;
   readonly p99: number;
-  /** Absent where a generator does not tell. */
+  /** Absent where a generator does not report it. */
   readonly p999?: number | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface Report {
   /** Microseconds; 0 where there was nothing. */
   readonly read_us: Percentiles;
   readonly write_us: Percentiles;
-  /** In the order of the processes given. Absent where a generator or the system does not tell. */
+  /** In the order of the processes given. Absent where a generator or the system does not report it. */
   readonly cpu_us?: readonly ServerCpu[] | undefined;
 }
 

@@ -43,9 +43,9 @@ export interface Run<Name extends string = Side> {
   /** Of this side for this case, before its first run. */
   readonly warmUp: WarmUp;
   readonly report: Report;
-  /** Of each server, for one operation of the whole load; empty where the system does not tell. */
+  /** Of each server, for one operation of the whole load; empty where the system does not report it. */
   readonly cpu: readonly RoleCpu[];
-  /** CPU time that the servers of the other sides took meanwhile, in cores; undefined where the system does not tell. */
+  /** CPU time that the servers of the other sides took meanwhile, in cores; undefined where the system does not report it. */
   readonly idleCores: number | undefined;
 }
 
@@ -59,7 +59,7 @@ export interface RoleCpu extends CpuTime {
 
 /** Starting, preparing and connecting, about. */
 const OVERHEAD_SECONDS = 1;
-/** How much longer than it was told to a generator may take. */
+/** By how much a generator may overrun its configured duration. */
 const GENERATOR_SLACK_MS = 180_000;
 const WRITE_BACK_TIMEOUT_MS = 1_800_000;
 const ownGenerator = fileURLToPath(new URL("main.js", import.meta.url));
@@ -147,7 +147,7 @@ async function rolesOf(peer: Peer, servers: Servers, { cpu_us = [] }: Report): P
   return cpu_us.map(({ user, system }, i) => ({ role: modes[i] ?? "unknown", user, system }));
 }
 
-/** @returns What tells how many cores they have taken since, on average. */
+/** @returns A function that returns how many cores they have taken since, on average. */
 function measureCores(servers: Servers): () => number | undefined {
   const processes = servers.map((server) => server.process);
   const from = performance.now();

@@ -52,8 +52,8 @@ export class Writer {
   }
 
   /**
-   * When the first write was acknowledged that was committed in a later epoch than this one, by `performance.now()`.
-   * What an old leader committed, and a server may still tell, is not among them. One at a time can be waited for.
+   * When the first write was acknowledged that was committed in a later epoch than this one, by `performance.now()`. What an old leader
+   * committed, and a server may still return, is not among them. One at a time can be waited for.
    */
   ackAfter(epoch: number): Promise<number> {
     const { promise, resolve } = settle<number>();

@@ -31,7 +31,7 @@ export interface Rookery {
   run(...words: Words): { readonly code: number | null; readonly out: string; readonly problem: string };
   /** Resolves when `rookery serve` has said where it listens. */
   start(...words: Words): Promise<Started>;
-  /** Starts `rookery serve` on a port of the system's choice, in a shell that was told something before, as `ulimit -n 256`. */
+  /** Starts `rookery serve` on a port of the system's choice, in a shell that first runs a command such as `ulimit -n 256`. */
   startIn(shell: string, ...flags: readonly string[]): ChildProcessWithoutNullStreams;
   /** Starts `rookery dev` on ports of its own. */
   startDev(...flags: readonly string[]): Promise<StartedDev>;

@@ -43,7 +43,7 @@ export function makeApp(options: AdminOptions, attached: Attached, nowMs: () => 
     const { status, text } = healthOf(name, checks, context.req.query("verbose") !== undefined);
     return context.text(text, status);
   };
-  // HAProxy asks with OPTIONS unless it is told a method, and for / unless it is told a path.
+  // HAProxy asks with OPTIONS unless a method is configured, and for / unless a path is.
   app.on(["GET", "OPTIONS"], "/livez", health("livez"));
   app.on(["GET", "OPTIONS"], "/readyz", health("readyz"));
   app.options("/", health("readyz"));

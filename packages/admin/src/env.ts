@@ -29,7 +29,7 @@ export interface Attached {
   readonly port: AdminPort | undefined;
   /** What the server does while there is no port, such as "the server is starting". */
   readonly stage: string;
-  /** Tells what the program does in the place of a member, if it does anything. */
+  /** Reports what the program does instead of running a member, if it does anything. */
   readonly standby?: (() => Standby) | undefined;
   /** Undefined if the program that runs the server takes no snapshots. */
   readonly takeSnapshot?: (() => Promise<TakenSnapshot>) | undefined;

@@ -17,9 +17,9 @@ export interface AdminServer {
    * @param restoreSnapshot - Undefined if the member's data cannot be replaced while it runs.
    */
   attach(port: AdminPort, takeSnapshot?: Attached["takeSnapshot"], restoreSnapshot?: Attached["restoreSnapshot"]): void;
-  /** The member has stopped. `stage` tells probes why, such as "the server has stopped". */
+  /** The member has stopped. `stage` gives probes the reason, such as "the server has stopped". */
   detach(stage: string): void;
-  /** Until a member is attached, metrics, probes and the console tell what this function says. */
+  /** Until a member is attached, metrics, probes and the console report what this function returns. */
   standBy(standby: () => Standby): void;
   stop(): Promise<void>;
 }

@@ -595,7 +595,7 @@ export class Client implements AsyncDisposable {
     return this.session.call(requestOf(OpCode.getData, CONFIG_PATH, record, readData, hooks), options);
   }
 
-  /** Collects reads that the server answers as of one moment. ZooKeeper 3.6 and later. */
+  /** Collects reads that the server answers from one consistent state. ZooKeeper 3.6 and later. */
   reads(): ReadBatch {
     return new ReadBatch(this.host);
   }

@@ -9,7 +9,7 @@ import type { Watcher } from "./watches.ts";
  * What {@link Client.watch} gives. Iterate over it once, and end the loop or call `close` when you are done:
  *
  * ```ts
- * for await (const event of watch) if (event.type === "gap") await readAnew(); else apply(event);
+ * for await (const event of watch) if (event.type === "gap") await reload(); else apply(event);
  * ```
  *
  * The loop ends when the watch or the client is closed, and throws when the client ends by an error.

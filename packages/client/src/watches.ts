@@ -95,14 +95,14 @@ export class Watches {
     ...oneShot: readonly (ReadonlySet<Watcher> | undefined)[]
   ): void {
     // A watcher that waits for several kinds is notified once.
-    const told = new Set<Watcher>();
-    for (const watchers of oneShot) if (watchers !== undefined) for (const watcher of watchers) told.add(watcher);
+    const notified = new Set<Watcher>();
+    for (const watchers of oneShot) if (watchers !== undefined) for (const watcher of watchers) notified.add(watcher);
     const { persistent, recursive } = this.tables;
-    for (const watcher of persistent.get(path) ?? []) told.add(watcher);
+    for (const watcher of persistent.get(path) ?? []) notified.add(watcher);
     if (recursive.size > 0 && type !== "childrenChanged")
       for (let at: string | undefined = path; at !== undefined; at = above(at))
-        for (const watcher of recursive.get(at) ?? []) told.add(watcher);
-    for (const watcher of told) watcher.onEvent(type, path);
+        for (const watcher of recursive.get(at) ?? []) notified.add(watcher);
+    for (const watcher of notified) watcher.onEvent(type, path);
   }
 
   /** Notifies the persistent watches on these paths that they may have missed events. */

@@ -23,7 +23,7 @@ export function statesOf(zk: Client): SessionState[] {
   return states;
 }
 
-/** A listener, and what it is told, one after the other. */
+/** A listener, and the events that it receives, in order. */
 export function listening(): { readonly listener: (event: WatchEvent) => void; next(): Promise<WatchEvent> } {
   const events: WatchEvent[] = [];
   let wake = () => {};

@@ -62,8 +62,8 @@ function outcomeOf(list: readonly SourceItem[], input: ConfigurationInput): Outc
   let step = steps.next();
   for (; step.done !== true; step = steps.next()) findings.push(step.value);
   const { values } = step.value;
-  const { problems, ...told } = byKind(findings, values);
-  if (problems.length === 0) return { ok: true, configuration: { ...step.value, ...told } };
+  const { problems, ...otherFindings } = byKind(findings, values);
+  if (problems.length === 0) return { ok: true, configuration: { ...step.value, ...otherFindings } };
   // Scripts for a JVM may name anything. So the start goes on without their wrong values, and warns of them.
   const rest = list.map((heard) => {
     if ("type" in heard || heard.source !== "jvm" || values.strictConfig === true) return heard;

@@ -1,9 +1,9 @@
 /**
  * A small cluster of cores on a clock that tests move by hand, with a network and disks that fail on request.
  *
- * Nothing happens outside {@link Cluster.advance}. Messages and disk writes take a fixed time. Everything that is due at one
- * moment reaches the cores in one turn, with ticks last. The option `told` receives all messages, writes and decisions in order.
- * On every delivery the cluster checks that no two members ever deliver different entries at one index.
+ * Nothing happens outside {@link Cluster.advance}. Messages and disk writes take a fixed time. Everything that is due at one moment reaches
+ * the cores in one turn, with ticks last. The option `onEvent` receives all messages, writes and decisions in order. On every delivery the
+ * cluster checks that no two members ever deliver different entries at one index.
  */
 import { Clock, INSTANT, Lane, type Link, Links, NO_DICE } from "@rookery/stage";
 import {

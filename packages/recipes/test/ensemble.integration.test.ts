@@ -1,6 +1,6 @@
 /**
- * Work goes on, and what is promised holds, while the servers of an ensemble are killed and started in turn: the leader, a
- * follower, the next leader … Sessions outlive that, so what holds is exact.
+ * Work goes on, and the guarantees hold, while the servers of an ensemble are killed and started in turn: the leader, a follower, the next
+ * leader … Sessions outlive that, so what holds is exact.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect, isCoordinationError, type Zxid } from "@rookery/client";

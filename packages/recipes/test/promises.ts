@@ -1,6 +1,6 @@
 /**
- * The recipes at work, and what their README promises of each: a {@link Promised} begins, keeps its recipe busy while things go wrong,
- * throws as soon as a promise is broken, and looks at the whole at the end, when everything is healed.
+ * The recipes at work, and what their README guarantees for each: a {@link Promised} begins, keeps its recipe busy while things go wrong,
+ * throws as soon as a guarantee is broken, and looks at the whole at the end, when everything is healed.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, isCoordinationError, retry, type SessionState } from "@rookery/client";

@@ -1,6 +1,6 @@
 /**
- * Run by sleep.integration.test.ts, which lets this process sleep: keeps all recipes busy until a line comes on standard input, and prints the promises
- * that were broken, or have not come to an end.
+ * Run by sleep.integration.test.ts, which lets this process sleep: keeps all recipes busy until a line comes on standard input, and prints
+ * the guarantees that were broken, or have not come to an end.
  */
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";

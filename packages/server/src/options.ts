@@ -15,7 +15,9 @@ export interface EnsembleMember {
   readonly host: string;
   /** The port where members talk to each other: the first port of the line. */
   readonly peerPort: number;
-  /** The second port of the line. Elections use the first port, too. This one is only told to clients that ask for the configuration. */
+  /**
+   * The second port of the line. Elections use the first port, too. This one is only reported to clients that ask for the configuration.
+   */
   readonly electionPort: number;
   /** The addresses on further networks, which stand behind a `|` in the line. */
   readonly otherAddresses?: readonly {

@@ -306,8 +306,8 @@ export class Shell implements ShellControl {
     );
     this.exitCode = exitCode;
     if (json) {
-      const told = { code, message, ...(path === undefined ? {} : { path }), ...(hint === undefined ? {} : { hint }) };
-      output.styled(JSON.stringify({ command: name, ok: false, error: told }));
+      const errorJson = { code, message, ...(path === undefined ? {} : { path }), ...(hint === undefined ? {} : { hint }) };
+      output.styled(JSON.stringify({ command: name, ok: false, error: errorJson }));
       return;
     }
     output.error(message);

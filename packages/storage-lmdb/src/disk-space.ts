@@ -218,7 +218,7 @@ export class DiskSpace implements SpaceBudget {
     }
   }
 
-  /** How many bytes of records new segments can hold, besides those that were promised space before. */
+  /** How many bytes of records new segments can hold, besides those for which space is already reserved. */
   get #growthBytes(): number {
     const { log } = this.#medium;
     if (log.wasRefused && log.leavingBytes === 0) return 0;

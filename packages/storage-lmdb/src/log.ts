@@ -62,7 +62,7 @@ const SPARE_LEAD = 1.25;
 export class LogFiles {
   /** True while the medium is short of space. Every entry that the state holds is surplus then. */
   short = false;
-  /** Bytes of records that were promised space and are not written yet. */
+  /** Bytes of records that have reserved space and are not written yet. */
   promisedBytes = 0;
   readonly #options: LogOptions;
   readonly #segments: Segment[];
@@ -130,7 +130,7 @@ export class LogFiles {
     return bytes;
   }
 
-  /** Disk space that the log is about to take: for files that are being made, and for promised records that no file has space for. */
+  /** Disk space that the log is about to take: for files that are being made, and for accepted records that no file has space for. */
   get claimedBytes(): number {
     return Math.max(this.#unwrittenBytes, -this.sureBytes);
   }
@@ -172,7 +172,7 @@ export class LogFiles {
 
   /**
    * Gives preallocated space back to the file system: `bytes`, or as much as there is. The spare and the active segment each keep
-   * `keptBytes` beyond what was promised.
+   * `keptBytes` beyond what is reserved.
    */
   async release(bytes: number, keptBytes: number): Promise<void> {
     const { files, onSpaceChanged } = this.#options;

@@ -314,7 +314,7 @@ export class LmdbMedium implements EngineMedium, Judged {
     return this.#start !== undefined;
   }
 
-  /** After the state was lost, the log is whole. Other members rely on it, so it stays if it holds what the new state holds. */
+  /** After the state was lost, the log is intact. Other members rely on it, so it stays if it holds what the new state holds. */
   async keepsLog({ index, chain }: LogPosition): Promise<boolean> {
     if (!this.#lacksState) return false;
     const { base, last } = this.log;

@@ -58,7 +58,10 @@ export class MetaFile {
   #body: Body;
   #sequence: number;
   #format: number;
-  /** Writes run one at a time, in the order in which they were requested. None follows a failed one: it would go to the only slot that is whole. */
+  /**
+   * Writes run one at a time, in the order in which they were requested. None follows a failed one: it would go to the only slot that is
+   * intact.
+   */
   #writes: Promise<void> = Promise.resolve();
 
   private constructor(file: File, body: Body, sequence: number, format = FORMAT_WITH_SUMS) {

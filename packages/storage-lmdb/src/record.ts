@@ -87,7 +87,7 @@ export interface Record {
 /** `more`: this many bytes from `at` on are needed to decode the record. `end`: there are only zeros, so nothing was written here. */
 export type Decoded = Record | "bad" | "end" | { readonly more: number };
 
-/** Reads the record at `at` and checks its checksum. Whether the record belongs at this place, {@link continues} tells. */
+/** Reads the record at `at` and checks its checksum. {@link continues} checks whether the record belongs at this position. */
 export function decodeRecord(bytes: Buffer, at: number, salt: number, payloadMax: number): Decoded {
   if (at + RECORD_HEADER_BYTES > bytes.length) return { more: RECORD_HEADER_BYTES };
   const first = bytes.readUInt32LE(at);
@@ -170,7 +170,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   return out;
 }
 
-/** Returns undefined when the block is not a header. `isZero` then tells an unused segment from a corrupt one. */
+/** Returns undefined when the block is not a header. `isZero` then distinguishes an unused segment from a corrupt one. */
 export function decodeSegmentHeader(block: Buffer): SegmentHeader | undefined {
   if (block.length < SEGMENT_HEADER_BYTES || !block.subarray(0, 8).equals(SEGMENT_MAGIC)) return undefined;
   if (block.readUInt32LE(SEGMENT_FIELDS_BYTES) !== checksumOf(block.subarray(0, SEGMENT_FIELDS_BYTES)))

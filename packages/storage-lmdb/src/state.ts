@@ -496,7 +496,7 @@ export class LmdbState implements MediumReader {
     return lack;
   }
 
-  /** The free pages that a commit can count on. Snapshots hold on to free pages, and LMDB does not tell how many. */
+  /** The free pages that a commit can count on. Snapshots hold on to free pages, and LMDB does not report how many. */
   get #reusableBytes(): number {
     return this.#snapshots.size > 0 || this.#options.copiesOnWrite ? 0 : this.pages.freeBytes;
   }

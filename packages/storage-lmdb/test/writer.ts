@@ -1,6 +1,6 @@
 /**
- * Writes to a directory as fast as it can until it is killed, and says what it was promised, one line each:
- * `open <last> <applied>`, `ack <index> <chain>`, `commit <index>`. Arguments: directory, seed.
+ * Writes to a directory as fast as it can until it is killed, and prints what was acknowledged, one line each: `open <last> <applied>`,
+ * `ack <index> <chain>`, `commit <index>`. Arguments: directory, seed.
  */
 import { writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";

@@ -36,7 +36,7 @@ export interface Flush {
 /** What a crash keeps of the flushes under way. By default nothing. */
 export interface Survivors {
   /**
-   * How many entries of the oldest flush are whole on the medium. For a truncation, 1 means that it took place. Later appends that have
+   * How many entries of the oldest flush are complete on the medium. For a truncation, 1 means that it took place. Later appends that have
    * completed count only behind a whole one.
    */
   readonly log?: number;

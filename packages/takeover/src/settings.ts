@@ -107,7 +107,7 @@ export function ownAddress(settings: Settings): string {
     : formatHostPort({ host: line.host, port });
 }
 
-/** Where the other servers take clients, as far as the settings tell. Most ensembles have one port on all hosts. */
+/** Where the other servers take clients, as far as the settings show. Most ensembles have one port on all hosts. */
 export function othersAddresses(settings: Settings): readonly string[] {
   const others = settings.members.filter(({ sid }) => sid !== settings.sid);
   return others.map(({ host, clientPort = settings.clientPlace.port }) => formatHostPort({ host, port: clientPort }));

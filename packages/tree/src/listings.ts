@@ -82,7 +82,7 @@ export class Listings {
     }
   }
 
-  /** Tells of each child that has come or gone at `path`, until the function that is returned is called. */
+  /** Reports each child that is created or deleted at `path`, until the function that is returned is called. */
   follow(path: string, changed: (name: string) => void): () => void {
     const key = keyOf(path);
     const all = this.followers.get(key) ?? new Set();

@@ -186,7 +186,7 @@ export class Tree {
     return child?.exists === true ? child : undefined;
   }
 
-  /** Tells of each child that has come or gone at `path`, until the function that is returned is called. */
+  /** Reports each child that is created or deleted at `path`, until the function that is returned is called. */
   followChildren(path: string, changed: (name: string) => void): () => void {
     return this.listings.follow(path, changed);
   }

@@ -186,9 +186,9 @@ export class WatchManager {
 
   onDeleted(path: string, parent: string, acl: AclList, parentAcl: AclList, epoch: number, counter: number): void {
     if (this.registrations === 0) return;
-    const told = new Set<Watcher>();
-    this.fired.deleted.add(this.triggerData(EventType.NodeDeleted, path, acl, epoch, counter, told));
-    this.fired.deleted.add(this.triggerChild(EventType.NodeDeleted, path, acl, epoch, counter, told));
+    const notified = new Set<Watcher>();
+    this.fired.deleted.add(this.triggerData(EventType.NodeDeleted, path, acl, epoch, counter, notified));
+    this.fired.deleted.add(this.triggerChild(EventType.NodeDeleted, path, acl, epoch, counter, notified));
     this.fired.children.add(
       this.triggerChild(EventType.NodeChildrenChanged, parent, parentAcl, epoch, counter, undefined),
     );
@@ -380,12 +380,12 @@ export class WatchManager {
     acl: AclList,
     epoch: number,
     counter: number,
-    told: Set<Watcher> | undefined,
+    notified: Set<Watcher> | undefined,
   ): number {
     const at = this.data.get(keyOf(path));
     if (this.recursive.lengths.length === 0)
-      return at === undefined ? 0 : this.fire(this.data, at, type, path, acl, epoch, counter, told, undefined);
-    const once = told ?? new Set<Watcher>();
+      return at === undefined ? 0 : this.fire(this.data, at, type, path, acl, epoch, counter, notified, undefined);
+    const once = notified ?? new Set<Watcher>();
     let count = at === undefined ? 0 : this.fire(this.data, at, type, path, acl, epoch, counter, once, undefined);
     for (const length of this.recursive.lengths) {
       const above = length < path.length ? cutAt(path, length) : undefined;
@@ -407,13 +407,13 @@ export class WatchManager {
     acl: AclList,
     epoch: number,
     counter: number,
-    told: Set<Watcher> | undefined,
+    notified: Set<Watcher> | undefined,
   ): number {
     const at = this.child.get(keyOf(path));
-    return at === undefined ? 0 : this.fire(this.child, at, type, path, acl, epoch, counter, undefined, told);
+    return at === undefined ? 0 : this.fire(this.child, at, type, path, acl, epoch, counter, undefined, notified);
   }
 
-  /** Notifies all watchers at one path except those in `skip`, and adds them to `told`. Removes all one-shot registrations there. */
+  /** Notifies all watchers at one path except those in `skip`, and adds them to `notified`. Removes all one-shot registrations there. */
   private fire(
     table: Table,
     at: Registered,
@@ -422,14 +422,14 @@ export class WatchManager {
     acl: AclList,
     epoch: number,
     counter: number,
-    told: Set<Watcher> | undefined,
+    notified: Set<Watcher> | undefined,
     skip: Set<Watcher> | undefined,
   ): number {
     let count = 0;
     for (const [watcher, modes] of [...at.all()]) {
       if ((modes & STANDARD) !== 0) this.drop(table, path, watcher, STANDARD);
       if (skip?.has(watcher)) continue;
-      told?.add(watcher);
+      notified?.add(watcher);
       count++;
       watcher.notify(type, path, epoch, counter, acl);
     }

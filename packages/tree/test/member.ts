@@ -423,7 +423,7 @@ export class Member {
   }
 }
 
-/** A connection that reads: what it was told, and as whom it asks. */
+/** A connection that reads: the events that it received, and as whom it asks. */
 export class Listener implements Reader {
   identities: readonly Identity[];
   treeSession: TreeSession | undefined;

@@ -1,6 +1,6 @@
 /**
- * Reads the data directory of a ZooKeeper server, as the server itself does at its start. It takes the newest snapshot that is
- * whole, and the transactions behind it. Source: ZooKeeper 3.9, FileTxnSnapLog.
+ * Reads the data directory of a ZooKeeper server, as the server itself does at its start. It takes the newest snapshot that is intact, and
+ * the transactions behind it. Source: ZooKeeper 3.9, FileTxnSnapLog.
  */
 import { createReadStream } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
@@ -73,7 +73,7 @@ interface Replayed {
   readonly last: ZkTransaction | undefined;
 }
 
-/** Begins with the newest snapshot that is whole, and that has nothing from behind `until`. */
+/** Begins with the newest snapshot that is intact, and that has nothing from behind `until`. */
 async function readNewest(
   files: ZooKeeperFiles,
   until: bigint | undefined,

@@ -43,7 +43,7 @@ export class Stand implements AsyncDisposable {
     this.client = client;
     page.on("pageerror", (error) => this.complaints.push(error.message));
     page.on("console", (message) => {
-      // What a page's policy forbids is told here; so is each answer that is a refusal, which the page shows.
+      // What a page's policy forbids is reported here; so is each answer that is a refusal, which the page shows.
       if (message.type() === "error" && !message.text().startsWith("Failed to load resource"))
         this.complaints.push(message.text());
     });

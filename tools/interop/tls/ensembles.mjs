@@ -214,7 +214,7 @@ for (const [name, { file, variables, check }] of Object.entries(PLAIN)) {
   await Promise.all(SERVERS.map(stop));
 }
 
-/** Takes an ensemble through all steps, server by server, while a client writes. What it was told to be written must be there. */
+/** Takes an ensemble through all steps, server by server, while a client writes. Every acknowledged write must be there. */
 async function switched(name, steps, file, variables) {
   const all = await members();
   const text = (one, step) =>

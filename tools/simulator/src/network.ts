@@ -13,7 +13,7 @@ export interface Surroundings extends Time {
   isUp(sid: number): boolean;
   /** Makes a message arrive at `to`. `connection` is 0 for a message from the past. */
   arriveAt(at: number, to: number, from: number, connection: number, message: Message): void;
-  /** Tells a member of a change, once the member is not paused. If `still` returns false by then, the change is called off. */
+  /** Notifies a member of a change, once the member is not paused. If `still` returns false by then, the change is called off. */
   notify(
     sid: number,
     delayUs: number,

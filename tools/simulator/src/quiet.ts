@@ -212,8 +212,8 @@ export class Quiet {
   }
 
   /**
-   * L2 promises no speed, and a plan may have windows of one entry. So a member may take longer to serve everything up to `index`, while it
-   * applies more than an entry a heartbeat. A slower one is moved by timers alone, or is stuck.
+   * L2 guarantees no speed, and a plan may have windows of one entry. So a member may take longer to serve everything up to `index`, while
+   * it applies more than an entry a heartbeat. A slower one is moved by timers alone, or is stuck.
    */
   private awaitSlow(since: number, members: readonly Member[], index: number, then: () => void): void {
     const { electionMs, heartbeatMs } = this.world.plan.timeouts;

@@ -390,7 +390,7 @@ export class World {
     this.say(member.sid, () => "it gets another disk, vouched for");
   }
 
-  /** Whether the ensemble works, and goes on without this disk: the others that are whole are a quorum of all that may count. */
+  /** Whether the ensemble works, and goes on without this disk: the others that are intact are a quorum of all that may count. */
   canSpare(member: Member): boolean {
     const rest = this.members.filter((other) => other !== member && !other.putBack && !other.vouched);
     const ballots = rest.map(({ ballot }) => ballot);
@@ -430,7 +430,7 @@ export class World {
 
   /** Every configuration that may still count somewhere: the last one that is committed, and all that any log has behind it. */
   listsToServe(): readonly List[] {
-    // A core may have made an entry of which it has not told yet.
+    // A core may have made an entry that it has not reported yet.
     const rows = this.members.flatMap(({ disk, core, view }) =>
       core === undefined ? disk.log.said : [...view.said, ...core.configurationRows],
     );

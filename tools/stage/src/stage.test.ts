@@ -30,7 +30,7 @@ describe("the clock", () => {
 });
 
 describe("a link", () => {
-  /** Two members that are connected. `heard` lets everything happen, and tells what 2 has heard of 1 and when. */
+  /** Two members that are connected. `heard` lets everything happen, and returns what 2 has heard of 1 and when. */
   function pair() {
     const clock = new Clock();
     const lines: string[] = [];

@@ -127,7 +127,7 @@ async function until(isDone: () => Promise<boolean>, complaint: string, incident
   }
 }
 
-/** Who belongs to the ensemble, as server 1 tells its clients. Everybody, as long as it tells nobody. */
+/** The members that server 1 publishes to its clients. Everybody, as long as it publishes none. */
 async function membersOf(ensemble: Ensemble, chance: Chance): Promise<readonly number[]> {
   const [endpoint] = ensemble.endpoints as [Endpoint];
   const read = async (client: SessionClient) => {

@@ -39,7 +39,7 @@ const SAMPLE = 400;
 const SLOW_NAMES = ".rookery.test";
 const SLOW_NAMES_MODULE = new URL("../slow-names.mjs", import.meta.url).href;
 
-/** @returns Whether all promises were kept. @throws NotRun if there is nothing to run. */
+/** @returns Whether all guarantees held. @throws NotRun if there is nothing to run. */
 export async function run(options: RunOptions): Promise<boolean> {
   const { seed, minutes } = options;
   const target = await targetNamed(options.target, options.storageEngine);

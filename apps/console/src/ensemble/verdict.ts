@@ -16,7 +16,7 @@ export function verdictOf({
   servers,
   reigns,
   now,
-  why: told,
+  why: reported,
 }: Pick<StateAnswer, "servers" | "reigns" | "now" | "why">): Verdict {
   const voters = servers.filter(({ voter }) => voter);
   const quorum = Math.floor(voters.length / 2) + 1;
@@ -37,7 +37,7 @@ export function verdictOf({
     const effect = isRead ? "Clients can only read." : "Clients are not served.";
     const noun = voters.length < servers.length ? "voter" : "server";
     const text = `No ${votersUp < quorum ? "quorum" : "leader"}: ${upOf(votersUp, voters.length, noun)}`;
-    const advice = told === undefined ? [] : [adviceIn(told)].filter(Boolean);
+    const advice = reported === undefined ? [] : [adviceIn(reported)].filter(Boolean);
     return { state: "broken", text, more: [`${effect} A quorum needs ${quorum}.`, ...more, ...advice] };
   }
   const reign = reigns.at(-1);

@@ -26,7 +26,7 @@ export function LoadScreen({ address: { query } }: { readonly address: Address }
   const [range, lengthMs] = asked ?? RANGES[1];
   const key = isFixed ? `load ${from} ${to}` : `load ${range}`;
   const {
-    data: told,
+    data: fetched,
     problem,
     isSlow,
   } = usePoll(key, isFixed ? 60_000 : ASK_MS, (signal) =>
@@ -34,8 +34,8 @@ export function LoadScreen({ address: { query } }: { readonly address: Address }
     get<LoadAnswer>("load", isFixed ? { from, to } : { last: lengthMs }, signal),
   );
   // Unless somebody chose: a server that has just started has too little for the longer range.
-  const isYoung = asked === undefined && !isFixed && told !== undefined && isEmptyBefore(told, told.now - SHORTEST[1]);
-  const data = isYoung ? since(told, told.now - SHORTEST[1]) : told;
+  const isYoung = asked === undefined && !isFixed && fetched !== undefined && isEmptyBefore(fetched, fetched.now - SHORTEST[1]);
+  const data = isYoung ? since(fetched, fetched.now - SHORTEST[1]) : fetched;
   const shown = isYoung ? SHORTEST[0] : range;
   const choose = (begin: number, end: number) =>
     go(hashOf("load", undefined, { from: String(Math.round(begin)), to: String(Math.round(end)) }));

@@ -36,8 +36,8 @@ export function useTree(onChanged: (path: string) => void): TreeView {
   const [changed, setChanged] = useState<ReadonlySet<string>>(new Set());
   const busy = useRef(new Set<string>()).current;
   const seen = useRef<readonly Line[]>([]);
-  const told = useRef(onChanged);
-  told.current = onChanged;
+  const latestOnChanged = useRef(onChanged);
+  latestOnChanged.current = onChanged;
   const redraw = useCallback(() => setVersion((before) => before + 1), []);
 
   const ask = useCallback(
@@ -123,7 +123,7 @@ export function useTree(onChanged: (path: string) => void): TreeView {
             if (now === null || now === undefined) {
               if (known !== undefined) {
                 branches.remove(path);
-                told.current(path);
+                latestOnChanged.current(path);
               }
               continue;
             }
@@ -137,7 +137,7 @@ export function useTree(onChanged: (path: string) => void): TreeView {
             setChanged(found);
             clearTimeout(marks);
             marks = setTimeout(() => setChanged(new Set()), MARKED_MS);
-            for (const path of found) told.current(path);
+            for (const path of found) latestOnChanged.current(path);
           }
           redraw();
         } catch {

@@ -148,10 +148,10 @@ export class Claims implements AsyncDisposable {
       token = created.stat.czxid;
     } catch (error) {
       if (!(error instanceof TransactionError)) throw error;
-      // There is another assignment; this client will be told of it.
+      // There is another assignment; this client will be notified.
       if (error.code === "BAD_VERSION") return;
       if (error.code !== "NODE_EXISTS") throw error;
-      // The one before still serves it, or an earlier claim of this session whose answer was lost. The watch tells when it goes.
+      // The one before still serves it, or an earlier claim of this session whose answer was lost. The watch fires when it is deleted.
       const stat = await client.exists(path, { watch: this.onChange, signal });
       if (stat === undefined) this.bell.ring();
       if (stat?.ephemeralOwner === session) token = stat.czxid;

@@ -93,7 +93,7 @@ export async function reassign(
         .commit({ signal });
       return { ...next, movedSlots };
     } catch (error) {
-      // The server that was asked was behind: what it told is old.
+      // The server that was asked was behind: its reply is stale.
       if (!(error instanceof TransactionError && error.code === "BAD_VERSION")) throw error;
       await client.sync(path, { signal });
     }

@@ -6,7 +6,7 @@ import { hasRedis, startInProcess, startRedis } from "./store.ts";
 
 export const SERVICE = "cache";
 
-/** What a node tells of itself besides its address. */
+/** What a node publishes about itself besides its address. */
 export interface NodePayload {
   /** Its share of the keys, compared with the others'. */
   readonly weight: number;

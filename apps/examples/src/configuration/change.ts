@@ -4,7 +4,7 @@ import { Config } from "@rookery/recipes";
 import { openClient, type Surroundings, UsageError } from "../support/program.ts";
 import { PATH, type Schema, schema, type Values } from "./schema.ts";
 
-/** Stores values at one moment, all or none, after a check of each. `words` are `name=value`. */
+/** Stores values atomically, all or none, after a check of each. `words` are `name=value`. */
 export async function set(words: readonly string[], surroundings: Surroundings): Promise<void> {
   const { signal, out } = surroundings;
   const texts = words.map(split);

@@ -45,7 +45,7 @@ export async function runService(options: ServiceOptions): Promise<void> {
   try {
     for await (const change of changes) {
       limit.change(config.values.requestsPerSecond, performance.now());
-      // A resync instead says that too much changed to be told one by one.
+      // A resync instead says that too much changed to be reported one by one.
       if (change.type === "changed") report(change, out);
     }
   } finally {

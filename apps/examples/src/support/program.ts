@@ -131,7 +131,7 @@ function parse(flags: readonly string[], switches: readonly string[]): Words {
   }
 }
 
-/** Whether the program was told to end, and this is how what it waited for said so. */
+/** Whether the program was asked to stop, and this error is only the abort of what it waited for. */
 function isStop(error: unknown, signal: AbortSignal): boolean {
   return error === signal.reason || (error instanceof Error && error.name === "AbortError");
 }

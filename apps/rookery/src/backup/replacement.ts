@@ -41,7 +41,7 @@ export class Replacement {
 
 /**
  * Reads a snapshot as somebody sends it.
- * @param onWanted - Called when the snapshot is whole. The server must then install it.
+ * @param onWanted - Called when the snapshot is complete. The server must then install it.
  * @returns The snapshot's zxid, when clients are served from it.
  */
 export async function restoreSnapshot(

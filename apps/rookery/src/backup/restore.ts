@@ -90,7 +90,7 @@ async function verifyZooKeeper(dataDir: string, dataLogDir: string | undefined):
   return `${dataDir}: intact; a snapshot and ${transactions} transactions, up to zxid 0x${tree.zxid.toString(16)}; ${digest}`;
 }
 
-/** Says to which moments a backup directory leads, and where there are gaps. */
+/** Reports which points in time a backup directory can restore, and where there are gaps. */
 async function verifyBackups(path: string, say: (line: string) => void, keys: Keys): Promise<void> {
   const progress = new Progress("reading");
   const { catalog, files, bytes, unusable } = await verifyDirectory(

@@ -167,8 +167,8 @@ async function runOnce(
       logger,
       { audit, peers: attended?.peers },
     );
-    // The server may wait for its own name or port without end, so a signal must end that wait. The data on the disk is whole at any
-    // moment.
+    // The server may wait for its own name or port without end, so a signal must end that wait. The data on the disk is consistent at all
+    // times.
     const started = await Promise.race([starting, stopping]);
     if (typeof started === "string") {
       logger.info({ code: "SERVER_STOPPED_EARLY", signal: started }, "stopped during startup");

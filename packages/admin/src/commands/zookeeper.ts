@@ -62,10 +62,10 @@ function configuration({ port }: Asked): Answer {
   };
 }
 
-function connections(port: AdminPort, told: (facts: ConnectionFacts) => JsonObject): JsonObject {
+function connections(port: AdminPort, toJson: (facts: ConnectionFacts) => JsonObject): JsonObject {
   return {
-    connections: new List(mapped(port.connections(), told, ({ secure }) => !secure)),
-    secure_connections: new List(mapped(port.connections(), told, ({ secure }) => secure)),
+    connections: new List(mapped(port.connections(), toJson, ({ secure }) => !secure)),
+    secure_connections: new List(mapped(port.connections(), toJson, ({ secure }) => secure)),
   };
 }
 

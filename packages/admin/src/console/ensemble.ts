@@ -89,19 +89,19 @@ export class Ensemble {
     // One after the other, since a server counts each of these connections among its own.
     const srvr = await ask(host, port, "srvr", ANSWER_MS);
     const mntr = await ask(host, port, "mntr", ANSWER_MS);
-    const told = readSrvr(srvr);
+    const parsed = readSrvr(srvr);
     const totals = readMntr(mntr);
-    if (told === undefined) {
+    if (parsed === undefined) {
       if (srvr === "") return connectedState(target, moment, "it closes the connection without an answer");
       return { role: "no leader", problem: undefined, figures: before.figures, silentSince: undefined, totals };
     }
     return {
-      role: ROLES[told.mode] ?? "no leader",
+      role: ROLES[parsed.mode] ?? "no leader",
       problem:
         totals === undefined
           ? "it refuses mntr, so some metrics are missing. Add mntr to 4lw.commands.whitelist"
           : undefined,
-      figures: figuresOf(told, totals, before, this.nowMs()),
+      figures: figuresOf(parsed, totals, before, this.nowMs()),
       silentSince: undefined,
       totals,
     };
@@ -171,7 +171,7 @@ function plain(port: number): number | undefined {
 }
 
 /**
- * A server that tells nothing at its client port, as one does that takes clients with TLS alone. The other servers know all the same whether it is
+ * A server that answers no four-letter words, like one that accepts only TLS clients. The other servers know all the same whether it is
  * there, and whether it leads.
  *
  * @throws Error if this server has no connection to it.
@@ -213,21 +213,21 @@ function ownState(admin: AdminPort, before: Heard, nowMs: number): Heard {
   };
 }
 
-function figuresOf(told: SrvrReport, totals: Heard["totals"], before: Heard, nowMs: number): ServerMetrics {
+function figuresOf(parsed: SrvrReport, totals: Heard["totals"], before: Heard, nowMs: number): ServerMetrics {
   const uptimeMs = totals?.get("uptime");
   return {
     at: nowMs,
-    zxid: told.zxid,
+    zxid: parsed.zxid,
     behind: 0,
     behindMs: totals?.get("behind_ms") ?? 0,
-    latencyMs: latencyOf(before.totals, totals) ?? before.figures?.latencyMs ?? told.averageMs,
-    latencyMaxMs: told.maxMs,
+    latencyMs: latencyOf(before.totals, totals) ?? before.figures?.latencyMs ?? parsed.averageMs,
+    latencyMaxMs: parsed.maxMs,
     flushMs: recent(before.totals, totals, "fsynctime") ?? before.figures?.flushMs ?? averageOf(totals, "fsynctime"),
     freeBytes: totals?.get("disk_free_bytes"),
-    connections: Math.max(0, told.connections - 1),
+    connections: Math.max(0, parsed.connections - 1),
     startedAt: uptimeMs === undefined ? undefined : (before.figures?.startedAt ?? nowMs - uptimeMs),
-    version: told.version,
-    unfit: told.unfit,
+    version: parsed.version,
+    unfit: parsed.unfit,
   };
 }
 

@@ -3,7 +3,7 @@ import { connect } from "node:net";
 
 const ANSWER_BYTES_MAX = 1 << 20;
 
-/** Resolves with the answer. Rejects with an error whose message tells people why there is none. */
+/** Resolves with the answer. Rejects with an error whose message explains why there is none. */
 export function ask(host: string, port: number, word: string, timeoutMs: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port });

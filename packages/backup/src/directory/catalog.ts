@@ -75,13 +75,13 @@ export class Catalog {
     return this.histories.find((one) => one.clusterId === clusterId);
   }
 
-  /** All moments that can be restored, the oldest first. */
+  /** All points in time that can be restored, the oldest first. */
   ranges(): readonly Range[] {
     return this.histories.flatMap((history) => history.ranges());
   }
 
   /**
-   * The files that a restore of this moment needs, in order. Without a moment, the newest data is meant.
+   * The files that a restore of this moment needs, in order. Without a point in time, the newest data is meant.
    * @throws {@link BackupError} if that cannot be restored exactly, and says what can. Older data is never given in its place.
    */
   plan(until: Until = {}, clusterId?: string): readonly Backup[] {
@@ -178,7 +178,7 @@ export class History {
   readonly fulls: readonly Backup[];
   /** In the order in which they begin. */
   readonly increments: readonly Backup[];
-  /** The first and the last backup are complete up to these moments. */
+  /** The first and the last backup are complete up to these times. */
   readonly firstMs: number;
   readonly untilMs: number;
   readonly #reaches = new Map<Backup, Reach>();
@@ -284,7 +284,7 @@ export class History {
     return ranges;
   }
 
-  /** Undefined if this ensemble's backups do not have the moment. */
+  /** Undefined if this ensemble's backups do not cover the point in time. */
   pathTo(until: Until): readonly Backup[] | undefined {
     const endsInTail = (full: Backup) => hasTail(full) && this.#reachOf(full).to !== this.#reachOf(full).committed;
     // A tail may never have been committed, so it is the last resort.
@@ -349,7 +349,7 @@ export class History {
     return { path, quiet, to, committed, untilMs, certainMs: this.#certainMs(path, to, untilMs) };
   }
 
-  /** Entries that are missing here, and are older than the moment up to which nothing should be missing, give a wrong clock away. */
+  /** Entries that are missing here, and are older than the time up to which nothing should be missing, reveal a wrong clock. */
   #certainMs(path: readonly Backup[], to: LogPosition, untilMs: number): number {
     const { sinceMs } = path[0] as Backup;
     let missingMs = Number.POSITIVE_INFINITY;
@@ -388,7 +388,7 @@ function newestFirst(one: Newness, other: Newness): number {
   return other.untilMs - one.untilMs || other.to.epoch - one.to.epoch || other.to.index - one.to.index;
 }
 
-/** Whether two full backups hold the same state, and show it for the same moments. */
+/** Whether two full backups hold the same state, and show it for the same points in time. */
 function isRepeated(one: Backup, other: Backup): boolean {
   return one.clusterId === other.clusterId && one.untilMs === other.untilMs && one.to.chain === other.to.chain;
 }

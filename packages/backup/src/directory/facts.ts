@@ -32,7 +32,7 @@ const NAME = new RegExp(
 );
 
 /**
- * A new name for a backup. The first time in it is the moment up to which it is complete, so that the files are listed in that order. Chance
+ * A new name for a backup. The first time in it is the one up to which it is complete, so that the files are listed in that order. Chance
  * makes the name differ from all others.
  */
 export function nameOf(facts: Omit<Backup, "name" | "bytes">): string {

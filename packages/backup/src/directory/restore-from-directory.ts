@@ -15,7 +15,7 @@ const ATTEMPTS = 20;
 /**
  * @param attempt - Restores these parts into a new engine. It is called again, with other parts, if one of them could not be used.
  * @param clusterId - The ensemble whose data is meant, if the directory has several.
- * @throws {@link BackupError} if the moment cannot be restored exactly. Older data is never given in its place.
+ * @throws {@link BackupError} if the point in time cannot be restored exactly. Older data is never given in its place.
  */
 export async function restoreFromDirectory<T = Restored>(
   directory: BackupDirectory,

@@ -1,6 +1,6 @@
 /**
  * The manual's crontab on two servers for thirty days, with all that happens in a month: crashes, deposed leaders, a full disk, and every
- * fault of a bucket. Each night a moment is restored, and compared.
+ * fault of a bucket. Each night a point in time is restored, and compared.
  */
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
@@ -232,7 +232,7 @@ describe("the manual's crontab", () => {
           expect({ timeMs, seen: await restored({ timeMs }) }).toEqual({ timeMs, seen: then.seenAt(timeMs) });
         }
         if (day !== 16) continue;
-        // Somebody goes back to a moment of the day before, and everything goes on from there.
+        // Somebody goes back to a point in time of the day before, and everything goes on from there.
         const timeMs = nowMs - DAY + dice(DAY / 2);
         life++;
         const disks = await Promise.all(

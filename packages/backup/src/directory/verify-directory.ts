@@ -1,4 +1,4 @@
-/** Reads a whole directory, and says to which moments it leads. */
+/** Reads a whole directory, and reports which points in time it can restore. */
 import type { BackupError } from "@rookery/zookeeper-files";
 import { readBlocks } from "../format.ts";
 import { Check } from "../restore.ts";
@@ -7,7 +7,7 @@ import { Catalog } from "./catalog.ts";
 import { type Backup, factsOf } from "./facts.ts";
 
 export interface DirectoryReport {
-  /** Only the backups that are whole. */
+  /** Only the backups that are intact. */
   readonly catalog: Catalog;
   readonly files: number;
   readonly bytes: number;

@@ -3,7 +3,7 @@
  * other machines. They agree on nothing beforehand. So an object never changes, and no writer can harm another one's.
  */
 
-/** An object that is whole. */
+/** An object that is complete. */
 export interface StoredObject {
   readonly name: string;
   readonly bytes: number;

@@ -1,4 +1,4 @@
-/** What the core must be told at a start, and the record in the state that makes this possible after the log has been trimmed. */
+/** What the core needs at a start, and the record in the state that makes this possible after the log has been trimmed. */
 import { GENESIS_ROW, rowOf } from "../epoch-table.ts";
 import { DEFAULT_LIMITS } from "../limits.ts";
 import { type BootState, type ConfigurationRow, ENTRY, type Entry, type EpochRow } from "../types.ts";

@@ -50,15 +50,15 @@ export interface HelloAck {
 
 export interface HelloReject {
   readonly type: "helloReject";
-  /** Tells people what is wrong and what to do about it. */
+  /** Explains what is wrong and what to do about it. */
   readonly reason: string;
 }
 
 export interface Ping {
   readonly type: "ping";
   /**
-   * Where the sender has found other members, if it tells that now. Earlier releases neither send nor read it. After a move, the name servers
-   * may lead to the old address for half a minute.
+   * Where the sender has found other members, if this message reports that. Earlier releases neither send nor read it. After a move, the
+   * name servers may lead to the old address for half a minute.
    */
   readonly places?: readonly MemberAddress[];
   /** The sender's leader, for a server that is no member: nobody calls such a server. Releases up to 1.0 neither send nor read it. */

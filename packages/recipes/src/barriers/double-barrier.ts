@@ -114,7 +114,7 @@ export class DoubleBarrier {
         return [];
       });
       // An expired session or a lost reply may have removed this member before. The others may then belong to the next round, and `ready`
-      // tells.
+      // shows that.
       const wasIn = others.some((name) => this.pathOf(name) === member.path);
       await this.whenEmpty(member, wasIn ? others : [], signal);
       await abortable(left, signal);

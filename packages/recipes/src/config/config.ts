@@ -30,7 +30,7 @@ import type { Setting } from "./settings.ts";
 // biome-ignore lint/suspicious/noExplicitAny: a setting takes its own values only, so that no other type fits all of them.
 export type ConfigSchema = Readonly<Record<string, Setting<any>>>;
 
-/** The values of a schema by name. The object is immutable, and all its values are of one moment. */
+/** The values of a schema by name. The object is immutable, and all its values are from one consistent state. */
 export type ConfigValues<Schema extends ConfigSchema> = {
   readonly [Name in keyof Schema]: Schema[Name] extends Setting<infer Value> ? Value : never;
 };
@@ -40,7 +40,7 @@ export interface ConfigOptions<Schema extends ConfigSchema> {
   readonly schema: Schema;
 }
 
-/** What changed at one moment. */
+/** What changed in one transaction. */
 export interface ConfigChange<Schema extends ConfigSchema> {
   readonly type: "changed";
   readonly names: readonly (keyof Schema & string)[];
@@ -174,7 +174,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     return within(about(this.client, "reading", this.path), options, this.firstly.promise);
   }
 
-  /** All values as of one moment. A change makes another object. @throws CoordinationError if there are no values yet. */
+  /** All values from one consistent state. A change makes another object. @throws CoordinationError if there are no values yet. */
   get values(): ConfigValues<Schema> {
     if (this.good === undefined)
       throw new CoordinationError("BAD_ARGUMENTS", `${this.path} has no values yet: wait for ready().`);
@@ -220,7 +220,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     return this.setAll(values, { signal, timeoutMs, versions });
   }
 
-  /** Stores several values at one moment, or none of them. Everything else is as in `set`. */
+  /** Stores several values atomically, or none of them. Everything else is as in `set`. */
   async setAll(values: Partial<ConfigValues<Schema>>, options: SetAllOptions<Schema> = {}): Promise<void> {
     checkArgument("values", values, rules.object);
     checkCall("setAll", options, SET_ALL_RULES);

@@ -15,7 +15,7 @@ async function latch(id: string, options: LeaderLatchOptions = {}): Promise<Lead
   return new LeaderLatch(await world.client(), PATH, { id, ...options });
 }
 
-/** What a latch tells its listeners. */
+/** The events that a latch emits. */
 function listenTo({ events }: LeaderLatch): string[] {
   const told: string[] = [];
   events.on("elected", () => told.push("elected"));

@@ -1,4 +1,4 @@
-/** Random faults in any order, checked against what a mutex promises. */
+/** Random faults in any order, checked against what a mutex guarantees. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, isCoordinationError, type Zxid } from "@rookery/client";
 import fc from "fast-check";

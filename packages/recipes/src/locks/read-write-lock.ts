@@ -37,7 +37,7 @@ export interface ReadWriteContender extends Contender {
 /** The lease of a writer. */
 export interface WriteLease extends LockLease {
   /**
-   * Turns this lease into a reader's lease, at one moment and in the same place of the queue. No writer comes in between, and readers that
+   * Turns this lease into a reader's lease, atomically and at the same position in the queue. No writer comes in between, and readers that
    * wait behind are let in. This lease ends. Its token goes over to the new lease, so that tokens still ascend from writer to writer.
    *
    * @throws CoordinationError the reason for which this lease was lost; `ABORTED` if it was released; `TIMEOUT`. The lock is released then.

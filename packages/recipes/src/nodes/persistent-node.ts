@@ -130,7 +130,7 @@ export class PersistentNode implements AsyncDisposable {
   /** The session in which the znode was last there. */
   private session: SessionId | undefined;
   /** The zxid that created the foreign znode that was last reported as a problem. */
-  private told: Zxid | undefined;
+  private reportedCzxid: Zxid | undefined;
   private again = false;
   private running: Promise<void> | undefined;
   private keepAlive: NodeJS.Timeout | undefined;
@@ -358,8 +358,8 @@ export class PersistentNode implements AsyncDisposable {
   }
 
   private onReplaced(at: string, { czxid, ephemeralOwner }: Stat): void {
-    if (this.told === czxid) return;
-    this.told = czxid;
+    if (this.reportedCzxid === czxid) return;
+    this.reportedCzxid = czxid;
     const whose = ephemeralOwner === 0n ? "" : ` by session ${formatSessionId(ephemeralOwner)}`;
     const text = `${at} was replaced${whose}: it is created again once that znode is deleted`;
     this.reportProblem(new CoordinationError("NODE_EXISTS", text, { path: at }));

@@ -26,7 +26,7 @@ export function membersOf({ data }: Configuration): readonly EnsembleMember[] {
   return membersIn(linesIn(decodeTransaction(data ?? NO_BYTES)));
 }
 
-/** The newest configuration that an entry of the log names, as the transaction that tells clients of it. */
+/** The newest configuration that an entry of the log names, as the transaction that publishes it to clients. */
 export function configWriteOf(row: ConfigurationRow): Transaction {
   const { data = NO_BYTES, version } = newestOf(row);
   const transaction = decodeTransaction(data);

@@ -280,7 +280,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     const first = await cluster.open(follower);
     expect(await cluster.ask(first, requests.close(1))).toEqual(["1: ok"]);
     await cluster.open(other);
-    // The next start reads the state, and no entry that tells of the first session.
+    // The next start reads the state, and no entry that mentions the first session.
     await cluster.rows(follower);
     cluster.crash(follower);
     cluster.runtime.wallMs = () => startedMs;

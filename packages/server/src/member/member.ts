@@ -109,8 +109,8 @@ export class Member {
     // In an ensemble, `identity` decides when a bootstrap is allowed.
     const autocreate = options.ensemble === undefined;
     const found = await bootOf(engine, base.tree, { bootId, jitterSeed, vouched, autocreate });
-    const told = withRecordedMembers(found.epochs, base.tree, engine.meta);
-    const boot = { ...found, epochs: await withVotingFound(told, engine) };
+    const recorded = withRecordedMembers(found.epochs, base.tree, engine.meta);
+    const boot = { ...found, epochs: await withVotingFound(recorded, engine) };
     const { epochs, configurations = [] } = boot;
     if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations });
     base.turn.begin();

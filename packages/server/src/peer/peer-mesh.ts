@@ -296,7 +296,7 @@ export class PeerMesh implements PeerNetwork {
         this.place = place;
         return;
       } catch {
-        // The place is tried again, below or by `others`, and the reason is told then.
+        // The place is tried again, below or by `others`, and the reason is reported then.
       }
     }
     const given = { host: listenHost, port: listenPort };
@@ -324,7 +324,7 @@ export class PeerMesh implements PeerNetwork {
     if (this.place !== place && this.home !== undefined) void this.moved.moveTo(this.isHome ? undefined : this.place);
     this.options.onMembers?.(members);
     for (const peer of this.peers.change(members)) {
-      for (const connection of Object.values(peer.connections)) this.judgeAnew(peer, connection);
+      for (const connection of Object.values(peer.connections)) this.recheck(peer, connection);
       if (this.checks !== undefined && this.dials(peer.sid)) this.dialControl(peer);
     }
     this.keepOtherPorts();
@@ -346,7 +346,7 @@ export class PeerMesh implements PeerNetwork {
   }
 
   /** The configuration says something new of a peer that is connected. */
-  private judgeAnew({ member }: Peer, connection: PeerConnection | undefined): void {
+  private recheck({ member }: Peer, connection: PeerConnection | undefined): void {
     if (connection === undefined || member === undefined) return;
     const { dialled, proof, hello } = connection;
     const isProven = dialled || proof === undefined || (hello !== undefined && this.isOfEnsemble(connection, hello));

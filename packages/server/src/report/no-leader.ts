@@ -8,7 +8,7 @@ export type Situation = Pick<Core, "belongs" | "missing" | "configurations"> & {
   readonly lostDisks?: readonly { readonly sid: number }[];
 };
 
-/** Times by the wall clock. The text names moments and no durations, so that it stays the same while nothing happens. */
+/** Times by the wall clock. The text names points in time and no durations, so that it stays the same while nothing happens. */
 export interface Times {
   readonly startedMs: number;
   /** When the connection to a voter ended. One that is missing and not here has never had one. */

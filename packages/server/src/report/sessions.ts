@@ -2,7 +2,7 @@
  * The four-letter word `dump`: sessions by when they expire, their ephemerals, and connections by when they are closed. Source: ZooKeeper
  * 3.9, DumpCommand and ExpiryQueue.dump; specification §10.6.
  *
- * Each part knows at once whom it will tell of, since its first line has their number. Its other lines are made one by one.
+ * Each part knows at once which entries it will list, since its first line has their number. Its other lines are made one by one.
  */
 import type { TreeSession } from "@rookery/tree";
 import type { Client } from "../member/clients/client.ts";

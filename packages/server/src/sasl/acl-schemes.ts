@@ -10,7 +10,7 @@ import type { AuthenticationProvider } from "./provider.ts";
 /** How long a provider may take while requests wait, in milliseconds. A provider that takes longer is reported. */
 const SLOW_MS = 10;
 
-/** @param refusals - Told when a provider throws or is slow. */
+/** @param refusals - Notified when a provider throws or is slow. */
 export function aclSchemes(options: ServerOptions, refusals: Refusals): ReadonlyMap<string, AclScheme> {
   const { sasl, authenticationProviders = [], secureClientPort, clientPortUnification } = options;
   const schemes = new Map<string, AclScheme>();

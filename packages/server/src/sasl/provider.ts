@@ -1,6 +1,6 @@
 /** How operators add a scheme of their own: as an object, or as an npm package that the configuration names. */
 
-/** What a provider is told about a connection. */
+/** What a provider learns about a connection. */
 export interface AuthenticatingClient {
   /** For example `10.0.0.1` for IPv4, or `::1` for IPv6. */
   readonly address: string;

@@ -1,6 +1,6 @@
 /**
- * The ephemeral children of a znode, or the others. Only its record tells of which kind a child is, so the list is made over several turns.
- * It follows the children that come and go until it is closed, and so it is of the moment in which it is asked for its names.
+ * The ephemeral children of a znode, or the others. Only its record shows a child's kind, so the list is made over several turns. It
+ * follows the children that come and go until it is closed, and so it is of the moment in which it is asked for its names.
  */
 import { JuteReader, JuteWriter } from "@rookery/protocol/client";
 import type { Listed } from "../listing.ts";
@@ -51,7 +51,7 @@ export class FilteredList {
     }
   }
 
-  /** Undefined if the client may not read one of the children. The list would tell it something of that child's Stat. */
+  /** Undefined if the client may not read one of the children. The list would reveal part of that child's Stat. */
   get listed(): Listed | undefined {
     if (this.unreadable.size > 0) return undefined;
     const count = this.pieces.reduce((sum, { names }) => sum + names.size, 0);

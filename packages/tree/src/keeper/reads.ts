@@ -1,6 +1,6 @@
 /**
- * Answers the reads of ClickHouse Keeper's: what the server offers, filtered lists and its multiRead. All reads of a request are of one
- * moment. Source: ClickHouse, KeeperStorage and ZooKeeperMultiResponse.
+ * Answers the reads of ClickHouse Keeper's: what the server offers, filtered lists and its multiRead. All reads of a request see one
+ * consistent state. Source: ClickHouse, KeeperStorage and ZooKeeperMultiResponse.
  */
 
 import {

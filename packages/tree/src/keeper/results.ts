@@ -3,7 +3,7 @@
  *
  * - checkNotExists is a check.
  * - createIfNotExists is a create, or a check if the znode exists.
- * - removeRecursive is a delete for each znode, and then a check, which tells where they end.
+ * - removeRecursive is a delete for each znode, and then a check, which marks where they end.
  *
  * A request that fails is a failure, or a multi with a failure for each of its operations.
  */

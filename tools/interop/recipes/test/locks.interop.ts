@@ -11,7 +11,7 @@ interface AnyLock {
   release(): Promise<unknown>;
 }
 
-/** Those who share the layout, with what they have to be told for it. */
+/** Those who share the layout, with the arguments that they need for it. */
 const OTHERS = [
   { name: "Curator's InterProcessMutex", open: (path: string) => world.curator.open("mutex", path) },
   { name: "go-zookeeper's Lock", open: (path: string) => world.go.open("lock", path) },

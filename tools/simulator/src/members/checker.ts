@@ -51,7 +51,7 @@ export class Checker {
   readonly log: (Applied | undefined)[] = [undefined];
   readonly operations: Operation[] = [];
   readonly sessions = new Map<bigint, Session>();
-  /** The newest zxid that any client was told. */
+  /** The newest zxid that any client has seen. */
   floor = 0;
   now = 0;
   counts = {

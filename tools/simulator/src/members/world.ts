@@ -580,7 +580,7 @@ class World implements Host {
     );
   }
 
-  /** The present members, if those of their disks that are whole are a quorum without this one. Undefined otherwise. */
+  /** The present members, if those of their disks that are intact are a quorum without this one. Undefined otherwise. */
   private canSpare(victim: Process): readonly number[] | undefined {
     const leaders = this.processes.filter(({ serving }) => serving?.role.leading !== undefined);
     const cores = leaders.flatMap(({ serving }) => (serving === undefined ? [] : [serving.replication.core]));

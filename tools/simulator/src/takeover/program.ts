@@ -141,5 +141,5 @@ function isScript(value: unknown): value is Script<unknown> {
 function describe(call: Call): string {
   if (call.name === "writeRecord")
     return `writeRecord ${call.args[0].stage}${call.args[0].isReclaiming ? ", reclaiming" : ""}`;
-  return call.name === "issueCommand" ? `giveOrder ${JSON.stringify(call.args[0])}` : call.name;
+  return call.name === "issueCommand" ? `issueCommand ${JSON.stringify(call.args[0])}` : call.name;
 }

@@ -192,8 +192,7 @@ export interface CheckVersionRequest {
 export const checkVersionRequest: Codec<CheckVersionRequest> = deleteRequest;
 
 /**
- * Changes the ensemble's members, either by joining and leaving servers or by a new list.
- * Fields that are null tell which; empty fields do not.
+ * Changes the ensemble's members, either by joining and leaving servers or by a new list. Null fields indicate which; empty fields do not.
  */
 export interface ReconfigRequest {
   readonly joiningServers: string | null;

@@ -1,6 +1,6 @@
 /**
- * To which ensemble the data of a disk belongs. The log says who its members are: the start of each epoch does, and entries that change them.
- * Data of earlier releases has no such epoch starts. There, the last configuration that a leader has told to clients says it.
+ * To which ensemble the data of a disk belongs. The log says who its members are: the start of each epoch does, and entries that change
+ * them. Data of earlier releases has no such epoch starts. There, the last configuration that a leader has published to clients decides.
  */
 import {
   type Configuration,
@@ -69,14 +69,14 @@ export function withRecordedMembers(
   const last = epochs.at(-1);
   if (last === undefined || epochs.some(({ members }) => members !== undefined)) return epochs;
   if (founders.length !== 1 || founders[0]?.sid !== sid) return epochs;
-  const told = recordedConfiguration(tree);
-  // What was told before the data was restored is of another ensemble.
+  const recorded = recordedConfiguration(tree);
+  // What was published before the data was restored is of another ensemble.
   const begun = epochs.findLast(({ epoch }, at) => epoch - (epochs[at - 1]?.epoch ?? 0) >= EPOCHS_SKIPPED);
-  if (told === undefined || told.epoch < (begun?.epoch ?? 0)) return epochs;
-  return [...epochs.slice(0, -1), { ...last, members: encodeConfigurations([told.configuration]) }];
+  if (recorded === undefined || recorded.epoch < (begun?.epoch ?? 0)) return epochs;
+  return [...epochs.slice(0, -1), { ...last, members: encodeConfigurations([recorded.configuration]) }];
 }
 
-/** The members as a leader has last told them to clients. */
+/** The members as a leader has last published them to clients. */
 export function recordedConfiguration(
   tree: Tree,
 ): { readonly epoch: number; readonly configuration: Configuration } | undefined {

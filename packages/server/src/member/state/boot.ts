@@ -1,4 +1,4 @@
-/** Collects what consensus is told at a start: the configuration, the timeouts and limits, and what the disk holds. */
+/** Collects what the consensus core needs at a start: the configuration, the timeouts and limits, and what the disk holds. */
 import {
   type BootState,
   type Configuration,
@@ -53,11 +53,11 @@ export function coreConfigOf(options: ServerOptions, sid: number, logger: Logger
 
 /** What consensus does is for those who look closely. But nobody else can tell why a server of an earlier release finds no leader. */
 function traceTo(logger: Logger): CoreConfig["trace"] {
-  const told = new Set<unknown>();
+  const warned = new Set<unknown>();
   return ({ what, detail }) => {
     logger.debug({ ...detail }, `consensus: ${what}`);
-    if (what !== TOO_OLD || told.has(detail.peer)) return;
-    told.add(detail.peer);
+    if (what !== TOO_OLD || warned.has(detail.peer)) return;
+    warned.add(detail.peer);
     logger.warn(
       { code: "PEER_TOO_OLD", ...detail },
       "a server of an earlier release cannot follow a reconfigured ensemble; upgrade it",

@@ -54,7 +54,7 @@ export class ClusterIdentity implements EnsembleGuard {
   /** A server with data that this one has been connected to. From then on, this process bootstraps nothing. */
   private witness: number | undefined;
   /** The text of /zookeeper/config and its lines, as of an index. A handshake may come while the tree cannot be read. */
-  private told: { index: number; readonly text: string; readonly members: readonly EnsembleMember[] } | undefined;
+  private recorded: { index: number; readonly text: string; readonly members: readonly EnsembleMember[] } | undefined;
   /** The call of an older ensemble that no other has confirmed yet. */
   private unconfirmed: (Older & { readonly atMs: number }) | undefined;
   private isPermitted = false;
@@ -275,16 +275,16 @@ export class ClusterIdentity implements EnsembleGuard {
     // Restored or imported data has one initial member. Until it has a leader, its /zookeeper/config is that of the original ensemble.
     // mutation: restored-copy-names-nobody
     if (core.promises.founders.length <= 1 && !role.canServe) return [];
-    return this.told?.members ?? [];
+    return this.recorded?.members ?? [];
   }
 
   private readRecorded(): void {
     const { tree } = this.base;
     const { index } = tree.applied;
-    if (index === this.told?.index || tree.busy || this.replication.installing) return;
+    if (index === this.recorded?.index || tree.busy || this.replication.installing) return;
     const text = tree.find(CONFIG_PATH)?.data()?.toString("utf8") ?? "";
-    if (text === this.told?.text) this.told.index = index;
-    else this.told = { index, text, members: recordedMembers(tree) };
+    if (text === this.recorded?.text) this.recorded.index = index;
+    else this.recorded = { index, text, members: recordedMembers(tree) };
   }
 }
 

@@ -1,7 +1,7 @@
 /**
- * Helps a member whose state was corrupted by its disk. The member asks the others for their state before it takes part in anything. Its log
- * and its promises are whole, so it goes on where it was. **Invariant**: what the member has acknowledged is in its log or in the state
- * that it takes.
+ * Helps a member whose state was corrupted by its disk. The member asks the others for their state before it takes part in anything. Its
+ * log and its promises are intact, so it goes on where it was. **Invariant**: what the member has acknowledged is in its log or in the
+ * state that it takes.
  */
 import type { Installation, LogPosition, StorageEngine } from "@rookery/storage";
 import type { Logger } from "../../logger.ts";

@@ -78,7 +78,7 @@ export class Membership {
     return this.base.peers?.objectionToMembers?.(members);
   }
 
-  /** Applies an entry that changes who belongs. Returns the transaction that tells clients of it. */
+  /** Applies an entry that changes who belongs. Returns the transaction that publishes it to clients. */
   apply(entry: Entry, applyTransaction: (transaction: Transaction) => void): Transaction {
     const { tree, logger, stats } = this.base;
     const telling = configWriteOf(entry);
@@ -122,7 +122,9 @@ export function isChange(row: ConfigurationRow): boolean {
   return !isFirst(newestOf(row));
 }
 
-/** Whether an entry that begins a change leaves the members as they are, and gives a vote to another disk. Clients are not told of that. */
+/**
+ * Whether an entry that begins a change leaves the members as they are, and gives a vote to another disk. Clients are not notified of that.
+ */
 export function keepsMembers(row: ConfigurationRow): boolean {
   const [before, next] = configurationsOf(row);
   return before !== undefined && next !== undefined && versionText(before.version) === versionText(next.version);

@@ -1,4 +1,4 @@
-/** The driver of the core: one member alone, whose state machine is a list of what it was told. */
+/** The driver of the core: one member alone, whose state machine is a list of the calls that it received. */
 import { DEFAULT_LIMITS, type Entry, type RoleState } from "@rookery/consensus";
 import { type MemoryEngine, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";

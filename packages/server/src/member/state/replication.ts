@@ -34,7 +34,7 @@ import { StoreQueue } from "./store-queue.ts";
 
 export { ConsensusError, type StateMachine };
 
-/** All else that the driver tells of. */
+/** The driver's other events. */
 export interface ReplicationEvents {
   /** Resolves when no write to the state is under way. No other write begins before {@link replaced}. */
   beforeReplace(): Promise<void>;
@@ -166,7 +166,7 @@ export class Replication implements Driver {
 
   /**
    * Whether a proposal of so many bytes would be taken now.
-   * - `yes`: {@link propose} takes the next proposal of this turn, if it is told the same number of bytes.
+   * - `yes`: {@link propose} takes the next proposal of this turn, if it is given the same number of bytes.
    * - `later`: {@link ReplicationEvents.onCapacity} says when.
    * - `never`: the proposal is too long for the log.
    */
@@ -216,7 +216,7 @@ export class Replication implements Driver {
 
   /**
    * Calls back with an index. A read shows everything committed before this call once that index is applied. The index is undefined when no
-   * leader could tell it.
+   * leader could provide it.
    */
   readIndex(done: (index: number | undefined) => void): void {
     const cookie = this.nextRead++;

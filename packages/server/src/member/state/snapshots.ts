@@ -1,8 +1,8 @@
 /**
  * Moves the whole state to a member whose log cannot be continued (§7.5). The sender opens a snapshot of its store, which does not change,
- * and sends as many chunks as the receiver has space for. The receiver builds the replacement beside its present state, and puts it in force
- * when it is whole. After a broken connection, the transfer goes on behind the last row received, as long as the sender still has that
- * snapshot.
+ * and sends as many chunks as the receiver has space for. The receiver builds the replacement beside its present state, and puts it in
+ * force when it is complete. After a broken connection, the transfer goes on behind the last row received, as long as the sender still has
+ * that snapshot.
  */
 import type { Position, RoleState } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";

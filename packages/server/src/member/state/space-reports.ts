@@ -1,4 +1,4 @@
-/** Tells operators when the disk runs short of space and when there is space again, and which znodes hold the most data. */
+/** Logs when the disk runs short of space and when there is space again, and which znodes hold the most data. */
 import type { Space } from "@rookery/storage";
 import type { Base } from "../base/base.ts";
 import type { Timer } from "../base/ports.ts";
