@@ -306,7 +306,12 @@ export class Shell implements ShellControl {
     );
     this.exitCode = exitCode;
     if (json) {
-      const errorJson = { code, message, ...(path === undefined ? {} : { path }), ...(hint === undefined ? {} : { hint }) };
+      const errorJson = {
+        code,
+        message,
+        ...(path === undefined ? {} : { path }),
+        ...(hint === undefined ? {} : { hint }),
+      };
       output.styled(JSON.stringify({ command: name, ok: false, error: errorJson }));
       return;
     }

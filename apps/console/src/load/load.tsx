@@ -34,7 +34,8 @@ export function LoadScreen({ address: { query } }: { readonly address: Address }
     get<LoadAnswer>("load", isFixed ? { from, to } : { last: lengthMs }, signal),
   );
   // Unless somebody chose: a server that has just started has too little for the longer range.
-  const isYoung = asked === undefined && !isFixed && fetched !== undefined && isEmptyBefore(fetched, fetched.now - SHORTEST[1]);
+  const isYoung =
+    asked === undefined && !isFixed && fetched !== undefined && isEmptyBefore(fetched, fetched.now - SHORTEST[1]);
   const data = isYoung ? since(fetched, fetched.now - SHORTEST[1]) : fetched;
   const shown = isYoung ? SHORTEST[0] : range;
   const choose = (begin: number, end: number) =>

@@ -264,19 +264,22 @@ describe("a restore from a directory", () => {
     expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
   });
 
-  it.each([true, false])("gives no older data when the newest file is corrupt (incremental: %s)", async (incremental) => {
-    const { write, run, restored, objects, at } = await stand();
-    await write("first", 0);
-    await run(1);
-    await write("second", 2);
-    const { backup } = await run(10, { incremental });
-    const bytes = objects.get(backup.name) as Buffer;
-    objects.set(backup.name, bytes.subarray(0, bytes.length - 5));
-    await expect(restored()).rejects.toThrow(
-      /is truncated in the block .* newest state that can be restored is that of 2027-01-31T00:01:00.000Z/,
-    );
-    expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
-  });
+  it.each([true, false])(
+    "gives no older data when the newest file is corrupt (incremental: %s)",
+    async (incremental) => {
+      const { write, run, restored, objects, at } = await stand();
+      await write("first", 0);
+      await run(1);
+      await write("second", 2);
+      const { backup } = await run(10, { incremental });
+      const bytes = objects.get(backup.name) as Buffer;
+      objects.set(backup.name, bytes.subarray(0, bytes.length - 5));
+      await expect(restored()).rejects.toThrow(
+        /is truncated in the block .* newest state that can be restored is that of 2027-01-31T00:01:00.000Z/,
+      );
+      expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
+    },
+  );
 
   it("leaves out the end of a stopped server's log that its ensemble never committed", async () => {
     const { ensemble, write, run, restored, at, folder: directory } = await stand();
