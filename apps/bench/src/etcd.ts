@@ -12,27 +12,25 @@ import { poll, type Server } from "./servers.ts";
 
 const sources = fileURLToPath(new URL("../etcd", import.meta.url));
 const built = fileURLToPath(new URL("../.cache/etcd", import.meta.url));
+const PROGRAMS = ["./server", "./load", "./locks"];
 const BUILD_TIMEOUT_MS = 1_800_000;
 
 export async function etcd(): Promise<Peer> {
   const version = /etcd\/server\/v3 v(\S+)/.exec(readFileSync(join(sources, "go.mod"), "utf8"))?.[1];
   await build();
-  return { name: `etcd ${version}`, generator: join(built, "load"), launch, modes };
+  return { name: `etcd ${version}`, generator: join(built, "load"), lockClient: [join(built, "locks")], launch, modes };
 }
 
 async function build(): Promise<void> {
-  const stamp = join(
-    built,
-    `.${createHash("sha256")
-      .update(readFileSync(join(sources, "go.sum")))
-      .digest("hex")
-      .slice(0, 16)}`,
-  );
+  const hash = createHash("sha256");
+  for (const file of ["go.sum", ...PROGRAMS.map((program) => `${program}/main.go`)])
+    hash.update(readFileSync(join(sources, file)));
+  const stamp = join(built, `.${hash.digest("hex").slice(0, 16)}`);
   if (existsSync(stamp)) return;
   if (!succeeds("go", "version")) throw new NotRun("etcd needs go");
   progress("building etcd, once; this takes minutes");
   mkdirSync(built, { recursive: true });
-  await outputOf(["go", "build", "-C", sources, "-o", `${built}/`, "./server", "./load"], {
+  await outputOf(["go", "build", "-C", sources, "-o", `${built}/`, ...PROGRAMS], {
     timeoutMs: BUILD_TIMEOUT_MS,
   });
   writeFileSync(stamp, "");

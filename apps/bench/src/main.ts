@@ -13,6 +13,7 @@ import { FAILOVER_FLAGS, failover } from "./failover.ts";
 import { FLUSHES_FLAGS, flushes } from "./flushes.ts";
 import { GOALS_FLAGS, goals } from "./goals.ts";
 import { LOAD_FLAGS, load } from "./load.ts";
+import { LOCKS_FLAGS, locks } from "./locks.ts";
 import { MEMORY_FLAGS, memory } from "./memory.ts";
 import { NOISY_FLAGS, noisy } from "./noisy.ts";
 import { REPORT_FLAGS, report } from "./report.ts";
@@ -38,6 +39,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   versus: { about: "the same load on ZooKeeper and on Rookery, in turn", flags: VERSUS_FLAGS, run: versus },
   goals: { about: "how far Rookery is ahead where it has a goal, beside the floor", flags: GOALS_FLAGS, run: goals },
   flushes: { about: "unpipelined writes where a flush takes 1 ms, and 0.2 ms", flags: FLUSHES_FLAGS, run: flushes },
+  locks: { about: "lock handovers and watch latency, beside ZooKeeper and etcd", flags: LOCKS_FLAGS, run: locks },
   report: { about: "the curves of both, as a page that opens from disk", flags: REPORT_FLAGS, run: report },
   failover: { about: "writes while the leader of an ensemble is killed", flags: FAILOVER_FLAGS, run: failover },
   clients: { about: "our client beside the others of npm, on one server", flags: CLIENTS_FLAGS, run: clients },

@@ -1,4 +1,5 @@
 /** One side of a comparison: what can be started, asked and loaded. */
+import type { Command } from "@rookery/testkit/process";
 import type { Server, Subject } from "./servers.ts";
 
 export interface Peer {
@@ -7,6 +8,8 @@ export interface Peer {
   readonly subject?: Subject;
   /** A program that makes the load for it, if it does not speak ZooKeeper's protocol. */
   readonly generator?: string;
+  /** Its client for `locks`, if Curator cannot be. */
+  readonly lockClient?: Command;
   /** It knows only reads and writes of data. */
   readonly isPlainOnly?: boolean;
   /** One server, or an ensemble of so many. Resolves when all of it serves. */

@@ -76,14 +76,25 @@ export async function takeTurns<Name extends string>(
     if (unable)
       throw new UsageError(`the load on ${name} can only be reads and writes, not "${unable.name}": see --cases`);
   }
-  const directories = peers.map(() => makeDirectory(options.data));
+  return withSides(subjects, options.servers, options.data, (sides) => runAll(options, cases, sides));
+}
+
+/** Starts this many servers of each side, and stops them when `use` has ended. */
+export async function withSides<Name extends string, Result>(
+  subjects: Readonly<Record<Name, Peer>>,
+  size: number,
+  data: string | undefined,
+  use: (sides: readonly Started<Name>[]) => Promise<Result>,
+): Promise<Result> {
+  const peers = Object.entries<Peer>(subjects);
+  const directories = peers.map(() => makeDirectory(data));
   if (directories.some(isInMemory)) progress(IN_MEMORY);
   progress(`starting ${peers.map(([, { name }]) => name).join(" and ")}`);
   const sides: Started<Name>[] = [];
   try {
     for (const [at, [side, peer]] of peers.entries())
-      sides.push({ side: side as Name, peer, servers: await peer.launch(directories[at] as string, options.servers) });
-    return await runAll(options, cases, sides);
+      sides.push({ side: side as Name, peer, servers: await peer.launch(directories[at] as string, size) });
+    return await use(sides);
   } finally {
     await Promise.all(sides.flatMap(({ servers }) => servers).map((server) => server.process.stop()));
     for (const directory of directories) removeDirectory(directory);
@@ -127,18 +138,22 @@ async function runAll<Name extends string>(
       warmed.push([started, await warmUp(measure, state, options.steady ?? STEADY_SECONDS_MAX)]);
     }
     for (let round = 1; round <= options.rounds; round++) {
-      // Whoever goes first in one round goes last in the next: what a run leaves behind must not fall on one side.
-      for (const [started, itsWarmUp] of round % 2 === 1 ? warmed : warmed.toReversed())
+      for (const [started, itsWarmUp] of inTurn(warmed, round))
         runs.push({ case: what.name, side: started.side, warmUp: itsWarmUp, ...(await one(what, started, round)) });
     }
   }
   return runs;
 }
 
+/** Whoever goes first in one round goes last in the next: what a run leaves behind must not fall on one side. */
+export function inTurn<T>(sides: readonly T[], round: number): readonly T[] {
+  return round % 2 === 1 ? sides : sides.toReversed();
+}
+
 /**
  * What one server wrote without flushing (ZooKeeper its snapshots) would else be written while the other is measured.
  */
-async function writeBack(): Promise<void> {
+export async function writeBack(): Promise<void> {
   await outputOf(["sync"], { timeoutMs: WRITE_BACK_TIMEOUT_MS });
 }
 
