@@ -57,7 +57,8 @@ typedef Disk {
   short promises;   /* candidate: who has promised its epoch */
   byte commit;      /* leader: the newest entry that it has committed; 0 until it is established */
   byte change;      /* leader: the newest configuration entry that it has appended */
-  byte confirmed    /* newcomer: the epoch whose leader has admitted it */
+  byte came;        /* newcomer: the newest entry that any leader had appended when it was vouched for */
+  byte confirmed    /* newcomer, in 441c09a: the epoch whose leader has admitted it */
 }
 Disk disk[DISKS];
 
@@ -173,7 +174,8 @@ inline open(c) {
   opened = opened | BIT(disk[c].epoch)
 }
 
-#define IS_ADMITTED(d, l) (!STANDS_IN(d, TIP(l)) || disk[d].confirmed == disk[l].epoch)
+/* T5. Until then only the other disks can commit, so they have left behind whatever the lost disk had promised. */
+#define IS_ADMITTED(d, l) (!STANDS_IN(d, TIP(l)) || admitAtOnce || (isOldRelease -> disk[d].confirmed == disk[l].epoch : disk[l].commit > disk[d].came))
 
 /* V5. A disk follows an elected leader without comparing logs, even if it promised that epoch to another candidate. */
 #define MAY_REPLICATE(l, d) (disk[l].role == LEADER && IS_RUNNING(d) && disk[d].epoch <= disk[l].epoch && IS_NAMED(d, TIP(l)) \
@@ -284,17 +286,17 @@ inline moveVote(l, s) {
   && (!IS_RUNNING(d % 3) || vouchBesideTwin))
 inline vouch(d) {
   disk[d].ids = disk[d].ids | LEGACY_IDS(BIT(d - 3));
-  newcomers = newcomers | BIT(d); joined = joined | BIT(d);
+  newcomers = newcomers | BIT(d); joined = joined | BIT(d); disk[d].came = (isOldRelease -> 0 : entries);
   printf("%d%c is vouched for, and presents itself as %d*\n", NAME(d), d - 2)
 }
 
 /*
- * T2. A leader admits a newcomer while a quorum of the other disks is still in its epoch. The code does not ask them. It relies on time: a
- * leader without such a quorum steps down within an election timeout, which is over before an operator has replaced a disk.
+ * 441c09a has no T5, and relies on time: a leader steps down within an election timeout unless a quorum of the other disks is still in its
+ * epoch, and that is over before an operator has replaced a disk.
  */
 #define ANSWER(x, l) (IS_RUNNING(x) && disk[x].epoch == disk[l].epoch && IS_ADMITTED(x, l) -> disk[x].ids : 0)
 #define ANSWERS(l) (ANSWER(0, l) | ANSWER(1, l) | ANSWER(2, l) | ANSWER(3, l) | ANSWER(4, l) | ANSWER(5, l))
-#define MAY_CONFIRM(l, d) (disk[l].role == LEADER && !IS_ADMITTED(d, l) && IS_NAMED(d, TIP(l)) && disk[d].epoch <= disk[l].epoch)
+#define MAY_CONFIRM(l, d) (isOldRelease && disk[l].role == LEADER && !IS_ADMITTED(d, l) && IS_NAMED(d, TIP(l)) && disk[d].epoch <= disk[l].epoch)
 inline confirm(l, d) {
   granted = ANSWERS(l);
   if
@@ -307,8 +309,9 @@ inline confirm(l, d) {
 
 #define MAY_SERVE(d, l) ((newcomers & BIT(d)) && IS_ESTABLISHED(l) && disk[d].epoch == disk[l].epoch && HOLDS(disk[d].last, disk[l].commit))
 inline serve(d) {
-  newcomers = newcomers & ~BIT(d); intact = intact | (TIP(d).isJoint -> 0 : BIT(d)); disk[d].confirmed = 0;
-  printf("%d%c serves, and is no newcomer any more\n", NAME(d))
+  newcomers = newcomers & ~BIT(d); intact = intact | (TIP(d).isJoint -> 0 : BIT(d)); disk[d].came = 0; disk[d].confirmed = 0;
+  printf("%d%c serves, and is no newcomer any more\n", NAME(d));
+  REACH(reachVouched, d >= 3)
 }
 
 /* T3. The change of format moves no vote by itself. */
@@ -337,6 +340,7 @@ inline editLines() {
   for (ix : 1 .. entries) { entry[ix].voters = entry[ix].voters | LEGACY_IDS(chosen); entry[ix].unlogged = chosen }
   entry[0].voters = (noNewcomers -> LEGACY_IDS(7) : 0);
   newcomers = newcomers | (chosen & running); joined = joined | (chosen & running);
+  for (other : 0 .. 2) { disk[other].came = (chosen & running & BIT(other) -> entries : 0) }
   printf("all servers restart with lines for servers 1 to 3\n")
 }
 
@@ -374,7 +378,7 @@ inline startSecondDisk(d) {
 inline lose(d) {
   faults++;
   stepDown(d);
-  disk[d].epoch = 0; disk[d].last = 0; disk[d].confirmed = 0;
+  disk[d].epoch = 0; disk[d].last = 0; disk[d].came = 0; disk[d].confirmed = 0;
   intact = intact & ~newcomers; newcomers = newcomers & ~BIT(d);
   running = running & ~BIT(d); connected = connected & ~BIT(d); joined = joined & ~BIT(d);
   printf("%d%c is lost\n", NAME(d));

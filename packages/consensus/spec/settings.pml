@@ -10,7 +10,7 @@ byte serverLines;      /* The server.N lines name servers 1 to this. */
 bool permit;           /* Bootstrap needs a one-time permit (N1). */
 bool legacy;           /* The ensemble starts in a format that names server ids only. */
 bool partitions;       /* Empty servers may hear no call of a server with data. */
-bool stoppedClocks;    /* A leader may stay for any time after it has lost its quorum. */
+bool stoppedClocks;    /* A leader of 441c09a may stay for any time after it has lost its quorum. The new rules always allow that. */
 bool twins;            /* A second disk may start while the first one runs. */
 bool singleEntries;    /* Replicate one entry a step instead of the whole log. */
 
@@ -21,13 +21,13 @@ byte epochsMax, writesMax, faultsMax, resizesMax, movesMax, formatsMax, editsMax
 bool oneLeader, durability, oneEnsemble, availability, stableVote;
 
 /* The goals to reach. Each is asserted to be unreachable, so that its counterexample is a witness. */
-bool reachWrite, reachResize, reachMove, reachFormat, reachRecovery, reachEdit, reachSplitBrain;
+bool reachWrite, reachResize, reachMove, reachVouched, reachFormat, reachRecovery, reachEdit, reachSplitBrain;
 
 /* The mutations. Each removes one rule, or one part of a rule. */
 bool voteByServerId, noLogComparison, onlyVotersPromise, removedNeverStands;
 bool noJointQuorum, earlyFinal, moveFromConnected;
 bool reusablePermit, majorityBootstraps;
-bool noNewcomers, newcomersAreGuests, vouchBesideTwin, formatKeepsDisks, noTranslation;
+bool noNewcomers, newcomersAreGuests, admitAtOnce, vouchBesideTwin, formatKeepsDisks, noTranslation;
 
 #define READ(name) now.name = getenv(#name) ? atoi(getenv(#name)) : 0
 
@@ -36,11 +36,11 @@ inline readSettings() {
     READ(release441c09a); READ(upgrade); READ(serverLines); READ(permit); READ(legacy); READ(partitions); READ(twins); READ(singleEntries);
     READ(epochsMax); READ(writesMax); READ(faultsMax); READ(resizesMax); READ(movesMax); READ(formatsMax); READ(editsMax);
     READ(oneLeader); READ(durability); READ(oneEnsemble); READ(availability); READ(stableVote);
-    READ(reachWrite); READ(reachResize); READ(reachMove); READ(reachFormat); READ(reachRecovery); READ(reachEdit); READ(reachSplitBrain);
+    READ(reachWrite); READ(reachResize); READ(reachMove); READ(reachVouched); READ(reachFormat); READ(reachRecovery); READ(reachEdit); READ(reachSplitBrain);
     READ(voteByServerId); READ(noLogComparison); READ(onlyVotersPromise); READ(removedNeverStands);
     READ(noJointQuorum); READ(earlyFinal); READ(moveFromConnected);
     READ(reusablePermit); READ(majorityBootstraps);
-    READ(noNewcomers); READ(newcomersAreGuests); READ(stoppedClocks); READ(vouchBesideTwin);
+    READ(noNewcomers); READ(newcomersAreGuests); READ(admitAtOnce); READ(stoppedClocks); READ(vouchBesideTwin);
     READ(formatKeepsDisks); READ(noTranslation);
   }
 }

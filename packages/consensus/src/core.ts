@@ -432,10 +432,11 @@ export class Core {
   private flush(): void {
     const { context } = this;
     this.leader?.flush();
-    if (!context.level) context.level = this.leader?.serving === true || this.follower?.serving === true;
     // The leader may have stepped down in its flush, so `this.leader` is read again here.
     this.reads.flush(this.leader, this.follower?.leader ?? 0);
     this.follower?.flush();
+    // In the same turn in which the member begins to serve. Its leader may be gone by the next.
+    if (!context.level) context.level = this.leader?.serving === true || this.follower?.serving === true;
     if (context.log.hasUnstored) context.log.store(context.out.stores, context.commit);
     this.reportRole();
   }

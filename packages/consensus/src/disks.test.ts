@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterOptions, ensembleOf } from "../test/cluster.ts";
+import type { Core } from "./core.ts";
 import type { MemberSpec } from "./types.ts";
 
 function ensemble(voters: number, options: Partial<ClusterOptions> = {}): Cluster {
@@ -198,5 +199,100 @@ describe("an ensemble that grew from one server", () => {
     whole.elect();
     whole.advance(3000);
     expect(whole.values(1)).toEqual(["a", "b"]);
+  });
+});
+
+describe("a vouched disk, while votes go by id (§13.6)", () => {
+  function byId(): Cluster {
+    const cluster = ensemble(3);
+    for (const sid of cluster.sids) cluster.core(sid).setFormat(3);
+    return cluster;
+  }
+
+  function start(cluster: Cluster, sid: number): void {
+    cluster.start(sid);
+    cluster.core(sid).setFormat(3);
+  }
+
+  /** The same core, with a clock that is `ms` behind the cluster's. */
+  function behind(core: Core, ms: number): Core {
+    const timed = ["receive", "linkUp", "linkDown", "tick", "propose", "stored", "applied"];
+    return new Proxy(core, {
+      get(target, name: keyof Core) {
+        if (name === "nextWakeup") return target.nextWakeup + ms;
+        const member: unknown = target[name];
+        if (typeof member !== "function") return member;
+        if (!timed.includes(name)) return member.bind(target);
+        return (now: number, ...rest: unknown[]) => member.call(target, now - ms, ...rest);
+      },
+    });
+  }
+
+  it("commits nothing with a suspended leader whose successor the lost disk has elected", () => {
+    const cluster = byId();
+    const deposed = cluster.leader;
+    const others = followersOf(cluster);
+    const suspended = cluster.core(deposed);
+    cluster.sever([deposed], others);
+    cluster.server(deposed).core = undefined;
+    cluster.propose(cluster.elect(), "a");
+    cluster.advance(100);
+    const [lost, intact] = others as [number, number];
+    cluster.crash(intact);
+    lose(cluster, lost);
+    cluster.vouch(lost);
+    cluster.server(deposed).core = behind(suspended, cluster.now - suspended.nextWakeup);
+    cluster.heal();
+    start(cluster, lost);
+    expect(cluster.propose(deposed, "b").accepted).toBe(true);
+    cluster.advance(1000);
+    expect(cluster.core(lost).role).toMatchObject({ leader: deposed, canServe: false });
+    expect(cluster.acknowledged.map(({ text }) => text)).toEqual(["a"]);
+    start(cluster, intact);
+    cluster.advanceUntil(() => cluster.core(lost).role.canServe);
+    for (const sid of [lost, intact]) expect(cluster.values(sid)).toEqual(["a"]);
+  });
+
+  // kills mutation: epoch-for-newcomer
+  it("serves soon in an idle ensemble, under the same leader", () => {
+    const cluster = byId();
+    const { leader } = cluster;
+    const [lost] = followersOf(cluster) as [number];
+    lose(cluster, lost);
+    cluster.vouch(lost);
+    start(cluster, lost);
+    cluster.advance(1000);
+    expect(cluster.core(lost).role).toMatchObject({ leader, canServe: true });
+    expect(votes(cluster, lost)).toBe(true);
+  });
+
+  it("waits for a commit of the others, and not only for their answers", () => {
+    const cluster = byId();
+    const [lost, slow] = followersOf(cluster) as [number, number];
+    lose(cluster, lost);
+    cluster.vouch(lost);
+    cluster.server(slow).diskMs = 500;
+    start(cluster, lost);
+    cluster.advance(900);
+    expect(cluster.core(lost).last.index).toBe(0);
+    cluster.advanceUntil(() => cluster.core(lost).role.canServe, 2000);
+  });
+
+  it("elects as soon as it has served, even if its leader is gone in the next instant", () => {
+    const cluster = byId();
+    const { leader } = cluster;
+    const [lost] = followersOf(cluster) as [number];
+    lose(cluster, lost);
+    cluster.vouch(lost);
+    start(cluster, lost);
+    const core = cluster.core(lost);
+    const takeEffects = core.takeEffects.bind(core);
+    core.takeEffects = () => {
+      const effects = takeEffects();
+      if (effects?.role?.canServe === true && cluster.running.includes(leader)) cluster.crash(leader);
+      return effects;
+    };
+    cluster.advanceUntil(() => !cluster.running.includes(leader));
+    expect(cluster.elect()).not.toBe(leader);
   });
 });

@@ -6,7 +6,7 @@
 import { type Context, positionOf } from "./context.ts";
 import { matchPoint } from "./epoch-table.ts";
 import { invariant } from "./invariants.ts";
-import { mayElect } from "./newcomers.ts";
+import { Newcomers } from "./newcomers.ts";
 import { Progress } from "./progress.ts";
 import { Reconfiguring } from "./reconfiguring.ts";
 import { Sending } from "./sending.ts";
@@ -74,6 +74,7 @@ export class Leader {
   readonly sending: Sending;
   readonly transfer: Transfer;
   readonly reconfiguring: Reconfiguring;
+  private readonly newcomers: Newcomers;
   private readonly joins = new Map<number, { readonly acceptedEpoch: number }>();
   private readonly beganAt: number;
   private heartbeatAt: number;
@@ -88,6 +89,7 @@ export class Leader {
     this.sending = new Sending(context, this.learners, this);
     this.transfer = new Transfer(context, this, onHandOver);
     this.reconfiguring = new Reconfiguring(context, this);
+    this.newcomers = new Newcomers(context);
     const { timeouts } = context.config;
     this.beganAt = context.now;
     const until = context.now + context.spread(timeouts.electionMs);
@@ -272,6 +274,7 @@ export class Leader {
     // The promise counts from now on, whatever the log of that server holds.
     const voter = this.counts(from, message);
     if (voter) context.witness(message.epoch, context.sid, { sid: from, index: 0 }, message.disk);
+    if (this.holdsBack(from, message)) return;
     // mutation: ack-of-claimed-epoch
     if (claim?.durable && message.epoch === claim.epoch) {
       // mutation: leader-recency
@@ -286,13 +289,24 @@ export class Leader {
     }
   }
 
+  /** Keeps a newcomer out until the others have confirmed this leader (§13.6). The follower repeats its promise until it is admitted. */
+  private holdsBack(sid: number, ack: AckEpoch): boolean {
+    const known = this.learners.get(sid);
+    if ((known?.active === true && known.disk === ack.disk) || !this.newcomers.mustWait(sid, ack)) return false;
+    if (known !== undefined) this.dropLearner(sid);
+    // The start of another epoch is an entry that the others can commit, even if no client writes.
+    // mutation: epoch-for-newcomer
+    if (this.settled) this.bumpAbove(this.epoch);
+    return true;
+  }
+
   /** Opens the epoch in the log as soon as a quorum has promised it (P4). */
   private electWhenAcknowledged(claim: Claim): void {
     const { context, established: inPlace } = this;
     // mutation: promise-quorum
     if (!context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;
     // mutation: intact-quorum
-    if (!mayElect(context, claim.acks)) return;
+    if (!this.newcomers.mayElect(claim.acks)) return;
     const start = context.translation.epochStart(context.sid, (kept) => this.disksToName(claim, kept));
     const open = { epoch: claim.epoch, last: claim.last, electedAt: context.now };
     const until = context.now + context.config.timeouts.syncMs;
@@ -535,9 +549,13 @@ export class Leader {
    * admitted as a guest.
    */
   forget(sid: number): void {
-    this.forgotten.set(sid, this.context.now);
     this.joins.delete(sid);
     this.phase.claim?.acks.delete(sid);
+    this.dropLearner(sid);
+  }
+
+  private dropLearner(sid: number): void {
+    this.forgotten.set(sid, this.context.now);
     const progress = this.learners.get(sid);
     if (progress === undefined) return;
     this.sending.freeSnapshot(progress);

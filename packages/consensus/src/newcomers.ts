@@ -1,20 +1,65 @@
-/** Newcomers are empty disks that have a vote only because an operator vouches for them, until they have served (§13.6). */
+/**
+ * Newcomers are empty disks that have a vote only because an operator vouches for them, until they have served (§13.6). A newcomer knows
+ * nothing of what was promised or committed before it came, so the other disks must confirm a leader first.
+ */
 import type { Context } from "./context.ts";
 import { Membership } from "./membership.ts";
 import type { AckEpoch } from "./types.ts";
 
-/**
- * Whether these promises may elect. A newcomer holds nothing that was committed before it came. So if one is among them, the others must be
- * a quorum of the members that the log names.
- */
-export function mayElect(context: Context, acks: ReadonlyMap<number, AckEpoch | undefined>): boolean {
-  const { logged } = context.translation;
-  const named = logged.at(-1)?.disks ?? [];
-  // A disk that the log names has lost nothing since, whether or not it has served.
-  const isNamed = (sid: number) => named.some((one) => one.sid === sid && one.nonce === acks.get(sid)?.disk);
-  const isNew = (sid: number): boolean =>
-    sid === context.sid ? context.isNewcomer : acks.get(sid)?.newcomer === true && !isNamed(sid);
-  if (![...acks.keys()].some(isNew)) return true;
-  const counts = (sid: number) => !isNew(sid) && (acks.get(sid)?.guest === undefined || isNamed(sid));
-  return new Membership(logged).isQuorum((sid) => acks.has(sid) && counts(sid));
+/** When a leader first heard a newcomer. */
+interface Arrival {
+  /** The id of the disk, or of the connection if the server's release does not report disks. */
+  readonly id: number;
+  /** The end of the leader's log at that time. */
+  readonly index: number;
+}
+
+/** One leader's view of the newcomers. */
+export class Newcomers {
+  private readonly context: Context;
+  private readonly arrivals = new Map<number, Arrival>();
+
+  constructor(context: Context) {
+    this.context = context;
+  }
+
+  /**
+   * Whether this disk must not be admitted yet. A newcomer for a server that the log names may replace a disk that has promised a later
+   * epoch. It waits until the other disks have committed an entry that was appended after it came, which voids every such promise.
+   */
+  mustWait(sid: number, ack: AckEpoch): boolean {
+    const { context } = this;
+    if (!this.isNewcomer(sid, ack) || !this.logged.isVoter(sid)) return false;
+    // Where the log names the lost disk, only an entry moves the vote (§13.4).
+    if (!context.roster.votesOf({ sid, nonce: ack.disk, isGuest: false }).includes(true)) return false;
+    const id = ack.disk ?? context.lifeFor(sid);
+    const known = this.arrivals.get(sid);
+    const arrival = known?.id === id ? known : { id, index: context.log.last.index };
+    this.arrivals.set(sid, arrival);
+    // mutation: newcomer-waits
+    return context.commit <= arrival.index;
+  }
+
+  /** Whether these promises may elect. If a newcomer is among them, the others must be a quorum of the members that the log names. */
+  mayElect(acks: ReadonlyMap<number, AckEpoch | undefined>): boolean {
+    const { context } = this;
+    const isNew = (sid: number) => (sid === context.sid ? context.isNewcomer : this.isNewcomer(sid, acks.get(sid)));
+    if (![...acks.keys()].some(isNew)) return true;
+    const isGuest = (sid: number) => acks.get(sid)?.guest !== undefined && !this.isNamed(sid, acks.get(sid));
+    return this.logged.isQuorum((sid) => acks.has(sid) && !isNew(sid) && !isGuest(sid));
+  }
+
+  private get logged(): Membership {
+    return new Membership(this.context.translation.logged);
+  }
+
+  /** A disk that the log names has lost nothing since, whether or not it has served. */
+  private isNewcomer(sid: number, ack: AckEpoch | undefined): boolean {
+    return ack?.newcomer === true && !this.isNamed(sid, ack);
+  }
+
+  private isNamed(sid: number, ack: AckEpoch | undefined): boolean {
+    const disks = this.context.translation.logged.at(-1)?.disks ?? [];
+    return disks.some((one) => one.sid === sid && one.nonce === ack?.disk);
+  }
 }

@@ -3,7 +3,7 @@ import { type Configuration, type ConfigurationRow, configurationsOf, ENTRY } fr
 import { isQuorum } from "./quorum.ts";
 
 /** Who belongs, and which disk has the vote of each server. */
-export type List = Pick<Configuration, "members" | "disks"> & Partial<Pick<Configuration, "version">>;
+export type List = Pick<Configuration, "members" | "disks"> & Partial<Pick<Configuration, "version" | "data">>;
 type Lists = readonly List[];
 
 /** A disk that may have the vote of its server. */

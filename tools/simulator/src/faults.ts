@@ -28,6 +28,9 @@ export class Faults {
       case "pause":
         world.pause(world.member(fault.member), fault.ms * 1000);
         break;
+      case "suspend":
+        for (const member of leaders(world)) world.suspend(member, fault.ms * 1000);
+        break;
       case "cut":
         this.cut(fault.from, fault.to, fault.ms, fault.loud === 1);
         break;
@@ -69,7 +72,7 @@ export class Faults {
         this.renew(world.member(fault.member), fault.downMs);
         break;
       case "empty":
-        this.empty(world.member(fault.member), fault.downMs, fault.vouched === 1);
+        this.empty(world.member(fault.member), fault.downMs, fault.vouched === 1 || world.plan.byId === true);
         break;
       case "oldDisk":
         this.findOldDisk(world.member(fault.member), fault.downMs);

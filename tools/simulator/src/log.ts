@@ -1,6 +1,6 @@
 /** A log in the simulator: dense entries behind a base. A snapshot has replaced everything up to the base. */
 import { type ConfigurationRow, ENTRY, type Entry, type EpochRow, type Position, rowOf } from "@rookery/consensus";
-import { isConfiguration } from "./configurations.ts";
+import { isConfiguration, listsOf } from "./configurations.ts";
 
 export class Log {
   /** The position before the first entry that is kept. */
@@ -83,7 +83,9 @@ export function saidBy(entry: Entry): ConfigurationRow[] {
 }
 
 function startsOf(epochs: readonly EpochRow[]): ConfigurationRow[] {
-  return epochs.flatMap(({ epoch, startIndex: index, members: payload }) =>
+  const starts = epochs.flatMap(({ epoch, startIndex: index, members: payload }) =>
     payload === undefined ? [] : [{ index, epoch, counter: 0, kind: ENTRY.epochStart, payload }],
   );
+  // The byte 0 records that votes go by id. The disks that such a start names have no claim to them.
+  return starts.filter((start) => listsOf(start)[0]?.data?.[0] !== 0);
 }

@@ -13,6 +13,8 @@ export type Fault = { readonly at: number } & (
   /** The member crashes right after it has sent the next message of this type. */
   | { readonly kind: "crashAfter"; readonly member: number; readonly type: string; readonly downMs: number }
   | { readonly kind: "pause"; readonly member: number; readonly ms: number }
+  /** The machine of each leader is suspended: its process is paused, and its clock stands still. */
+  | { readonly kind: "suspend"; readonly ms: number }
   /** Nothing gets from `from` to `to`. With `loud`, both ends see the connection break at once. */
   | {
       readonly kind: "cut";
@@ -82,6 +84,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   "crash",
   "crashAfter",
   "pause",
+  "suspend",
   "cut",
   "flap",
   "clog",
@@ -122,6 +125,8 @@ export interface Plan {
   readonly joiners?: number;
   /** Disks are lost again and again. True: the leader gives their votes to the disks that take their place. False: that is switched off. */
   readonly replaces?: boolean;
+  /** Votes go by server id, as during a rollback window. An operator vouches for every empty disk. */
+  readonly byId?: boolean;
   /** How long faults go on, in milliseconds. The quiet phase follows. */
   readonly faultMs: number;
   readonly network: Network;
@@ -351,6 +356,7 @@ const RATES: Readonly<Record<RatedKind, { readonly share: number; readonly every
   crash: { share: 0.6, every: [0.7, 2, 6] },
   crashAfter: { share: 0.35, every: [1, 3] },
   pause: { share: 0.35, every: [1, 4] },
+  suspend: { share: 0, every: [2] },
   cut: { share: 0.5, every: [1, 3, 6] },
   flap: { share: 0.3, every: [0.5, 2] },
   clog: { share: 0.35, every: [0.5, 2] },
@@ -429,6 +435,7 @@ const makers: Readonly<Record<RatedKind, Maker>> = {
     downMs,
   }),
   pause: (at, ms, chance, members) => ({ kind: "pause", at, member: chance.one(members), ms }),
+  suspend: (at, ms) => ({ kind: "suspend", at, ms: 4 * ms }),
   cut: (at, ms, chance, members) => {
     const from = chance.some(members, chance.between(1, Math.max(1, members.length - 1)));
     const others = members.filter((sid) => !from.includes(sid));

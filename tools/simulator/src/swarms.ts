@@ -242,6 +242,15 @@ export const SWARMS: Readonly<Record<string, Swarm>> = {
     },
     every: { sleep: 1, alone: 3, reconfigure: 0.4, cut: 3, renew: 2 },
   },
+  /** Leaders are suspended with their clocks, while votes go by id and an operator replaces disks. Some ensembles grew from one server. */
+  suspended: {
+    shape: (plan) => {
+      const shape = { ...losingDisks(small(plan, plan.seed % 3 === 0 ? 5 : 3), true), byId: true };
+      if (plan.seed % 4 !== 0) return shape;
+      return { ...shape, vouched: true, grown: true, quiet: { everybody: true, others: "down" } };
+    },
+    every: { suspend: 1, empty: 1, crash: 1.5, cut: 0.7, replay: 1 },
+  },
   /** Many messages are lost. */
   lossy: {
     shape: (plan) => {

@@ -36,6 +36,8 @@ import { Violation } from "./violation.ts";
 const WAKEUPS_MAX = 100;
 /** How many entries a server has written if it was alone before others joined it. */
 const GROWN_ENTRIES = 5;
+/** The last format in which votes go by server id. */
+const BY_ID_FORMAT = 3;
 
 export interface RunOptions {
   /** Called with each line of the transcript. */
@@ -114,6 +116,8 @@ export class Member {
   wokenAt = 0;
   wakeups = 0;
   pausedUntil = 0;
+  /** Since when the member's clock stands still. */
+  suspendedAt: number | undefined = undefined;
   /** What came while the member was paused, and the timers that rang meanwhile. */
   readonly held: (() => void)[] = [];
   readonly heldTimers: (() => void)[] = [];
@@ -333,6 +337,7 @@ export class World {
       boot,
       this.clock(member),
     );
+    if (plan.byId === true) member.core.setFormat(BY_ID_FORMAT);
     if (member.hangsUntil > this.now) this.checkHealth(member);
     this.network.started(member.sid);
     this.turn(member);
@@ -497,7 +502,7 @@ export class World {
 
   /** The time on the member's own clock, in milliseconds. */
   clock(member: Member): number {
-    return Math.floor((member.offsetUs + this.now * member.rate) / 1000);
+    return Math.floor((member.offsetUs + (member.suspendedAt ?? this.now) * member.rate) / 1000);
   }
 
   /** Hands an input to the core, and sees to what follows from it. */
@@ -824,9 +829,17 @@ export class World {
     this.after(us, () => this.resume(member));
   }
 
+  /** Pauses the process and stops its clock, so that it finds no timeout expired afterwards. */
+  suspend(member: Member, us: number): void {
+    member.suspendedAt ??= this.now;
+    this.pause(member, us);
+  }
+
   resume(member: Member, evenNow = false): void {
     if (!evenNow && member.pausedUntil > this.now) return;
     member.pausedUntil = this.now;
+    member.offsetUs -= (this.now - (member.suspendedAt ?? this.now)) * member.rate;
+    member.suspendedAt = undefined;
     for (const event of [...member.held.splice(0), ...member.heldTimers.splice(0)]) this.after(0, event);
   }
 
