@@ -174,6 +174,7 @@ export class Member {
       leaderless: this.leaderless,
     });
     turn.hasOverslept = (nowMs) => role.leading !== undefined && replication.isOverdue(nowMs);
+    turn.writesInFlight = () => inFlight.count;
     turn.onEnd = () => {
       role.forwarding?.flush();
       connections.endTurn();

@@ -28,3 +28,16 @@ it("short turns count for their pass, and the time in which the loop is idle doe
   for (let count = 1; count < 12; count++) short();
   expect(work(runtime, turn, BUDGET.socket)).toBe(0.25);
 });
+
+it.each([
+  { writes: 0, ms: [1, 0.125, 1, 0.5] },
+  { writes: 1, ms: [0.25, 0.25, 0.25, 0.125] },
+  { writes: 16, ms: [0.25, 0.25, 0.25, 0.125] },
+  { writes: 17, ms: [1, 0.125, 1, 0.5] },
+])("a pass is short while a few writes wait for the next one: $writes in flight", ({ writes, ms }) => {
+  const runtime = new HandRuntime();
+  const turn = new Turn(runtime);
+  turn.writesInFlight = () => writes;
+  const budgets = [BUDGET.socket, BUDGET.socket, BUDGET.backlog, BUDGET.longWork];
+  expect(budgets.map((budget) => work(runtime, turn, budget))).toEqual(ms);
+});

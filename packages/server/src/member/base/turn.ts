@@ -10,6 +10,14 @@ import type { Runtime } from "./ports.ts";
  * sets its latency on a busy server (`pnpm bench noisy`).
  */
 const PASS_MS = 1;
+/**
+ * While a few writes are in flight, passes and budgets are so many times shorter, since each of those writes waits for several passes.
+ * Many writes form batches instead, which cost less in long passes.
+ */
+const HURRY = 4;
+const HURRIED_WRITES_MAX = 16;
+/** No work gets less. Stopping and resuming a socket takes about a tenth of this. */
+const LEAST_MS = 0.1;
 /** The end of a pass is awaited only after so many milliseconds of work, since that costs as much as a read. */
 const TIMED_AFTER_MS = 0.5;
 
@@ -21,7 +29,7 @@ export interface Budget {
 
 export const BUDGET = {
   /** The requests of one socket. A pass may have thousands of sockets. */
-  socket: { leastMs: 0.1, mostMs: PASS_MS },
+  socket: { leastMs: LEAST_MS, mostMs: PASS_MS },
   /** What has waited: clients that were not read, requests that the leader holds, committed entries. */
   backlog: { leastMs: 1, mostMs: PASS_MS },
   /** A lane of long work, or an answer of the admin port. */
@@ -50,6 +58,10 @@ export class Turn {
   overslept = false;
   /** Computes {@link overslept} at the beginning of each turn. */
   hasOverslept: (nowMs: number) => boolean = () => false;
+  /** How many writes are in flight on this member. */
+  writesInFlight: () => number = () => 0;
+  /** 1, or {@link HURRY}. It holds for the whole turn, so that the turn which answers the last write is short, too. */
+  private speed = 1;
   /** Sends what the turn has written. */
   onEnd: () => void = () => {};
   /** The wall time, cached since the last {@link look}; −1 if it was not asked. */
@@ -79,6 +91,8 @@ export class Turn {
   begin(reader?: Arriving): void {
     this.nowMs = this.look();
     this.overslept = this.hasOverslept(this.nowMs);
+    const writes = this.writesInFlight();
+    this.speed = writes > 0 && writes <= HURRIED_WRITES_MAX ? HURRY : 1;
     if (reader !== undefined) this.arrivals.begin(reader, this.nowMs);
   }
 
@@ -103,7 +117,10 @@ export class Turn {
   /** Whether work that began at `sinceMs` must give way. This reads the clock, which costs more than most requests do. */
   isSpent({ leastMs, mostMs }: Budget, sinceMs: number = this.nowMs): boolean {
     const tookMs = this.tookSince(sinceMs);
-    return tookMs >= mostMs || (tookMs >= leastMs && this.clockMs - this.pass.begunMs >= PASS_MS);
+    if (tookMs < LEAST_MS) return false;
+    const { speed } = this;
+    if (tookMs * speed >= mostMs) return true;
+    return tookMs * speed >= leastMs && (this.clockMs - this.pass.begunMs) * speed >= PASS_MS;
   }
 
   private tookSince(sinceMs: number): number {
