@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Cluster, requests } from "../../../test/cluster.ts";
+import { linesOf } from "../../ensemble/ensemble-text.ts";
 
 const AWAY_MS = 20_000;
 const SETTINGS = { options: { autoJoin: true, autoLeaveMs: AWAY_MS } };
@@ -51,6 +52,23 @@ describe("a server that the ensemble does not name", () => {
     expect(sidsOf(cluster)).toEqual([1, 2, 3, 4]);
     await cluster.restart(5, { members });
     await cluster.until(() => sidsOf(cluster)?.length === 5);
+  });
+
+  it.each([
+    { clientPortAddress: "*", clientPort: 2181, named: ";0.0.0.0:2181" },
+    { clientPortAddress: "10.0.1.4", clientPort: 2181, named: ";10.0.1.4:2181" },
+    { clientPortAddress: "127.0.0.1", clientPort: 2181, named: ";127.0.0.1:2181" },
+    { clientPortAddress: "10.0.1.4", clientPort: -1, secureClientPort: 2281, named: ";;10.0.1.4:2281" },
+  ])("joins with no other client address than its own: $clientPortAddress, $clientPort", async ({ named, ...own }) => {
+    const cluster = await Cluster.start({ options: { ...SETTINGS.options, ...own } });
+    await cluster.add(4, [1, 2, 3]);
+    const lines = cluster.member(4).base.options.ensemble?.members ?? [];
+    cluster.crash(4);
+    const members = lines.map((line) => ({ ...line, clientHost: undefined, clientPort: undefined }));
+    await cluster.restart(4, { members });
+    await cluster.until(() => sidsOf(cluster)?.length === 4);
+    const joined = cluster.member(cluster.leader).membership.ensemble?.members.slice(-1) ?? [];
+    expect(linesOf(joined).trim()).toBe(`server.4=10.0.0.4:2888:3888:participant${named}`);
   });
 
   it("stays out when a client has removed it", async () => {

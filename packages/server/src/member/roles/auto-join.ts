@@ -5,7 +5,7 @@
  */
 import { ErrorCode, JuteWriter, OpCode, reconfigRequest } from "@rookery/protocol/client";
 import { linesOf } from "../../ensemble/ensemble-text.ts";
-import { DEFAULT_OPTIONS } from "../../options.ts";
+import { DEFAULT_OPTIONS, type EnsembleMember, type ServerOptions } from "../../options.ts";
 import type { Base } from "../base/base.ts";
 import { proposalOf } from "../clients/client.ts";
 import type { Membership } from "../state/membership.ts";
@@ -64,10 +64,10 @@ export class AutoJoin {
   }
 
   private ask(forwarding: Forwarding): void {
-    const { ensemble, clientPort } = this.base.options;
+    const { ensemble } = this.base.options;
     const own = ensemble?.members.find(({ sid }) => sid === ensemble.sid);
     if (own === undefined) return;
-    const [line = ""] = linesOf([{ ...own, clientPort: own.clientPort ?? clientPort }]).split("\n");
+    const [line = ""] = linesOf([withClientAddress(own, this.base.options)]).split("\n");
     const out = new JuteWriter();
     reconfigRequest.encode(out, { joiningServers: line, leavingServers: null, newMembers: null, curConfigId: -1n });
     const proposal = proposalOf(undefined, undefined, 0, OpCode.reconfig, this.base.turn.nowMs);
@@ -109,6 +109,19 @@ export class AutoJoin {
       return;
     }
   }
+}
+
+/**
+ * Completes a line with the address where the server listens for clients. A server also listens where its line says, so the line must not
+ * name more addresses than the settings do.
+ */
+function withClientAddress(own: EnsembleMember, options: ServerOptions): EnsembleMember {
+  const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress = clientPortAddress } = options;
+  const hostOf = (address: string) => (address === "*" ? undefined : address);
+  if (own.clientPort !== undefined) return own;
+  if (clientPort >= 0) return { ...own, clientPort, clientHost: hostOf(clientPortAddress) };
+  if (own.secureClientPort !== undefined || secureClientPort === undefined) return own;
+  return { ...own, secureClientPort, secureClientHost: hostOf(secureClientPortAddress) };
 }
 
 /** A server that asks by itself has no session. */
