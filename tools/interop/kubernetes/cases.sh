@@ -42,7 +42,7 @@ tls() {
   install "${flags[@]}" --set replicas=4
   eventually says rookery-4 "$zk config" '^server.4=.*participant'
   right "a renewed certificate is used without a restart, and a fourth server joins"
-  k delete pod --all >/dev/null
+  replace_pods rookery-{1..4}
   eventually says rookery-2 "$zk get /a" '^one$'
   right "the ensemble comes back when all its pods were deleted"
 }
@@ -63,13 +63,13 @@ seven() {
   eventually says rookery-7 "$zk config | grep -c participant" '^7$'
   says rookery-7 "$zk create /a one" Created
   k delete pvc data-rookery-{1,2,3} --wait=false >/dev/null
-  k delete pod rookery-{1,2,3} >/dev/null
+  replace_pods rookery-{1,2,3}
   for n in 1 2 3; do eventually says rookery-$n 'zkServer.sh status' 'Mode: (leader|follower)'; done
   for n in 1 2 3; do says rookery-$n "$zk get /a" '^one$'; done
   [ "$(for n in {1..7}; do on "rookery-$n" 'curl -s localhost:8080/commands/cluster' | grep cluster_id; done | sort -u | wc -l)" = 1 ]
   right "three of seven volumes are lost, and one ensemble remains with its data"
   pods=(rookery-{1..7})
-  k delete pod "${pods[@]}" >/dev/null
+  replace_pods "${pods[@]}"
   eventually says rookery-1 "$zk create /b two" 'Created|exists'
   # A majority has started with the fourth container.
   started=$(k get pod "${pods[@]}" -o 'jsonpath={range .items[*]}{.status.containerStatuses[0].state.running.startedAt}{"\n"}{end}' | grep . | sort | sed -n 4p)

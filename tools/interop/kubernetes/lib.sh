@@ -32,6 +32,15 @@ eventually() {
   done
 }
 
+# replace_pods <pod>...: deletes them, and returns when they are gone. The wait of `kubectl delete` can hang on a successor with the same name.
+replace_pods() {
+  local pod uids
+  uids=$(for pod; do k get pod "$pod" -o 'jsonpath={.metadata.uid}{"\n"}'; done)
+  k delete pod "$@" --wait=false >/dev/null
+  eventually are_gone "$uids"
+}
+are_gone() { local now && now=$(k get pod -o 'jsonpath={.items[*].metadata.uid}') && ! grep -qF "$1" <<<"$now"; }
+
 # chart <image> [flag of helm]...: the chart's objects.
 chart() {
   ${HELM:-helm} template rookery "$repo/packaging/helm/rookery" --namespace "$namespace" \
