@@ -20,6 +20,7 @@ export { Member, type MemberPorts } from "./member/member.ts";
 export { othersIn } from "./member/state/belonging.ts";
 export { foundersId, readEpochs, rowsOf, writeEpochMembers, writeEpochs, writeMembers } from "./member/state/boot.ts";
 export { SupersededError } from "./member/state/cluster-identity.ts";
+export { fetchState } from "./member/state/lost-state.ts";
 export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
 export { DescriptorBudget } from "./net/descriptor-budget.ts";

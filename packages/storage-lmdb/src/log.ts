@@ -449,6 +449,7 @@ export class LogFiles {
       }
       const segment = this.#activeSegment;
       const began = performance.now();
+      // mutation: flush-before-confirm
       await this.#active.write(this.#buffer.subarray(0, bytes), this.#offset);
       const isQuick = performance.now() - began < this.#options.overlapMs;
       this.#slowFlushes = isQuick || count > SIDE_ENTRIES_MAX ? 0 : this.#slowFlushes + 1;
@@ -594,6 +595,7 @@ export class LogFiles {
       const file = await createZeroed(files, `${path}.tmp`, size, pace);
       await file.close();
       await files.rename(`${path}.tmp`, path);
+      // mutation: sync-segment-name
       await files.syncFolder(directory);
     } catch (error) {
       await files.remove(`${path}.tmp`).catch(() => {});

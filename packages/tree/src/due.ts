@@ -14,6 +14,7 @@ export function dueOf(node: Znode): number {
 
 export function isCollectable(node: Znode, nowMs: number, containerNeverUsedMs: number): boolean {
   if (node.numChildren !== 0) return false;
+  // mutation: ttl-elapsed
   if (node.kind === KIND.ttl) return nowMs - node.mtimeMs > node.ttlMs;
   if (node.kind !== KIND.container) return false;
   if (node.storedCversion > 0) return true;

@@ -232,6 +232,7 @@ export class Preparer {
     const node = this.tree.peek(path);
     if (node === undefined) return undefined;
     const seen = this.seen(node);
+    // mutation: collect-when-settled
     if (seen.index > this.tree.applied.index || !this.tree.mayCollect(node, timeMs)) return undefined;
     this.removeSpeculatively(node);
     return { sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change: { type: "delete", path } };

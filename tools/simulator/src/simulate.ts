@@ -9,7 +9,7 @@ import { type Plan, planOf } from "./plan.ts";
 import { run } from "./run.ts";
 import { parse, print } from "./script.ts";
 import { fixedRanges, parseRanges, seedsFor, seedsIn } from "./seeds.ts";
-import { isSwarm, MEMBERS_SWARM, MODEL_SWARM, SWARMS } from "./swarms.ts";
+import { isSwarm, MEMBERS_SWARMS, MODEL_SWARM, SWARMS } from "./swarms.ts";
 import { reportUnreached } from "./unreached.ts";
 import type { Violation } from "./violation.ts";
 import type { Result } from "./world.ts";
@@ -24,7 +24,8 @@ const HELP = `Runs whole ensembles under faults, on a clock, network and disk of
   --tier 1|2|3     1: cores alone, the default; 2: whole members, their clients and storage; 3: takeovers of ZooKeeper
   --swarm NAME     the plans of a family that looks for something: ${Object.keys(SWARMS).join(", ")}
                    ${MODEL_SWARM}: short runs whose traces spin validates against the model; needs gcc
-                   in tier 2: ${MEMBERS_SWARM} (duplicate ids, second ensembles, autoJoin)
+                   in tier 2: ensembles (duplicate ids, second ensembles, autoJoin),
+                   background (containers and TTL znodes, read-only mode, local sessions, a discarded state)
   --events N       end each run without a verdict after so many events
   --minimize       cut each failing plan down, print it and write it to a file
   --twice N        run every Nth seed twice and compare, 50 by default; 0: never
@@ -123,7 +124,7 @@ function chosenSeeds(): Iterable<number> {
 /** Loads the members only when they are asked for, since they need the server, its storage and the tree. */
 async function members(seeds: Iterable<number>): Promise<number> {
   const { membersCommand } = await import("./members/command.ts");
-  return membersCommand({ ...runOptions(seeds), ensembles: values.swarm === MEMBERS_SWARM });
+  return membersCommand({ ...runOptions(seeds), swarm: MEMBERS_SWARMS.find((name) => name === values.swarm) });
 }
 
 async function takeovers(seeds: Iterable<number>): Promise<number> {

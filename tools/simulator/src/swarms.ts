@@ -261,13 +261,14 @@ export const SWARMS: Readonly<Record<string, Swarm>> = {
   },
 };
 
-/** The only swarm of tier 2. Its stories are in `ensembles/`. */
-export const MEMBERS_SWARM = "ensembles";
+/** The swarms of tier 2. The stories of each are in the directory of its name. */
+export const MEMBERS_SWARMS = ["ensembles", "background"] as const;
+export type MembersSwarm = (typeof MEMBERS_SWARMS)[number];
 
 /** Short runs of three cores, whose traces spin validates against the model. They are in `model/`. */
 export const MODEL_SWARM = "model";
 
 export function isSwarm(name: string, tier: string): boolean {
   if (tier === "3") return false;
-  return tier === "2" ? name === MEMBERS_SWARM : name === MODEL_SWARM || name in SWARMS;
+  return tier === "2" ? MEMBERS_SWARMS.some((one) => one === name) : name === MODEL_SWARM || name in SWARMS;
 }

@@ -102,6 +102,7 @@ export class Handshakes {
   /** Whether this server takes clients now. If not, it has closed the connection. */
   private mayServe(client: Client): boolean {
     if (this.role.isReadOnly) {
+      // mutation: read-only-clients
       if (client.acceptsReadOnly) return true;
       this.connections.drop(client, "there is no quorum, and the client wants to write");
       return false;

@@ -117,6 +117,7 @@ export class RoleChanges {
     this.numbers = role.forwarding?.stop() ?? this.numbers;
     role.leading = undefined;
     role.forwarding = undefined;
+    // mutation: leave-read-only
     role.isReadOnly = false;
     role.sinceMs = 0;
     this.early.forget();

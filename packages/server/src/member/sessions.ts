@@ -72,6 +72,7 @@ export class Sessions {
     }
     session.tree = this.base.tree.sessions.get(id);
     session.heardMs = this.base.turn.nowMs;
+    // mutation: upgrade-session
     if (session.local) {
       this.localClock.remove(session);
       session.local = false;

@@ -1,7 +1,7 @@
 /** The swarm `ensembles` of tier 2. */
 import type { Violation } from "../violation.ts";
 import { STORIES } from "./stories.ts";
-import { World } from "./world.ts";
+import { type Story, World } from "./world.ts";
 
 /** Seeds up to 1000 choose among so many stories, so that a new story does not change what they do. */
 const FIRST_STORIES = 6;
@@ -17,12 +17,15 @@ export interface EnsemblesResult {
 }
 
 /** Runs the story of a seed to its end or to the first violation. Never rejects. */
-export async function runEnsembles(
+export function runEnsembles(
   seed: number,
   { trace }: { readonly trace?: (line: string) => void } = {},
 ): Promise<EnsemblesResult> {
-  const world = new World(seed, trace);
-  await world.run(storyOf(seed)(world));
+  return runStory(new World(seed, trace), storyOf(seed));
+}
+
+export async function runStory(world: World, story: (world: World) => Story): Promise<EnsemblesResult> {
+  await world.run(story(world));
   const { violation, events, now, hash, counts } = world;
   return { violation, events, ms: Math.floor(now / 1000), hash: hash.value, counts };
 }

@@ -2,6 +2,7 @@
  * Hosts with whole members, whose settings an operator writes. Unlike in `../members`, servers may share an id, and belong to different
  * ensembles. A story acts as the operator and checks what follows.
  */
+import type { Entry } from "@rookery/consensus";
 import { createRequest, OpCode } from "@rookery/protocol/client";
 import { FORMAT } from "@rookery/protocol/peer";
 import {
@@ -17,7 +18,7 @@ import { Hash } from "../hash.ts";
 import { OPEN } from "../members/model.ts";
 import { askOnce } from "../members/operator.ts";
 import { type Host, Process, type ProcessPlan } from "../members/process.ts";
-import { Wire } from "../members/wire.ts";
+import { Wire, type WireEnd } from "../members/wire.ts";
 import { drain, settle } from "../settle.ts";
 import { asViolation, Violation } from "../violation.ts";
 import { Endpoint, type Hosts, hostName, numberIn } from "./network.ts";
@@ -26,7 +27,10 @@ import { Endpoint, type Hosts, hostName, numberIn } from "./network.ts";
 export type Story<Result = void> = Generator<void, Result, void>;
 
 /** A server's settings. `lines` has the host of each server id. */
-export interface Settings extends Pick<EnsembleOptions, "sid" | "autocreate" | "clusterId"> {
+export interface Settings
+  extends Pick<EnsembleOptions, "sid" | "autocreate" | "clusterId">,
+    Partial<Pick<EnsembleOptions, "readOnly" | "localSessions" | "localSessionsUpgrading">> {
+  readonly options?: Partial<ServerOptions>;
   readonly lines: ReadonlyMap<number, number>;
   /** Default: true. */
   readonly autoJoin?: boolean;
@@ -50,7 +54,11 @@ export class World implements Host, Hosts {
   readonly links: PeerLinks;
   readonly endpoints = new Map<number, Endpoint>();
   readonly chance: Stream;
-  readonly counts = { refusals: 0, superseded: 0, writes: 0 };
+  readonly counts = { refusals: 0, superseded: 0, writes: 0, deleted: 0, discarded: 0 };
+  /** Called whenever a server applies an entry. It may throw a violation. */
+  onApply: ((entry: Entry) => void) | undefined;
+  /** Called when a server has discarded its state, and is about to restart. */
+  onDiscarded: (() => void) | undefined;
   /** Checked at every step. Each returns what is wrong, under the name of its rule. */
   readonly invariants = new Map<string, () => string | false>();
   /** The newest refusal that each host has logged. */
@@ -73,11 +81,12 @@ export class World implements Host, Hosts {
   constructor(
     seed: number,
     private readonly trace: ((line: string) => void) | undefined,
+    plan: Partial<ProcessPlan> = {},
   ) {
     const chance = stream(seed, "ensembles");
     this.chance = chance;
     const disk = { leastUs: 50, meanUs: chance.one([50, 5000]) };
-    this.plan = { seed, disk, logEntriesKept: chance.one([0, 100_000]), limits: {}, bounds: {} };
+    this.plan = { seed, disk, logEntriesKept: chance.one([0, 100_000]), limits: {}, bounds: {}, ...plan };
     const rates = { leastUs: 100, meanUs: chance.one([50, 3000]), breaking: 0 };
     this.links = new PeerLinks(diceOf(seed), HOSTS, rates, false, {
       now: () => this.now,
@@ -186,12 +195,15 @@ export class World implements Host, Hosts {
     return result as Result;
   }
 
+  /** Opens a client's connection to a host. */
+  dial(host: number, end: WireEnd): Wire {
+    return new Wire(this, this.process(host), 0, ++this.wires, 300, this.plan.seed, end);
+  }
+
   /** Creates a znode through a host, and tries until that is acknowledged. */
   *write(host: number, path: string): Story {
     let isAsking = false;
     let code: number | undefined;
-    const open = (end: ConstructorParameters<typeof Wire>[6]) =>
-      new Wire(this, this.process(host), 0, ++this.wires, 300, this.plan.seed, end);
     yield* this.until("L1", `${path} is written through host ${host}`, 10_000, () => {
       if (code === 0 || code === NODE_EXISTS) return true;
       if (isAsking) return false;
@@ -200,7 +212,7 @@ export class World implements Host, Hosts {
       askOnce(
         OpCode.create,
         (out) => createRequest.encode(out, request),
-        open,
+        (end) => this.dial(host, end),
         (answer) => {
           code ??= answer === 0 || answer === NODE_EXISTS ? answer : undefined;
           isAsking = false;
@@ -245,7 +257,14 @@ export class World implements Host, Hosts {
   }
 
   optionsOf(host: number): ServerOptions {
-    const { lines, autoJoin = true, namespace, isOldRelease, ...settings } = this.settings.get(host) as Settings;
+    const {
+      lines,
+      autoJoin = true,
+      namespace,
+      isOldRelease,
+      options,
+      ...settings
+    } = this.settings.get(host) as Settings;
     const members = [...lines].sort(([a], [b]) => a - b).map(([sid, at]) => ({ ...LINE, sid, host: hostName(at) }));
     return {
       ...DEFAULT_OPTIONS,
@@ -253,6 +272,7 @@ export class World implements Host, Hosts {
       autoJoin,
       autoLeaveMs: AUTO_LEAVE_MS,
       wayBackMs: ROLLBACK_WINDOW_MS,
+      ...options,
       ensemble: { ...ENSEMBLE, ...settings, members },
     };
   }
@@ -277,7 +297,12 @@ export class World implements Host, Hosts {
     return isOld(peer) ? FORMAT_BEFORE : FORMAT;
   }
 
-  onOpened({ sid: host }: Process, { formats, base, role }: Member): void {
+  onOpened({ sid: host }: Process, { formats, base, role, applying }: Member): void {
+    const apply = applying.apply.bind(applying);
+    applying.apply = (entry) => {
+      this.onApply?.(entry);
+      apply(entry);
+    };
     const { isOldRelease } = this.settings.get(host) as Settings;
     if (isOldRelease === undefined) return;
     // The old release has bootstrapped the ensemble, and writes no entry about formats.
@@ -296,8 +321,16 @@ export class World implements Host, Hosts {
   }
 
   onFailed(process: Process, error: Error): void {
+    if (error.name === "StateDiscarded" && process.holdsOneState) {
+      this.counts.discarded++;
+      this.after(0, () => process.discardState());
+      process.startLater(1);
+      this.onDiscarded?.();
+      return;
+    }
     if (!(error instanceof SupersededError)) {
-      this.fail(new Violation("assertion", `host ${process.sid} fails: ${error.stack}`, { cause: error }));
+      const message = `host ${process.sid} fails: ${error.stack}`;
+      this.fail(error instanceof Violation ? error : new Violation("assertion", message, { cause: error }));
       return;
     }
     this.counts.superseded++;

@@ -1,12 +1,13 @@
 /** Tier 2 of the command line: runs whole members. */
+import { backgroundStoryOf, runBackground } from "../background/run.ts";
 import { type EnsemblesResult, runEnsembles, storyOf } from "../ensembles/run.ts";
+import type { MembersSwarm } from "../swarms.ts";
 import { membersPlanOf } from "./plan.ts";
 import { type MembersResult, runMembers } from "./world.ts";
 
 export interface MembersCommand {
   readonly seeds: Iterable<number>;
-  /** Run the swarm `ensembles`. */
-  readonly ensembles: boolean;
+  readonly swarm: MembersSwarm | undefined;
   /** One seed was asked for, to replay it. */
   readonly isSingle: boolean;
   /** Every seed that is a multiple of this number runs twice, and the two runs are compared. 0: no seed does. */
@@ -19,10 +20,17 @@ export interface MembersCommand {
   readonly failuresMax: number;
 }
 
+/** How to run a seed, and how to describe it above its transcript. */
+const FAMILIES = {
+  plain: { run: runMembers, describe: (seed: number) => JSON.stringify(membersPlanOf(seed)) },
+  ensembles: { run: runEnsembles, describe: (seed: number) => storyOf(seed).name },
+  background: { run: runBackground, describe: (seed: number) => backgroundStoryOf(seed).name },
+};
+
 /** Runs the seeds, prints failures, and returns the exit code. */
 export async function membersCommand(command: MembersCommand): Promise<number> {
-  const { seeds, isSingle, twice, failuresMax, ensembles } = command;
-  const run = ensembles ? runEnsembles : runMembers;
+  const { seeds, isSingle, twice, failuresMax, swarm } = command;
+  const { run } = FAMILIES[swarm ?? "plain"];
   const began = Date.now();
   const totals: Record<string, number> = { seeds: 0, events: 0, failures: 0 };
   for (const seed of seeds) {
@@ -34,8 +42,7 @@ export async function membersCommand(command: MembersCommand): Promise<number> {
     if (failure !== undefined) {
       totals.failures = (totals.failures ?? 0) + 1;
       console.log(`seed ${seed} FAILED at ${result.ms} ms: ${failure}`);
-      if (!isSingle)
-        console.log(`replay: pnpm simulate --tier 2 --seed ${seed}${ensembles ? " --swarm ensembles" : ""}`);
+      if (!isSingle) console.log(`replay: pnpm simulate --tier 2 --seed ${seed}${swarm ? ` --swarm ${swarm}` : ""}`);
     }
     if (command.transcript || (failure !== undefined && isSingle)) await showTranscript(seed, command);
     if ((totals.failures ?? 0) >= failuresMax) break;
@@ -50,11 +57,12 @@ function failureOf({ violation }: MembersResult | EnsemblesResult): string | und
   return violation === undefined ? undefined : `${violation.rule}: ${violation.message}`;
 }
 
-async function showTranscript(seed: number, { lines, ensembles }: MembersCommand): Promise<void> {
+async function showTranscript(seed: number, { lines, swarm }: MembersCommand): Promise<void> {
+  const { run, describe } = FAMILIES[swarm ?? "plain"];
   // Keep only the end, since a transcript may be long.
   const kept: string[] = [];
   let dropped = 0;
-  await (ensembles ? runEnsembles : runMembers)(seed, {
+  await run(seed, {
     trace: (line) => {
       kept.push(line);
       if (kept.length < 2 * lines) return;
@@ -62,7 +70,7 @@ async function showTranscript(seed: number, { lines, ensembles }: MembersCommand
       kept.splice(0, kept.length - lines);
     },
   });
-  console.log(`seed ${seed}: ${ensembles ? storyOf(seed).name : JSON.stringify(membersPlanOf(seed))}`);
+  console.log(`seed ${seed}: ${describe(seed)}`);
   if (dropped > 0 || kept.length > lines) console.log(`… ${dropped + Math.max(0, kept.length - lines)} lines before`);
   console.log(kept.slice(-lines).join("\n"));
 }

@@ -1,8 +1,16 @@
 /** The process of one member: its clock, its disk, and one {@link Member} after the other. */
-import { Member, NO_HANDLERS, type PeerNetwork, type Runtime, type ServerOptions } from "@rookery/server/internal";
+import {
+  fetchState,
+  Member,
+  NO_HANDLERS,
+  type PeerNetwork,
+  type Runtime,
+  type ServerOptions,
+} from "@rookery/server/internal";
 import { type PeerLinks, type Stream, stream, timersOn } from "@rookery/stage";
 import {
   type Flush,
+  GENESIS,
   type Lane,
   MemoryDisk,
   type MemoryEngine,
@@ -70,6 +78,8 @@ export class Process {
   vouched = false;
   /** The ensemble must detect the loss: the disk lacks what it had acknowledged to a leader that is still there. */
   lacking = false;
+  /** The disk in memory has space for one state, and not for a snapshot beside it. */
+  holdsOneState = false;
   /** Why the member stopped by itself. It is not started again. */
   refused: string | undefined;
   /** The next write in this lane fails. */
@@ -126,8 +136,42 @@ export class Process {
     this.life++;
     this.state = "starting";
     this.failing = false;
-    if (this.fileLog === undefined) this.openMember(this.engine ?? this.openDisk());
-    else this.recover(this.fileLog);
+    if (this.fileLog !== undefined) this.recover(this.fileLog);
+    else if (this.lacksState) this.fetch(this.engine ?? this.openDisk());
+    else this.openMember(this.engine ?? this.openDisk());
+  }
+
+  /** The state was discarded, and the log does not restore it. */
+  get lacksState(): boolean {
+    return this.disk.applied.index < this.disk.base.index;
+  }
+
+  /** Ends the process, and leaves the disk with its log and its meta record alone. */
+  discardState(): void {
+    const { disk } = this;
+    this.crash("discards its state");
+    this.engine = undefined;
+    disk.held = false;
+    disk.tables.clear();
+    disk.applied = GENESIS;
+  }
+
+  /** As `startServer` does, takes the state of another server before the member opens. */
+  private fetch(engine: StorageEngine): void {
+    const { life } = this;
+    this.engine = engine;
+    fetchState(engine, this.network(life), this.runtime(life), this.logger()).then(
+      () => {
+        if (this.life === life) this.openMember(engine);
+      },
+      (error: Error) => this.cannotStart(life, error),
+    );
+  }
+
+  private network(life: number, bootId = 1 + this.chance.below(0xffff_ffff)): PeerNetwork {
+    const { host, sid } = this;
+    const isAlive = () => this.life === life;
+    return host.networkOf?.(this, bootId, isAlive) ?? host.links.networkOf(sid, NO_HANDLERS, isAlive);
   }
 
   /** Recovery takes time, so faults strike it too. */
@@ -158,9 +202,9 @@ export class Process {
       () => `starts; log ${engine.log.firstIndex}…${engine.log.last.index}, state ${engine.state.applied.index}`,
     );
     const { plan } = host;
-    const isAlive = () => this.life === life;
+    if (this.holdsOneState) refuseSnapshots(engine);
     const bootId = 1 + this.chance.below(0xffff_ffff);
-    const network = host.networkOf?.(this, bootId, isAlive) ?? host.links.networkOf(sid, NO_HANDLERS, isAlive);
+    const network = this.network(life, bootId);
     const options = host.optionsOf(sid);
     const ensemble = options.ensemble && { ...options.ensemble, vouched: this.vouched };
     const ports = {
@@ -439,6 +483,17 @@ export class Process {
       );
     return { debug: say(""), info: say(""), warn: say("WARN "), error: say("ERROR ") };
   }
+}
+
+/** Makes an engine lack the space for a snapshot beside its state, and agree to discard that state. */
+function refuseSnapshots(engine: StorageEngine): void {
+  const install = engine.install.bind(engine);
+  engine.install = async (position) => {
+    const installation = await install(position);
+    installation.put = () => Promise.reject(new StorageError("FULL", "no disk space for a second state"));
+    return installation;
+  };
+  engine.discardState = async () => true;
 }
 
 function bigints(_key: string, value: unknown): unknown {

@@ -37,6 +37,7 @@ export class ContainerCleanup {
   /** Finds containers and TTL nodes that may be deleted. {@link collectSome} deletes them, a few at a time. */
   private collect(): void {
     const { options, tree, runtime, longWork } = this.base;
+    // mutation: look-for-due
     if (this.collecting.length > 0 || this.base.engine.space === "none") return;
     const { containersPerMinuteMax, containerCheckIntervalMs, containerNeverUsedMs } = options;
     const limit = Math.max(1, Math.floor((containersPerMinuteMax * containerCheckIntervalMs) / 60_000));

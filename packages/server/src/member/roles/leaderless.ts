@@ -66,6 +66,7 @@ export class Leaderless {
 
   private readOnlyWhenDue(): void {
     const { options, logger, turn } = this.base;
+    // mutation: read-only-delay
     if (this.role.isReadOnly || turn.nowMs - this.role.leaderlessSinceMs < Math.max(2000, options.tickTimeMs)) return;
     this.role.isReadOnly = true;
     logger.warn({ code: "READ_ONLY_MODE" }, "no quorum: serving reads only, to clients that allow read-only mode");

@@ -47,6 +47,7 @@ export async function fetchState(
         return false;
       }
       isFinishing = true;
+      // mutation: finish-fetched-state
       installation.finish().then(end.resolve, end.reject);
       return true;
     },

@@ -483,6 +483,7 @@ export class Snapshots {
   private async makeSpace({ bytes }: Offer, { message }: Error): Promise<void> {
     const { engine, logger, runtime } = this.base;
     if (this.stopped) return;
+    // mutation: discard-state
     if (await engine.discardState?.(bytes)) throw new StateDiscarded();
     logger.error(
       { code: "SNAPSHOT_NO_DISK_SPACE", error: message },

@@ -1,0 +1,26 @@
+import { describe, expect, it } from "vitest";
+import { backgroundStoryOf, runBackground } from "./run.ts";
+
+/** A run takes a third of a second, and far longer on a busy machine. */
+const RUN_MS = 300_000;
+
+describe("servers that act without a request", { timeout: RUN_MS }, () => {
+  it.each([1, 2].map((seed) => [backgroundStoryOf(seed).name, seed] as const))(
+    "keep every rule in the story %s: seed %i",
+    async (_, seed) => {
+      expect((await runBackground(seed)).violation).toBeUndefined();
+    },
+  );
+
+  it("discard a state that does not fit, in the same way in two runs of one seed", async () => {
+    const result = await runBackground(3);
+    expect(result).toMatchObject({ violation: undefined, counts: { discarded: 1 } });
+    expect(await runBackground(3)).toEqual(result);
+  });
+
+  it("delete only the znodes that are due", async () => {
+    const { violation, counts } = await runBackground(4);
+    expect(violation).toBeUndefined();
+    expect(counts.deleted).toBeGreaterThan(0);
+  });
+});
