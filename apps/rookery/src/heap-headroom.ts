@@ -2,8 +2,8 @@
  * Keeps V8's full collections rare. V8 lets a small heap grow by about 15 MiB before the next one, and counts new buffers against that. A
  * server that takes large writes would then collect ten times a second.
  */
-import { totalmem } from "node:os";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { memoryOfProcess } from "@rookery/server/internal";
 
 const MIB = 2 ** 20;
 const HEADROOM_BYTES_MAX = 96 * MIB;
@@ -28,7 +28,7 @@ export function growthPercent(oldBytes: number, processBytes: number): number {
  */
 export function keepHeapHeadroom(): void {
   if (process.execArgv.some((flag) => /^--heap[-_]growing[-_]percent/.test(flag))) return;
-  const processBytes = Math.min(totalmem(), process.constrainedMemory() || totalmem());
+  const { processBytes } = memoryOfProcess();
   let current = 0;
   const adjust = () => {
     let oldBytes = 0;

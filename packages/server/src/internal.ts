@@ -23,6 +23,7 @@ export { SupersededError } from "./member/state/cluster-identity.ts";
 export { fetchState } from "./member/state/lost-state.ts";
 export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
+export { memoryOfProcess } from "./memory-budget.ts";
 export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
