@@ -14,16 +14,16 @@ import { join } from "node:path";
 import { StorageError } from "@rookery/storage";
 import type { File, Files } from "./files.ts";
 
-const PAGE_HEADER_BYTES = 24;
+export const PAGE_HEADER_BYTES = 24;
 const META_BYTES = 160;
 const MAGIC = 0xbeefc0de;
 const DATA_VERSION = 2;
 const FREE_TREE = 48;
-const MAIN_TREE = 96;
-const BRANCH = 0x01;
-const LEAF = 0x02;
+export const MAIN_TREE = 96;
+export const BRANCH = 0x01;
+export const LEAF = 0x02;
 const META = 0x08;
-const BIG_DATA = 0x01;
+export const BIG_DATA = 0x01;
 const SUB_TREE = 0x02;
 const NO_PAGE = 0xffff_ffff_ffff_ffffn;
 /** Up to this size, all pages in use are looked at before LMDB is. More would make a start grow with the data. */

@@ -12,6 +12,7 @@ import {
   type LogPosition,
   type MediumReader,
   type MediumSnapshot,
+  type PrefetchOptions,
   type Sizes,
   type StateChange,
   type StorageError,
@@ -255,6 +256,14 @@ export class LmdbMedium implements EngineMedium, Judged {
     this.#state.scan(table, range, values, visit);
   }
 
+  get isCold(): boolean {
+    return this.#state.isCold;
+  }
+
+  prefetch(table: number, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined> {
+    return this.#state.prefetch(table, range, options);
+  }
+
   snapshot(expiry?: Expiry): MediumSnapshot {
     return expiry === undefined ? this.#state.snapshot() : this.readers.open(expiry);
   }
@@ -270,6 +279,7 @@ export class LmdbMedium implements EngineMedium, Judged {
       for (let beganMs = performance.now(); !this.#isOver && check.next().done !== true; beganMs = performance.now()) {
         // Steps that wait for the disk leave most of its time to clients.
         await this.#pause(Math.max(TEND_PAUSE_MS.checking, 4 * (performance.now() - beganMs)));
+        if (this.isCold) await this.#state.prefetchCheck();
       }
     } catch (error) {
       if (this.#isOver || this.#isCorrupt) return;

@@ -18,7 +18,10 @@ export type State = Pick<
   | "commit"
   | "finishCommit"
   | "get"
+  | "isCold"
   | "pages"
+  | "prefetch"
+  | "prefetchCheck"
   | "place"
   | "plan"
   | "retire"
@@ -31,6 +34,7 @@ const NOTHING: MediumReader = { get: () => undefined, scan: () => {} };
 export class StateInMemory implements State {
   readonly pages = NO_PAGES;
   readonly claimedBytes = 0;
+  readonly isCold = false;
   readonly #stored: LmdbState | undefined;
   readonly #rows: Overlay;
   #applied: LogPosition;
@@ -73,6 +77,10 @@ export class StateInMemory implements State {
   *checking(): Generator<void, void> {
     if (this.#stored !== undefined) yield* this.#stored.checking();
   }
+
+  async prefetch(): Promise<undefined> {}
+
+  async prefetchCheck(): Promise<void> {}
 
   async plan(): Promise<number> {
     return 0;

@@ -2,7 +2,15 @@
  * The durable state: ordered tables in LMDB. The choices here follow the measurements in bench/README.md and the behaviour of
  * lmdb-js 3.5.6. Comments name the reason where it matters.
  */
-import type { KeyRange, LogPosition, MediumReader, MediumSnapshot, StateChange } from "@rookery/storage";
+import { join } from "node:path";
+import type {
+  KeyRange,
+  LogPosition,
+  MediumReader,
+  MediumSnapshot,
+  PrefetchOptions,
+  StateChange,
+} from "@rookery/storage";
 import { GENESIS, KEY_BYTES_MAX, StorageError } from "@rookery/storage";
 import { invariant, Overlay } from "@rookery/storage/internal";
 import type { RootDatabase, Transaction } from "lmdb";
@@ -21,6 +29,8 @@ import {
   type Table,
 } from "./environment.ts";
 import { needInParts, needInSmallParts, Parts, SMALL_PART_ROWS, type StoredChange, WHOLE_ROWS_MAX } from "./parts.ts";
+import { Prefetcher } from "./prefetcher.ts";
+import { ReadStalls } from "./read-stalls.ts";
 import type { LogOffset } from "./recovery.ts";
 import { Sums, withoutSum, withSum } from "./sums.ts";
 
@@ -84,6 +94,10 @@ export class LmdbState implements MediumReader {
   readonly #tables: readonly Table[];
   readonly #options: StateOptions;
   readonly #parts: Parts;
+  readonly #prefetcher: Prefetcher;
+  readonly #stalls = new ReadStalls();
+  /** Where {@link checking} goes on, and the key before which those rows have been prefetched. */
+  #unchecked: { readonly table: number; readonly from: Uint8Array; to: Uint8Array | undefined } | undefined;
   /** The state before a commit that is being made in parts. Reads go there until the commit is complete. */
   #before: SharedTransaction | undefined;
   /** The changes of a commit that is being made in small parts. Reads find them in front of the tables, so they hold no old pages. */
@@ -107,6 +121,7 @@ export class LmdbState implements MediumReader {
     this.#control = control;
     this.#tables = tables;
     this.#parts = new Parts(root, control, [...tables, control]);
+    this.#prefetcher = new Prefetcher(join(options.path, "data.mdb"));
     this.#applied = GENESIS;
     this.#sums = options.hasSums() ? Sums.everywhere(options.tables) : Sums.nowhere(options.tables);
     this.#learn();
@@ -154,8 +169,19 @@ export class LmdbState implements MediumReader {
     return bytes && (JSON.parse(bytes.toString()) as LogOffset);
   }
 
+  get isCold(): boolean {
+    return this.#stalls.isCold;
+  }
+
+  prefetch(table: number, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined> {
+    return this.#prefetcher.prefetch(this.#options.tables[table] as string, range, options);
+  }
+
   get(table: number, key: Uint8Array): Uint8Array | undefined {
-    return this.#after === undefined ? this.#get(table, key) : this.#after.rows.get(table, key);
+    const beganMs = this.#stalls.isWatching ? this.#stalls.begin() : -1;
+    const value = this.#after === undefined ? this.#get(table, key) : this.#after.rows.get(table, key);
+    if (beganMs >= 0) this.#stalls.end(beganMs);
+    return value;
   }
 
   #get(table: number, key: Uint8Array): Uint8Array | undefined {
@@ -163,8 +189,10 @@ export class LmdbState implements MediumReader {
   }
 
   scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {
+    const beganMs = this.#stalls.isWatching ? this.#stalls.begin() : -1;
     if (this.#after === undefined) this.#scan(table, range, values, visit);
     else this.#after.rows.scan(table, range, values, visit);
+    if (beganMs >= 0) this.#stalls.end(beganMs);
   }
 
   #scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {
@@ -229,6 +257,7 @@ export class LmdbState implements MediumReader {
       throw await failureIn(this.#options.path, error as Error);
     }
     this.#applied = applied;
+    this.#prefetcher.noteCommit();
     this.#committing = undefined;
     this.claimedBytes = 0;
   }
@@ -337,23 +366,32 @@ export class LmdbState implements MediumReader {
   /** Checks every record, some at each step. Throws as a read does when a record is not what was written. */
   *checking(): Generator<void, void> {
     for (const table of this.#tables.keys()) {
-      for (let from: Buffer | undefined = LEAST; from !== undefined; ) {
+      for (let from: Uint8Array | undefined = LEAST; from !== undefined; ) {
+        const to: Uint8Array | undefined = this.#unchecked?.to;
         let last: Uint8Array | undefined;
         let count = 0;
         let bytes = 0;
         let isCut = false;
         const untilMs = performance.now() + CHECKED.ms;
-        this.scan(table, { from, to: END }, true, (key, value) => {
+        this.scan(table, { from, to: to ?? END }, true, (key, value) => {
           last = key;
           bytes += value.length;
           isCut = ++count === CHECKED.rows || bytes > CHECKED.bytes || performance.now() > untilMs;
           return !isCut;
         });
-        from = last && isCut ? Buffer.concat([last, LEAST]) : undefined;
+        from = last && isCut ? Buffer.concat([last, LEAST]) : to;
+        this.#unchecked = from && { table, from, to: isCut ? to : undefined };
         yield;
         if (this.#closed) return;
       }
     }
+  }
+
+  /** Prefetches the rows of the next step of {@link checking}, which then ends with them. */
+  async prefetchCheck(): Promise<void> {
+    const next = this.#unchecked;
+    if (next === undefined || next.to !== undefined) return;
+    next.to = await this.prefetch(next.table, { from: next.from, to: END }, { withValues: true });
   }
 
   /**
@@ -384,6 +422,8 @@ export class LmdbState implements MediumReader {
    */
   async retire(): Promise<void> {
     this.#closed = true;
+    this.#stalls.close();
+    await this.#prefetcher.close();
     await this.#summing?.catch(() => {});
     if (this.#snapshots.size > 0) {
       await new Promise<void>((resolve) => {
@@ -401,6 +441,8 @@ export class LmdbState implements MediumReader {
     this.#closed = true;
     await this.#summing?.catch(() => {});
     this.closeSnapshots();
+    this.#stalls.close();
+    await this.#prefetcher.close();
     await this.#root.close();
   }
 

@@ -2,6 +2,7 @@
 import type { Recovery, Sizes, StorageEngine, StorageError } from "./engine.ts";
 import type { Expiry, LogEntry, LogPosition } from "./log.ts";
 import type { Medium, MediumSnapshot, Write } from "./medium.ts";
+import type { StateStore } from "./state.ts";
 import type { Done } from "./write-queue.ts";
 
 /** A write as the engine hands it over: with what it has found out on the way. */
@@ -15,7 +16,9 @@ export type EngineWrite =
   | (Extract<Write, { readonly type: "replace" }> & { readonly keepsLog: boolean });
 
 /** A medium that may also have its log in files. A file is read piece by piece, and goes as a whole. */
-export interface EngineMedium extends Omit<Medium, "found" | "readLog" | "sizes" | "snapshot"> {
+export interface EngineMedium
+  extends Omit<Medium, "found" | "readLog" | "sizes" | "snapshot">,
+    Pick<StateStore, "isCold" | "prefetch"> {
   readonly found: Omit<Medium["found"], "recovery"> & { readonly recovery?: Partial<Recovery> };
   readLog(from: number, to: number, bytesMax: number): readonly LogEntry[] | Promise<readonly LogEntry[]>;
   /** The position of an entry in the log, at once. A medium whose `readLog` returns promises has this. */

@@ -35,6 +35,7 @@ export { type Flush, type FlushOperation, type Lane, MemoryDisk, type Survivors 
 export {
   KEY_BYTES_MAX,
   type KeyRange,
+  type PrefetchOptions,
   SNAPSHOTS_MAX,
   type StateChange,
   type StateReader,

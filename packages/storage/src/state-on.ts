@@ -5,6 +5,7 @@ import type { Expiry, LogPosition } from "./log.ts";
 import type { MediumReader } from "./medium.ts";
 import {
   type KeyRange,
+  type PrefetchOptions,
   SNAPSHOTS_MAX,
   type StateChange,
   type StateReader,
@@ -61,6 +62,14 @@ export class StateOn extends Reader implements StateStore {
 
   get applied(): LogPosition {
     return this.#applied;
+  }
+
+  get isCold(): boolean {
+    return this.#engine.medium.isCold === true;
+  }
+
+  async prefetch(table: number, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined> {
+    return this.#engine.medium.prefetch?.(table, range, options);
   }
 
   commit(changes: readonly StateChange[], applied: LogPosition): Promise<void> {

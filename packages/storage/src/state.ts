@@ -38,7 +38,22 @@ export interface StateReader {
   scanKeys(table: number, range: KeyRange, visit: (key: Uint8Array) => boolean | void): void;
 }
 
+export interface PrefetchOptions {
+  /** Whether the values are going to be read, besides the keys. */
+  readonly withValues?: boolean;
+  /** Whether it goes before other prefetches. */
+  readonly isUrgent?: boolean;
+}
+
 export interface StateStore extends StateReader {
+  /** Whether reads have lately blocked on a slow disk. Readers should {@link prefetch} their rows then. */
+  readonly isCold?: boolean;
+  /**
+   * Brings the first rows of a range into memory without blocking the thread, so that reading them soon after does not block either.
+   * Resolves to the key from which another call should go on, or to undefined at the end of the range. Never rejects.
+   * A caller may call it in a loop, so it must let the event loop go on now and then, even if memory has all rows.
+   */
+  prefetch?(table: number, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined>;
   /** The tables hold the effect of every log entry up to and including this position. */
   readonly applied: LogPosition;
   /**

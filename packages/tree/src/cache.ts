@@ -90,6 +90,26 @@ export class ZnodeCache {
     return this.nodes.get(keyOf(path));
   }
 
+  /** The first level of a path that a lookup would read from the store: the parent's id, and where the name begins in the path. */
+  firstMissing(path: string): { readonly parentId: number; readonly start: number } | undefined {
+    if (!path.startsWith("/") || this.held(path) !== undefined) return undefined;
+    // As in `fetch`, a parent in memory makes the levels above it needless.
+    const last = path.lastIndexOf("/");
+    const above = this.held(path.slice(0, last));
+    let parent = above ?? this.root;
+    if (!parent.exists) return undefined;
+    for (let start = above === undefined ? 1 : last + 1; ; ) {
+      const slash = path.indexOf("/", start);
+      const prefix = slash < 0 ? path : path.slice(0, slash);
+      const node = this.held(prefix);
+      if (node === undefined)
+        return mayBeStored(prefix.slice(start), parent) ? { parentId: parent.id, start } : undefined;
+      if (!node.exists || slash < 0) return undefined;
+      parent = node;
+      start = slash + 1;
+    }
+  }
+
   /** Makes a placeholder for a path that {@link peek} does not know. */
   placeholder(path: string, parent: Znode): Znode {
     const node = new Znode(path, path.slice(path.lastIndexOf("/") + 1), parent.id, this.acls.open);
@@ -140,12 +160,7 @@ export class ZnodeCache {
 
   /** Reads a child from the store, without putting it into the cache. Only for names that the cache does not hold. */
   private load(path: string, name: string, parent: Znode): Znode | undefined {
-    if (parent.numChildren === 0) return undefined;
-    // The key of a name that starts with NUL could be the key of a long name.
-    if (name === "" || name.charCodeAt(0) === 0) return undefined;
-    if (parent.children !== undefined && !parent.children.has(name)) return undefined;
-    const came = parent.childChanges?.get(name) ?? parent.childChangesCommitting?.get(name);
-    if (came === false) return undefined;
+    if (!mayBeStored(name, parent)) return undefined;
     const beganMs = this.clock();
     const value = this.store.get(TABLE.node, nodeKey(parent.id, name).key);
     if (this.clock() - beganMs >= STALL_MS) {
@@ -260,4 +275,13 @@ export class ZnodeCache {
     this.sweptInVain = 0;
     this.sweepSteps = 0;
   }
+}
+
+/** False if the parent shows that it has no such child. */
+function mayBeStored(name: string, parent: Znode): boolean {
+  if (parent.numChildren === 0) return false;
+  // The key of a name that starts with NUL could be the key of a long name.
+  if (name === "" || name.charCodeAt(0) === 0) return false;
+  if (parent.children !== undefined && !parent.children.has(name)) return false;
+  return (parent.childChanges?.get(name) ?? parent.childChangesCommitting?.get(name)) !== false;
 }

@@ -17,6 +17,7 @@ export type { Formats } from "./formats.ts";
 export { answerKeeperInTurns, answerKeeperRead, type KeeperReader } from "./keeper/reads.ts";
 export { keeperResults } from "./keeper/results.ts";
 export type { PageStart } from "./page.ts";
+export type { Prefetch, Wanted } from "./prefetch.ts";
 export { type PrepareConfig, Preparer, type Requester, SEQUENCE_END } from "./prepare.ts";
 export type { OnQuota } from "./quotas.ts";
 export {

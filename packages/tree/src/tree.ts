@@ -14,6 +14,7 @@ import { decodeFormats, encodeFormats, type Formats } from "./formats.ts";
 import { type Listed, namesToRead } from "./listing.ts";
 import { Listings } from "./listings.ts";
 import { type PageStart, pageOf } from "./page.ts";
+import { holds, type Prefetch, prefetch, type Wanted } from "./prefetch.ts";
 import { Quotas } from "./quotas.ts";
 import {
   CONSENSUS_KEY,
@@ -321,6 +322,21 @@ export class Tree {
       this.find(path);
       if (pace.isStep()) yield;
     }
+  }
+
+  /** Whether reads of the store have lately blocked on a slow disk. Callers should {@link prefetch} then. */
+  get isCold(): boolean {
+    return this.store.isCold === true;
+  }
+
+  /** Whether these znodes can be read without the store. */
+  holds(wanted: readonly Wanted[]): boolean {
+    return holds(this.cache, wanted);
+  }
+
+  /** Resolves when these znodes can be read without waiting for the disk. */
+  prefetch(wanted: readonly Wanted[], job: Prefetch): Promise<void> {
+    return prefetch(this.store, this.cache, wanted, job);
   }
 
   /** Reads znodes into the cache within this turn. Gives up, and returns false, if that keeps waiting for the disk. */

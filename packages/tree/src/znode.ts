@@ -275,6 +275,12 @@ export function decodeRecord(node: Znode, value: Uint8Array): DecodedRecord {
   return { aclId: readId(from, 8), dueMs: readId(from, 26) };
 }
 
+/** The ids of a stored record's znode and ACL list. */
+export function headOfRecord(value: Uint8Array): { readonly id: number; readonly aclId: number } {
+  const from = Buffer.from(value.buffer, value.byteOffset, value.length);
+  return { id: readId(from, 2), aclId: readId(from, 8) };
+}
+
 /** The long name in a stored record whose key holds only its hash. */
 export function longNameOf(value: Uint8Array): string {
   const from = Buffer.from(value.buffer, value.byteOffset, value.length);

@@ -16,6 +16,7 @@ import {
 } from "@rookery/tree";
 import type { Audit } from "../audit/audit.ts";
 import type { Base } from "./base/base.ts";
+import { batchOf, prefetches, wantedByTransaction } from "./base/prefetching.ts";
 import { BUDGET } from "./base/turn.ts";
 import type { Client, Proposal, ServerSession } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
@@ -26,6 +27,7 @@ import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import type { Sessions } from "./sessions.ts";
 import { writeEpochMembers, writeEpochs } from "./state/boot.ts";
+import type { CommittedAt } from "./state/delivery.ts";
 import type { Formats } from "./state/formats.ts";
 import type { Membership } from "./state/membership.ts";
 import type { Replication, StateMachine } from "./state/replication.ts";
@@ -70,6 +72,9 @@ export class Applying implements StateMachine {
   private isRunDue = false;
   /** The next entry waits for reads of its client, or for a long read that holds the tree. The next run looks again. */
   private waitsForRead = false;
+  /** The entries up to `prefetchedIndex` wait for the disk. */
+  private isPrefetching = false;
+  private prefetchedIndex = 0;
 
   constructor(private readonly parts: ApplyingParts) {}
 
@@ -110,7 +115,7 @@ export class Applying implements StateMachine {
     if (this.parts.base.tree.busy || this.parts.base.isOverfull || this.parts.base.failure !== undefined) return false;
     // mutation: writes-wait-for-read
     if (this.parts.base.tree.isHeld) this.waitForRead();
-    if (this.waitsForRead) return false;
+    if (this.waitsForRead || this.isPrefetching) return false;
     if (this.operationsInRun < this.operationsAllowed) return true;
     if (this.operationsAllowed < OPERATIONS_PER_RUN && !this.parts.base.turn.isSpent(BUDGET.backlog, this.runBegunMs)) {
       this.operationsAllowed += OPERATIONS_PER_LOOK;
@@ -120,13 +125,30 @@ export class Applying implements StateMachine {
     return false;
   }
 
-  /** Answers what the entry's client has asked before it. False if that takes more turns. */
-  makeWayFor({ index }: Entry): boolean {
+  /** Prefetches the entry's znodes, and answers what its client has asked before it. False if that takes more turns. */
+  makeWayFor({ index }: Entry, committedAt: CommittedAt): boolean {
+    // mutation: entry-awaits-prefetch
+    if (this.parts.base.tree.isCold && this.prefetches(index, committedAt)) return false;
     const first = this.parts.inFlight.peek();
     if (first?.index !== index || first.client === undefined || first.client.state === "closed") return true;
     if (this.parts.replies.answerAhead(first.client, first)) return true;
     this.waitForRead();
     return false;
+  }
+
+  /** The entries that are committed by now share the prefetch. */
+  private prefetches(index: number, committedAt: CommittedAt): boolean {
+    if (index <= this.prefetchedIndex) return false;
+    const { count, wanted } = batchOf(
+      (offset) => committedAt(index + offset),
+      ({ kind, payload }) => (kind === ENTRY.transaction ? wantedByTransaction(decodeTransaction(payload)) : []),
+    );
+    this.prefetchedIndex = index + count - 1;
+    this.isPrefetching = prefetches(this.parts.base, wanted, { isUrgent: true }, () => {
+      this.isPrefetching = false;
+      this.scheduleRun();
+    });
+    return this.isPrefetching;
   }
 
   private waitForRead(): void {

@@ -272,6 +272,7 @@ export class Member {
     const { base, role, replication, connections, commits } = this;
     const { nowMs } = base.turn;
     connections.hearStalled();
+    this.requests.cold.hearPaused();
     // mutation: expire-local-sessions
     this.sessions.expireLocal();
     if (nowMs - this.retriedMs >= RETRY_MS) {

@@ -4,6 +4,7 @@ import type { Base } from "./base/base.ts";
 import { Authentication } from "./clients/authentication.ts";
 import type { Client, ServerSession } from "./clients/client.ts";
 import { ClientLimits } from "./clients/client-limits.ts";
+import { ColdRequests } from "./clients/cold-requests.ts";
 import type { Connections } from "./clients/connections.ts";
 import { Keeper } from "./clients/keeper.ts";
 import type { Replies } from "./clients/replies.ts";
@@ -15,6 +16,7 @@ import type { Writes } from "./writes.ts";
 
 export class Requests {
   readonly limits: ClientLimits;
+  readonly cold: ColdRequests;
   private readonly authentication: Authentication;
   private readonly keeper: Keeper;
 
@@ -31,18 +33,27 @@ export class Requests {
     this.authentication = new Authentication(base, connections, replies);
     this.keeper = new Keeper(base, replies.refusing);
     this.limits = new ClientLimits(base, connections, replies, (...frame) => this.pass(...frame));
+    this.cold = new ColdRequests(base, (...frame) => this.limit(...frame));
   }
 
   /**
-   * Handles a frame, within a turn. False means that no more frames may come until `transport.resume()`.
+   * Handles a frame, within a turn. False means that no more frames may come until `client.resume()`.
    * @param buffer - Nobody may write to it again, because requests that wait keep a view on it.
    */
   receive(client: Client, buffer: Buffer, start: number, end: number): boolean {
-    const { stats, isEnding } = this.base;
+    const { stats, isEnding, tree } = this.base;
     if (isEnding || client.state === "closed") return false;
     client.received++;
     stats.metrics.packets_received++;
     stats.metrics.bytes_received_count += end - start + 4;
+    // mutation: behind-backlog
+    if (client.backlog !== undefined) return this.cold.receive(client, buffer, start, end);
+    if (tree.isCold && client.state === "open" && this.authentication.isSatisfied(client))
+      return this.cold.receive(client, buffer, start, end);
+    return this.limit(client, buffer, start, end);
+  }
+
+  private limit(client: Client, buffer: Buffer, start: number, end: number): boolean {
     return this.limits.isOn ? this.limits.receive(client, buffer, start, end) : this.pass(client, buffer, start, end);
   }
 

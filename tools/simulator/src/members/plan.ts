@@ -74,6 +74,8 @@ export interface MembersPlan {
   readonly appendsMax?: number;
   /** The log is the real one, in files. Undefined: it is that of the memory engine. */
   readonly fileLog?: FileLogPlan;
+  /** States turn cold and warm by turns, and a prefetch takes so many microseconds on average. Undefined: they are always warm. */
+  readonly prefetchUs?: number;
   readonly logEntriesKept: number;
   /** How often members write their states in addition to what they do by themselves, in milliseconds. 0: never. */
   readonly commitMs: number;
@@ -120,7 +122,7 @@ const STILL_SEEDS = 1000;
  */
 export function membersPlanOf(seed: number, edges = true): MembersPlan {
   const plan = unloadedPlanOf(seed, edges);
-  return edges ? withFileLog(withOverload(plan)) : plan;
+  return edges ? withColdStates(withFileLog(withOverload(plan))) : plan;
 }
 
 function unloadedPlanOf(seed: number, edges: boolean): MembersPlan {
@@ -133,6 +135,12 @@ function unloadedPlanOf(seed: number, edges: boolean): MembersPlan {
   if (disks.happens(0.35)) return losingPlan(changing, disks);
   const upgrades = stream(seed, "upgrades");
   return changing === plan && upgrades.happens(0.2) ? upgradingPlan(plan, upgrades) : changing;
+}
+
+/** Seeds from 4000 to 4999 have cold states. The others keep their plans, since tests and mutations name them. */
+function withColdStates(plan: MembersPlan): MembersPlan {
+  if (plan.seed < 4000 || plan.seed >= 5000) return plan;
+  return { ...plan, prefetchUs: stream(plan.seed, "cold states").one([100, 2000]) };
 }
 
 /** Two seeds in ten have the real log, with small segments and further power cuts. Their snapshots come in many chunks. */

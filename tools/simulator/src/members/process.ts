@@ -26,7 +26,7 @@ import type { Timing } from "./sector-files.ts";
 
 export type ProcessPlan = Pick<
   MembersPlan,
-  "seed" | "disk" | "appendsMax" | "fileLog" | "logEntriesKept" | "limits" | "bounds"
+  "seed" | "disk" | "appendsMax" | "fileLog" | "prefetchUs" | "logEntriesKept" | "limits" | "bounds"
 >;
 
 /** What a process needs from the world around it. */
@@ -53,6 +53,7 @@ export interface Host {
 
 /** How long after a call a deferred task runs, in microseconds. Whatever is readable by then is read first. */
 const DEFER_US = { least: 5, most: 60 };
+const COLD_PERIOD_MS = 50;
 
 export class Process {
   readonly sid: number;
@@ -203,6 +204,7 @@ export class Process {
     );
     const { plan } = host;
     if (this.holdsOneState) refuseSnapshots(engine);
+    if (plan.prefetchUs !== undefined) this.chill(engine, plan.prefetchUs);
     const bootId = 1 + this.chance.below(0xffff_ffff);
     const network = this.network(life, bootId);
     const options = host.optionsOf(sid);
@@ -320,6 +322,20 @@ export class Process {
       nonce: this.nonce,
       appendsMax: this.host.plan.appendsMax ?? 1,
       schedule: (flush) => this.flush(flush),
+    });
+  }
+
+  /** Makes the state cold for two of every three periods, at other times than the states of other members. */
+  private chill({ state }: StorageEngine, meanUs: number): void {
+    const { host, sid, life } = this;
+    const chance = stream(host.plan.seed, `prefetches of life ${life}`, sid);
+    const prefetch = () =>
+      new Promise<undefined>((resolve) => {
+        if (this.life === life) host.inProcess(sid, host.now + 1 + chance.around(meanUs), () => resolve(undefined));
+      });
+    Object.defineProperties(state, {
+      isCold: { configurable: true, get: () => Math.floor(this.monotonicMs() / COLD_PERIOD_MS) % 3 !== 0 },
+      prefetch: { configurable: true, value: prefetch },
     });
   }
 

@@ -256,6 +256,8 @@ class World implements Host {
       ...DEFAULT_OPTIONS,
       ...{ replaceDisks: replaces === true },
       ...overloadOptionsOf(this.plan, sid),
+      // Only znodes that are not cached are prefetched.
+      ...(this.plan.prefetchUs === undefined ? {} : { cacheBytesMax: 1 }),
       tickTimeMs: tickMs,
       containerCheckIntervalMs: 5000,
       globalOutstandingLimit: this.plan.outstandingLimit,

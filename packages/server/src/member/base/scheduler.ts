@@ -87,6 +87,17 @@ export class Scheduler<Item extends Scheduled> {
     return this.current ?? (this.nextFlow()?.items ?? this.reserved).peek();
   }
 
+  /** Up to `count` items that are served soon, in roughly that order. */
+  upcoming(count: number): Item[] {
+    const flows = this.heap.slice(0, count);
+    const items: Item[] = [];
+    for (let at = 0, before = -1; items.length > before && items.length < count; at++) {
+      before = items.length;
+      for (const flow of flows) if (at < flow.items.length) items.push(flow.items.at(at) as Item);
+    }
+    return items.slice(0, count);
+  }
+
   /** Begins to serve the item of {@link peek}. It stays the first until {@link finish}. */
   begin(): void {
     if (this.current !== undefined) return;

@@ -40,10 +40,15 @@ export class Authentication {
     this.providers = new Map(authenticationProviders.map((provider) => [provider.scheme, provider]));
   }
 
-  /** Whether the connection has authenticated as the operator demands. If not, the client gets an error, and the connection is closed. */
-  maySpeak(client: Client, xid: number): boolean {
+  /** Whether the connection has authenticated as the operator demands. */
+  isSatisfied({ identities }: Client): boolean {
     const schemes = this.base.options.enforceAuthSchemes;
-    if (schemes === undefined || client.identities.some(({ scheme }) => schemes.includes(scheme))) return true;
+    return schemes === undefined || identities.some(({ scheme }) => schemes.includes(scheme));
+  }
+
+  /** Like {@link isSatisfied}. If not, the client gets an error, and the connection is closed. */
+  maySpeak(client: Client, xid: number): boolean {
+    if (this.isSatisfied(client)) return true;
     this.replies.answerLater(client, xid, 0, ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH, "zero", true);
     return false;
   }
@@ -159,7 +164,7 @@ export class Authentication {
       if (client.session !== undefined) client.session.heardMs = this.base.turn.nowMs;
       const added = identityOf(scheme, id);
       client.isAuthenticating = added === undefined;
-      if (this.answer(client, xid, added)) client.transport.resume();
+      if (this.answer(client, xid, added)) client.resume();
       this.base.turn.end();
     };
     timer = this.base.runtime.after(patienceMs, () => {

@@ -310,7 +310,7 @@ export class ClientLimits {
       } else if (share.isPaused && !share.isEnding) {
         client.session.heardMs = nowMs;
         share.isPaused = this.isFull(share);
-        if (!share.isPaused) client.transport.resume();
+        if (!share.isPaused) client.resume();
       }
     }
   }

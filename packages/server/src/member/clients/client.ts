@@ -116,6 +116,12 @@ export interface Metered {
   closed(): void;
 }
 
+/** Requests that wait for the disk (`cold-requests.ts`). */
+export interface Backlog {
+  resume(): void;
+  close(): void;
+}
+
 export type ClientState = "new" | "opening" | "open" | "closed";
 
 export class Client implements KeeperReader {
@@ -157,6 +163,8 @@ export class Client implements KeeperReader {
   isAuthenticating = false;
   /** Undefined unless there are limits per client. */
   meter: Metered | undefined = undefined;
+  /** Stands between the transport and the member while requests wait for the disk. */
+  backlog: Backlog | undefined = undefined;
   /** `out` has replies that no flush has taken yet. */
   unflushed = false;
 
@@ -201,6 +209,11 @@ export class Client implements KeeperReader {
     this.stats = stats;
     this.onOutput = onOutput;
     this.onRefused = onRefused;
+  }
+
+  /** Lets frames come again after one of an open session was refused. */
+  resume(): void {
+    (this.backlog ?? this.transport).resume();
   }
 
   get sessionHigh(): number {

@@ -84,6 +84,7 @@ export class Connections {
     client.state = "closed";
     this.clients.delete(client);
     client.meter?.closed();
+    client.backlog?.close();
     this.forgetWatches(client);
     client.pieces.clear();
     client.pieceBytes = 0;
@@ -348,7 +349,7 @@ export class Connections {
       const client = stalled[at] as Client;
       client.stalled = false;
       // mutation: resume-reading
-      if (client.state !== "closed" && this.hasCapacity(client)) client.transport.resume();
+      if (client.state !== "closed" && this.hasCapacity(client)) client.resume();
     }
     // Clients that had no time in this turn go before those that had some.
     if (at < stalled.length) this.stalled = [...stalled.slice(at), ...this.stalled];

@@ -1,6 +1,6 @@
 /**
  * Answers clients' requests, each in its turn: reads from the tree, writes from what was applied. **Invariant**: while a client waits for
- * an answer, its later requests wait behind that one in `Client.waiting`.
+ * an answer, its later requests wait behind that one in `Client.waiting`. Only pings overtake, and only while the store is cold.
  */
 
 import type { Entry } from "@rookery/consensus";
@@ -65,6 +65,12 @@ export class Replies {
     const { tree, turn } = this.base;
     // mutation: reads-wait-for-transaction
     if (client.waiting.length === 0 && !turn.overslept && (!tree.busy || opcode === OpCode.ping)) {
+      this.answer(client, xid, opcode, buffer, start, end, this.arrivalOf(client));
+      return;
+    }
+    // The client's write may wait long for the disk. Clients keep no zxid of a ping's answer.
+    // mutation: ping-passes-cold-write
+    if (opcode === OpCode.ping && tree.isCold && !turn.overslept) {
       this.answer(client, xid, opcode, buffer, start, end, this.arrivalOf(client));
       return;
     }

@@ -16,6 +16,7 @@ import type { Connections } from "../clients/connections.ts";
 import type { InFlight } from "../clients/in-flight.ts";
 import type { Replication } from "../state/replication.ts";
 import { type AnnouncementParts, Announcements } from "./announcements.ts";
+import { ColdWork } from "./cold-work.ts";
 import { ContainerCleanup } from "./container-cleanup.ts";
 import { type Forward, ForwardReplies } from "./forward-replies.ts";
 import { Proposer } from "./proposer.ts";
@@ -53,6 +54,7 @@ export class Leading implements Chores {
   private readonly writes: LeadingParts["writes"];
   private readonly identityReader = new IdentityReader();
   private readonly scheduler: Scheduler<Work>;
+  private readonly cold: ColdWork;
   private readonly replies: ForwardReplies;
   /** The names of the chores that wait in the scheduler. */
   private readonly chores = new Set<string>();
@@ -72,6 +74,7 @@ export class Leading implements Chores {
     this.sessions = sessions;
     this.writes = parts.writes;
     this.scheduler = new Scheduler({ flowMax: base.bounds.sessionCostMax, allMax: base.bounds.allCostMax });
+    this.cold = new ColdWork(base, this.scheduler, () => this.resumeLater());
     this.replies = new ForwardReplies((to, message) => replication.sendAhead(to, message));
     for (const session of sessions.values()) {
       session.owner = 0;
@@ -97,13 +100,15 @@ export class Leading implements Chores {
   /** Takes a request from a client of this member. The proposal gets its index now, or as soon as the log can take it. */
   write(client: Client, proposal: Proposal, buffer: Buffer, start: number, end: number): void {
     const flow = flowOfSession(client.sessionHigh, client.sessionLow);
-    const isNext = this.scheduler.admits(flow) && this.proposer.hasCapacity(end - start);
+    const { isCold } = this.base.tree;
+    const isNext = !isCold && this.scheduler.admits(flow) && this.proposer.hasCapacity(end - start);
     if (isNext && this.proposer.decide(proposal, client, buffer, start, end)) {
       this.scheduler.occupy(flow, this.proposer.takeCost(), proposal.index);
       return;
     }
     this.scheduler.push(flow, this.queued(proposal, buffer.subarray(start, end)));
     if (isNext) this.continueLater();
+    else if (isCold) this.resumeLater();
   }
 
   /** Takes a client's request to create or to close a session. */
@@ -166,12 +171,15 @@ export class Leading implements Chores {
   /** Decides what waits. Called when something was applied, when the log has capacity, and when the epoch is open again. */
   resume(): void {
     const { scheduler } = this;
+    const { isCold } = this.base.tree;
     this.inFlight.applied(this.base.tree.applied.index);
     // mutation: release-window
     scheduler.release(this.base.tree.applied.index);
     for (let work = scheduler.peek(); work !== undefined; work = scheduler.peek()) {
       // A close may name a megabyte of ephemerals, so each request is checked for capacity.
       if (!this.proposer.hasCapacity(bytesOfWork(work)) || this.isTurnSpent()) break;
+      // mutation: decision-awaits-prefetch
+      if (isCold && this.cold.delays(work)) break;
       scheduler.begin();
       if (this.perform(work)) scheduler.finish(this.proposer.takeCost(), this.replication.nextIndex - 1);
     }
@@ -234,6 +242,7 @@ export class Leading implements Chores {
   forwarded(from: number, batch: Forward): void {
     const { scheduler, replies } = this;
     const { acceptsAnyOrder = false } = batch;
+    const { isCold } = this.base.tree;
     if (!replies.received(from, batch)) this.discardFrom(from);
     const decoded = batch.identities.map((bytes) => this.identityReader.decode(bytes) ?? NOBODY);
     let number = batch.first - 1;
@@ -244,7 +253,7 @@ export class Leading implements Chores {
       const session = this.proposer.sessionOf(from, sessionHigh, sessionLow);
       if (session?.owner === from) session.heardMs = this.base.turn.nowMs;
       const flow = acceptsAnyOrder ? flowOfSession(sessionHigh, sessionLow) : flowOfServer(from);
-      const isNext = scheduler.admits(flow) && this.proposer.hasCapacity(body.length) && !this.isTurnSpent();
+      const isNext = !isCold && scheduler.admits(flow) && this.proposer.hasCapacity(body.length) && !this.isTurnSpent();
       const outcome = isNext ? this.proposer.decideForwarded(from, request, identities) : undefined;
       if (outcome !== undefined) {
         scheduler.occupy(flow, this.proposer.takeCost(), outcome);
@@ -261,6 +270,7 @@ export class Leading implements Chores {
       } else scheduler.push(flow, work);
       if (isNext) this.continueLater();
     }
+    if (isCold) this.resumeLater();
     replies.flush();
   }
 

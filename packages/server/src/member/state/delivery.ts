@@ -4,6 +4,9 @@ import type { LogEntry } from "@rookery/storage";
 import { ConsensusError } from "./consensus-error.ts";
 import type { Driver } from "./driver.ts";
 
+/** The entry at an index, if it is committed and in memory. */
+export type CommittedAt = (index: number) => Entry | undefined;
+
 /** The state machine on which the replicated entries act. */
 export interface StateMachine {
   /** Entries come in runs: `beginRun`, then `apply` for each entry in order, then `endRun`. */
@@ -13,7 +16,7 @@ export interface StateMachine {
   /** Whether more entries may be applied now. If not, the state machine calls {@link Replication.resume} as soon as they may. */
   mayApply(): boolean;
   /** Called before each entry is applied. After a false, the entry waits, and {@link mayApply} says no. */
-  makeWayFor?(entry: Entry): boolean;
+  makeWayFor?(entry: Entry, committedAt: CommittedAt): boolean;
   /** The digest of the state after the entry at a recent index; undefined when it is not known. */
   digestOf(index: number): number | undefined;
 }
@@ -77,7 +80,7 @@ export class Delivery {
     while (this.delivered < upTo && machine.mayApply()) {
       const entry = core.entry(this.delivered + 1) ?? this.entryReadBack(this.delivered + 1);
       inMemory = entry !== undefined;
-      if (entry === undefined || machine.makeWayFor?.(entry) === false) break;
+      if (entry === undefined || machine.makeWayFor?.(entry, this.committedAt) === false) break;
       machine.apply(entry);
       this.delivered = entry.index;
     }
@@ -117,6 +120,9 @@ export class Delivery {
       },
     );
   }
+
+  private readonly committedAt: CommittedAt = (index) =>
+    index > this.deliverTo ? undefined : (this.driver.core.entry(index) ?? this.entryReadBack(index));
 
   private entryReadBack(index: number): LogEntry | undefined {
     return this.entriesReadBack[index - (this.entriesReadBack[0]?.index ?? 0)];

@@ -1,0 +1,39 @@
+/** Prefetches the znodes of the requests in the leader's scheduler while the store is cold. Requests that wait together share a prefetch. */
+import type { Wanted } from "@rookery/tree";
+import type { Base } from "../base/base.ts";
+import { BATCH_MAX, batchOf, prefetches, wantedByRecord } from "../base/prefetching.ts";
+import type { Scheduler } from "../base/scheduler.ts";
+import type { Work } from "./work.ts";
+
+export class ColdWork {
+  private readonly prefetched = new WeakSet<Work>();
+  private isPrefetching = false;
+
+  /** @param onPrefetched - Called when work that had to wait can be done. */
+  constructor(
+    private readonly base: Base,
+    private readonly scheduler: Scheduler<Work>,
+    private readonly onPrefetched: () => void,
+  ) {}
+
+  /** Whether the scheduler's next work must wait for the disk. */
+  delays(next: Work): boolean {
+    if (next.kind === "chore" || this.prefetched.has(next)) return false;
+    if (this.isPrefetching) return true;
+    if (this.base.tree.holds(wantedBy(next))) return false;
+    const others = this.scheduler.upcoming(BATCH_MAX).filter((work) => work !== next && !this.prefetched.has(work));
+    const works = [next, ...others];
+    const { count, wanted } = batchOf((at) => works[at], wantedBy);
+    this.isPrefetching = prefetches(this.base, wanted, { isUrgent: true }, () => {
+      for (const work of works.slice(0, count)) this.prefetched.add(work);
+      this.isPrefetching = false;
+      this.onPrefetched();
+    });
+    return this.isPrefetching;
+  }
+}
+
+function wantedBy(work: Work): readonly Wanted[] {
+  if (work.kind === "own") return wantedByRecord(work.proposal.opcode, work.frame.subarray(8));
+  return work.kind === "forwarded" ? wantedByRecord(work.request.opcode, work.request.body) : [];
+}

@@ -1,0 +1,133 @@
+/**
+ * Finds out whether reads on the event loop stall on a slow disk. A read has stalled if it had a major page fault, and its thread neither
+ * ran nor waited for a CPU meanwhile. So garbage collection and an overloaded machine do not count.
+ *
+ * **Invariant**: while the process has no major page faults, only one read in {@link QUIET_MS} is looked at.
+ */
+import { readFileSync } from "node:fs";
+
+/** How long reads are not looked at after a look that found no page fault, in milliseconds. */
+const QUIET_MS = 100;
+/** So many stalls make the state cold, if each begins within so many milliseconds after the one before. */
+const STALLS = { count: 3, withinMs: 1000 };
+/** The state is warm again after so many milliseconds in which the process has read nothing from a disk. */
+const COLD_MS = 5000;
+/**
+ * In milliseconds. A wait is a stall from `least` on if each of its page faults took `fault`, and from `long` on in any case. On a fast
+ * disk, faults are cheaper than prefetches.
+ */
+const STALL_MS = { least: 3, fault: 1, long: 20 };
+/** The counters from before a read may be so many milliseconds old. */
+const BASELINE_MS = 1;
+
+/** Counters that only grow. */
+export interface Usage {
+  readonly majorFaults: number;
+  readonly blocksRead: number;
+  /** How long the process has run, and this thread has waited for a CPU. */
+  readonly cpuMs: number;
+}
+
+export interface Gauges {
+  nowMs(): number;
+  usage(): Usage;
+}
+
+export class ReadStalls {
+  isCold = false;
+  /** Whether reads must call {@link begin} and {@link end}. */
+  isWatching = true;
+  readonly #gauges: Gauges;
+  #baseline: Usage;
+  #baselineMs = Number.NEGATIVE_INFINITY;
+  /** When the last page fault was noticed. */
+  #faultMs = Number.NEGATIVE_INFINITY;
+  #stalls = 0;
+  #stallMs = Number.NEGATIVE_INFINITY;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(gauges: Gauges = SYSTEM) {
+    this.#gauges = gauges;
+    this.#baseline = gauges.usage();
+  }
+
+  /** Called before a read. Returns what {@link end} needs. */
+  begin(): number {
+    if (this.#gauges.nowMs() - this.#baselineMs > BASELINE_MS) this.#sample();
+    return this.#gauges.nowMs();
+  }
+
+  end(beganMs: number): void {
+    if (!this.isWatching) return;
+    const nowMs = this.#gauges.nowMs();
+    if (nowMs - beganMs >= STALL_MS.least && this.#hasStalled(nowMs - beganMs)) {
+      this.#stalls = beganMs - this.#stallMs <= STALLS.withinMs ? this.#stalls + 1 : 1;
+      this.#stallMs = nowMs;
+      if (this.#stalls >= STALLS.count) this.#stayCold();
+    } else if (nowMs - this.#faultMs > STALLS.withinMs) {
+      this.#pause(QUIET_MS, () => {
+        this.isWatching = true;
+      });
+    }
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+    this.isWatching = false;
+    this.isCold = false;
+  }
+
+  #hasStalled(tookMs: number): boolean {
+    const before = this.#baseline;
+    const after = this.#sample();
+    const faults = after.majorFaults - before.majorFaults;
+    const waitedMs = tookMs - (after.cpuMs - before.cpuMs);
+    return faults > 0 && waitedMs >= Math.max(STALL_MS.least, Math.min(STALL_MS.long, faults * STALL_MS.fault));
+  }
+
+  #sample(): Usage {
+    const usage = this.#gauges.usage();
+    this.#baselineMs = this.#gauges.nowMs();
+    if (usage.majorFaults > this.#baseline.majorFaults) this.#faultMs = this.#baselineMs;
+    this.#baseline = usage;
+    return usage;
+  }
+
+  /** Prefetched reads do not stall, so only the traffic of the disk shows whether prefetching is still needed. */
+  #stayCold(): void {
+    const { blocksRead } = this.#baseline;
+    this.isCold = true;
+    this.#pause(COLD_MS, () => {
+      this.isCold = this.#sample().blocksRead > blocksRead;
+      if (this.isCold) this.#stayCold();
+      else this.isWatching = true;
+    });
+  }
+
+  #pause(ms: number, then: () => void): void {
+    this.isWatching = false;
+    this.#timer = setTimeout(then, ms).unref();
+  }
+}
+
+const SYSTEM: Gauges = {
+  nowMs: () => performance.now(),
+  usage() {
+    const { majorPageFault, fsRead, userCPUTime, systemCPUTime } = process.resourceUsage();
+    const cpuMs = (userCPUTime + systemCPUTime) / 1000 + runQueueMs();
+    return { majorFaults: majorPageFault, blocksRead: fsRead, cpuMs };
+  },
+};
+
+let lastRunQueueMs = 0;
+
+/** How long this thread has waited for a CPU. Only Linux reports it, in nanoseconds (Documentation/scheduler/sched-stats.rst). */
+function runQueueMs(): number {
+  if (process.platform !== "linux") return 0;
+  try {
+    lastRunQueueMs = Number(readFileSync("/proc/thread-self/schedstat", "latin1").split(" ")[1]) / 1e6 || 0;
+  } catch {
+    // The kernel lacks the file, or the process has no file descriptor left.
+  }
+  return lastRunQueueMs;
+}
