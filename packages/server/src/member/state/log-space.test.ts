@@ -71,6 +71,40 @@ describe("a log that holds less than a burst of writes", () => {
     expect(await cluster.ask(again, requests.create(1, "/after"))).toEqual(["1: /after"]);
   });
 
+  // kills mutation: stalled-quorum-leaves
+  it.each([
+    ["is elected again", true],
+    ["stays in office", false],
+  ])("lets two followers replace a leader with a tail that fits neither, which %s", async (_, restarts) => {
+    const { cluster, leader, followers, client } = await start();
+    if (restarts) {
+      for (const sid of followers) cluster.crash(sid);
+      burst(client);
+      await cluster.settle();
+      cluster.crash(leader);
+    }
+    for (const sid of followers) limitLog(cluster.engine(sid));
+    if (restarts) for (const sid of [leader, ...followers]) await cluster.restart(sid);
+    else client.send(requests.create(1, "/".padEnd(2 * LOG_BYTES, "x")));
+    await cluster.advance(5000);
+    const { core } = cluster.member(leader).replication;
+    expect([core.role.role, core.last.index > core.commit]).toEqual(["leading", true]);
+    await cluster.until(() => followers.includes(cluster.leader));
+    await cluster.untilAllServe();
+    const again = await cluster.open(leader);
+    expect(await cluster.ask(again, requests.create(1, "/after"))).toEqual(["1: /after"]);
+  });
+
+  it("does not make a follower leave a leader that no quorum can replace", async () => {
+    const { cluster, leader, followers, client } = await start();
+    const [small, other] = followers as [number, number];
+    cluster.crash(other);
+    limitLog(cluster.engine(small));
+    client.send(requests.create(1, "/".padEnd(2 * LOG_BYTES, "x")));
+    await cluster.advance(15_000);
+    expect([cluster.leader, client.closed]).toEqual([leader, ""]);
+  });
+
   // kills mutation: leader-awaits-space
   it("lets a leader follow another after a burst that was never committed", async () => {
     const { cluster, leader, followers, client } = await start();

@@ -5,8 +5,12 @@
  *
  * **Invariant**: a member takes only entries that its log has space for. A follower drops the others, and its leader sends them again. A
  * leader postpones them, unless waiting frees nothing: its followers may still have the space to commit deletes.
+ *
+ * **Invariant**: entries that no quorum has space for do not block the ensemble for good. Nothing behind them can be committed, and their
+ * server would win every election with its longer log. So its followers ignore it until they have a leader without those entries. To
+ * consensus, that is a loss of messages, which is always safe.
  */
-import { type Core, ENTRY, type Entry } from "@rookery/consensus";
+import { type Core, ENTRY, type Entry, Membership } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { StorageEngine } from "@rookery/storage";
 import type { Runtime } from "../base/ports.ts";
@@ -23,6 +27,8 @@ const PARTS = 4;
 const STALLED_MS = 10_000;
 /** The pause between two requests for a snapshot, in milliseconds. The leader drops an unused offer in between, so the next one is new. */
 const REQUEST_PAUSE_MS = 45_000;
+/** For how many election timeouts a leader is ignored, on top of {@link STALLED_MS}. So the pauses of all its followers overlap. */
+const IGNORED_ELECTIONS = 5;
 
 export class LogSpace {
   /** True while the engine refuses a write that consensus has issued. */
@@ -36,6 +42,8 @@ export class LogSpace {
   /** Since when an entry lacks space while log and state have stayed at `progress`. */
   private stall: { readonly sinceMs: number; readonly progress: number } | undefined;
   private requestedMs = Number.NEGATIVE_INFINITY;
+  /** The leader that this member has left, until that time or until more than `last` is committed. */
+  private left: { readonly sid: number; readonly untilMs: number; readonly last: number } | undefined;
 
   constructor(
     private readonly engine: StorageEngine,
@@ -109,6 +117,28 @@ export class LogSpace {
     if (nowMs - this.requestedMs < REQUEST_PAUSE_MS) return false;
     this.requestedMs = nowMs;
     return true;
+  }
+
+  /** Leaves the leader if this follower lacks space for an entry that no quorum has taken either. Returns whether it did. */
+  leaveLeader(electionMs: number): boolean {
+    const { core } = this;
+    const { role, leader } = core.role;
+    if (role !== "following" || !this.isStalled || this.isRefusing || core.leaderCommit > core.last.index) return false;
+    const { missing } = core;
+    if (!new Membership(core.configurations).isQuorum((sid) => sid !== leader && !missing.includes(sid))) return false;
+    const untilMs = this.runtime.monotonicMs() + STALLED_MS + IGNORED_ELECTIONS * electionMs;
+    this.left = { sid: leader, untilMs, last: core.last.index };
+    this.wantedBytes = 0;
+    this.stall = undefined;
+    return true;
+  }
+
+  /** Whether consensus must not get the messages of this server. */
+  ignores(sid: number): boolean {
+    const { left } = this;
+    if (left?.sid !== sid) return false;
+    if (this.core.commit > left.last || this.runtime.monotonicMs() >= left.untilMs) this.left = undefined;
+    return this.left !== undefined;
   }
 
   private fits(bytes: number, takenBytes = 0): boolean {

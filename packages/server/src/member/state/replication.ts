@@ -383,6 +383,8 @@ export class Replication implements Driver {
     if (this.stopped) return;
     if (isConsensus(message)) {
       if (message.type === "hail" && this.screen?.admits(from, message) === false) return;
+      // mutation: stalled-quorum-leaves
+      if (this.logSpace.ignores(from) && message.type !== "hail") return;
       if (message.type === "heartbeat" && message.digestIndex > 0 && from === this.core.role.leader)
         this.delivery.expectDigest(message.digestIndex, message.digest);
       // mutation: follower-awaits-space
@@ -413,6 +415,11 @@ export class Replication implements Driver {
     const { role, leader } = this.core.role;
     // mutation: stalled-follower-resyncs
     if (role !== "leading" && leader !== 0 && this.logSpace.takeSnapshotRequest()) this.send(leader, ANY_SNAPSHOT);
+    if (this.logSpace.leaveLeader(this.timeouts.electionMs))
+      this.ports.logger.warn(
+        { code: "LEADER_LOG_TOO_LONG", leader },
+        "leaving the leader: no quorum has disk space for its uncommitted entries",
+      );
   }
 
   storeFailed(error: Error): void {
