@@ -223,5 +223,8 @@ function close(server: Server): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
 }
 
-/** @deprecated Use {@link lockDirectory}. */
+/**
+ * @deprecated Use {@link lockDirectory}.
+ * @alias
+ */
 export const lockFolder: typeof lockDirectory = lockDirectory;

@@ -107,5 +107,8 @@ function regexOf(source: string, rule: string, flags = ""): RegExp {
   }
 }
 
-/** @deprecated Use {@link validateKerberosRules}. */
+/**
+ * @deprecated Use {@link validateKerberosRules}.
+ * @alias
+ */
 export const objectionToRules: typeof validateKerberosRules = validateKerberosRules;

@@ -48,5 +48,8 @@ export function validateProvider(value: unknown): string | undefined {
   return undefined;
 }
 
-/** @deprecated Use {@link validateProvider}. */
+/**
+ * @deprecated Use {@link validateProvider}.
+ * @alias
+ */
 export const objectionToProvider: typeof validateProvider = validateProvider;
