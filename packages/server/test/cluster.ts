@@ -131,6 +131,7 @@ export class ClusterClient extends SessionTransport {
   }
 
   override resume(): void {
+    if (this.client.meter?.isPaused === true) return;
     this.reads = true;
     this.runtime.defer(() => this.pump());
   }

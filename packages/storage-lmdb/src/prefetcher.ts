@@ -10,7 +10,7 @@ import type { KeyRange, PrefetchOptions } from "@rookery/storage";
 import { PAGE_BYTES } from "./commit-space.ts";
 import { BIG_DATA, BRANCH, LEAF, MAIN_TREE, PAGE_HEADER_BYTES } from "./data-file.ts";
 
-/** The pool has four threads, and log and commits need one each. */
+/** The pool may have only four threads, and log and commits need one each. */
 const WALKS_MAX = 2;
 /** How much one walk reads at most, so that others get their turn. */
 const LEAVES_MAX = 16;

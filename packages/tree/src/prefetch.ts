@@ -18,6 +18,8 @@ export interface Prefetch {
   readonly isUrgent: boolean;
   /** Once this is false, the store is not touched again. */
   isWanted(): boolean;
+  /** Called whenever the store has finished a part. */
+  onProgress?(): void;
 }
 
 const OPEN_ACL_ID = 1;
@@ -46,6 +48,7 @@ export async function prefetch(
     for (let next: Uint8Array | undefined = from; next !== undefined && job.isWanted(); ) {
       const options: PrefetchOptions = { withValues, isUrgent: job.isUrgent };
       next = await store.prefetch?.(table, { from: next, to }, options);
+      job.onProgress?.();
     }
   };
   /** Resolves to the znode's id. */

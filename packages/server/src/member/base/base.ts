@@ -37,6 +37,8 @@ export class Base {
   readonly refusals: Refusals;
   readonly stats = new Stats();
   readonly insight = new Insight();
+  /** How many prefetches are under way, and how many parts of prefetches the store has ever finished. */
+  readonly prefetching = { pending: 0, parts: 0 };
   readonly turn: Turn;
   readonly longWork: LongWork;
   /** When the member started, by the wall clock. */

@@ -4,6 +4,7 @@ import { TABLE } from "@rookery/tree";
 import { describe, expect, it, vi } from "vitest";
 import { Cluster, type ClusterOptions, requests } from "../../../test/cluster.ts";
 import { request } from "../../../test/harness.ts";
+import { setLimits } from "../../report/set-limits.ts";
 
 /** A disk on which each prefetch waits for the test. It records the reads that would have blocked. */
 class ColdDisk {
@@ -119,6 +120,57 @@ describe("on a cold disk", () => {
     await cluster.until(() => client.lines.length > xids.length);
     const replies = client.take().filter((line) => line !== "-2: ok");
     expect(replies).toEqual(xids.map((xid) => (xid % 2 === 0 ? `${xid}: /a/${xid}` : `${xid}: ok`)));
+  });
+
+  // kills mutation: backlog-awaits-limiter
+  it("a client is read again after both its backlog and its rate limit have paused it", async () => {
+    const { cluster, disks } = await coldCluster(1);
+    const member = cluster.member(1);
+    disks[0]?.release();
+    const setting = setLimits(member, "address:*", { requestsPerSecond: 1 });
+    await cluster.advance(100);
+    await setting;
+    const client = await cluster.open(1, { timeoutMs: 20_000 });
+    const long = (xid: number) => requests.exists(xid, "/a/".padEnd(100_000, "x"));
+    // These share a prefetch. The first takes the only token, and the last fills the limiter's queue.
+    client.send(requests.exists(1, "/a"), long(2), long(3), long(4));
+    const tree = member.base.tree;
+    const prefetch = tree.prefetch.bind(tree);
+    vi.spyOn(tree, "prefetch").mockImplementationOnce(async (...job) => {
+      await prefetch(...job);
+      client.send(requests.exists(5, "/a/b/c"));
+    });
+    await cluster.settle();
+    client.send(requests.exists(6, "/hot"), requests.exists(7, "/hot"));
+    const paused = [...member.connections.clients].filter(({ meter }) => meter?.isPaused);
+    expect(paused).toHaveLength(1);
+    // As after a turn that had no time left for the client.
+    paused[0]?.resume();
+    await cluster.advance(8000);
+    expect(client.take().map((line) => Number.parseInt(line, 10))).toEqual([1, 2, 3, 4, 5, 6, 7]);
+  });
+
+  // kills mutation: hung-prefetch
+  it("a leader whose reads hang hands over the lead", async () => {
+    const { cluster, disks } = await coldCluster(3);
+    const { leader, followers } = cluster;
+    for (const sid of followers) disks[sid - 1]?.release();
+    const client = await cluster.open(followers[0] as number, { timeoutMs: 20_000 });
+    await cluster.advance(6000);
+    for (const sid of cluster.sids) await cluster.rows(sid);
+    client.send(requests.create(1, "/a/e"));
+    await cluster.until(() => followers.includes(cluster.leader));
+    expect(cluster.member(leader).role.health.why).toBe("its disk does not answer reads");
+  });
+
+  it("a client whose read hangs is disconnected, so that it tries another server", async () => {
+    const { cluster } = await coldCluster(1);
+    const open = () => cluster.open(1, { timeoutMs: 20_000 });
+    const [client, other] = [await open(), await open()];
+    client.send(requests.exists(1, "/a/b/c"));
+    await cluster.until(() => client.closed !== "");
+    expect(cluster.member(1).role.health.why).toBe("its disk does not answer reads");
+    expect(await cluster.ask(other, requests.exists(1, "/hot"))).toEqual(["1: ok"]);
   });
 
   it("a request behind an auth waits for the provider", async () => {

@@ -39,14 +39,22 @@ export function batchOf<Item>(
  * @param job - `isWanted` may end the wait early.
  */
 export function prefetches(base: Base, wanted: readonly Wanted[], job: Partial<Prefetch>, done: () => void): boolean {
-  const { tree } = base;
+  const { tree, prefetching } = base;
   if (tree.holds(wanted)) return false;
   const { isUrgent = false, isWanted = () => true } = job;
+  prefetching.pending++;
   void tree
-    .prefetch(wanted, { isUrgent, isWanted: () => !base.isEnding && base.tree === tree && isWanted() })
+    .prefetch(wanted, {
+      isUrgent,
+      isWanted: () => !base.isEnding && base.tree === tree && isWanted(),
+      onProgress: () => void prefetching.parts++,
+    })
     // Whoever reads a corrupt row next meets the same error, and handles it.
     .catch(() => {})
-    .then(() => base.failure === undefined && base.turn.run(done))
+    .then(() => {
+      prefetching.pending--;
+      if (base.failure === undefined) base.turn.run(done);
+    })
     .catch((error: Error) => base.fail(error));
   return true;
 }

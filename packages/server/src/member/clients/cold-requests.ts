@@ -85,6 +85,9 @@ export class ColdRequests {
       isBlocked: false,
       isPaused: false,
       resume: () => {
+        // The socket would ignore a resume now, and nothing would repeat it. The rate limiter resumes the client later.
+        // mutation: backlog-awaits-limiter
+        if (client.meter?.isPaused === true) return;
         queue.isBlocked = false;
         this.advanceNext(queue);
       },

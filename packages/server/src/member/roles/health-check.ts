@@ -6,7 +6,7 @@ import type { Role } from "./role.ts";
 
 /** @param committingMs - How long the state commit under way has taken, in milliseconds; 0 if there is none. */
 export function checkHealth(
-  { engine, tree, logger, turn }: Base,
+  { engine, tree, logger, turn, prefetching }: Base,
   role: Role,
   replication: Replication,
   connections: Connections,
@@ -22,6 +22,7 @@ export function checkHealth(
     committed: core.leaderCommit,
     applied: tree.applied.index,
     committingMs,
+    prefetching,
   });
   if (changed && health.why === undefined) logger.warn({ code: "SERVER_HEALTHY" }, "this server is healthy again");
   else if (changed)
@@ -31,6 +32,10 @@ export function checkHealth(
     );
   replication.setHealthy(health.isHealthy);
   replication.setHasDiskSpace(engine.space === "ok");
+  if (health.readsHang) {
+    for (const client of connections.clients)
+      if (client.backlog !== undefined) connections.drop(client, "its requests wait for a disk that does not answer");
+  }
   if (wasBehind || !role.isBehind) return;
   logger.warn(
     { code: "APPLY_LAG", behindMs: health.behindMs },

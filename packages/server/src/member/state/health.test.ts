@@ -10,6 +10,7 @@ const WELL: Condition = {
   committed: 10,
   applied: 10,
   committingMs: 0,
+  prefetching: { pending: 0, parts: 0 },
 };
 
 function health(): Health {
@@ -30,6 +31,13 @@ describe("a member is healthy", () => {
     expect([one.isHealthy, one.follows]).toEqual([false, true]);
     expect(watch(one, 1000, 2000, () => ({ ...WELL, last: 11, durable: 11 }))).toEqual([1300]);
     expect(one.isHealthy).toBe(true);
+  });
+
+  it("while prefetches make progress, however long they take", () => {
+    const one = health();
+    const slow = (nowMs: number) => ({ ...WELL, prefetching: { pending: 1, parts: Math.floor(nowMs / 900) } });
+    expect(watch(one, 0, 9000, slow)).toEqual([]);
+    expect(watch(one, 9000, 11_000, () => slow(9000))).toEqual([10_100]);
   });
 
   it("while its disk is only busy with very much", () => {

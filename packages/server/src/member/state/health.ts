@@ -1,5 +1,5 @@
 /**
- * Whether this member is healthy: its disk takes writes in time and has space, and its state keeps up with what the leader has committed.
+ * Whether this member is healthy: its disk reads and writes in time and has space, and its state keeps up with what the leader has committed.
  * Elections and hand-overs depend on it, and so does whether clients are served. Reports show it.
  */
 import type { Space } from "@rookery/storage";
@@ -17,6 +17,8 @@ export interface Condition {
   readonly applied: number;
   /** How long the state commit under way has taken, in milliseconds; 0 if there is none. */
   readonly committingMs: number;
+  /** How many prefetches are under way, and how many of their parts have ever finished. */
+  readonly prefetching: { readonly pending: number; readonly parts: number };
 }
 
 export interface HealthLimits {
@@ -58,6 +60,7 @@ export class Health {
   private readonly limits: HealthLimits;
   private readonly flush = new Lag();
   private readonly state = new Lag();
+  private readonly prefetch = new Lag();
   private lookedMs: number;
   private wellMs = 0;
 
@@ -76,6 +79,12 @@ export class Health {
     return this.state.ms <= this.limits.syncMs;
   }
 
+  /** Whether prefetches have made no progress for `syncLimit`. Heartbeats and pings go on meanwhile, so no peer or client notices that. */
+  get readsHang(): boolean {
+    // mutation: hung-prefetch
+    return this.prefetch.ms > this.limits.syncMs;
+  }
+
   /** How long the state has been behind what the leader had committed, in milliseconds. */
   get behindMs(): number {
     return this.state.ms;
@@ -92,6 +101,8 @@ export class Health {
     this.lookedMs = nowMs;
     this.flush.look(condition.durable, condition.last, elapsedMs);
     this.state.look(condition.applied, condition.committed, elapsedMs);
+    const { pending, parts } = condition.prefetching;
+    this.prefetch.look(parts, pending > 0 ? parts + 1 : parts, elapsedMs);
     const fault = this.faultOf(condition);
     this.wellMs = fault === undefined ? this.wellMs + elapsedMs : 0;
     if (fault === undefined && this.why !== undefined && this.wellMs < this.limits.recoveryMs) return false;
@@ -105,6 +116,7 @@ export class Health {
     if (space !== "ok") return "there is too little space on its disk";
     const flushesLate = this.flush.ms > flushMs + flushingBytes / SLOWEST_BYTES_PER_MS;
     if (flushesLate || committingMs > syncMs) return "its disk does not take writes in time";
+    if (this.readsHang) return "its disk does not answer reads";
     if (this.state.ms > syncMs) return "its data is behind the committed log";
     return undefined;
   }

@@ -71,7 +71,6 @@ describe("a log that holds less than a burst of writes", () => {
     expect(await cluster.ask(again, requests.create(1, "/after"))).toEqual(["1: /after"]);
   });
 
-  // kills mutation: stalled-quorum-leaves
   it.each([
     ["is elected again", true],
     ["stays in office", false],
@@ -183,4 +182,22 @@ it("answers a new leader's probe although an entry of the old leader never fitte
   expect(space.admit({ ...probe, prev: at(5), entries })?.entries).toEqual([]);
   expect(space.admit(probe)).toBeUndefined();
   expect(space.admit({ ...probe, epoch: 2 })).toEqual({ ...probe, epoch: 2 });
+});
+
+it("does not leave a new leader because an entry of the old one never fitted", () => {
+  const at = (index: number) => ({ index, epoch: 1, counter: index, chain: 0 });
+  const role = { role: "following", leader: 2, epoch: 2 };
+  const members = [1, 2, 3].map((sid) => ({ sid, role: "participant", weight: 1, group: 0 }));
+  const consensus = { last: at(5), durable: 5, commit: 5, leaderCommit: 0, flushingBytes: 0 };
+  const core = { ...consensus, role, missing: [], configurations: [{ members }] } as unknown as Core;
+  const engine = { log: { appendableBytes: LOG_BYTES, last: at(5) }, state: { applied: at(5) } } as StorageEngine;
+  let nowMs = 0;
+  const space = new LogSpace(engine, core, { monotonicMs: () => nowMs } as Runtime);
+  const entries = [{ ...at(6), kind: ENTRY.transaction, payload: new Uint8Array(LOG_BYTES) }];
+  space.admit({ type: "append", epoch: 1, prev: at(5), entries, commit: 5, sentAt: 0 });
+  space.poll();
+  nowMs = 10_000;
+  expect(space.leaveLeader(1000)).toBe(false);
+  role.epoch = 1;
+  expect(space.leaveLeader(1000)).toBe(true);
 });

@@ -21,6 +21,8 @@ type Append = Extract<PeerMessage, { type: "append" }>;
 const OVERHEAD_BYTES = 64;
 /** Transactions leave so much for the entries that begin an epoch. Without those, a log of uncommitted entries could never shrink. */
 const EPOCH_BYTES = 4096;
+/** A follower that cannot take an entry of this size is of no use to a new leader. */
+const SMALL_ENTRY_BYTES = 512;
 /** Unwritten entries may take one of so many parts of the log's space. The state needs up to three times as much for them. */
 const PARTS = 4;
 /** After so many milliseconds without a write to log or state, waiting is given up. A state commit is due after half of that. */
@@ -35,6 +37,8 @@ export class LogSpace {
   isRefusing = false;
   /** The size of the entry that was last turned away, or 0 once it fits. */
   private wantedBytes = 0;
+  /** That entry's index. Infinite for a proposal. */
+  private wantedIndex = Number.POSITIVE_INFINITY;
   /** The epoch of the last append. */
   private epoch = 0;
   /** What the engine has said in this turn; −1 if it was not asked. */
@@ -42,6 +46,8 @@ export class LogSpace {
   /** Since when an entry lacks space while log and state have stayed at `progress`. */
   private stall: { readonly sinceMs: number; readonly progress: number } | undefined;
   private requestedMs = Number.NEGATIVE_INFINITY;
+  /** When this member last lacked space while no quorum was connected without its leader. */
+  private irreplaceableMs = Number.NEGATIVE_INFINITY;
   /** The leader that this member has left, until that time or until more than `last` is committed. */
   private left: { readonly sid: number; readonly untilMs: number; readonly last: number } | undefined;
 
@@ -67,6 +73,7 @@ export class LogSpace {
     const bytes = payloadBytes + OVERHEAD_BYTES + EPOCH_BYTES;
     if (this.fits(bytes) || this.isOverdrawn) return true;
     this.wantedBytes = bytes;
+    this.wantedIndex = Number.POSITIVE_INFINITY;
     return false;
   }
 
@@ -84,6 +91,7 @@ export class LogSpace {
       const bytes = payload.length + OVERHEAD_BYTES + (kind === ENTRY.transaction ? EPOCH_BYTES : 0);
       if (!this.fits(bytes, takenBytes)) {
         this.wantedBytes = bytes;
+        this.wantedIndex = message.prev.index + at + 1;
         return { ...message, entries: entries.slice(0, at) };
       }
       takenBytes += payload.length + OVERHEAD_BYTES;
@@ -94,6 +102,9 @@ export class LogSpace {
   /** Called once per turn. True if the entry that was turned away may come again. */
   poll(): boolean {
     this.freeBytes = -1;
+    // A snapshot may have brought the entry's effect, although the entry itself never fits.
+    // mutation: snapshot-ends-stall
+    if (this.wantedBytes > 0 && this.core.last.index >= this.wantedIndex) this.wantedBytes = 0;
     if (!this.isShort) {
       this.stall = undefined;
       return false;
@@ -122,11 +133,21 @@ export class LogSpace {
   /** Leaves the leader if this follower lacks space for an entry that no quorum has taken either. Returns whether it did. */
   leaveLeader(electionMs: number): boolean {
     const { core } = this;
-    const { role, leader } = core.role;
-    if (role !== "following" || !this.isStalled || this.isRefusing || core.leaderCommit > core.last.index) return false;
+    const { role, leader, epoch } = core.role;
+    // Until a new leader has sent entries, the stall is its predecessor's.
+    if (role !== "following" || epoch !== this.epoch) return false;
     const { missing } = core;
-    if (!new Membership(core.configurations).isQuorum((sid) => sid !== leader && !missing.includes(sid))) return false;
-    const untilMs = this.runtime.monotonicMs() + STALLED_MS + IGNORED_ELECTIONS * electionMs;
+    const nowMs = this.runtime.monotonicMs();
+    // mutation: leave-only-with-quorum
+    if (!new Membership(core.configurations).isQuorum((sid) => sid !== leader && !missing.includes(sid)))
+      this.irreplaceableMs = nowMs;
+    // A server that has just returned may have the space, and needs time to catch up.
+    // mutation: returning-server-gets-time
+    if (nowMs - this.irreplaceableMs < STALLED_MS) return false;
+    if (!this.isStalled || this.isRefusing || core.leaderCommit > core.last.index) return false;
+    // mutation: leave-only-with-space
+    if (!this.hasSpaceForNewLeader) return false;
+    const untilMs = nowMs + STALLED_MS + IGNORED_ELECTIONS * electionMs;
     this.left = { sid: leader, untilMs, last: core.last.index };
     this.wantedBytes = 0;
     this.stall = undefined;
@@ -146,6 +167,15 @@ export class LogSpace {
     if (this.freeBytes < 0) this.freeBytes = this.engine.log.appendableBytes ?? Number.POSITIVE_INFINITY;
     const unwritten = takenBytes + core.flushingBytes + OVERHEAD_BYTES * (core.last.index - core.durable);
     return unwritten === 0 ? bytes <= this.freeBytes : PARTS * (unwritten + bytes) <= this.freeBytes;
+  }
+
+  /**
+   * Whether another leader could commit anything with this follower: a small transaction, or the start of an epoch that commits the entries
+   * here, so that the log can shrink. Otherwise each leader would be left in turn, and each election would disconnect the readers.
+   */
+  private get hasSpaceForNewLeader(): boolean {
+    const { last, commit } = this.core;
+    return this.fits(SMALL_ENTRY_BYTES + (last.index > commit ? 0 : EPOCH_BYTES));
   }
 
   /** Whether a leader proposes although its log has no space, because the log has nothing left to give back. */
