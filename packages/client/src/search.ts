@@ -24,6 +24,11 @@ const ROUND_PAUSE_MS_MAX = 5000;
 /** The least time that a server has for its answer, in milliseconds. */
 const ANSWER_MS_MIN = 500;
 /**
+ * How long a TCP connection may take to open, in milliseconds. A load balancer may send it to a server that is gone, and the system then
+ * repeats it there for two minutes. A new connection may reach another server.
+ */
+const OPEN_MS_MAX = 5000;
+/**
  * When a server has been silent for this part of the timeout, or for `PATIENCE_MS_MAX` milliseconds, the next address is tried beside it.
  */
 const PATIENCE_PART = 1 / 30;
@@ -220,7 +225,8 @@ export class Search {
   private async tryServer(host: Host, address: string, count: number): Promise<void> {
     const name = nameOf(host, address);
     const timeoutMs = Math.min(this.options.sessionTimeoutMs, this.host.timeoutMs);
-    const limitMs = Math.max(ANSWER_MS_MIN, timeoutMs / Math.max(1, count));
+    // A single address may stand for several servers, so one attempt must not use up the time that the session has left.
+    const limitMs = Math.max(ANSWER_MS_MIN, timeoutMs / Math.max(this.host.isGlobal ? 2 : 1, count));
     try {
       const tls = await this.options.tls?.();
       if (!this.host.needsServer) throw new Error(`${name} is not needed any more`);
@@ -228,15 +234,17 @@ export class Search {
         const socket = this.environment.dial(address, host, tls);
         const connection = new Connection(socket, name, this.environment, this.options.replyBytesMax);
         this.attempts.add(connection);
-        const timer = this.environment.after(limitMs, () =>
-          // If this process was paused, the answer may already be in the socket. Read the input first.
-          this.environment.afterInput(() => {
-            if (this.attempts.has(connection))
-              connection.end(new Error(`${name} did not answer within ${Math.round(limitMs)} ms`));
-          }),
-        );
+        const endAfter = (ms: number, isLate: () => boolean) =>
+          this.environment.after(ms, () =>
+            // If this process was paused, the answer may already be in the socket. Read the input first.
+            this.environment.afterInput(() => {
+              if (this.attempts.has(connection) && isLate())
+                connection.end(new Error(`${name} did not answer within ${Math.round(ms)} ms`));
+            }),
+          );
+        const timers = [endAfter(limitMs, () => true), endAfter(OPEN_MS_MAX, () => socket.connecting)];
         const finish = () => {
-          timer.stop();
+          for (const timer of timers) timer.stop();
           this.attempts.delete(connection);
         };
         const { sasl } = this.options;

@@ -35,6 +35,10 @@ export class World {
   wokeMs = Number.NEGATIVE_INFINITY;
   /** Called when the client's process has done what was due at a moment; `isInput` if bytes came. */
   onTurn: (isInput: boolean) => void = () => {};
+  /** Closes the newest connection. */
+  breakConnection: () => void = () => {};
+  /** What happens to the next connections: they never open, or they open and nobody reads them. */
+  readonly lostDials: ("unopened" | "unread")[] = [];
   private readonly timeoutMs: number;
   private readonly heard = new Map<bigint, number>();
   private nextSession = 1n;
@@ -141,12 +145,14 @@ export class World {
   private dial(): Socket {
     const outgoing: Buffer[] = [];
     const incoming: Buffer[] = [];
+    const lost = this.lostDials.shift();
     const socket = Object.assign(new EventEmitter(), {
+      connecting: true,
       writableLength: 0,
       isOpen: true,
       write: (bytes: Uint8Array) => {
         const copy = Buffer.from(bytes);
-        carry(this.toServer, (chunk) => splitter.push(chunk, onFrame), copy);
+        if (lost === undefined) carry(this.toServer, (chunk) => splitter.push(chunk, onFrame), copy);
         return true;
       },
       destroy: () => close(),
@@ -219,7 +225,12 @@ export class World {
       );
       this.at(this.nowMs + EVENT_MS, notify);
     };
-    insert(this.inputs, { atMs: this.nowMs + LATENCY_MS, act: () => socket.emit("connect") });
+    const open = () => {
+      socket.connecting = false;
+      socket.emit("connect");
+    };
+    if (lost !== "unopened") insert(this.inputs, { atMs: this.nowMs + LATENCY_MS, act: open });
+    this.breakConnection = close;
     return socket as unknown as Socket;
   }
 
