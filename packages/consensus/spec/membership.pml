@@ -44,6 +44,7 @@ typedef Entry {
   bool isJoint;     /* which still counts if this is set */
   bool isResized;   /* an entry has changed the servers, so the server.N lines count no more */
   byte unlogged;    /* the servers in `voters` that only the edited lines name */
+  byte late;        /* epoch start: the servers that it adds to a log of its leader alone, and that have not promised */
   short acks        /* who has acknowledged the entry to its leader, until that commits it or steps down */
 }
 Entry entry[ENTRIES];
@@ -166,6 +167,7 @@ inline promise(d, c) {
 /* V5 and T4 */
 #define ELECTS(set, tip) (IS_QUORUM(set, tip) && (!tip.unlogged || noNewcomers || IS_MAJORITY(set, ALL_IDS_OF(LOGGED(tip)))))
 inline open(c) {
+  entry[entries + 1].late = (LOGGED(TIP(c)) == BIT(c % 3) -> TIP(c).unlogged & ~SERVERS_OF(disk[c].promises) : 0);
   append(c, START);
   nameDisks(c);
   disk[c].role = LEADER; disk[c].promises = 0;
@@ -175,7 +177,9 @@ inline open(c) {
 }
 
 /* T5. Until then only the other disks can commit, so they have left behind whatever the lost disk had promised. */
-#define IS_ADMITTED(d, l) (!STANDS_IN(d, TIP(l)) || admitAtOnce || (isOldRelease -> disk[d].confirmed == disk[l].epoch : disk[l].commit > disk[d].came))
+#define IS_LATE(d, l) (disk[l].commit == 0 && (TIP(l).late & BIT((d) % 3)))
+#define IS_ADMITTED(d, l) (!STANDS_IN(d, TIP(l)) || admitAtOnce || IS_LATE(d, l) \
+  || (isOldRelease -> disk[d].confirmed == disk[l].epoch : disk[l].commit > disk[d].came))
 
 /* V5. A disk follows an elected leader without comparing logs, even if it promised that epoch to another candidate. */
 #define MAY_REPLICATE(l, d) (disk[l].role == LEADER && IS_RUNNING(d) && disk[d].epoch <= disk[l].epoch && IS_NAMED(d, TIP(l)) \

@@ -202,6 +202,55 @@ describe("an ensemble that grew from one server", () => {
   });
 });
 
+describe("a server with all the data, while the first of two empty ones hangs before it has any", () => {
+  /** Server 1 is elected with the promise of server 2, whose disk then hangs. */
+  function synchronising(format: number): Cluster {
+    const standalone = new Cluster({ members: ensembleOf(1) });
+    standalone.start();
+    standalone.propose(standalone.elect(), "a");
+    standalone.advance(100);
+    standalone.crash(1);
+    const cluster = new Cluster({ members: ensembleOf(3) });
+    cluster.server(1).disk = standalone.server(1).disk;
+    for (const sid of [2, 3]) cluster.vouch(sid);
+    cluster.start(1, 2);
+    for (const sid of [1, 2]) cluster.core(sid).setFormat(format);
+    cluster.advanceUntil(() => cluster.core(1).role.phase === "synchronization");
+    cluster.server(2).diskMs = Number.POSITIVE_INFINITY;
+    cluster.advance(500);
+    return cluster;
+  }
+
+  // kills mutation: first-disks
+  it.each([3, 4])("serves with the second, in format %i", (format) => {
+    const cluster = synchronising(format);
+    cluster.start(3);
+    cluster.advance(1000);
+    expect(cluster.leader).toBe(1);
+    expect(cluster.values(3)).toEqual(["a"]);
+  });
+
+  // kills mutation: first-disks-unnamed
+  it("does not serve with a disk that replaces the first", () => {
+    const cluster = synchronising(3);
+    lose(cluster, 2);
+    cluster.start(2);
+    cluster.advance(1000);
+    expect(cluster.core(2).last.index).toBe(0);
+  });
+
+  // kills mutation: first-disks-end
+  it("lets a disk wait as usual once it has committed", () => {
+    const cluster = synchronising(3);
+    cluster.start(3);
+    cluster.advanceUntil(() => cluster.core(3).role.canServe);
+    lose(cluster, 3);
+    cluster.start(3);
+    cluster.advance(1000);
+    expect(cluster.core(3).last.index).toBe(0);
+  });
+});
+
 describe("a vouched disk, while votes go by id (§13.6)", () => {
   function byId(): Cluster {
     const cluster = ensemble(3);

@@ -307,6 +307,7 @@ export class Leader {
     if (!context.membership.isQuorum((sid, at) => this.hasPromised(sid, at, claim))) return;
     // mutation: intact-quorum
     if (!this.newcomers.mayElect(claim.acks)) return;
+    this.newcomers.onElected(claim.acks);
     const start = context.translation.epochStart(context.sid, (kept) => this.disksToName(claim, kept));
     const open = { epoch: claim.epoch, last: claim.last, electedAt: context.now };
     const until = context.now + context.config.timeouts.syncMs;

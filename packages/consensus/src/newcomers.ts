@@ -18,6 +18,8 @@ interface Arrival {
 export class Newcomers {
   private readonly context: Context;
   private readonly arrivals = new Map<number, Arrival>();
+  /** The servers that no disk can have voted for, as long as nothing after `index` is committed. */
+  private unused: { readonly sids: readonly number[]; readonly index: number } = { sids: [], index: 0 };
 
   constructor(context: Context) {
     this.context = context;
@@ -32,6 +34,10 @@ export class Newcomers {
     if (!this.isNewcomer(sid, ack) || !this.logged.isVoter(sid)) return false;
     // Where the log names the lost disk, only an entry moves the vote (§13.4).
     if (!context.roster.votesOf({ sid, nonce: ack.disk, isGuest: false }).includes(true)) return false;
+    // mutation: first-disks-end
+    const isUncommitted = context.commit <= this.unused.index;
+    // mutation: first-disks
+    if (isUncommitted && this.unused.sids.includes(sid)) return false;
     const id = ack.disk ?? context.lifeFor(sid);
     const known = this.arrivals.get(sid);
     const arrival = known?.id === id ? known : { id, index: context.log.last.index };
@@ -47,6 +53,22 @@ export class Newcomers {
     if (![...acks.keys()].some(isNew)) return true;
     const isGuest = (sid: number) => acks.get(sid)?.guest !== undefined && !this.isNamed(sid, acks.get(sid));
     return this.logged.isQuorum((sid) => acks.has(sid) && !isNew(sid) && !isGuest(sid));
+  }
+
+  /**
+   * Call this before the start of an epoch is appended. If the log gives this leader a quorum by itself, as after a restore, nobody else can
+   * be elected until it has committed that start. So the servers that come too late for the election need not wait for the first ones.
+   */
+  onElected(acks: ReadonlyMap<number, unknown>): void {
+    const { context, logged } = this;
+    // mutation: first-disks-unnamed
+    const late = context.membership.voters.filter((sid) => !acks.has(sid) && !logged.isVoter(sid));
+    const isAlone = logged.isQuorum((sid) => sid === context.sid);
+    // With weights, the others that have promised may be a quorum without this leader.
+    const isNeeded = !context.membership.isQuorum(
+      (sid) => sid !== context.sid && (acks.has(sid) || logged.isVoter(sid)),
+    );
+    this.unused = { sids: isAlone && isNeeded ? late : [], index: context.log.last.index };
   }
 
   private get logged(): Membership {
