@@ -117,6 +117,7 @@ export class Applying implements StateMachine {
     if (this.parts.base.tree.isHeld) this.waitForRead();
     if (this.waitsForRead || this.isPrefetching) return false;
     if (this.operationsInRun < this.operationsAllowed) return true;
+    this.parts.base.turn.applied(this.appliedInRun);
     if (this.operationsAllowed < OPERATIONS_PER_RUN && !this.parts.base.turn.isSpent(BUDGET.backlog, this.runBegunMs)) {
       this.operationsAllowed += OPERATIONS_PER_LOOK;
       return true;

@@ -96,6 +96,11 @@ export class Turn {
     if (reader !== undefined) this.arrivals.begin(reader, this.nowMs);
   }
 
+  /** Reports how many writes this turn has applied. If they are many, the few in flight wait behind a backlog, which must not get less time. */
+  applied(writes: number): void {
+    if (writes > HURRIED_WRITES_MAX) this.speed = 1;
+  }
+
   end(reader?: Arriving): void {
     this.onEnd();
     this.pass.untimedMs += this.tookSince(this.nowMs);
