@@ -19,6 +19,9 @@ const REPORT_MS = 2000;
 const RETURNED =
   "This server was rolled back to ZooKeeper, and Rookery's data here is out of date. `rookery takeover finish` removes it. After that a new takeover can begin.";
 
+const KEEPS_VOTE =
+  "Rookery did not start, and ZooKeeper cannot start here while Rookery has its vote. Fix the cause, or run `rookery takeover release --here`.";
+
 /** `rookery serve` on the data of a ZooKeeper server. The result is the exit code. */
 export function* serve(agent: AgentState): Task<number> {
   yield* loadRecord(agent);
@@ -290,8 +293,13 @@ function* attend(agent: AgentState): Task<number | undefined> {
   agent.hasMemberEnded = false;
   const code = yield* perform("startMember");
   if (code !== undefined) {
-    if (agent.isStopping || (yield* agent.engine()).hasPromised || agent.record.order === undefined) return code;
-    return yield* giveUp(agent, refusal("Rookery's server did not start. See its log."));
+    if (agent.isStopping || (yield* agent.engine()).hasPromised) return code;
+    if (agent.record.order !== undefined)
+      return yield* giveUp(agent, refusal("Rookery's server did not start. See its log."));
+    // A vote that was taken without a command stays, since a pod has no ZooKeeper to go back to.
+    // mutation: name-release-here
+    if (agent.record.base !== undefined) yield* perform("say", KEEPS_VOTE);
+    return code;
   }
   let outcome: Served;
   try {

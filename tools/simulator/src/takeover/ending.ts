@@ -21,6 +21,7 @@ export function* expectOneSideServes(world: World): Script<void> {
     world.stepDate(COMMAND_MS);
     yield STABLE_MS;
   }
+  if (leftOut() !== undefined && world.members.term === undefined) yield* releaseWhereAsked(world);
   const left = leftOut();
   if (left !== undefined)
     fail(world, "rejoins", `host ${left.id} does not join ${world.members.term ? "Rookery" : "ZooKeeper"}`);
@@ -103,6 +104,19 @@ function* followStatus(world: World): Script<void> {
   for (const host of world.hosts) {
     if (host.image === "Rookery" && !host.zooKeeper.isFenced) world.faults.restoreImage(host);
     host.startZooKeeperSoon();
+  }
+}
+
+/** Runs `release --here` where a member cannot start, has taken its vote without a command, and says so. */
+function* releaseWhereAsked(world: World): Script<void> {
+  for (const host of world.hosts) {
+    const { record, lastLine } = host;
+    if (record?.stage !== "taking" || record.order !== undefined || !isFaultyMember(host)) continue;
+    if (!lastLine.includes("release --here")) continue;
+    world.counts.remedies++;
+    host.endProgram("for release --here");
+    host.run((agent) => giveBackStopped(agent, "release"));
+    yield STABLE_MS;
   }
 }
 

@@ -27,6 +27,7 @@ export class SimulatedHost implements Host {
   writesLeft = Number.POSITIVE_INFINITY;
   /** In a pod, only the program of its image runs. */
   image: "ZooKeeper" | "Rookery" | "both";
+  lastLine = "";
   readonly #restarts = new Set<() => void>();
 
   constructor(world: World, id: number) {

@@ -41,7 +41,9 @@ function programHandlers({ host }: Program) {
     newSecret: () => world.newId(),
     checkStart: () =>
       world.plan.rookeryFault === "links" ? [{ level: "stop", text: "the certificate is refused" }] : [],
-    say: NOTHING,
+    say(line) {
+      host.lastLine = line;
+    },
     logProblem: (problem) => host.note(`problem: ${problem}`),
     logFailedRollback: (problem) => host.note(`failed rollback: ${problem}`),
     logZooKeeperDown() {

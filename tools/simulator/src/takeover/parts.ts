@@ -130,6 +130,8 @@ export interface Host {
   note(text: string): void;
   serve(): void;
   run(task: (agent: AgentState) => Task<unknown>): void;
+  /** What Rookery has printed last. */
+  lastLine: string;
   startMember(): void;
   stopMember(): void;
   endProgram(why: string): void;
