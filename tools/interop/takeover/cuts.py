@@ -26,6 +26,19 @@ def cut(host, chance):
     return f"{'from' if side == '--sport' else 'to'} {host.id} ({kind}, {'dropped' if how == ['DROP'] else 'reset'})"
 
 
+def repeat(ensemble, words):
+    """Runs a command again. As the manual says, it excludes the servers that were cut off and have returned their votes alone."""
+    returned = [host for host in ensemble.hosts if host.stage() == "returned"]
+    others = [host for host in ensemble.hosts if host not in returned]
+    if not others:
+        return False
+    without = ["--without", ",".join(str(host.id) for host in returned)] if returned else []
+    is_done = others[0].takeover(*words, *without, code=None) == 0
+    if is_done and returned:
+        print(f"  completed with {' '.join(without)}")
+    return is_done
+
+
 def with_cuts(ensemble, chance, words, who):
     """Runs a command while links are cut. Then the links are restored, and the command runs again, as an operator would run it."""
     command = ensemble[1].begin(*words)
@@ -48,7 +61,7 @@ def with_cuts(ensemble, chance, words, who):
     text, _ = command.communicate(timeout=3 * TIMEOUT)
     with open(ensemble.directory / "commands.out", "a") as out:
         out.write(f"$ rookery takeover {words[0]}, while {cuts} were cut\n{text}")
-    until(lambda: ensemble.is_served_by(who) or ensemble[1].takeover(*words, code=None) == 0, f"{words[0]} succeeds")
+    until(lambda: ensemble.is_served_by(who) or repeat(ensemble, words), f"{words[0]} succeeds")
     ensemble.served_by(who)
     return ", ".join(cuts) + ("" if command.returncode == 0 else f" [{text.splitlines()[-1]}]")
 
