@@ -140,6 +140,8 @@ export class Bootstrap {
   private noteDisk(from: number, { nonce, vouched }: Hail, founders: readonly Founder[]): void {
     const before = this.disks.get(from) ?? founders.find(({ sid }) => sid === from)?.nonce;
     this.disks.set(from, nonce);
+    if (vouched === true) this.context.vouchedPeers.add(from);
+    else this.context.vouchedPeers.delete(from);
     // A server that joined after the bootstrap is no initial member. Whatever was witnessed of it before came from another disk.
     if (before === undefined && vouched === true) this.context.witnessed.delete(from);
     if (before === undefined || before === nonce) return;

@@ -63,6 +63,8 @@ export class Context {
   readonly views = new Map<number, PeerView>();
   /** The promises and acknowledgements witnessed of each voter. A disk that reports less was restored from an old copy. */
   readonly witnessed = new Map<number, Witnessed>();
+  /** The servers whose running process began with an empty disk that was vouched for. */
+  readonly vouchedPeers = new Set<number>();
   /** The newest promises of this member: the one that was on the disk at the start, and those made since. */
   private readonly promised: { readonly epoch: number; readonly leader: number }[];
   now: number;
@@ -323,6 +325,9 @@ export class Context {
     if (guest !== undefined && guest !== named) return false;
     // mutation: replaced-disk-history
     if (named !== undefined && ((disk !== undefined && disk !== named) || seen.disk !== named)) return false;
+    // Heartbeats name no disks, so a late one may have been about the disk that this one has replaced.
+    // mutation: relayed-level-of-old-disk
+    if (seen.disk === undefined && this.vouchedPeers.has(from)) return false;
     const same = acceptedEpoch === seen.epoch;
     const elsewhere = same && acceptedLeader !== undefined && acceptedLeader !== seen.leader;
     // mutation: detect-rollback

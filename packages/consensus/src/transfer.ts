@@ -66,7 +66,7 @@ export class Transfer {
     if (asked === undefined) return;
     if (context.now >= asked.until) {
       if (!context.isHealthy && this.isQuorumHealthy()) {
-        this.lead.leave("others are fit and this member is not");
+        this.lead.leave("others are healthy and this member is not");
         return;
       }
       if (this.lead.reconfiguring.isOver && !context.isVoter) {

@@ -98,6 +98,8 @@ export class SimulatedClient {
   state: "idle" | "connecting" | "connected" | "gone" = "idle";
   /** True when the client sends no new requests. */
   quiet = false;
+  /** Waits for its first session without a time limit, and so does not look for another server. */
+  isPatient = false;
   readonly outstanding: Operation[] = [];
   lastZxid = 0;
   private readonly plan: ClientPlan;
@@ -181,7 +183,8 @@ export class SimulatedClient {
     this.observer.after(us, () => {
       if (life !== this.connections || this.state === "gone") return;
       const { now } = this.observer;
-      if (now - this.heardUs >= this.timeoutMs * 1000 * SILENCE) {
+      const waits = this.isPatient && this.session === 0n;
+      if (!waits && now - this.heardUs >= this.timeoutMs * 1000 * SILENCE) {
         this.observer.say(() => `client ${this.number} hears nothing`);
         this.connection?.close();
         this.disconnected();

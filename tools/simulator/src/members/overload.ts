@@ -64,6 +64,8 @@ export class Overload {
     const sessions = dead.map((client) => client?.session ?? 0n);
     for (const client of dead) client?.crash(this.chance.happens(0.5));
     const newcomer = host.addClient();
+    // The server that it has chosen must meet the bound. The client's own timeout may be shorter than a healthy follower's lag.
+    newcomer.isPatient = true;
     // A tick for the session clock, half a tick for a follower's report, and the rest for the log.
     const boundMs = (plan.sessionTicks + 2) * plan.tickMs + 1000;
     let deadline = host.now + 1000 * boundMs;
