@@ -75,6 +75,7 @@ class World implements Host {
   private wireIds = 0;
   /** True when a member or its disk was touched, so that promises may have work. */
   private dirty = false;
+  private isFirstLeader = true;
   private over = false;
   private quiet = false;
   private hasBootstrapped = false;
@@ -791,13 +792,16 @@ class World implements Host {
     );
   }
 
-  /** L4: with nothing wrong, the leader stays. */
+  /** L4: with nothing wrong, the leader stays. The first one may still be unhealthy from the faults, and then hand over. */
   private keepStill(sid: number | undefined): void {
     const untilUs = this.now + Math.max(1_000_000, 3000 * this.plan.electionMs);
+    const mayHandOver = this.isFirstLeader && this.leader()?.serving?.role.health.isHealthy === false;
+    this.isFirstLeader = false;
     const look = (): void => {
       const leads = this.processes.filter(({ serving }) => serving?.role.leading !== undefined);
       if (sid !== undefined && !leads.some((process) => process.sid === sid)) {
-        this.fail(new Violation("L4", `${sid} led, and does no more with nothing wrong; ${this.roles()}`));
+        if (mayHandOver) this.awaitService();
+        else this.fail(new Violation("L4", `${sid} led, and does no more with nothing wrong; ${this.roles()}`));
         return;
       }
       if (this.now < untilUs) this.after(20_000, look);
