@@ -814,10 +814,13 @@ class World implements Host {
   private finishOperations(): void {
     for (const client of this.clients) client.quiet = true;
     const alive = this.clients.filter(({ state }) => state !== "gone");
+    // A lagging follower keeps a connection until it has applied the end of its session.
+    const isConnected = ({ state, session }: SimulatedClient) =>
+      state === "connected" && this.checker.model.sessions.has(session);
     this.until(
       "L2: every client is connected and has its answers",
       3_000_000 + 2000 * this.plan.sessionTicks * this.plan.tickMs,
-      () => alive.every((one) => one.state === "connected" && !one.closing && one.outstanding.length === 0),
+      () => alive.every((one) => isConnected(one) && !one.closing && one.outstanding.length === 0),
       () => this.awaitExpiry(alive),
       () =>
         alive
