@@ -708,14 +708,13 @@ class World implements Host {
   }
 
   /**
-   * Timeliness: a client must not read older data than a follower may have. The bound is twice syncLimit, plus the time that it
-   * takes to notice a silent leader. It is twice, because a follower that is never quite level is measured from one place that it
-   * has reached to the next.
+   * Timeliness: a client must not read older data than a follower may have. The bound is syncLimit, plus the time that it
+   * takes to notice a silent leader.
    */
   private checkAge(client: SimulatedClient, operation: Operation): void {
     const { tickMs, electionMs } = this.plan;
     const process = this.wires.get(client.number)?.process;
-    const boundUs = 1000 * (2 * SYNC_LIMIT * tickMs + 2 * electionMs + 1000);
+    const boundUs = 1000 * (SYNC_LIMIT * tickMs + 2 * electionMs + 1000);
     // A process that was paused first answers the requests that it finds waiting, and only then hears how late it is.
     if (process === undefined || process.pausedUntil + boundUs > operation.invokedUs) return;
     const ageUs = this.checker.ageOf(operation);
@@ -760,10 +759,19 @@ class World implements Host {
         this.until(
           "L2: all serve",
           limitUs + 3_000_000,
-          () => this.intact().every(({ serving }) => serving?.role.serving === true) && this.isSettled(),
+          () => this.intact().every((one) => this.servesOrLags(one)) && this.isSettled(),
           () => this.probe(),
         ),
     );
+  }
+
+  /** Where each entry waits for a state commit, a follower is no faster than its leader, and catches up only when the clients stop. */
+  private servesOrLags({ serving }: Process): boolean {
+    return serving?.role.serving === true || (this.commitsEachEntry && serving?.role.isBehind === true);
+  }
+
+  private get commitsEachEntry(): boolean {
+    return this.plan.bounds.dirtyBytesMax === 1;
   }
 
   /** L6: no change of the members is under way, the leader has a vote, and each vote belongs to a disk that is there. */
@@ -854,10 +862,15 @@ class World implements Host {
 
   private awaitLevel(): void {
     const { checker } = this;
+    const applied = Math.min(...this.intact().map(({ serving }) => serving?.base.tree.applied.index ?? 0));
+    const backlogUs = this.commitsEachEntry ? 2 * this.plan.disk.meanUs * (checker.lastIndex - applied) : 0;
     this.until(
       "L2: all have applied everything",
-      2_000_000,
-      () => this.intact().every(({ serving }) => serving?.base.tree.applied.index === checker.lastIndex),
+      2_000_000 + backlogUs,
+      () =>
+        this.intact().every(
+          ({ serving }) => serving?.base.tree.applied.index === checker.lastIndex && serving.role.serving,
+        ),
       () => {
         for (const { serving } of this.intact())
           serving?.commits.commitNow().catch((error: unknown) => this.fail(asViolation(error)));

@@ -63,6 +63,15 @@ describe("a member is healthy", () => {
     expect(one.follows).toBe(false);
   });
 
+  // kills mutation: oldest-mark
+  it("only when it has caught up, and not each time that it reaches an earlier commit", () => {
+    const one = health();
+    const lagging = (nowMs: number) => ({ ...WELL, committed: 10 + nowMs, applied: 10 + Math.max(0, nowMs - 3000) });
+    expect(watch(one, 0, 20_000, lagging)).toEqual([1200]);
+    expect([one.follows, one.behindMs]).toEqual([false, 2900]);
+    expect(watch(one, 20_000, 21_000, (nowMs) => ({ ...lagging(nowMs), applied: nowMs - 500 }))).toEqual([20_300]);
+  });
+
   it("after a pause of its process, in which nothing could be written", () => {
     const one = health();
     watch(one, 0, 200, () => ({ ...WELL, last: 11, committed: 11 }));

@@ -54,12 +54,38 @@ class Lag {
   }
 }
 
+/** When so many marks wait, the newest takes the later goals too. That only overstates the lag. */
+const MARKS_MAX = 1024;
+
+/** Measures the age of the oldest committed entry that is not applied. Unlike {@link Lag}, it stays high while a backlog moves but does not shrink. */
+class Staleness {
+  private nowMs = 0;
+  /** What was committed at each look, as far as it is not applied yet. */
+  private readonly marks: { goal: number; readonly atMs: number }[] = [];
+
+  get ms(): number {
+    return this.nowMs - (this.marks[0]?.atMs ?? this.nowMs);
+  }
+
+  look(reached: number, goal: number, elapsedMs: number): void {
+    const { marks } = this;
+    this.nowMs += elapsedMs;
+    const open = marks.findIndex((mark) => reached < Math.min(mark.goal, goal));
+    marks.splice(0, open < 0 ? marks.length : open);
+    const last = marks.at(-1);
+    // mutation: oldest-mark
+    if (goal <= (last?.goal ?? reached)) return;
+    if (last !== undefined && marks.length >= MARKS_MAX) last.goal = goal;
+    else marks.push({ goal, atMs: this.nowMs });
+  }
+}
+
 export class Health {
   /** Why this member is unhealthy, for operators; undefined while it is. */
   why: string | undefined;
   private readonly limits: HealthLimits;
   private readonly flush = new Lag();
-  private readonly state = new Lag();
+  private readonly state = new Staleness();
   private readonly prefetch = new Lag();
   private lookedMs: number;
   private wellMs = 0;
