@@ -69,6 +69,8 @@ class World implements Host {
   private readonly chance: Stream;
   private readonly backlogs = new Map<number, { life: number; calls: (() => void)[] }>();
   private readonly wires = new Map<number, { readonly wire: Wire; readonly process: Process }>();
+  /** The voters of each `reconfig` that has no answer yet. */
+  private readonly askedVoters = new Map<number, readonly number[]>();
   private readonly order = new SessionOrder();
   private readonly overload: Overload | undefined;
   private events = 0;
@@ -457,6 +459,7 @@ class World implements Host {
     const lines = [...voters.map(line("participant")), ...observers.map(line("observer"))].join(",");
     const process = this.chance.one(this.processes);
     const number = 1000 + ++this.wireIds;
+    this.askedVoters.set(number, voters);
     askForMembers(
       lines,
       (end) => {
@@ -466,6 +469,7 @@ class World implements Host {
       },
       (code) => {
         this.wires.delete(number);
+        this.askedVoters.delete(number);
         this.say(0, () => `the operator hears ${code} of ${process.sid}`);
       },
     );
@@ -591,6 +595,9 @@ class World implements Host {
     if (newest?.role.canPropose !== true) return undefined;
     const rest = this.processes.filter((process) => process !== victim && process.damaged === "").map(ballotOf);
     if (!isQuorumOfAll(newest.configurations, rest)) return undefined;
+    // The leader may begin such a change before it can know of the loss.
+    for (const voters of this.askedVoters.values())
+      if (voters.includes(victim.sid) && voters.length <= 2) return undefined;
     return newest.configurations.at(-1)?.members.map(({ sid }) => sid);
   }
 
