@@ -95,8 +95,9 @@ async function reconfigured(directory: string): Promise<void> {
   await running.commit();
   await zk.reconfigure({ joining: `server.2=127.0.0.1:${otherPort}:${otherPort}:observer;127.0.0.1:1` });
   await zk.create("/after");
-  // As if the machine had died now.
-  await cp(directory, join(work, "copy"), { recursive: true, filter: async (path) => !(await lstat(path)).isSocket() });
+  // As if the machine had died now. A temporary file may be renamed during the copy.
+  const filter = async (path: string) => !path.endsWith(".tmp") && !(await lstat(path)).isSocket();
+  await cp(directory, join(work, "copy"), { recursive: true, filter });
   await zk.close();
   await running.stop();
   running = undefined;
