@@ -3,6 +3,7 @@ import { areProved, type Command, isOverdue, OVERDUE, type Prepare, type View } 
 import { isQuorum, localAddress, serversOf } from "../settings.ts";
 import { hex, interruption, messageOf } from "../takeover-error.ts";
 import { type AgentState, isUnanswered } from "./agent-state.ts";
+import { areAllZooKeeper } from "./blank-voter.ts";
 import { fork, perform, type Task, waitUntil } from "./machine.ts";
 import type { EngineFacts } from "./operations.ts";
 import { SET_CREDENTIALS } from "./remedies.ts";
@@ -191,10 +192,18 @@ export class Serving {
     const { command } = first;
     if (command?.kind === "go" && command.isDry && command.id === takenUnder) return true;
     if (command?.kind === "return" && base !== undefined) return true;
+    // Prepared servers that were cut off return without that command.
+    // mutation: release-after-uncommanded-return
+    if (command?.kind === "prepare" && base !== undefined) return yield* this.#doesZooKeeperServe();
     if (!isOver(first)) return false;
     // The server that has answered may be behind.
     yield* perform("syncControl");
     return isOver(yield* perform("readControl", false));
+  }
+
+  *#doesZooKeeperServe(): Task<boolean> {
+    const serving = (yield* perform("askSrvr", this.#agent.others)).filter((one) => one !== undefined);
+    return serving.length > 0 && areAllZooKeeper(serving);
   }
 
   *#answer(question: string): Task<void> {
