@@ -175,10 +175,7 @@ export class Member {
     });
     turn.hasOverslept = (nowMs) => role.leading !== undefined && replication.isOverdue(nowMs);
     turn.writesInFlight = () => inFlight.count;
-    turn.onEnd = () => {
-      role.forwarding?.flush();
-      connections.endTurn();
-    };
+    turn.onEnd = () => connections.endTurn();
     base.onFailure = (error) => this.failed(error);
   }
 

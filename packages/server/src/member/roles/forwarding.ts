@@ -78,6 +78,7 @@ export class Forwarding {
     body: Uint8Array,
   ): void {
     if (this.requests.length >= BATCH_MAX || this.bytes + body.length > BATCH_BYTES_MAX) this.flush();
+    if (this.requests.length === 0) this.base.runtime.defer(this.flush);
     const encoded = encodeIdentities(identities);
     let identity = this.identities.indexOf(encoded);
     if (identity < 0) identity = this.identities.push(encoded) - 1;
@@ -91,8 +92,8 @@ export class Forwarding {
     this.inFlight.forwardedBytes += body.length;
   }
 
-  /** Sends the requests that this turn has brought. */
-  flush(): void {
+  /** Sends the collected requests. All that arrive in one event-loop iteration share a message, whichever sockets they come from. */
+  readonly flush = (): void => {
     if (this.requests.length === 0) return;
     const { first, requests, identities, bytes } = this;
     this.first += requests.length;
@@ -100,7 +101,7 @@ export class Forwarding {
     this.identities = [];
     this.bytes = 0;
     this.send({ type: "forward", first, requests, identities, acceptsAnyOrder: true }, bytes);
-  }
+  };
 
   /**
    * Sends a message behind all earlier ones, or holds it. The connection to the leader may be slower than the clients' connections are. If
@@ -134,7 +135,9 @@ export class Forwarding {
   /** This member follows that leader no more. Returns where the numbers go on. */
   stop(): Numbers {
     this.connections.left = undefined;
-    return { request: this.first + this.requests.length, question: this.question };
+    // Their clients are disconnected, so requests that were not sent never will be.
+    this.requests = [];
+    return { request: this.first, question: this.question };
   }
 
   /** The leader has given these requests their log indexes. Returns false if earlier requests or their answers are lost. */
