@@ -8,6 +8,18 @@ interface Waiter {
   reject(error: Error): void;
 }
 
+/** The log reuses its few buffers, and a view is costly to make. */
+const views = new WeakMap<Buffer, DataView>();
+
+function viewOf(bytes: Buffer): DataView {
+  let view = views.get(bytes);
+  if (view === undefined) {
+    view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    views.set(bytes, view);
+  }
+  return view;
+}
+
 export class Ahead {
   /** Oldest first. The first follows the last entry of the segments. */
   readonly entries: LogEntry[] = [];
@@ -45,7 +57,7 @@ export class Ahead {
 
   /** Writes the records of the oldest `count` entries into the buffer. Returns their size. */
   encode(into: Buffer, count: number, { salt, generation }: Pick<Stamp, "salt" | "generation">, batch: number): number {
-    const view = new DataView(into.buffer, into.byteOffset, into.byteLength);
+    const view = viewOf(into);
     const stamp = { salt, generation, batch, ackedThrough: (this.entries[0] as LogEntry).index - 1, commitHint: 0 };
     let length = 0;
     for (let at = 0; at < count; at++) {

@@ -201,7 +201,7 @@ export class LogFiles {
       const bytes = Math.max(0, file.size - used - this.promisedBytes - keptBytes);
       return { file, bytes: bytes - (bytes % BLOCK_BYTES) };
     };
-    return [...(this.#spare ? [unused(this.#spare, 0)] : []), unused(this.#activeSegment, this.#offset)];
+    return [...(this.#spare ? [unused(this.#spare, 0)] : []), unused(this.#activeSegment(), this.#offset)];
   }
 
   get leavingBytes(): number {
@@ -219,7 +219,7 @@ export class LogFiles {
   /** Bytes of records that certainly still fit, whatever the disk reports. */
   get sureBytes(): number {
     const spare = this.#spare ? this.#spare.size - SEGMENT_HEADER_BYTES : 0;
-    return Math.max(this.#activeSegment.size - this.#offset, spare) - this.promisedBytes;
+    return Math.max(this.#activeSegment().size - this.#offset, spare) - this.promisedBytes;
   }
 
   /** Index of the newest entry that should go, when none above `upTo` may. 0 while nothing has to go. */
@@ -309,7 +309,7 @@ export class LogFiles {
   async truncate(cut: LogPosition): Promise<void> {
     // mutation: settle-before-truncation
     await this.#settle();
-    const generation = this.#activeSegment.header.generation + 1;
+    const generation = this.#activeSegment().header.generation + 1;
     await this.#begin(0, { generation, salt: newSalt(), previous: cut, ackedThrough: cut.index });
     this.#sent = cut.index;
     // The newer generation counts, so the segments that it replaced may go.
@@ -353,7 +353,7 @@ export class LogFiles {
     this.#hurry = false;
     if (this.#failure) throw this.#failure;
     if (this.#spare === undefined) return undefined;
-    const { sequence, generation } = this.#activeSegment.header;
+    const { sequence, generation } = this.#activeSegment().header;
     return { sequence: sequence + 1, generation: generation + 1, position, begun: false };
   }
 
@@ -399,10 +399,11 @@ export class LogFiles {
     await this.#sides?.close();
     await this.#removals;
     await this.#active.close();
-    return { sequence: this.#activeSegment.header.sequence, last: this.#written, offset: this.#offset };
+    return { sequence: this.#activeSegment().header.sequence, last: this.#written, offset: this.#offset };
   }
 
-  get #activeSegment(): Segment {
+  /** A method, because V8 calls into its runtime for each use of a private getter. */
+  #activeSegment(): Segment {
     return this.#segments.at(-1) as Segment;
   }
 
@@ -434,20 +435,20 @@ export class LogFiles {
     const bytesMax = Math.min(BATCH_BYTES_MAX, this.#options.segmentBytes - SEGMENT_HEADER_BYTES);
     const { count, bytes } = ahead.measure(BATCH_ENTRIES_MAX, bytesMax);
     const last = positionOf(ahead.entries[count - 1] as LogEntry);
-    const { generation, salt } = this.#activeSegment.header;
+    const { generation, salt } = this.#activeSegment().header;
     this.#isFlushing = true;
     this.#sent = Math.max(this.#sent, last.index);
     try {
       if (bytes > this.#buffer.length)
         this.#buffer = Buffer.allocUnsafeSlow(Math.max(bytes, Math.min(2 * bytes, BATCH_BYTES_MAX)));
       ahead.encode(this.#buffer, count, { generation, salt }, this.#nextBatch());
-      if (this.#offset + bytes > this.#activeSegment.size) {
+      if (this.#offset + bytes > this.#activeSegment().size) {
         // Go on in the next segment. Its header is on the medium before any of its records. Recovery tells torn writes from corruption by that
         // (§13.2).
         await this.#begin(bytes, { generation, salt, previous: this.#written, ackedThrough: this.#written.index });
         if (this.#failure) throw this.#failure;
       }
-      const segment = this.#activeSegment;
+      const segment = this.#activeSegment();
       const began = performance.now();
       // mutation: flush-before-confirm
       await this.#active.write(this.#buffer.subarray(0, bytes), this.#offset);
@@ -475,7 +476,7 @@ export class LogFiles {
     this.#sent = index;
     try {
       await sides.write((into) =>
-        ahead.encode(into, ahead.entries.length, this.#activeSegment.header, this.#nextBatch()),
+        ahead.encode(into, ahead.entries.length, this.#activeSegment().header, this.#nextBatch()),
       );
       ahead.confirm(index);
     } catch (error) {
@@ -538,7 +539,7 @@ export class LogFiles {
       next = await this.#create(Math.max(nextSegmentBytes(true), SEGMENT_HEADER_BYTES + bytes));
       file = await files.open(next.path, "existing");
     }
-    const header: SegmentHeader = { ...identity(), ...fields, sequence: this.#activeSegment.header.sequence + 1 };
+    const header: SegmentHeader = { ...identity(), ...fields, sequence: this.#activeSegment().header.sequence + 1 };
     await writeSegmentHeader(file, header);
     await this.#active.close();
     this.#active = file;
@@ -579,7 +580,7 @@ export class LogFiles {
     const isHurried = () => !isPaced || this.#hurry;
     // The spare must be complete before the active segment is full, or every append would wait for the rest of it.
     const lagBytes = () =>
-      Math.round((SPARE_LEAD * size * this.#offset) / this.#activeSegment.size) - (size - unwritten);
+      Math.round((SPARE_LEAD * size * this.#offset) / this.#activeSegment().size) - (size - unwritten);
     const pace: Pace = {
       wantedBytes: () => (isHurried() ? size : lagBytes()),
       pause: (writtenBytes) => {

@@ -15,6 +15,7 @@ const TAIL_ENTRIES_MAX = 1024;
 const TAIL_BYTES_MAX = 16 * 1024 * 1024;
 /** How many entries of several appends may share one write. A single append is never divided. */
 const BATCH_ENTRIES_MAX = 4096;
+const UNSET = Promise.resolve();
 
 /** The appends that share one write. More can join until the write begins. */
 interface Batch {
@@ -38,8 +39,7 @@ export class LogOn implements TransactionLog {
   readonly #tail: LogEntry[] = [];
   #tailBytes = 0;
   /** What is not written yet, in order. */
-  readonly #writing = new Set<Batch>();
-  #newest: Batch | undefined;
+  readonly #writing: Batch[] = [];
   /** Counts the changes that take entries back, so that a read notices one. */
   #version = 0;
   readonly #pins = new Pins();
@@ -200,7 +200,7 @@ export class LogOn implements TransactionLog {
   /** The batch that waits for the medium, with space for more. */
   #openBatch(): Batch {
     const engine = this.#engine;
-    const newest = this.#newest;
+    const newest = this.#writing.at(-1);
     if (newest !== undefined && newest.entries.length < BATCH_ENTRIES_MAX && engine.isLast(newest)) return newest;
     const batch: Batch = {
       type: "append",
@@ -208,19 +208,18 @@ export class LogOn implements TransactionLog {
       checksums: [],
       commitHint: 0,
       upTo: 0,
-      done: Promise.resolve(),
+      done: UNSET,
     };
+    this.#writing.push(batch);
     batch.done = new Promise((resolve, reject) => {
       engine.enqueue(batch, (error) => {
-        this.#writing.delete(batch);
+        this.#writing.shift();
         if (error) return reject(error);
         this.#durableIndex = Math.max(this.#durableIndex, batch.upTo);
         this.#shrink();
         resolve();
       });
     });
-    this.#writing.add(batch);
-    this.#newest = batch;
     return batch;
   }
 

@@ -25,6 +25,9 @@ interface Job {
   hasEnded: boolean;
 }
 
+/** `NOW.then` is a microtask without the async resource that `queueMicrotask` makes for each. */
+const NOW = Promise.resolve();
+
 export class WriteQueue {
   readonly #engine: Writer;
   readonly #waiting: Job[] = [];
@@ -39,7 +42,7 @@ export class WriteQueue {
   /** Calls `done` when the write is on the medium, or when the engine has failed. */
   add(write: Write, done: Done): void {
     // Begin at the end of this turn's code, so that all appends of the turn share one write.
-    if (this.#waiting.push({ write, done, hasEnded: false }) === 1) queueMicrotask(this.#goOn);
+    if (this.#waiting.push({ write, done, hasEnded: false }) === 1) void NOW.then(this.#goOn);
   }
 
   /** Whether the write still waits, with none behind it. */
@@ -54,10 +57,10 @@ export class WriteQueue {
 
   /** Resolves when no write is waiting or under way. */
   idle(): Promise<void> {
-    return this.#isIdle ? Promise.resolve() : new Promise((resolve) => this.#idle.push(resolve));
+    return this.#isIdle() ? Promise.resolve() : new Promise((resolve) => this.#idle.push(resolve));
   }
 
-  get #isIdle(): boolean {
+  #isIdle(): boolean {
     return this.#waiting.length === 0 && this.#begun.length === 0;
   }
 
@@ -75,7 +78,7 @@ export class WriteQueue {
       if (this.#engine.failure === undefined) void this.#write(job);
       else job.hasEnded = true;
     }
-    if (this.#isIdle) while (this.#idle.length > 0) this.#idle.shift()?.();
+    if (this.#isIdle()) while (this.#idle.length > 0) this.#idle.shift()?.();
   };
 
   async #write(job: Job): Promise<void> {

@@ -164,7 +164,8 @@ export class Connections {
     }
     if (at < unflushed.length && this.overdue.length === 0) turn.runNext(this.flushOverdue);
     while (at < unflushed.length) this.overdue.push(unflushed[at++] as Client);
-    unflushed.length = 0;
+    // Setting the length would call into V8's runtime, and drop the array's memory in every turn.
+    while (unflushed.length > 0) unflushed.pop();
     this.turnSpent = false;
     this.budget = BUDGET.socket;
     this.forgotten = 0;

@@ -64,23 +64,29 @@ export class StoreQueue {
     this.storing++;
     this.isAppending = next.type === "append";
     const begunMs = this.driver.ports.runtime.monotonicMs();
-    this.execute(next).then(
-      () => {
-        this.storing--;
-        if (this.driver.stopped) return;
-        if (next.type === "append") {
-          const isAsked = next.entries.some(({ kind }) => kind === ENTRY.transaction);
-          this.driver.events.onFlushed(this.driver.ports.runtime.monotonicMs() - begunMs, isAsked);
-        }
-        if (next.type === "install") this.driver.installed(next.position);
-        // mutation: confirm-one-append
-        this.driver.guard(() => this.driver.core.stored(this.driver.now(), next.sequence));
-        // The disk gets its next batch first. Only then is there work on the entries that have become durable.
-        this.driver.guard(() => this.store());
-        queueMicrotask(() => this.driver.turn());
-      },
-      (error: Error) => this.driver.storeFailed(error),
-    );
+    const stored = () => this.stored(next, begunMs);
+    this.execute(next).then(stored, (error: Error) => {
+      if (next.type !== "append") this.driver.storeFailed(error);
+      else this.appendAfter(error, next.entries, next.commit).then(stored, (again) => this.driver.storeFailed(again));
+    });
+  }
+
+  private stored(done: StoreOperation, begunMs: number): void {
+    const { driver } = this;
+    this.storing--;
+    if (driver.stopped) return;
+    const nowMs = driver.ports.runtime.monotonicMs();
+    if (done.type === "append") driver.events.onFlushed(nowMs - begunMs, done.entries.some(isTransaction));
+    if (done.type === "install") driver.installed(done.position);
+    // mutation: confirm-one-append
+    driver.guard(() => driver.core.stored(Math.floor(nowMs), done.sequence));
+    if (this.operations.length === 0) {
+      driver.turn();
+      return;
+    }
+    // The disk gets its next batch first, in a microtask. Only then is there work on the entries that have become durable.
+    driver.guard(() => this.store());
+    void Promise.resolve().then(() => driver.turn());
   }
 
   private execute(next: StoreOperation): Promise<void> {
@@ -99,17 +105,26 @@ export class StoreQueue {
     return engine.writeMeta({ ...meta, ...promises, clusterId });
   }
 
-  /** Entries that do not fit together are written in halves. The first half can then be committed to the state, and trimmed. */
-  private async append(entries: readonly Entry[], commit: number): Promise<void> {
+  /**
+   * Handles the error of an append. Entries that do not fit together are written in halves. The first half can then be committed to the
+   * state, and trimmed.
+   */
+  private async appendAfter(error: unknown, entries: readonly Entry[], commit: number): Promise<void> {
     const { log } = this.driver.ports.engine;
+    if (!isFull(error) || this.driver.stopped) throw error;
+    // mutation: append-in-halves
+    if (entries.length === 1) return this.whenSpace(() => log.append(entries, commit));
+    for (const half of [entries.slice(0, entries.length >> 1), entries.slice(entries.length >> 1)]) {
+      if (!this.driver.stopped) await this.append(half, commit).catch((again) => this.appendAfter(again, half, commit));
+    }
+  }
+
+  /** An engine may throw where it should reject. `async` would cover that too, with two more promises for each flush. */
+  private append(entries: readonly Entry[], commit: number): Promise<void> {
     try {
-      await log.append(entries, commit);
+      return Promise.resolve(this.driver.ports.engine.log.append(entries, commit));
     } catch (error) {
-      if (!isFull(error) || this.driver.stopped) throw error;
-      // mutation: append-in-halves
-      if (entries.length === 1) return this.whenSpace(() => log.append(entries, commit));
-      await this.append(entries.slice(0, entries.length >> 1), commit);
-      if (!this.driver.stopped) await this.append(entries.slice(entries.length >> 1), commit);
+      return Promise.reject(error);
     }
   }
 
@@ -143,6 +158,10 @@ export class StoreQueue {
   }
 
   private spaceWaiter: (() => void) | undefined;
+}
+
+function isTransaction({ kind }: Entry): boolean {
+  return kind === ENTRY.transaction;
 }
 
 function isFull(error: unknown): boolean {
