@@ -17,6 +17,8 @@ import { follows, positionOf } from "./positions.ts";
 const END = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
 const ZERO = Buffer.alloc(1);
 const ENTRIES_AT_ONCE = 4096;
+/** Rows may wait for the disk, so a scan gives way after so many milliseconds. */
+const SLICE_MS = 2;
 /** A backup goes at its reader's speed. If it holds disk space that writes need, its next read fails. */
 const MAY_EXPIRE = { onExpired: () => {} };
 
@@ -54,20 +56,26 @@ export async function* takeFull(
     yield writer.head({ ...headOf("full", engine, position, takenMs), end, sinceMs: sinceMs ?? untilMs, untilMs });
     let count = 0;
     for (let table = 0; table < STATE_TABLES.length; table++) {
+      let rows: Buffer[] = [];
+      let bytes = 0;
       for (let from: Buffer | undefined = ZERO; from !== undefined; ) {
-        const rows: Buffer[] = [];
-        let bytes = 0;
-        let last: Buffer | undefined;
-        snapshot.scan(table, { from, to: END }, (key, value) => {
+        const range = { from, to: END };
+        const untilMs = performance.now() + SLICE_MS;
+        from = undefined;
+        snapshot.scan(table, range, (key, value) => {
           const row = encodeRow(table, key, value);
           rows.push(row);
           bytes += row.length;
-          last = Buffer.from(key);
-          return bytes < BLOCK_BYTES;
+          if (bytes >= BLOCK_BYTES || performance.now() > untilMs) from = Buffer.concat([key, ZERO]);
+          return from === undefined;
         });
-        count += rows.length;
-        from = bytes < BLOCK_BYTES || last === undefined ? undefined : Buffer.concat([last, ZERO]);
-        if (rows.length > 0) yield writer.rows(rows);
+        // A block may take several time slices, so that the backup's bytes do not depend on the disk's speed.
+        if (bytes >= BLOCK_BYTES || (from === undefined && bytes > 0)) {
+          count += rows.length;
+          yield writer.rows(rows);
+          rows = [];
+          bytes = 0;
+        }
         await turn();
       }
     }

@@ -3,6 +3,7 @@ import type { StateStore } from "@rookery/storage";
 import type { ZnodeCache } from "./cache.ts";
 import type { Commits } from "./commits.ts";
 import { isCollectable } from "./due.ts";
+import { Scanner } from "./scanner.ts";
 import { dueKey, NEVER_USED, TABLE } from "./schema.ts";
 import { Pace } from "./steps.ts";
 import { KIND, type Znode } from "./znode.ts";
@@ -12,14 +13,14 @@ const LOOKS_PER_ZNODE = 16;
 
 export class Collector {
   private readonly store: StateStore;
-  private readonly cache: Pick<ZnodeCache, "find" | "fetchedBytes">;
+  private readonly cache: Pick<ZnodeCache, "find" | "fetchedBytes" | "clock">;
   private readonly commits: Pick<Commits, "unsettled">;
   /** The value that was used last, for {@link mayCollect}. */
   private containerNeverUsedMs = 0;
 
   constructor(
     store: StateStore,
-    cache: Pick<ZnodeCache, "find" | "fetchedBytes">,
+    cache: Pick<ZnodeCache, "find" | "fetchedBytes" | "clock">,
     commits: Pick<Commits, "unsettled">,
   ) {
     this.store = store;
@@ -48,15 +49,15 @@ export class Collector {
       }
     }
     const candidates: string[] = [];
-    const collect = (fromMs: number, toMs: number) => {
-      this.store.scan(TABLE.due, { from: dueKey(fromMs, 0), to: dueKey(toMs, 0) }, (_key, value) => {
+    const scanner = new Scanner(LOOKS_PER_ZNODE * step, this.cache.clock);
+    const collect = (fromMs: number, toMs: number) =>
+      scanner.rows(this.store, TABLE.due, { from: dueKey(fromMs, 0), to: dueKey(toMs, 0) }, (_key, value) => {
         candidates.push(Buffer.from(value).toString("utf8"));
         return candidates.length < candidatesMax;
       });
-    };
-    collect(0, nowMs);
+    yield* collect(0, nowMs);
     if (containerNeverUsedMs > 0 && candidates.length < candidatesMax) {
-      collect(NEVER_USED, NEVER_USED + Math.max(0, nowMs - containerNeverUsedMs));
+      yield* collect(NEVER_USED, NEVER_USED + Math.max(0, nowMs - containerNeverUsedMs));
     }
     const pace = new Pace(step, this.cache);
     for (const path of candidates) {

@@ -2,7 +2,7 @@
  * A page of children in the order of their creation, for `getChildrenPaginated`. The store has no index by czxid, so each page reads every
  * child, over several turns. It follows the children that come and go meanwhile, and keeps only the earliest ones in memory.
  */
-import { JuteReader } from "@rookery/protocol/client";
+import { namesOf } from "./child-names.ts";
 import { Pace } from "./steps.ts";
 import { keyOf } from "./text-keys.ts";
 import type { Tree } from "./tree.ts";
@@ -65,17 +65,6 @@ export function* pageByCreation(
       czxid === undefined ? undefined : { czxid, offset: at - children.findIndex((one) => one.czxid === czxid) };
     return { node, names: children.slice(first, at).map(({ name }) => name), next };
   }
-}
-
-function* namesOf(tree: Tree, path: string): Generator<undefined, Iterable<string>> {
-  const node = tree.find(path);
-  if (node === undefined) return [];
-  if (!tree.isLongList(node)) return [...tree.childrenOf(node)];
-  return decoded((yield* tree.listing(node))?.names ?? []);
-}
-
-function* decoded(pieces: readonly Buffer[]): Iterable<string> {
-  for (const piece of pieces) for (const input = new JuteReader(piece); input.remaining > 0; ) yield input.text();
 }
 
 /** **Invariant**: it has every child from `minCzxid` on that does not come after `last`. */

@@ -8,6 +8,7 @@
 import { crc32 } from "node:zlib";
 import type { StateReader } from "@rookery/storage";
 import { AclList, OPEN_ACL_BYTES } from "./acl.ts";
+import { ALL_KEYS, type Scanner } from "./scanner.ts";
 import { nameInKey, parentInKey, readId, TABLE } from "./schema.ts";
 import { decodeRecord, longNameOf, STAT, Znode } from "./znode.ts";
 
@@ -129,47 +130,23 @@ function hashLongData(wire: Buffer): number {
 }
 
 /**
- * The digest of everything that a store or a snapshot holds, found from its tables alone. Yields after every
- * `rowsPerStep` rows. The rows must not change meanwhile.
+ * The digest of everything that a store or a snapshot holds, found from its tables alone.
+ * The rows must not change meanwhile.
  */
-export function* countState(state: StateReader, rowsPerStep: number): Generator<undefined, Digest> {
+export function* countState(state: StateReader, scanner: Scanner): Generator<undefined, Digest> {
   const sum = new Digest();
   const acl = new AclList(1, OPEN_ACL_BYTES);
-  yield* eachRow(state, TABLE.node, rowsPerStep, (key, value) => {
+  yield* scanner.rows(state, TABLE.node, ALL_KEYS, (key, value) => {
     const node = new Znode("", nameInKey(key) ?? longNameOf(value), parentInKey(key), acl);
     hashNode(node, decodeRecord(node, value).aclId);
     sum.countNode(node, 1);
   });
-  yield* eachRow(state, TABLE.acl, rowsPerStep, (key, value) => {
+  yield* scanner.rows(state, TABLE.acl, ALL_KEYS, (key, value) => {
     // The other rows of this table lead from a list to its id.
     if (key[0] === 0) sum.countAcl(readId(Buffer.from(key), 1), value.subarray(4), 1);
   });
-  yield* eachRow(state, TABLE.session, rowsPerStep, (key, value) => {
+  yield* scanner.rows(state, TABLE.session, ALL_KEYS, (key, value) => {
     sum.countSession(Buffer.from(key).readBigInt64BE(0), Buffer.from(value).readUInt32BE(0), 1);
   });
   return sum;
-}
-
-/** Greater than every key. */
-const END = Buffer.alloc(2000, 0xff);
-
-function* eachRow(
-  state: StateReader,
-  table: number,
-  rowsPerStep: number,
-  visit: (key: Uint8Array, value: Uint8Array) => void,
-): Generator<undefined, void> {
-  let from: Uint8Array = new Uint8Array(0);
-  for (let rows = rowsPerStep; rows === rowsPerStep; ) {
-    rows = 0;
-    let last: Uint8Array = from;
-    state.scan(table, { from, to: END, limit: rowsPerStep }, (key, value) => {
-      rows++;
-      if (rows === rowsPerStep) last = Uint8Array.from(key);
-      visit(key, value);
-    });
-    if (rows < rowsPerStep) return;
-    from = Buffer.concat([last, Buffer.of(0)]);
-    yield;
-  }
 }

@@ -5,6 +5,7 @@
  */
 import { JuteReader, JuteWriter } from "@rookery/protocol/client";
 import type { StateSnapshot, StateStore } from "@rookery/storage";
+import type { Scanner } from "./scanner.ts";
 import { childRange, ID_BYTES, isHashed, keyAfter, nodeKey, TABLE } from "./schema.ts";
 import { TextMap, TextSet } from "./text-keys.ts";
 import { longNameOf, type Znode } from "./znode.ts";
@@ -82,15 +83,15 @@ export class Listing {
     return this.bytes <= KEPT_BYTES_MAX;
   }
 
-  *reading(): Generator<undefined, void> {
+  *reading(scanner: Scanner): Generator<undefined, void> {
     const snapshot = this.store.snapshot();
     try {
       yield* this.notingEarlier();
       const { from, to } = childRange(this.id);
       for (let next: Uint8Array | undefined = from; next !== undefined; ) {
-        next = this.readPiece(snapshot, next, to);
-        yield;
+        next = yield* this.readPiece(snapshot, scanner, next, to);
       }
+      yield;
     } finally {
       snapshot.close();
     }
@@ -127,18 +128,26 @@ export class Listing {
     }
   }
 
-  private readPiece(snapshot: StateSnapshot, from: Uint8Array, to: Uint8Array): Uint8Array | undefined {
+  private *readPiece(
+    snapshot: StateSnapshot,
+    scanner: Scanner,
+    from: Uint8Array,
+    to: Uint8Array,
+  ): Generator<undefined, Uint8Array | undefined> {
     const out = new JuteWriter(1 << 15);
     const hashed: Uint8Array[] = [];
     let count = 0;
     let next: Uint8Array | undefined;
-    snapshot.scanKeys(TABLE.node, { from, to, limit: this.namesPerStep }, (key) => {
+    yield* scanner.keys(snapshot, TABLE.node, { from, to, limit: this.namesPerStep }, (key) => {
       count++;
       if (count === this.namesPerStep) next = keyAfter(key);
       if (isHashed(key)) hashed.push(Uint8Array.from(key));
       else out.buffer(key.subarray(ID_BYTES));
     });
-    for (const key of hashed) out.string(longNameOf(snapshot.get(TABLE.node, key) as Uint8Array));
+    for (const key of hashed)
+      yield* scanner.rows(snapshot, TABLE.node, { from: key, to, limit: 1 }, (_key, value) =>
+        out.string(longNameOf(value)),
+      );
     if (count > 0) this.pieces.push({ from, names: out.take(), count });
     return next;
   }

@@ -7,6 +7,8 @@
 import type { StateStore } from "@rookery/storage";
 import type { ZnodeCache } from "./cache.ts";
 import { type Listed, Listing, namesToRead } from "./listing.ts";
+import { Scanner } from "./scanner.ts";
+import { childRange, TABLE } from "./schema.ts";
 import { Pace } from "./steps.ts";
 import { keyOf } from "./text-keys.ts";
 import type { Znode } from "./znode.ts";
@@ -24,7 +26,7 @@ interface Shared {
 
 export class Listings {
   private readonly store: StateStore;
-  private readonly cache: Pick<ZnodeCache, "find">;
+  private readonly cache: Pick<ZnodeCache, "find" | "clock">;
   private readonly step: number;
   /** The lists that must hear of children that come and go, by their parent's id. New readers join the last one. */
   private readonly open = new Map<number, Shared[]>();
@@ -35,7 +37,7 @@ export class Listings {
   private readonly followers = new Map<string, Set<(name: string) => void>>();
 
   /** @param step - How many names are read per step. */
-  constructor(store: StateStore, cache: Pick<ZnodeCache, "find">, step: number) {
+  constructor(store: StateStore, cache: Pick<ZnodeCache, "find" | "clock">, step: number) {
     this.store = store;
     this.cache = cache;
     this.step = step;
@@ -64,7 +66,7 @@ export class Listings {
       for (const path of paths) {
         if (pace.isStep()) yield;
         const node = this.cache.find(path);
-        if (node === undefined || namesToRead(node) <= this.step) continue;
+        if (node === undefined || (namesToRead(node) <= this.step && !this.isSlow(node))) continue;
         const shared = this.acquire(node);
         listings.push(shared);
         yield* completing(shared);
@@ -80,6 +82,14 @@ export class Listings {
     } finally {
       for (const shared of listings) this.release(shared);
     }
+  }
+
+  /** Whether a list of these children would wait for the disk. To find that out takes one step at most. */
+  isSlow(node: Znode): boolean {
+    if (namesToRead(node) === 0) return false;
+    const scanner = new Scanner(Number.POSITIVE_INFINITY, this.cache.clock);
+    // mutation: slow-list
+    return scanner.keys(this.store, TABLE.node, childRange(node.id)).next().done !== true;
   }
 
   /** Reports each child that is created or deleted at `path`, until the function that is returned is called. */
@@ -118,7 +128,7 @@ export class Listings {
     // Readers that overlap must not keep a list open for ever, since its changes only grow.
     if (shared === undefined || (shared.steps === undefined && shared.listing.isWorn)) {
       const listing = new Listing(this.store, node, this.step);
-      shared = { listing, steps: listing.reading(), readers: 0 };
+      shared = { listing, steps: listing.reading(new Scanner(this.step, this.cache.clock)), readers: 0 };
       this.open.set(node.id, [...lists, shared]);
     }
     this.unkeep(shared);

@@ -3,7 +3,7 @@
  * same whether there are ten children or ten million.
  */
 import { pageOrder } from "@rookery/protocol/client";
-import type { StateStore } from "@rookery/storage";
+import type { KeyRange, StateStore } from "@rookery/storage";
 import { childRange, isHashed, keyAfter, nameInKey, nodeKey, TABLE } from "./schema.ts";
 import { longNameOf, type Znode } from "./znode.ts";
 
@@ -25,9 +25,7 @@ export function pageOf(store: StateStore, node: Znode, start: PageStart, limit: 
   }
   const names = new Set<string>();
   const hashed: Uint8Array[] = [];
-  const from = "after" in start ? keyAfter(nodeKey(node.id, start.after).key) : nodeKey(node.id, start.from).key;
-  const range = { from, to: childRange(node.id).to, limit: limit + gone.size };
-  store.scanKeys(TABLE.node, range, (key) => {
+  store.scanKeys(TABLE.node, pageRange(node, start, limit + gone.size), (key) => {
     if (isHashed(key)) hashed.push(Uint8Array.from(key));
     else names.add(nameInKey(key) as string);
   });
@@ -38,6 +36,12 @@ export function pageOf(store: StateStore, node: Znode, start: PageStart, limit: 
   for (const name of came) names.add(name);
   for (const name of gone) names.delete(name);
   return firstOf(names, start, limit);
+}
+
+/** The stored keys of a page. */
+export function pageRange(node: Znode, start: PageStart, limit: number): KeyRange {
+  const from = "after" in start ? keyAfter(nodeKey(node.id, start.after).key) : nodeKey(node.id, start.from).key;
+  return { from, to: childRange(node.id).to, limit };
 }
 
 /** The first `limit` of many names. The list is cut while names arrive, so that no more than twice as many are ever sorted. */

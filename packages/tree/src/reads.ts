@@ -70,7 +70,7 @@ export function* answerInTurns(
   reader: Reader,
   config: AuthConfig,
 ): Generator<undefined, LongAnswer> {
-  for (;;) {
+  for (let mayWait = true; ; ) {
     const out = new JuteWriter();
     if (opcode === OpCode.multiRead) {
       const asked = yield* decoding(pathsIn(new JuteReader(frame), tree.step));
@@ -86,7 +86,7 @@ export function* answerInTurns(
       const code = yield* decoding(settingWatches(new JuteReader(frame), tree, reader, opcode === OpCode.setWatches2));
       return { code: code ?? ErrorCode.MARSHALLINGERROR, pieces: [] };
     }
-    const code = answerRead(opcode, new JuteReader(frame), out, tree, reader, config, true);
+    const code = answerRead(opcode, new JuteReader(frame), out, tree, reader, config, mayWait);
     if (code !== LATER) return { code, pieces: code === ErrorCode.OK ? [out.take()] : [] };
     if (opcode === OpCode.getEphemerals)
       return yield* tree.holding(listEphemerals(new JuteReader(frame), tree, reader));
@@ -98,13 +98,20 @@ export function* answerInTurns(
       yield* tree.tallies.counting(path);
       continue;
     }
+    const watch = input.bool();
+    const page = opcode === OpCode.getChildren2 ? decodeNamePage(input) : undefined;
+    if (page !== undefined) {
+      yield* fetchingPage(tree, tree.find(path) as Znode, page);
+      mayWait = false;
+      continue;
+    }
     const listed = yield* tree.listing(tree.find(path) as Znode);
     // The znode is gone, and perhaps rebuilt, so ask again.
     if (listed === undefined) continue;
     const node = tree.find(path) as Znode;
     if (!permits(node.acl, Permission.READ, reader.identities, config, node.path))
       return { code: ErrorCode.NOAUTH, pieces: [] };
-    if (input.bool()) {
+    if (watch) {
       if (!tree.watches.hasCapacity(reader, 1, path.length)) return { code: ErrorCode.THROTTLEDOP, pieces: [] };
       tree.watches.addChild(node.path, reader);
     }
@@ -255,7 +262,8 @@ function getChildren(
   if (!permits(node.acl, Permission.READ, reader.identities, config, node.path)) return ErrorCode.NOAUTH;
   const page = withStat ? decodeNamePage(input) : undefined;
   if (page !== undefined && page.limit < 1) return ErrorCode.BADARGUMENTS;
-  if (page === undefined && mayWait && tree.isLongList(node)) return LATER;
+  if (mayWait && (page === undefined ? tree.isLongList(node) : !fetchingPage(tree, node, page).next().done))
+    return LATER;
   if (watch) {
     if (!tree.watches.hasCapacity(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
     tree.watches.addChild(node.path, reader);
@@ -267,6 +275,10 @@ function getChildren(
   writeChildren(out, tree, node);
   if (withStat) writeStat(out, node);
   return ErrorCode.OK;
+}
+
+function fetchingPage(tree: Tree, node: Znode, page: NamePage): Generator<undefined, void> {
+  return tree.fetchingPage(node, page, Math.min(page.limit, PAGE_NAMES_MAX) + 1);
 }
 
 function writePage(out: JuteWriter, tree: Tree, node: Znode, page: NamePage): void {

@@ -4,6 +4,7 @@
  */
 import type { LogPosition, StateSnapshot } from "@rookery/storage";
 import { countState, Digest, hashNode } from "./digest.ts";
+import type { Scanner } from "./scanner.ts";
 import { TOUCHED, UNHASHED, type Znode } from "./znode.ts";
 
 /** The digest of the state as it was when the transaction with this zxid had been applied. */
@@ -91,9 +92,9 @@ export class StateDigest {
   }
 
   /** Counts everything that a snapshot of the last commit holds, and adds it to the changes since the state was opened. */
-  *recount(snapshot: StateSnapshot, rowsPerStep: number): Generator<undefined, void> {
+  *recount(snapshot: StateSnapshot, scanner: Scanner): Generator<undefined, void> {
     const { committed } = this;
-    const counted = yield* countState(snapshot, rowsPerStep);
+    const counted = yield* countState(snapshot, scanner);
     // `this.sum` already has all changes since the state was opened. Those that the snapshot contains must not count twice.
     counted.subtract(committed);
     this.sum.add(counted);

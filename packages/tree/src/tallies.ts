@@ -4,7 +4,8 @@
  */
 import type { StateSnapshot, StateStore } from "@rookery/storage";
 import { cutAt, Prefixes } from "./prefixes.ts";
-import { childRange, keyAfter, nodeKey, TABLE } from "./schema.ts";
+import type { Scanner } from "./scanner.ts";
+import { childRange, nodeKey, TABLE } from "./schema.ts";
 import { keyOf } from "./text-keys.ts";
 import { dataLengthIn, hasChildrenIn, idIn } from "./znode.ts";
 
@@ -24,7 +25,7 @@ const TALLIES_MAX = 8;
 
 export class Tallies {
   private readonly store: StateStore;
-  private readonly rowsPerStep: number;
+  private readonly newScanner: () => Scanner;
   private readonly unstored: Unstored;
   /** The finished tallies by {@link keyOf} their paths. The one that was asked for last is at the end. */
   private readonly known = new Map<string, Tally>();
@@ -32,9 +33,9 @@ export class Tallies {
   /** The paths of all tallies for which changes are counted. */
   private readonly prefixes = new Prefixes();
 
-  constructor(store: StateStore, rowsPerStep: number, unstored: Unstored) {
+  constructor(store: StateStore, newScanner: () => Scanner, unstored: Unstored) {
     this.store = store;
-    this.rowsPerStep = rowsPerStep;
+    this.newScanner = newScanner;
     this.unstored = unstored;
   }
 
@@ -83,7 +84,7 @@ export class Tallies {
     this.prefixes.add(path);
     let done = false;
     try {
-      yield* countStored(snapshot, path, tally, this.rowsPerStep);
+      yield* countStored(snapshot, path, tally, this.newScanner());
       done = true;
     } finally {
       snapshot.close();
@@ -110,36 +111,19 @@ function* countStored(
   snapshot: StateSnapshot,
   path: string,
   tally: Tally,
-  rowsPerStep: number,
+  scanner: Scanner,
 ): Generator<undefined, void> {
   const top = storedIdOf(snapshot, path);
   if (top === undefined) return;
   const open = [top];
-  let left = rowsPerStep;
   for (let id = open.pop(); id !== undefined; id = open.pop()) {
-    const { from, to } = childRange(id);
-    for (let next: Uint8Array | undefined = from; next !== undefined; ) {
-      const start: Uint8Array = next;
-      const limit = left;
-      let rows = 0;
-      next = undefined;
-      snapshot.scan(TABLE.node, { from: start, to, limit }, (key, value) => {
-        rows++;
-        tally.count++;
-        tally.bytes += dataLengthIn(value);
-        if (hasChildrenIn(value)) open.push(idIn(value));
-        if (rows === limit) next = keyAfter(key);
-      });
-      // Beginning a range costs as much as reading some rows.
-      left -= rows + RANGE_ROWS;
-      if (left > 0) continue;
-      left = rowsPerStep;
-      yield;
-    }
+    yield* scanner.rows(snapshot, TABLE.node, childRange(id), (_key, value) => {
+      tally.count++;
+      tally.bytes += dataLengthIn(value);
+      if (hasChildrenIn(value)) open.push(idIn(value));
+    });
   }
 }
-
-const RANGE_ROWS = 10;
 
 /** The id of the znode at a path as the store has it. */
 function storedIdOf(snapshot: StateSnapshot, path: string): number | undefined {

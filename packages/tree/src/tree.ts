@@ -13,9 +13,10 @@ import { Commits } from "./commits.ts";
 import { decodeFormats, encodeFormats, type Formats } from "./formats.ts";
 import { type Listed, namesToRead } from "./listing.ts";
 import { Listings } from "./listings.ts";
-import { type PageStart, pageOf } from "./page.ts";
+import { type PageStart, pageOf, pageRange } from "./page.ts";
 import { holds, type Prefetch, prefetch, type Wanted } from "./prefetch.ts";
 import { Quotas } from "./quotas.ts";
+import { Scanner } from "./scanner.ts";
 import {
   CONSENSUS_KEY,
   DIGEST_SINCE_FORMAT,
@@ -29,7 +30,7 @@ import {
   TREE_FORMAT,
 } from "./schema.ts";
 import { type RecordedDigest, StateDigest } from "./state-digest.ts";
-import { endOf, Pace } from "./steps.ts";
+import { endOf, Pace, STALL_BYTES } from "./steps.ts";
 import { Tallies } from "./tallies.ts";
 import { TextSet } from "./text-keys.ts";
 import { type WatchLimits, WatchManager } from "./watches.ts";
@@ -135,7 +136,11 @@ export class Tree {
     this.children = new Children(store, this.cache, this.commits, this.listings, heldMax);
     this.collector = new Collector(store, this.cache, this.commits);
     this.quotas = new Quotas(this);
-    this.tallies = new Tallies(store, this.step, (path, snapshot) => this.commits.unstored(path, snapshot));
+    this.tallies = new Tallies(
+      store,
+      () => this.scanner(),
+      (path, snapshot) => this.commits.unstored(path, snapshot),
+    );
     const meta = store.get(TABLE.meta, META_KEY);
     if (meta === undefined) this.plant();
     else this.open(Buffer.from(meta));
@@ -197,13 +202,23 @@ export class Tree {
     return pageOf(this.store, node, start, limit);
   }
 
+  /** Brings a page's names into the page cache, so that {@link pageOf} need not wait for the disk. It yields only if it has waited. */
+  *fetchingPage(node: Znode, start: PageStart, limit: number): Generator<undefined, void> {
+    if (namesToRead(node) === 0) return;
+    yield* this.scanner(Number.POSITIVE_INFINITY).keys(this.store, TABLE.node, pageRange(node, start, limit));
+  }
+
+  private scanner(rowsPerStep = this.step): Scanner {
+    return new Scanner(rowsPerStep, this.cache.clock);
+  }
+
   /**
-   * Whether the names must be read from the store, and are too many for a turn. In that case {@link listing} reads them.
+   * Whether the names must be read from the store, and are too many or too slow for a turn. In that case {@link listing} reads them.
    * @param before - How many names have been read in this turn already.
    */
   isLongList(node: Znode, before = 0): boolean {
     const names = namesToRead(node);
-    return names > 0 && before + names > LISTED_AT_ONCE_STEPS * this.step;
+    return names > 0 && (before + names > LISTED_AT_ONCE_STEPS * this.step || this.listings.isSlow(node));
   }
 
   /** The names of all children as of the last step, in the wire's form. Undefined if the znode is gone by then. */
@@ -258,7 +273,7 @@ export class Tree {
   *heaviest(count: number): Generator<undefined, readonly Weight[]> {
     const snapshot = this.store.snapshot();
     try {
-      return yield* weigh(snapshot, this.step, count);
+      return yield* weigh(snapshot, this.scanner(), count);
     } finally {
       snapshot.close();
     }
@@ -268,7 +283,7 @@ export class Tree {
   *largest(count: number): Generator<undefined, readonly Size[]> {
     const snapshot = this.store.snapshot();
     try {
-      return yield* measure(snapshot, this.step, count);
+      return yield* measure(snapshot, this.scanner(), count);
     } finally {
       snapshot.close();
     }
@@ -322,6 +337,17 @@ export class Tree {
       this.find(path);
       if (pace.isStep()) yield;
     }
+  }
+
+  /** Reads these znodes into memory. Gives up with false once that has waited for the disk, or has taken as long as a step. */
+  fetchAtOnce(paths: Iterable<string>): boolean {
+    const bytesMax = this.fetchedBytes + STALL_BYTES;
+    for (const path of paths) {
+      this.find(path);
+      // mutation: slow-fetch
+      if (this.fetchedBytes >= bytesMax) return false;
+    }
+    return true;
   }
 
   /** Whether reads of the store have lately blocked on a slow disk. Callers should {@link prefetch} then. */
@@ -637,7 +663,7 @@ export class Tree {
       throw new Error(
         `a snapshot at index ${snapshot.applied.index} is not that of the commit at ${this.commits.index}`,
       );
-    yield* this.digests.recount(snapshot, rowsPerStep);
+    yield* this.digests.recount(snapshot, this.scanner(rowsPerStep));
     this.digests.recallFrom(this.applied);
   }
 

@@ -1,6 +1,7 @@
 /** Finds the heaviest subtrees and the largest znodes, for operators whose disk is nearly full. */
 import type { StateSnapshot } from "@rookery/storage";
-import { keyAfter, nameInKey, parentInKey, TABLE } from "./schema.ts";
+import { ALL_KEYS, type Scanner } from "./scanner.ts";
+import { nameInKey, parentInKey, TABLE } from "./schema.ts";
 import { dataLengthIn, hasChildrenIn, idIn, longNameOf } from "./znode.ts";
 
 /** The weight of a znode and everything below it. */
@@ -18,17 +19,15 @@ export interface Size {
   readonly bytes: number;
 }
 
-const END = Buffer.alloc(2000, 0xff);
-
 /**
  * The heaviest znodes, among those one and two levels below the root that have children. This is one walk over the store, with
  * some rows per step. A znode's row comes before those of its children, since each new id is greater than all earlier ones.
  */
-export function* weigh(snapshot: StateSnapshot, rowsPerStep: number, count: number): Generator<undefined, Weight[]> {
+export function* weigh(snapshot: StateSnapshot, scanner: Scanner, count: number): Generator<undefined, Weight[]> {
   const weights: Weight[] = [];
   /** By id of each znode that has children: the weights that its children add to. */
   const groups = new Map<number, readonly Weight[]>();
-  yield* visitAll(snapshot, rowsPerStep, (key, value) => {
+  yield* scanner.rows(snapshot, TABLE.node, ALL_KEYS, (key, value) => {
     const above = groups.get(parentInKey(key));
     let group = above ?? [];
     if (above !== undefined && above.length < LEVELS && hasChildrenIn(value)) {
@@ -50,7 +49,7 @@ export function* weigh(snapshot: StateSnapshot, rowsPerStep: number, count: numb
  * The znodes with the most data. The first walk over the store finds them. The second one finds the names above them, so that no walk has
  * to keep the names of all znodes.
  */
-export function* measure(snapshot: StateSnapshot, rowsPerStep: number, count: number): Generator<undefined, Size[]> {
+export function* measure(snapshot: StateSnapshot, scanner: Scanner, count: number): Generator<undefined, Size[]> {
   const found: { readonly parent: number; readonly name: string; readonly bytes: number }[] = [];
   let leastBytes = 0;
   const cut = () => {
@@ -60,7 +59,7 @@ export function* measure(snapshot: StateSnapshot, rowsPerStep: number, count: nu
   };
   /** The parent's id, by the id of each znode that has children. */
   const parents = new Map<number, number>();
-  yield* visitAll(snapshot, rowsPerStep, (key, value) => {
+  yield* scanner.rows(snapshot, TABLE.node, ALL_KEYS, (key, value) => {
     if (hasChildrenIn(value)) parents.set(idIn(value), parentInKey(key));
     const bytes = dataLengthIn(value);
     if (bytes <= leastBytes) return;
@@ -72,7 +71,7 @@ export function* measure(snapshot: StateSnapshot, rowsPerStep: number, count: nu
   for (const { parent } of found)
     for (let id = parent; id !== 0 && !names.has(id); id = parents.get(id) ?? 0) names.set(id, "");
   let missing = names.size;
-  yield* visitAll(snapshot, rowsPerStep, (key, value) => {
+  yield* scanner.rows(snapshot, TABLE.node, ALL_KEYS, (key, value) => {
     if (!hasChildrenIn(value) || !names.has(idIn(value))) return missing > 0;
     names.set(idIn(value), nameInKey(key) ?? longNameOf(value));
     return --missing > 0;
@@ -84,30 +83,6 @@ export function* measure(snapshot: StateSnapshot, rowsPerStep: number, count: nu
       path = `/${names.get(id)}${path}`;
     return { path, bytes };
   });
-}
-
-/** Calls `visit` for each znode's row, with some rows per step, until it returns false. */
-function* visitAll(
-  snapshot: StateSnapshot,
-  rowsPerStep: number,
-  visit: (key: Uint8Array, value: Uint8Array) => boolean | void,
-): Generator<undefined, void> {
-  let from: Uint8Array | undefined = Buffer.alloc(0);
-  while (from !== undefined) {
-    let rows = 0;
-    const start: Uint8Array = from;
-    from = undefined;
-    snapshot.scan(TABLE.node, { from: start, to: END, limit: rowsPerStep }, (key, value) => {
-      rows++;
-      if (visit(key, value) === false) {
-        from = undefined;
-        return false;
-      }
-      if (rows === rowsPerStep) from = keyAfter(key);
-      return true;
-    });
-    yield;
-  }
 }
 
 /** How many levels below the root are weighed. */

@@ -33,6 +33,7 @@ import { applyTransaction, type OperationResult } from "../src/apply.ts";
 import { countState } from "../src/digest.ts";
 import { type PrepareConfig, Preparer, type Requester } from "../src/prepare.ts";
 import { answerRead, type Reader } from "../src/reads.ts";
+import { Scanner } from "../src/scanner.ts";
 import { STATE_TABLES } from "../src/schema.ts";
 import type { LargeMap } from "../src/text-keys.ts";
 import { decodeTransaction, encodeTransaction, type Transaction } from "../src/transaction.ts";
@@ -385,7 +386,7 @@ export class Member {
 
   /** The digest by nothing but what the store holds. Everything applied must have been committed. */
   recounted(): number {
-    const counting = countState(this.engine.state, 3);
+    const counting = countState(this.engine.state, new Scanner(3));
     for (;;) {
       const step = counting.next();
       if (step.done === true) return step.value.value;

@@ -13,6 +13,8 @@ export interface Contents {
 const END = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
 const ZERO = Buffer.alloc(1);
 const ROWS_AT_ONCE = 1000;
+/** Rows may wait for the disk, so a scan gives way after so many milliseconds. */
+const SLICE_MS = 2;
 
 /** Reads an engine's state. The caller closes the snapshot after it has read everything. */
 export function contentsOfState(snapshot: StateSnapshot): Contents {
@@ -25,13 +27,15 @@ export function contentsOfState(snapshot: StateSnapshot): Contents {
     async *znodes() {
       for (let from: Buffer | undefined = ZERO; from !== undefined; ) {
         const read: StoredZnode[] = [];
-        let last: Buffer = from;
-        snapshot.scan(TABLE.node, { from, to: END, limit: ROWS_AT_ONCE }, (key, value) => {
+        const range = { from, to: END };
+        const untilMs = performance.now() + SLICE_MS;
+        from = undefined;
+        snapshot.scan(TABLE.node, range, (key, value) => {
           read.push(state.znode(key, value));
-          last = Buffer.from(key);
+          if (read.length === ROWS_AT_ONCE || performance.now() > untilMs) from = Buffer.concat([key, ZERO]);
+          return from === undefined;
         });
         yield* read;
-        from = read.length < ROWS_AT_ONCE ? undefined : Buffer.concat([last, ZERO]);
         await new Promise(setImmediate);
       }
     },

@@ -2,6 +2,7 @@
 
 import type { Client } from "@rookery/client";
 import type { ConsolePort, Identities } from "@rookery/server";
+import { stepsInTurns } from "../turns.ts";
 import { type Contender, LINE_MAX, type Meaning } from "./api.ts";
 import { recipeOf, spanOf } from "./meaning.ts";
 
@@ -34,6 +35,7 @@ async function lineAt(tree: Tree, path: string, place?: string): Promise<Meaning
   const { port, identities, nowMs } = tree;
   const facts = port.znode(path);
   if (facts === undefined || facts.children === 0 || facts.children > NAMES_MAX) return undefined;
+  if (port.fetching !== undefined) await stepsInTurns(port.fetching(path, { from: "" }, NAMES_MAX, "names"));
   if (!port.permits(path, READ, identities)) return undefined;
   const recipe = recipeOf(port.names(path, { from: "" }, NAMES_MAX) ?? []);
   if (recipe === undefined) return undefined;

@@ -4,6 +4,7 @@
  */
 import type { Client, Stat } from "@rookery/client";
 import type { ConsolePort, Identities, ZnodeFacts } from "@rookery/server";
+import { stepsInTurns } from "../turns.ts";
 import {
   type ChangedAnswer,
   type ChildrenAnswer,
@@ -37,15 +38,18 @@ export interface TreeVisit {
   readonly nowMs: number;
 }
 
-export function children(
+export async function children(
   { port, identities }: TreeVisit,
   path: string,
   start: { readonly after: string } | { readonly from: string },
   limit: number,
-): ChildrenAnswer {
+): Promise<ChildrenAnswer> {
+  allow(port, path, "read", identities);
+  const asked = Math.min(PAGE_MAX, Math.max(1, limit));
+  if (port.fetching !== undefined) await stepsInTurns(port.fetching(path, start, asked, "children"));
+  // The ACL may have changed meanwhile.
   allow(port, path, "read", identities);
   const facts = found(port.znode(path));
-  const asked = Math.min(PAGE_MAX, Math.max(1, limit));
   const page = port.children(path, start, asked) ?? [];
   const last = page.at(-1)?.name;
   // The page may have been cut because of its size. Ask whether any name comes after the last one.

@@ -142,7 +142,8 @@ export class Applying implements StateMachine {
     if (index <= this.prefetchedIndex) return false;
     const { count, wanted } = batchOf(
       (offset) => committedAt(index + offset),
-      ({ kind, payload }) => (kind === ENTRY.transaction ? wantedByTransaction(decodeTransaction(payload)) : []),
+      ({ kind, payload }) =>
+        kind === ENTRY.transaction ? wantedByTransaction(decodeTransaction(payload), this.parts.base.tree) : [],
     );
     this.prefetchedIndex = index + count - 1;
     this.isPrefetching = prefetches(this.parts.base, wanted, { isUrgent: true }, () => {

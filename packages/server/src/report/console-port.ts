@@ -90,6 +90,8 @@ export interface ConsolePort {
   znode(path: string): ZnodeFacts | undefined;
   /** The names of children, in an order that does not change. Returns undefined if there is no such znode. */
   names(path: string, start: PageStart, limit: number): readonly string[] | undefined;
+  /** Reads in steps what `names` or `children` is going to need, so that those do not block on a slow disk. */
+  fetching?(path: string, start: PageStart, limit: number, what: "names" | "children"): Generator<undefined, void>;
   /** Children in the same order. There may be fewer than `limit` though more follow. Returns undefined if there is no such znode. */
   children(path: string, start: PageStart, limit: number): readonly ZnodeFacts[] | undefined;
   /** Whether one of the identities has one of the permissions at a znode. Returns false if there is no such znode. */
@@ -214,6 +216,24 @@ class MemberView implements ConsolePort {
     }
     tree.shed();
     return page;
+  }
+
+  *fetching(path: string, start: PageStart, limit: number, what: "names" | "children"): Generator<undefined, void> {
+    const { tree } = this.member.base;
+    const node = this.find(path);
+    if (node === undefined) return;
+    for (const _ of tree.fetchingPage(node, start, limit)) {
+      yield;
+      // A snapshot may have replaced the tree and its store.
+      if (this.member.base.tree !== tree) return;
+    }
+    if (what === "names") return;
+    let bytes = 0;
+    for (const name of this.names(path, start, limit) ?? []) {
+      bytes += this.find(`${path === "/" ? "" : path}/${name}`)?.dataLength ?? 0;
+      if (bytes > PAGE_BYTES_MAX) return;
+      yield;
+    }
   }
 
   permits(path: string, permission: number, identities: Identities): boolean {

@@ -2,14 +2,13 @@
  * The ephemeral children of a znode, or the others. Only its record shows a child's kind, so the list is made over several turns. It
  * follows the children that come and go until it is closed, and so it is of the moment in which it is asked for its names.
  */
-import { JuteReader, JuteWriter } from "@rookery/protocol/client";
+import { JuteWriter } from "@rookery/protocol/client";
+import { namesOf } from "../child-names.ts";
 import type { Listed } from "../listing.ts";
+import { Pace } from "../steps.ts";
 import { TextMap, TextSet } from "../text-keys.ts";
 import type { Tree } from "../tree.ts";
 import { KIND, type Znode } from "../znode.ts";
-
-/** So many bytes of data or path take about as long to read as one more znode does. */
-const BYTES_PER_ZNODE = 4096;
 
 interface Piece {
   readonly names: Set<string>;
@@ -39,15 +38,11 @@ export class FilteredList {
 
   *reading(): Generator<undefined, void> {
     const { tree } = this;
-    const node = tree.find(this.path);
-    if (node === undefined) return;
-    const names = tree.isLongList(node) ? namesIn(yield* tree.listing(node)) : [...tree.childrenOf(node)];
-    let left = tree.step;
+    const names = yield* namesOf(tree, this.path);
+    const pace = new Pace(tree.step, tree);
     for (const name of names) {
-      left -= 1 + (this.path.length + (this.look(name)?.dataLength ?? 0)) / BYTES_PER_ZNODE;
-      if (left > 0) continue;
-      left = tree.step;
-      yield;
+      this.look(name);
+      if (pace.isStep(this.path.length)) yield;
     }
   }
 
@@ -59,19 +54,18 @@ export class FilteredList {
   }
 
   /** Puts a name into the list or takes it out, by what the tree has there now. */
-  private look(name: string): Znode | undefined {
+  private look(name: string): void {
     const place = this.places.get(name);
     if (place?.names.delete(name) === true) place.wire = undefined;
     this.unreadable.delete(name);
     const child = this.tree.visitChild(this.path, name);
-    if (child === undefined || (child.kind === KIND.ephemeral) !== this.ephemerals) return child;
+    if (child === undefined || (child.kind === KIND.ephemeral) !== this.ephemerals) return;
     if (!this.mayRead(child)) this.unreadable.add(name);
     const piece = this.openPiece();
     piece.names.add(name);
     piece.wire = undefined;
     this.places.set(name, piece);
     this.bytes += 4 + name.length;
-    return child;
   }
 
   private openPiece(): Piece {
@@ -91,11 +85,4 @@ function wireOf(piece: Piece): Buffer {
   for (const name of piece.names) out.string(name);
   piece.wire = out.take();
   return piece.wire;
-}
-
-function* namesIn(listed: Listed | undefined): Iterable<string> {
-  for (const piece of listed?.names ?? []) {
-    const input = new JuteReader(piece);
-    while (input.remaining > 0) yield input.text();
-  }
 }

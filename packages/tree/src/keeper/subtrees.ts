@@ -60,7 +60,12 @@ export class Subtrees {
       const most = Math.min(limit, ZNODES_MAX) - paths.length;
       if (this.fetched > ZNODES_MAX || this.fetchedBytes > DATA_BYTES_MAX || node.numChildren > most) return;
       if (namesToRead(node) > LOOKS_MAX || !this.proposed.mayDelete(node)) return;
-      if (node.numChildren > 0) for (const name of tree.childrenOf(node)) paths.push(`${path}/${name}`);
+      if (node.numChildren > 0) {
+        // Not a listing: that holds a snapshot, and these steps may be abandoned.
+        yield* tree.fetchingPage(node, { from: "" }, LOOKS_MAX);
+        const still = tree.find(path);
+        if (still !== undefined) for (const name of tree.childrenOf(still)) paths.push(`${path}/${name}`);
+      }
       if (pace.isStep(node.numChildren * BYTES_PER_CHILD)) yield;
     }
   }
