@@ -44,7 +44,10 @@ function needsOperator({ hosts, plan }: World): boolean {
     !host.zooKeeper.cannotStart && host.image !== "Rookery" && (!isTaken(host) || mayAbort(host));
   const isRookerys = (host: Host) =>
     !isFaultyMember(host) && host.disk?.belongs === true && (isTaken(host) || mayReclaim(host));
-  return [isZooKeepers, isRookerys].every((side) => 2 * voters.filter(side).length <= plan.voters);
+  // A member that has missed a rollback cannot vote with those of the next takeover.
+  const members = voters.filter(isRookerys);
+  const clusters = members.map((one) => members.filter(({ disk }) => disk?.clusterId === one.disk?.clusterId));
+  return [voters.filter(isZooKeepers), ...clusters].every((side) => 2 * side.length <= plan.voters);
 }
 
 /** The cases that DESIGN.md lists under "Where an operator is needed". */
