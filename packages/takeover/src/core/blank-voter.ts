@@ -42,6 +42,12 @@ export function areAllZooKeeper(others: Others): boolean {
   return others.every((one) => one?.isRookery === false);
 }
 
+/** Whether some other server serves, and none of those is Rookery. */
+export function* doesZooKeeperServe({ others }: AgentState): Task<boolean> {
+  const serving = (yield* perform("askSrvr", others)).filter((one) => one !== undefined);
+  return serving.length > 0 && areAllZooKeeper(serving);
+}
+
 /**
  * Enters the stage, if this server may set the cutover zxid. Otherwise the result is the reason why not.
  * @throws {@link TakeoverError} `REFUSED` if the ensemble cannot be taken over.

@@ -3,7 +3,7 @@ import { areProved, type Command, isOverdue, OVERDUE, type Prepare, type View } 
 import { isQuorum, localAddress, serversOf } from "../settings.ts";
 import { hex, interruption, messageOf } from "../takeover-error.ts";
 import { type AgentState, isUnanswered } from "./agent-state.ts";
-import { areAllZooKeeper } from "./blank-voter.ts";
+import { doesZooKeeperServe } from "./blank-voter.ts";
 import { fork, perform, type Task, waitUntil } from "./machine.ts";
 import type { EngineFacts } from "./operations.ts";
 import { SET_CREDENTIALS } from "./remedies.ts";
@@ -43,7 +43,7 @@ interface Preparation {
   /** Its task runs while it is `preparing`. */
   state: "preparing" | "prepared" | "failed";
   missingSinceMs: number | undefined;
-  /** Lets an early server close its ports. */
+  /** Lets this server become prepared, and an early one close its ports. */
   areAllProved: boolean;
 }
 
@@ -192,18 +192,16 @@ export class Serving {
     const { command } = first;
     if (command?.kind === "go" && command.isDry && command.id === takenUnder) return true;
     if (command?.kind === "return" && base !== undefined) return true;
-    // Prepared servers that were cut off return without that command.
+    // Servers also return without that command: when they are prepared and cut off, and with `return --here`.
+    const isForMembers = command?.kind === "prepare" || command?.kind === "stay" || command?.kind === "finish";
+    // mutation: ignore-earlier-takeover
+    const hasRookeryServed = isForMembers && first.commandZxid > this.#takenAt;
     // mutation: release-after-uncommanded-return
-    if (command?.kind === "prepare" && base !== undefined) return yield* this.#doesZooKeeperServe();
+    if (hasRookeryServed && base !== undefined) return yield* doesZooKeeperServe(this.#agent);
     if (!isOver(first)) return false;
     // The server that has answered may be behind.
     yield* perform("syncControl");
     return isOver(yield* perform("readControl", false));
-  }
-
-  *#doesZooKeeperServe(): Task<boolean> {
-    const serving = (yield* perform("askSrvr", this.#agent.others)).filter((one) => one !== undefined);
-    return serving.length > 0 && areAllZooKeeper(serving);
   }
 
   *#answer(question: string): Task<void> {
@@ -259,10 +257,12 @@ export class Serving {
     yield* perform("commitMember");
     yield* prepare(agent, preparation);
     agent.isProved = true;
-    if (!preparation.command.early.includes(agent.id) || !(yield* perform("canMakeBarrier"))) return;
+    const isEarly = preparation.command.early.includes(agent.id) && (yield* perform("canMakeBarrier"));
+    // Every server waits: once it is prepared, it returns its vote alone if it is cut off.
     // mutation: all-proved-before-ports
     yield* waitUntil(() => preparation.areAllProved || preparation.isCancelled);
     if (preparation.isCancelled) throw interruption();
+    if (!isEarly) return;
     this.#hasClosedPorts = true;
     yield* perform("updateServers", this.#addresses());
     yield* perform("closePorts");

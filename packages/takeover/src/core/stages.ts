@@ -3,7 +3,15 @@ import type { Base, Stage, TakeoverRecord } from "../agent/stage-file.ts";
 import { isStandalone, othersAddresses } from "../settings.ts";
 import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 import type { AgentState } from "./agent-state.ts";
-import { areAllZooKeeper, askOthers, beginMarking, makeCutover, refusalOfMembers, refuseStops } from "./blank-voter.ts";
+import {
+  areAllZooKeeper,
+  askOthers,
+  beginMarking,
+  doesZooKeeperServe,
+  makeCutover,
+  refusalOfMembers,
+  refuseStops,
+} from "./blank-voter.ts";
 import { Following } from "./following.ts";
 import { ignoringFailure, perform, type Task } from "./machine.ts";
 import { abandon, giveBack } from "./rollback.ts";
@@ -354,9 +362,8 @@ function* handOver(agent: AgentState, change: Partial<TakeoverRecord> = {}): Tas
     yield* giveBack(agent, change);
   } catch (error) {
     if (codeOf(error) !== "NOT_STARTED") throw error;
-    const serving = (yield* perform("askSrvr", agent.others)).filter((one) => one !== undefined);
     // Without a command to be done with, the member would at once return its vote again.
-    const isOfUse = agent.record.doneWith !== undefined && !(serving.length > 0 && areAllZooKeeper(serving));
+    const isOfUse = !(yield* doesZooKeeperServe(agent)) && agent.record.doneWith !== undefined;
     // mutation: reclaim-after-failed-start
     if (isOfUse) yield* reclaim(agent);
     if (agent.record.stage !== "taken")

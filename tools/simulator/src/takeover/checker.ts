@@ -59,7 +59,9 @@ export class SimulatedChecker implements Checker {
     const { command } = host.disk?.applied.view ?? {};
     const isSwitch = call.name === "closePorts" || (call.name === "writeRecord" && call.args[0].stage === "returning");
     if (plan.zooKeeperFault !== "load" || !isSwitch) return;
-    const servers = call.name === "closePorts" && command?.kind === "prepare" ? command.servers : [host.id];
+    // `return --here` needs the proof of its own host only.
+    const isByHand = call.name === "writeRecord" && call.args[0].doneWith !== command?.id;
+    const servers = !isByHand && command?.kind === "prepare" ? command.servers : [host.id];
     const failing = servers.find((id) => plan.faultyHosts.includes(id));
     if (failing !== undefined && !this.#world.isZooKeeperRepaired)
       this.fail(
