@@ -1,6 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Ensemble, newDisk } from "../test/ensemble.ts";
-import { takeFull } from "./take.ts";
 
 it("a backup from a slow disk gives way after each row, and has the same bytes", async () => {
   const disk = newDisk(1, "1".repeat(16));
@@ -8,7 +7,7 @@ it("a backup from a slow disk gives way after each row, and has the same bytes",
   for (let at = 0; at < 20; at++) await ensemble.write(`/n${at}`, "data", 2);
   const take = async () => {
     const pieces: Buffer[] = [];
-    for await (const piece of takeFull(disk, 3)) pieces.push(piece);
+    for await (const piece of await ensemble.sourceAt(0, 3)(undefined)) pieces.push(piece);
     return Buffer.concat(pieces);
   };
   const quick = await take();
