@@ -31,6 +31,7 @@ export interface Need {
 export function needOf(changes: readonly StateChange[], shapes: readonly TreeShape[]): Need {
   const counts = shapes.map(() => 0);
   const inline = shapes.map(() => 0);
+  let scattered = 0;
   let together = 0;
   for (const { table, key, value } of changes) {
     counts[table] = (counts[table] as number) + 1;
@@ -40,10 +41,11 @@ export function needOf(changes: readonly StateChange[], shapes: readonly TreeSha
       inline[table] = (inline[table] as number) + bytes;
     } else {
       inline[table] = (inline[table] as number) + RECORD_HEADER_BYTES + 8 + key.length;
-      together += Math.ceil((PAGE_HEADER_BYTES + value.length + SUM_BYTES) / PAGE_BYTES);
+      const pages = Math.ceil((PAGE_HEADER_BYTES + value.length + SUM_BYTES) / PAGE_BYTES);
+      if (pages === 1) scattered++;
+      else together += pages;
     }
   }
-  let scattered = 0;
   for (const [table, { depth, branches, leaves }] of shapes.entries()) {
     const count = counts[table] as number;
     if (count === 0) continue;

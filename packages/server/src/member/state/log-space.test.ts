@@ -43,6 +43,44 @@ async function expectSameRows(cluster: Cluster, a: number, b: number): Promise<v
   expect(await cluster.rows(a)).toEqual(await cluster.rows(b));
 }
 
+describe("a follower with little disk space whose state lags its log", () => {
+  const large = (xid: number) => requests.create(xid, `/${xid}`.padEnd(100_000, "x"));
+  const starve = (engine: MemoryEngine, wantsCommit: () => boolean) =>
+    Object.defineProperties(engine, { space: { value: "low" }, wantsCommit: { get: wantsCommit } });
+
+  // kills mutation: large-entry-awaits-commit
+  it("takes small entries, and a large one only after the state commit", async () => {
+    const { cluster, leader, followers, client } = await start();
+    const sid = followers[0] as number;
+    const lag = () => cluster.engine(leader).log.last.index - cluster.engine(sid).log.last.index;
+    let isLagging = true;
+    starve(cluster.engine(sid), () => isLagging);
+    await cluster.ask(client, requests.create(1, "/small"), large(2));
+    await cluster.advance(1000);
+    expect(lag()).toBe(1);
+    isLagging = false;
+    await expectSameRows(cluster, sid, leader);
+  });
+
+  it("takes large entries of an earlier epoch, which cannot be committed one by one", async () => {
+    const { cluster, leader, followers, client } = await start();
+    const [sid, other] = followers as [number, number];
+    cluster.crash(other);
+    cluster.hold(sid, leader);
+    client.send(large(1));
+    await cluster.settle();
+    cluster.crash(sid);
+    client.send(large(2));
+    await cluster.settle();
+    cluster.crash(leader);
+    await cluster.restart(sid);
+    starve(cluster.engine(sid), () => true);
+    await cluster.restart(leader);
+    await cluster.until(() => cluster.member(sid).base.tree.find("/2".padEnd(100_000, "x")) !== undefined);
+    await expectSameRows(cluster, sid, leader);
+  });
+});
+
 describe("a log that holds less than a burst of writes", () => {
   it("lets its follower catch up, and vote when the leader is gone", async () => {
     const { cluster, leader, followers, client } = await start();

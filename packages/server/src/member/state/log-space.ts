@@ -23,6 +23,8 @@ const OVERHEAD_BYTES = 64;
 const EPOCH_BYTES = 4096;
 /** A follower that cannot take an entry of this size is of no use to a new leader. */
 const SMALL_ENTRY_BYTES = 512;
+/** Entries up to this size, such as sessions and deletes, never wait for a state commit. */
+const LARGE_ENTRY_BYTES = 64 * 1024;
 /** Unwritten entries may take one of so many parts of the log's space. The state needs up to three times as much for them. */
 const PARTS = 4;
 /** After so many milliseconds without a write to log or state, waiting is given up. A state commit is due after half of that. */
@@ -164,9 +166,21 @@ export class LogSpace {
 
   private fits(bytes: number, takenBytes = 0): boolean {
     const { core } = this;
+    // mutation: large-entry-awaits-commit
+    if (bytes > LARGE_ENTRY_BYTES && this.awaitsCommit) return false;
     if (this.freeBytes < 0) this.freeBytes = this.engine.log.appendableBytes ?? Number.POSITIVE_INFINITY;
     const unwritten = takenBytes + core.flushingBytes + OVERHEAD_BYTES * (core.last.index - core.durable);
     return unwritten === 0 ? bytes <= this.freeBytes : PARTS * (unwritten + bytes) <= this.freeBytes;
+  }
+
+  /**
+   * Whether the state must catch up before the log grows. Otherwise the log could take the space that the commit of its entries needs, and
+   * neither could shrink again. Uncommitted entries of an earlier epoch cannot reach the state until those behind them are logged.
+   */
+  private get awaitsCommit(): boolean {
+    const { engine, core } = this;
+    if (engine.space === "ok" || engine.wantsCommit !== true) return false;
+    return core.commit >= core.last.index || core.last.epoch === core.role.epoch;
   }
 
   /**
