@@ -8,7 +8,7 @@ import type { LogPosition } from "@rookery/storage";
 import { countedBy } from "./quotas.ts";
 import { Pace } from "./steps.ts";
 import { type CreateChange, type Operation, sessionIdOf, type Transaction } from "./transaction.ts";
-import { parentOf, type Tree } from "./tree.ts";
+import type { Tree } from "./tree.ts";
 import { KIND, STAT, type Znode } from "./znode.ts";
 
 /** The outcome of one operation of a multi. `stat` is from right after the operation. */
@@ -41,8 +41,6 @@ export function applyTransaction(
 
 /** A tree that has no more znodes than this many steps handle is counted in one turn. */
 const COUNTED_AT_ONCE_STEPS = 10;
-/** So many znodes are changed in one turn even if they wait for the disk. */
-const FEW = 4;
 
 /**
  * Like {@link applyTransaction}, but a long transaction is only begun. The caller takes its steps, a few per turn, until the
@@ -75,32 +73,15 @@ function isLong(tree: Tree, transaction: Transaction): boolean {
     case "multi":
       return (
         change.operations.length > tree.step ||
-        (change.operations.length > FEW && !tree.fetchAtOnce(readBy(change.operations))) ||
         (isLarge && change.operations.some((one) => one.type === "create" && countedBy(one.path) !== undefined))
       );
     case "closeSession": {
-      const id = sessionIdOf(transaction);
-      const held = tree.sessions.get(id)?.ephemerals.size ?? 0;
-      return isLongClose(tree, pathsToClose(tree, id, change.paths), Math.max(held, change.paths.length));
+      const held = tree.sessions.get(sessionIdOf(transaction))?.ephemerals.size ?? 0;
+      return held > tree.step || change.paths.length > tree.step;
     }
     default:
       return false;
   }
-}
-
-/** Whether a session's ephemerals are too many, or too slow to read, to be deleted in one turn. */
-export function isLongClose(tree: Tree, paths: Iterable<string>, count: number): boolean {
-  return count > tree.step || (count > FEW && !tree.fetchAtOnce([...paths].flatMap((path) => [path, parentOf(path)])));
-}
-
-/** The paths of the existing znodes that these operations change. */
-function readBy(operations: readonly Operation[]): string[] {
-  const paths: string[] = [];
-  for (const one of operations) {
-    if (one.type === "create" || one.type === "delete") paths.push(parentOf(one.path));
-    if (one.type !== "create" && "path" in one) paths.push(one.path);
-  }
-  return paths;
 }
 
 function* applying(
@@ -113,7 +94,7 @@ function* applying(
   const pace = new Pace(tree.step, tree);
   for (const operation of operations) {
     const counted = operation.type === "create" ? countedBy(operation.path) : undefined;
-    if (counted !== undefined) yield* tree.tallies.counting(counted);
+    if (counted !== undefined) yield* tree.tallies.counting(counted, true);
     const result = applyOperation(tree, operation, transaction);
     if (results !== undefined) results.push(result);
     if (!pace.isStep()) continue;
@@ -221,7 +202,7 @@ function* closingSession(tree: Tree, id: bigint, named: readonly string[]): Gene
  * If no path is named, there were too many for a record. All ephemerals of the session then go. They
  * are the same on every member, and in the same order. Each may be deleted while a loop goes over them.
  */
-function pathsToClose(tree: Tree, id: bigint, named: readonly string[]): Iterable<string> {
+export function pathsToClose(tree: Tree, id: bigint, named: readonly string[]): Iterable<string> {
   return named.length > 0 ? named : (tree.sessions.get(id)?.ephemerals ?? []);
 }
 

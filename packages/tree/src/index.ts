@@ -13,6 +13,7 @@ export {
   shownUser,
 } from "./acl.ts";
 export { applyInTurns, applyTransaction, type OperationResult } from "./apply.ts";
+export { fetchInTurns } from "./fetching.ts";
 export type { Formats } from "./formats.ts";
 export { answerKeeperInTurns, answerKeeperRead, type KeeperReader } from "./keeper/reads.ts";
 export { keeperResults } from "./keeper/results.ts";

@@ -4,7 +4,7 @@
  * the pieces that those changes concern are put right. Where many came or went before the list was begun, that takes steps of its own.
  */
 import { JuteReader, JuteWriter } from "@rookery/protocol/client";
-import type { StateSnapshot, StateStore } from "@rookery/storage";
+import type { KeyRange, StateStore } from "@rookery/storage";
 import type { Scanner } from "./scanner.ts";
 import { childRange, ID_BYTES, isHashed, keyAfter, nodeKey, TABLE } from "./schema.ts";
 import { TextMap, TextSet } from "./text-keys.ts";
@@ -31,6 +31,15 @@ export interface Listed {
 export function namesToRead({ numChildren, children, childChanges, childChangesCommitting }: Znode): number {
   if (children !== undefined || numChildren === 0) return 0;
   return numChildren + (childChanges?.size ?? 0) + (childChangesCommitting?.size ?? 0);
+}
+
+/** Brings the names in a range into the page cache. A long name is in its znode's record. */
+export function* fetchingNames(scanner: Scanner, store: StateStore, range: KeyRange): Generator<undefined, void> {
+  const hashed: Uint8Array[] = [];
+  yield* scanner.keys(store, TABLE.node, range, (key) => {
+    if (isHashed(key)) hashed.push(Uint8Array.from(key));
+  });
+  for (const key of hashed) yield* scanner.rows(store, TABLE.node, { from: key, to: keyAfter(key) }, () => {});
 }
 
 export class Listing {
@@ -83,18 +92,12 @@ export class Listing {
     return this.bytes <= KEPT_BYTES_MAX;
   }
 
+  /** It holds no snapshot. A commit between two steps changes only names that are in `changes`, and those are put right anyway. */
   *reading(scanner: Scanner): Generator<undefined, void> {
-    const snapshot = this.store.snapshot();
-    try {
-      yield* this.notingEarlier();
-      const { from, to } = childRange(this.id);
-      for (let next: Uint8Array | undefined = from; next !== undefined; ) {
-        next = yield* this.readPiece(snapshot, scanner, next, to);
-      }
-      yield;
-    } finally {
-      snapshot.close();
-    }
+    yield* this.notingEarlier();
+    const { from, to } = childRange(this.id);
+    for (let next: Uint8Array | undefined = from; next !== undefined; ) next = yield* this.readPiece(scanner, next, to);
+    yield;
     if (this.fresh.length > this.namesPerStep) yield* this.leavingOut();
   }
 
@@ -128,26 +131,24 @@ export class Listing {
     }
   }
 
-  private *readPiece(
-    snapshot: StateSnapshot,
-    scanner: Scanner,
-    from: Uint8Array,
-    to: Uint8Array,
-  ): Generator<undefined, Uint8Array | undefined> {
+  private *readPiece(scanner: Scanner, from: Uint8Array, to: Uint8Array): Generator<undefined, Uint8Array | undefined> {
     const out = new JuteWriter(1 << 15);
     const hashed: Uint8Array[] = [];
     let count = 0;
     let next: Uint8Array | undefined;
-    yield* scanner.keys(snapshot, TABLE.node, { from, to, limit: this.namesPerStep }, (key) => {
+    yield* scanner.keys(this.store, TABLE.node, { from, to, limit: this.namesPerStep }, (key) => {
       count++;
       if (count === this.namesPerStep) next = keyAfter(key);
       if (isHashed(key)) hashed.push(Uint8Array.from(key));
       else out.buffer(key.subarray(ID_BYTES));
     });
-    for (const key of hashed)
-      yield* scanner.rows(snapshot, TABLE.node, { from: key, to, limit: 1 }, (_key, value) =>
-        out.string(longNameOf(value)),
-      );
+    count -= hashed.length;
+    for (const key of hashed) {
+      yield* scanner.rows(this.store, TABLE.node, { from: key, to: keyAfter(key) }, (_key, value) => {
+        out.string(longNameOf(value));
+        count++;
+      });
+    }
     if (count > 0) this.pieces.push({ from, names: out.take(), count });
     return next;
   }

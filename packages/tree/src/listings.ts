@@ -6,9 +6,9 @@
 
 import type { StateStore } from "@rookery/storage";
 import type { ZnodeCache } from "./cache.ts";
-import { type Listed, Listing, namesToRead } from "./listing.ts";
+import { fetchingNames, type Listed, Listing, namesToRead } from "./listing.ts";
 import { Scanner } from "./scanner.ts";
-import { childRange, TABLE } from "./schema.ts";
+import { childRange } from "./schema.ts";
 import { Pace } from "./steps.ts";
 import { keyOf } from "./text-keys.ts";
 import type { Znode } from "./znode.ts";
@@ -89,7 +89,7 @@ export class Listings {
     if (namesToRead(node) === 0) return false;
     const scanner = new Scanner(Number.POSITIVE_INFINITY, this.cache.clock);
     // mutation: slow-list
-    return scanner.keys(this.store, TABLE.node, childRange(node.id)).next().done !== true;
+    return fetchingNames(scanner, this.store, childRange(node.id)).next().done !== true;
   }
 
   /** Reports each child that is created or deleted at `path`, until the function that is returned is called. */

@@ -22,7 +22,7 @@ import {
   sequenceSuffix,
 } from "@rookery/protocol/client";
 import { type AskedAcl, type AuthConfig, encodeAcl, fixAcl, type Identity, OPEN_ACL_BYTES, permits } from "./acl.ts";
-import { isLongClose } from "./apply.ts";
+import { isLongClose } from "./fetching.ts";
 import { Subtrees } from "./keeper/subtrees.ts";
 import { isRootQuota, type OnQuota } from "./quotas.ts";
 import { endOf, Pace } from "./steps.ts";
@@ -201,7 +201,7 @@ export class Preparer {
     this.begin(index);
     this.speculateSession(sessionId, index, false);
     const held = this.tree.sessions.get(sessionId)?.ephemerals;
-    if (this.config.closesInBulk === true && held !== undefined && isLongClose(this.tree, held, held.size)) {
+    if (this.config.closesInBulk === true && held !== undefined && isLongClose(this.tree, held)) {
       this.barrier = index;
       return transactionOf(who, xid, timeMs, { type: "closeSession", paths: [] });
     }

@@ -277,17 +277,18 @@ function getChildren(
   return ErrorCode.OK;
 }
 
-function fetchingPage(tree: Tree, node: Znode, page: NamePage): Generator<undefined, void> {
-  return tree.fetchingPage(node, page, Math.min(page.limit, PAGE_NAMES_MAX) + 1);
+function* fetchingPage(tree: Tree, node: Znode, page: NamePage): Generator<undefined, void> {
+  if (node.children === undefined) yield* tree.fetchingPage(node, page, limitOf(tree, node, page) + 1);
+}
+
+function limitOf(tree: Tree, node: Znode, page: NamePage): number {
+  // Long names come before all others.
+  const [first = ""] = tree.pageOf(node, page, 1);
+  return Math.min(page.limit, Buffer.byteLength(first) > NAME_KEY_BYTES_MAX ? PAGE_LONG_NAMES_MAX : PAGE_NAMES_MAX);
 }
 
 function writePage(out: JuteWriter, tree: Tree, node: Znode, page: NamePage): void {
-  // Long names come before all others.
-  const [first = ""] = tree.pageOf(node, page, 1);
-  const limit = Math.min(
-    page.limit,
-    Buffer.byteLength(first) > NAME_KEY_BYTES_MAX ? PAGE_LONG_NAMES_MAX : PAGE_NAMES_MAX,
-  );
+  const limit = limitOf(tree, node, page);
   const names = tree.pageOf(node, page, limit + 1);
   let count = 0;
   for (let bytes = 0; count < limit && count < names.length; count++) {

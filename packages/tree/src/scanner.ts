@@ -33,8 +33,7 @@ export class Scanner {
     return this.scanning(range, (part, each) => state.scan(table, part, each), visit);
   }
 
-  /** Without `visit`, it only brings the keys into the page cache. */
-  keys(state: StateReader, table: number, range: KeyRange, visit: Visit = () => {}): Generator<undefined, void> {
+  keys(state: StateReader, table: number, range: KeyRange, visit: Visit): Generator<undefined, void> {
     return this.scanning(range, (part, each) => state.scanKeys(table, part, (key) => each(key, NO_VALUE)), visit);
   }
 

@@ -1,10 +1,13 @@
 /** Every kind of work that reads many rows, on a store whose pages are not cached. None may wait for the disk more than a few times in a row. */
 import { encodeNamePage, JuteReader, JuteWriter, KeeperOpCode, OpCode } from "@rookery/protocol/client";
+import { SNAPSHOTS_MAX } from "@rookery/storage";
 import { describe, expect, it } from "vitest";
 import { CONFIG, Listener, Member, requester } from "../test/member.ts";
-import { applyInTurns } from "./apply.ts";
+import { applyTransaction } from "./apply.ts";
+import { fetchInTurns } from "./fetching.ts";
 import { FilteredList } from "./keeper/filtered-list.ts";
 import { answerInTurns, answerRead, LATER } from "./reads.ts";
+import { endOf } from "./steps.ts";
 import type { Transaction } from "./transaction.ts";
 
 const PATHS = Array.from({ length: 60 }, (_, at) => `/dir/n${at}`);
@@ -14,13 +17,17 @@ const ACCESSES_MAX = 4;
 type Work = (member: Member) => Generator<undefined, unknown>;
 
 /** Does the work on a member that has just started. The first read of each row takes `accessMs`. */
-async function run(work: Work, accessMs: number): Promise<{ result: unknown; longestMs: number; totalMs: number }> {
+async function run(
+  work: Work,
+  accessMs: number,
+  suffix = "",
+): Promise<{ result: unknown; longestMs: number; totalMs: number }> {
   let nowMs = 0;
   const member = new Member({ tree: { clock: () => nowMs }, config: { closesInBulk: true } });
   member.createSession(1n);
   member.do({ op: "create", path: "/dir" });
   for (const [at, path] of PATHS.entries()) {
-    member.do({ op: "create", path, data: Buffer.alloc(at), flags: 1 });
+    member.do({ op: "create", path: path + suffix, data: Buffer.alloc(at), flags: 1 });
     member.do({ op: "create", opcode: OpCode.createContainer, path: `/unused${at}`, flags: 4 });
   }
   await member.commit();
@@ -42,7 +49,8 @@ async function run(work: Work, accessMs: number): Promise<{ result: unknown; lon
         touch(table, key);
         return visit(key, value);
       });
-    reader.scanKeys = reader.scan;
+    // A long name is in its record, which has pages of its own.
+    reader.scanKeys = suffix === "" ? reader.scan : scan;
     return reader;
   };
   const snapshot = state.snapshot.bind(state);
@@ -79,9 +87,10 @@ function reading(opcode: number, record: Buffer): Work {
 
 function* applying({ tree }: Member, transaction: Transaction): Generator<undefined, unknown> {
   const { index, counter } = tree.applied;
-  const rest = applyInTurns(tree, { ...tree.applied, index: index + 1, counter: counter + 1 }, transaction);
+  const rest = fetchInTurns(tree, transaction);
   do yield;
   while (rest?.next().done === false);
+  applyTransaction(tree, { ...tree.applied, index: index + 1, counter: counter + 1 }, transaction);
   expect(tree.find("/dir")?.numChildren ?? 0).toBe(0);
   return tree.digestOf(index + 1);
 }
@@ -157,5 +166,35 @@ describe("on a slow disk", () => {
       expect.soft(slow.longestMs, name).toBeLessThanOrEqual(ACCESSES_MAX * ACCESS_MS);
       expect.soft(slow.result, name).toEqual(fast.result);
     }
+  });
+
+  it.each(["a list", "a list in a multiRead"])(
+    "%s of names that are too long for a key gives way too",
+    async (name) => {
+      const work = WORK[name] as Work;
+      const [slow, fast] = [await run(work, ACCESS_MS, "x".repeat(2000)), await run(work, 0, "x".repeat(2000))];
+      expect(slow.longestMs).toBeLessThanOrEqual(ACCESSES_MAX * ACCESS_MS);
+      expect(slow.result).toEqual(fast.result);
+    },
+  );
+
+  // kills mutation: few-counts-at-once
+  it("many long reads at once leave the store's snapshots to backups and followers", async () => {
+    const member = new Member({ tree: { step: 2 } });
+    member.createSession(1n);
+    const paths = Array.from({ length: 12 }, (_, at) => `/d${at}`);
+    for (const path of paths)
+      for (const end of ["", "/a", "/b", "/c", "/d", "/e"]) member.do({ op: "create", path: path + end });
+    await member.commit();
+    await member.restart();
+    const { tree, engine } = member;
+    for (let held = 0; held < SNAPSHOTS_MAX - 2; held++) engine.state.snapshot();
+    const reads = paths.flatMap((path) => [
+      tree.tallies.counting(path),
+      tree.listing(tree.find(path) ?? expect.fail()),
+    ]);
+    for (const steps of [...reads, tree.heaviest(1), tree.largest(1)]) steps.next();
+    // The last to begin ends first, as when a write waits behind it.
+    for (const steps of reads.reverse()) expect(endOf<{ count: number } | undefined>(steps)?.count).toBe(5);
   });
 });

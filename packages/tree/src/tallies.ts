@@ -22,6 +22,13 @@ export type Unstored = (path: string, snapshot: StateSnapshot) => Pick<Tally, "c
 
 /** How many tallies are kept. Each makes writes a little slower. */
 const TALLIES_MAX = 8;
+/** How many counts walk at a time. Each holds one of the store's few snapshots, which backups and followers need too. */
+const WALKS_MAX = 2;
+
+interface Walk {
+  readonly steps: Generator<undefined, void>;
+  isOver: boolean;
+}
 
 export class Tallies {
   private readonly store: StateStore;
@@ -29,6 +36,7 @@ export class Tallies {
   private readonly unstored: Unstored;
   /** The finished tallies by {@link keyOf} their paths. The one that was asked for last is at the end. */
   private readonly known = new Map<string, Tally>();
+  private readonly walks: Walk[] = [];
   private readonly underWay = new Set<Tally>();
   /** The paths of all tallies for which changes are counted. */
   private readonly prefixes = new Prefixes();
@@ -74,10 +82,43 @@ export class Tallies {
   /**
    * Counts what lies below a path, one piece per step. Within a transaction, the
    * count includes what the transaction has changed so far.
+   * @param isUrgent - It waits for no other count. Only the transaction that is being applied may ask for that.
    */
-  *counting(path: string): Generator<undefined, Tally> {
+  *counting(path: string, isUrgent = false): Generator<undefined, Tally> {
+    const { walks } = this;
+    // A count that waits takes steps of the newest walk, since that walk's owner may get no turn before this count has ended.
+    // mutation: few-counts-at-once
+    while (!isUrgent && walks.length >= WALKS_MAX && this.get(path) === undefined) {
+      this.advance(walks.at(-1) as Walk);
+      yield;
+    }
     const known = this.get(path);
     if (known !== undefined) return known;
+    const walk: Walk = { steps: this.walking(path), isOver: false };
+    walks.push(walk);
+    try {
+      while (!this.advance(walk)) yield;
+    } finally {
+      this.end(walk);
+    }
+    // If another count took the last step, later ones may have displaced the tally.
+    return this.get(path) ?? (yield* this.counting(path, isUrgent));
+  }
+
+  /** Takes a step, and returns whether the walk is over. */
+  private advance(walk: Walk): boolean {
+    if (walk.steps.next().done === true) this.end(walk);
+    return walk.isOver;
+  }
+
+  private end(walk: Walk): void {
+    if (walk.isOver) return;
+    walk.isOver = true;
+    walk.steps.return();
+    this.walks.splice(this.walks.indexOf(walk), 1);
+  }
+
+  private *walking(path: string): Generator<undefined, void> {
     const snapshot = this.store.snapshot();
     const tally: Tally = { path, ...this.unstored(path, snapshot) };
     this.underWay.add(tally);
@@ -92,7 +133,6 @@ export class Tallies {
       if (!done) this.prefixes.delete(path);
     }
     this.keep(tally);
-    return tally;
   }
 
   private keep(tally: Tally): void {

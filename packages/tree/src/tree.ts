@@ -11,7 +11,7 @@ import { Children } from "./children.ts";
 import { Collector } from "./collector.ts";
 import { Commits } from "./commits.ts";
 import { decodeFormats, encodeFormats, type Formats } from "./formats.ts";
-import { type Listed, namesToRead } from "./listing.ts";
+import { fetchingNames, type Listed, namesToRead } from "./listing.ts";
 import { Listings } from "./listings.ts";
 import { type PageStart, pageOf, pageRange } from "./page.ts";
 import { holds, type Prefetch, prefetch, type Wanted } from "./prefetch.ts";
@@ -30,7 +30,7 @@ import {
   TREE_FORMAT,
 } from "./schema.ts";
 import { type RecordedDigest, StateDigest } from "./state-digest.ts";
-import { endOf, Pace, STALL_BYTES } from "./steps.ts";
+import { endOf, Pace } from "./steps.ts";
 import { Tallies } from "./tallies.ts";
 import { TextSet } from "./text-keys.ts";
 import { type WatchLimits, WatchManager } from "./watches.ts";
@@ -205,7 +205,9 @@ export class Tree {
   /** Brings a page's names into the page cache, so that {@link pageOf} need not wait for the disk. It yields only if it has waited. */
   *fetchingPage(node: Znode, start: PageStart, limit: number): Generator<undefined, void> {
     if (namesToRead(node) === 0) return;
-    yield* this.scanner(Number.POSITIVE_INFINITY).keys(this.store, TABLE.node, pageRange(node, start, limit));
+    // The store may still have children that are deleted, and a page reads past them.
+    const range = pageRange(node, start, limit + namesToRead(node) - node.numChildren);
+    yield* fetchingNames(this.scanner(Number.POSITIVE_INFINITY), this.store, range);
   }
 
   private scanner(rowsPerStep = this.step): Scanner {
@@ -269,24 +271,17 @@ export class Tree {
     }
   }
 
-  /** The heaviest subtrees as of the last commit, at most `count` of them. Each step does a part of the walk. */
-  *heaviest(count: number): Generator<undefined, readonly Weight[]> {
-    const snapshot = this.store.snapshot();
-    try {
-      return yield* weigh(snapshot, this.scanner(), count);
-    } finally {
-      snapshot.close();
-    }
+  /**
+   * The heaviest subtrees, at most `count` of them. Each step does a part of the walk, and sees the last commit. A snapshot would be exact,
+   * but would pin pages just when the disk is full.
+   */
+  heaviest(count: number): Generator<undefined, readonly Weight[]> {
+    return weigh(this.store, this.scanner(), count);
   }
 
-  /** The znodes with the most data as of the last commit, at most `count` of them. Each step does a part of the walk. */
-  *largest(count: number): Generator<undefined, readonly Size[]> {
-    const snapshot = this.store.snapshot();
-    try {
-      return yield* measure(snapshot, this.scanner(), count);
-    } finally {
-      snapshot.close();
-    }
+  /** The znodes with the most data, at most `count` of them. It walks as {@link heaviest} does. */
+  largest(count: number): Generator<undefined, readonly Size[]> {
+    return measure(this.store, this.scanner(), count);
   }
 
   /** Paths of containers and TTL nodes that may be removed at `nowMs`, at most `limit` of them. */
@@ -337,17 +332,6 @@ export class Tree {
       this.find(path);
       if (pace.isStep()) yield;
     }
-  }
-
-  /** Reads these znodes into memory. Gives up with false once that has waited for the disk, or has taken as long as a step. */
-  fetchAtOnce(paths: Iterable<string>): boolean {
-    const bytesMax = this.fetchedBytes + STALL_BYTES;
-    for (const path of paths) {
-      this.find(path);
-      // mutation: slow-fetch
-      if (this.fetchedBytes >= bytesMax) return false;
-    }
-    return true;
   }
 
   /** Whether reads of the store have lately blocked on a slow disk. Callers should {@link prefetch} then. */

@@ -1,5 +1,5 @@
 /** Finds the heaviest subtrees and the largest znodes, for operators whose disk is nearly full. */
-import type { StateSnapshot } from "@rookery/storage";
+import type { StateReader } from "@rookery/storage";
 import { ALL_KEYS, type Scanner } from "./scanner.ts";
 import { nameInKey, parentInKey, TABLE } from "./schema.ts";
 import { dataLengthIn, hasChildrenIn, idIn, longNameOf } from "./znode.ts";
@@ -23,12 +23,14 @@ export interface Size {
  * The heaviest znodes, among those one and two levels below the root that have children. This is one walk over the store, with
  * some rows per step. A znode's row comes before those of its children, since each new id is greater than all earlier ones.
  */
-export function* weigh(snapshot: StateSnapshot, scanner: Scanner, count: number): Generator<undefined, Weight[]> {
+export function* weigh(state: StateReader, scanner: Scanner, count: number): Generator<undefined, Weight[]> {
   const weights: Weight[] = [];
   /** By id of each znode that has children: the weights that its children add to. */
   const groups = new Map<number, readonly Weight[]>();
-  yield* scanner.rows(snapshot, TABLE.node, ALL_KEYS, (key, value) => {
+  yield* scanner.rows(state, TABLE.node, ALL_KEYS, (key, value) => {
     const above = groups.get(parentInKey(key));
+    // The parent had no children when the walk passed it.
+    if (above === undefined && parentInKey(key) !== 0) return;
     let group = above ?? [];
     if (above !== undefined && above.length < LEVELS && hasChildrenIn(value)) {
       const name = nameInKey(key) ?? longNameOf(value);
@@ -49,7 +51,7 @@ export function* weigh(snapshot: StateSnapshot, scanner: Scanner, count: number)
  * The znodes with the most data. The first walk over the store finds them. The second one finds the names above them, so that no walk has
  * to keep the names of all znodes.
  */
-export function* measure(snapshot: StateSnapshot, scanner: Scanner, count: number): Generator<undefined, Size[]> {
+export function* measure(state: StateReader, scanner: Scanner, count: number): Generator<undefined, Size[]> {
   const found: { readonly parent: number; readonly name: string; readonly bytes: number }[] = [];
   let leastBytes = 0;
   const cut = () => {
@@ -59,7 +61,7 @@ export function* measure(snapshot: StateSnapshot, scanner: Scanner, count: numbe
   };
   /** The parent's id, by the id of each znode that has children. */
   const parents = new Map<number, number>();
-  yield* scanner.rows(snapshot, TABLE.node, ALL_KEYS, (key, value) => {
+  yield* scanner.rows(state, TABLE.node, ALL_KEYS, (key, value) => {
     if (hasChildrenIn(value)) parents.set(idIn(value), parentInKey(key));
     const bytes = dataLengthIn(value);
     if (bytes <= leastBytes) return;
@@ -71,17 +73,20 @@ export function* measure(snapshot: StateSnapshot, scanner: Scanner, count: numbe
   for (const { parent } of found)
     for (let id = parent; id !== 0 && !names.has(id); id = parents.get(id) ?? 0) names.set(id, "");
   let missing = names.size;
-  yield* scanner.rows(snapshot, TABLE.node, ALL_KEYS, (key, value) => {
+  yield* scanner.rows(state, TABLE.node, ALL_KEYS, (key, value) => {
     if (!hasChildrenIn(value) || !names.has(idIn(value))) return missing > 0;
     names.set(idIn(value), nameInKey(key) ?? longNameOf(value));
     return --missing > 0;
   });
-  return found.map(({ parent, name, bytes }) => {
+  return found.flatMap(({ parent, name, bytes }) => {
     let path = `/${name}`;
     // The root's name is empty, and it is above everything.
-    for (let id = parent; id !== 0 && parents.get(id) !== 0; id = parents.get(id) ?? 0)
+    for (let id = parent; id !== 0 && parents.get(id) !== 0; id = parents.get(id) ?? 0) {
+      // An ancestor has come or gone during the walks.
+      if (!names.get(id) || !parents.has(id)) return [];
       path = `/${names.get(id)}${path}`;
-    return { path, bytes };
+    }
+    return [{ path, bytes }];
   });
 }
 

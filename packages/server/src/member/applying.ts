@@ -10,6 +10,7 @@ import {
   applyInTurns,
   applyTransaction,
   decodeTransaction,
+  fetchInTurns,
   type OperationResult,
   sessionIdOf,
   type Transaction,
@@ -75,6 +76,9 @@ export class Applying implements StateMachine {
   /** The entries up to `prefetchedIndex` wait for the disk. */
   private isPrefetching = false;
   private prefetchedIndex = 0;
+  /** The transaction of the entry at `preparedIndex`, from {@link makeWayFor} until it is applied. */
+  private prepared: Transaction | undefined;
+  private preparedIndex = 0;
 
   constructor(private readonly parts: ApplyingParts) {}
 
@@ -127,15 +131,41 @@ export class Applying implements StateMachine {
   }
 
   /** Prefetches the entry's znodes, and answers what its client has asked before it. False if that takes more turns. */
-  makeWayFor({ index }: Entry, committedAt: CommittedAt): boolean {
+  makeWayFor({ index, kind, payload }: Entry, committedAt: CommittedAt): boolean {
     // mutation: entry-awaits-prefetch
     if (this.parts.base.tree.isCold && this.prefetches(index, committedAt)) return false;
     const first = this.parts.inFlight.peek();
+    if (kind === ENTRY.transaction && index !== this.preparedIndex) {
+      this.prepared = (first?.index === index ? first.transaction : undefined) ?? decodeTransaction(payload);
+      this.preparedIndex = index;
+      const rest = fetchInTurns(this.parts.base.tree, this.prepared);
+      // mutation: fetch-before-apply
+      if (rest !== undefined) {
+        this.fetchRest(rest);
+        return false;
+      }
+    }
     if (first?.index !== index || first.client === undefined || first.client.state === "closed") return true;
     if (this.parts.replies.answerAhead(first.client, first)) return true;
     this.waitForRead();
     return false;
   }
+
+  /** Reads are answered meanwhile. It ends early if a snapshot replaces the tree. */
+  private fetchRest(rest: Iterator<undefined, void>): void {
+    const { base, replication } = this.parts;
+    const { tree } = base;
+    function* steps(): Generator<undefined, void> {
+      while (base.tree === tree && !replication.installing && rest.next().done !== true) yield;
+    }
+    this.isPrefetching = true;
+    base.longWork.start("keep", steps(), this.onPrefetched);
+  }
+
+  private readonly onPrefetched = () => {
+    this.isPrefetching = false;
+    this.scheduleRun();
+  };
 
   /** The entries that are committed by now share the prefetch. */
   private prefetches(index: number, committedAt: CommittedAt): boolean {
@@ -146,10 +176,7 @@ export class Applying implements StateMachine {
         kind === ENTRY.transaction ? wantedByTransaction(decodeTransaction(payload), this.parts.base.tree) : [],
     );
     this.prefetchedIndex = index + count - 1;
-    this.isPrefetching = prefetches(this.parts.base, wanted, { isUrgent: true }, () => {
-      this.isPrefetching = false;
-      this.scheduleRun();
-    });
+    this.isPrefetching = prefetches(this.parts.base, wanted, { isUrgent: true }, this.onPrefetched);
     return this.isPrefetching;
   }
 
@@ -195,14 +222,16 @@ export class Applying implements StateMachine {
     }
     if (entry.kind !== ENTRY.transaction)
       throw new Error(`log entry ${entry.index} is of kind ${entry.kind}, which this version does not know`);
+    const transaction = this.prepared as Transaction;
+    this.prepared = undefined;
     const first = this.parts.inFlight.peek();
     if (first === undefined || first.index > entry.index) {
-      this.applyOther(entry, decodeTransaction(entry.payload));
+      this.applyOther(entry, transaction);
       return;
     }
     if (first.index !== entry.index) throw new Error(`proposal ${first.index} was passed over by ${entry.index}`);
     this.parts.inFlight.shift();
-    this.applyOwn(entry, first, first.transaction ?? decodeTransaction(entry.payload));
+    this.applyOwn(entry, first, transaction);
   }
 
   private applyMembers(entry: Entry): void {

@@ -230,6 +230,7 @@ class MemberView implements ConsolePort {
     if (what === "names") return;
     let bytes = 0;
     for (const name of this.names(path, start, limit) ?? []) {
+      while (this.member.base.tree.busy && !this.member.base.isEnding) yield;
       bytes += this.find(`${path === "/" ? "" : path}/${name}`)?.dataLength ?? 0;
       if (bytes > PAGE_BYTES_MAX) return;
       yield;

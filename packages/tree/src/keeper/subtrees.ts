@@ -64,7 +64,8 @@ export class Subtrees {
         // Not a listing: that holds a snapshot, and these steps may be abandoned.
         yield* tree.fetchingPage(node, { from: "" }, LOOKS_MAX);
         const still = tree.find(path);
-        if (still !== undefined) for (const name of tree.childrenOf(still)) paths.push(`${path}/${name}`);
+        if (still === undefined || still.numChildren > most) return;
+        for (const name of tree.childrenOf(still)) paths.push(`${path}/${name}`);
       }
       if (pace.isStep(node.numChildren * BYTES_PER_CHILD)) yield;
     }

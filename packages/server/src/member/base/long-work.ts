@@ -29,7 +29,7 @@ interface Task {
 const SLICE_STEPS = 16;
 
 /**
- * How many reads may be under way, each with a snapshot and its part of an answer. As many again may be under way if they are short, so
+ * How many reads may be under way, each with its part of an answer. As many again may be under way if they are short, so
  * that those never wait for the end of a very long one.
  */
 export const READS_MAX = 4;

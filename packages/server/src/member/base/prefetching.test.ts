@@ -67,6 +67,31 @@ interface Cache {
   forget(node: unknown): void;
 }
 
+// kills mutation: fetch-before-apply
+it("a follower reads a long transaction's znodes before it holds up other reads", async () => {
+  const cluster = await Cluster.start();
+  const sid = cluster.followers[0] as number;
+  const client = await cluster.open(cluster.leader, { timeoutMs: 20_000 });
+  const paths = Array.from({ length: 900 }, (_, at) => `/n${at}`);
+  await cluster.ask(client, ...paths.map((path, at) => requests.create(at + 1, path)));
+  await cluster.rows(sid);
+  cluster.crash(sid);
+  await cluster.restart(sid);
+  await cluster.untilAllServe();
+  const { tree } = cluster.member(sid).base;
+  const { state } = cluster.engine(sid);
+  const get = state.get.bind(state);
+  const wasBusy: boolean[] = [];
+  state.get = (table, key) => {
+    if (table === TABLE.node) wasBusy.push(tree.busy);
+    return get(table, key);
+  };
+  const before = tree.nodeCount;
+  await cluster.ask(client, requests.multi(901, ...paths.map((path) => ({ type: "delete", path }) as const)));
+  await cluster.until(() => tree.nodeCount === before - paths.length);
+  expect(wasBusy).toEqual(paths.map(() => false));
+});
+
 const ping = () => request(Xid.ping, OpCode.ping, undefined);
 const read = (path: string) => ({ path, watch: false });
 const watches = { relativeZxid: 1n << 60n, dataWatches: ["/a/b/c"], existWatches: ["/a/x"], childWatches: ["/a/b/d"] };

@@ -24,7 +24,8 @@ export class SpaceReports {
   /** An operator who deletes znodes to free space needs to know where the data is. The walk over the state takes several turns. */
   private logHeaviest(): void {
     this.stop();
-    const { tree, runtime, logger } = this.base;
+    const { tree, runtime, logger, engine } = this.base;
+    const { state } = engine;
     const weighing = tree.heaviest(HEAVIEST_LOGGED);
     let timer: Timer | undefined;
     this.stop = () => {
@@ -32,6 +33,8 @@ export class SpaceReports {
       weighing.return([]);
     };
     const step = () => {
+      // A snapshot has replaced the state.
+      if (engine.state !== state) return;
       const { done, value } = weighing.next();
       if (done !== true) timer = runtime.after(WEIGHING_PAUSE_MS, step);
       else if (value.length > 0)
