@@ -63,7 +63,7 @@ export function viewOfTree(tree: Tree, credentials: string | undefined): View {
 export class ControlZnodes {
   readonly client: Client;
   readonly #credentials: string | undefined;
-  /** What this session last published, so that nothing is written twice. */
+  /** What this session last published, so that nothing is written twice. Undefined if the outcome of a write is unknown. */
   #published: string | undefined;
 
   constructor(client: Client, credentials: string | undefined) {
@@ -169,14 +169,18 @@ export class ControlZnodes {
     const path = `${CONTROL_PATH}/${SERVER}${status.id}`;
     const text = JSON.stringify(status);
     const published = `${client.sessionId} ${text}`;
-    if (published === this.#published && view.statuses.has(status.id)) return;
+    const isUnchanged = published === this.#published;
+    if (isUnchanged && view.statuses.has(status.id)) return;
+    // A write that fails may still be applied.
+    // mutation: forget-status-before-write
+    this.#published = undefined;
     const stat = await client.exists(path, { timeoutMs });
     if (stat?.ephemeralOwner !== client.sessionId) {
       const changes = client.transaction();
       if (stat !== undefined) changes.delete(path);
       changes.create(path, text, { mode: "ephemeral", acl: this.#acl });
       await changes.commit({ timeoutMs });
-    } else if (published !== this.#published) await client.set(path, text, { timeoutMs });
+    } else if (!isUnchanged) await client.set(path, text, { timeoutMs });
     this.#published = published;
   }
 

@@ -1,5 +1,5 @@
 import { CoordinationError } from "@rookery/client";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import type { Base } from "../agent/stage-file.ts";
 import type { Command, Status } from "../control-messages.ts";
 import type { Settings } from "../settings.ts";
@@ -19,10 +19,14 @@ const SETTINGS = {
   members: [1, 2, 3].map((sid) => ({ sid, role: "participant", host: `host-${sid}`, clientPort: 2181 })),
 } as unknown as Settings;
 
-/** Runs server 1 on a virtual clock. Operations without a reply succeed. Undefined if the member keeps running. */
-function outcomeOf(hasPromised: boolean, replies: Replies): Served["next"] | undefined {
+function newAgent(doneWith?: string): AgentState {
   const agent = new AgentState(SETTINGS, { checksLinks: true, seesStart: true });
-  agent.record = { stage: "taken", isAlone: false, order: "go", base: { mark: CUTOVER } as Base };
+  agent.record = { stage: "taken", isAlone: false, order: "go", base: { mark: CUTOVER } as Base, doneWith };
+  return agent;
+}
+
+/** Runs server 1 on a virtual clock. Operations without a reply succeed. Undefined if the member keeps running. */
+function outcomeOf(hasPromised: boolean, replies: Replies, agent = newAgent()): Served["next"] | undefined {
   const engine = { hasPromised, last: { epoch: 1, counter: 2 } } as EngineFacts;
   const all: Replies = { engineFacts: () => engine, rereadSettings: () => SETTINGS, ...replies };
   const machine = machineOf(agent, new Serving(agent, engine).attend());
@@ -109,4 +113,52 @@ describe("a member that is cut off after its own test load", () => {
   it("returns its vote once all have passed, since the others may have returned", () => {
     expect(cutOff(true)).toBe("return");
   });
+});
+
+describe.each<Command>([PREPARE, { kind: "stay", id: "back", why: "" }])(
+  "a member that has promised an epoch, and reads $kind",
+  (command) => {
+    const replies: Replies = { readControl: () => viewOf(command), askSrvr: () => [{ isRookery: false }] };
+
+    // kills mutation: follow-uncommanded-return
+    it("returns its vote if the others have returned to ZooKeeper", () => {
+      expect(outcomeOf(true, replies)).toBe("return");
+    });
+
+    it("keeps its vote if Rookery serves, or if no server answers", () => {
+      expect(outcomeOf(true, { ...replies, memberMode: () => "follower" })).toBeUndefined();
+      for (const others of [[{ isRookery: true }, { isRookery: false }], [undefined]])
+        expect(outcomeOf(true, { ...replies, askSrvr: () => others })).toBeUndefined();
+    });
+
+    it("does not repeat a return that has failed", () => {
+      expect(outcomeOf(true, replies, newAgent("back"))).toBeUndefined();
+    });
+  },
+);
+
+// kills mutation: close-ports-once
+it("aborts a rollback for which it had to reopen its ports, and does not close them again", () => {
+  const agent = newAgent();
+  const statuses = [1, 2, 3].map(
+    (id): Status => ({ id, address: `host-${id}:2181`, stage: "preparing", order: "back" }),
+  );
+  const view = viewOf({ kind: "prepare", id: "back", servers: [1, 2, 3], early: [1, 3] }, statuses);
+  const [closePorts, issueCommand] = [vi.fn(), vi.fn()];
+  const replies: Replies = {
+    closePorts,
+    issueCommand,
+    memberMode: () => "leader",
+    canMakeBarrier: () => true,
+    awaitBarrier: () => true,
+  };
+  const readUntilClosed = () => {
+    if (closePorts.mock.calls.length > 0) throw new CoordinationError("TIMEOUT", "server 2 is cut off");
+    return view;
+  };
+  expect(outcomeOf(true, { ...replies, readControl: readUntilClosed }, agent)).toBe("restart");
+  expect(issueCommand).not.toHaveBeenCalled();
+  outcomeOf(true, { ...replies, readControl: () => view }, agent);
+  expect(closePorts).toHaveBeenCalledOnce();
+  expect(issueCommand).toHaveBeenCalled();
 });

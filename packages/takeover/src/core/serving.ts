@@ -126,11 +126,19 @@ export class Serving {
       yield* agent.pause((yield* perform("memberMode")) === "leader" ? SPREAD_MS.leader : SPREAD_MS.others);
       return { next: "return", command: command.id };
     }
+    // mutation: follow-uncommanded-return
+    if (command !== undefined && isPromised && !isServing && (yield* this.#haveOthersReturned(command)))
+      return { next: "return", command: command.id };
     if (preparation !== undefined && (command?.kind !== "prepare" || command.id !== preparation.command.id))
       return this.#hasClosedPorts ? { next: "restart" } : yield* this.#callOff(preparation);
     if (command?.kind === "prepare" && isServing && command.servers.includes(agent.id)) {
-      if (preparation === undefined) yield* this.#beginPreparation(command);
-      else yield* this.#goOn(view, preparation);
+      // mutation: close-ports-once
+      const hasReopened = command.id === agent.closedPortsFor;
+      if (preparation !== undefined) yield* this.#goOn(view, preparation);
+      else if (hasReopened) {
+        const why = `server ${agent.id} lost its connection to the servers that accept clients`;
+        yield* perform("issueCommand", { kind: "stay", id: command.id, why }, view);
+      } else yield* this.#beginPreparation(command);
     }
     if (view.question !== undefined && agent.answer?.question !== view.question) yield* this.#answer(view.question);
     const state = this.#preparation?.state;
@@ -175,6 +183,12 @@ export class Serving {
       )
     )
       yield* perform("issueCommand", { kind: "stay", id, why: `server ${agent.id}: ${agent.problem}` }, view);
+  }
+
+  /** Prepared servers that are cut off return without the command `return`, and may give ZooKeeper its quorum. */
+  *#haveOthersReturned({ kind, id }: Command): Task<boolean> {
+    if ((kind !== "prepare" && kind !== "stay") || id === this.#agent.record.doneWith) return false;
+    return yield* doesZooKeeperServe(this.#agent);
   }
 
   /** Whether ZooKeeper goes on without this server, and no command wants its vote. */
@@ -264,6 +278,7 @@ export class Serving {
     if (preparation.isCancelled) throw interruption();
     if (!isEarly) return;
     this.#hasClosedPorts = true;
+    agent.closedPortsFor = preparation.command.id;
     yield* perform("updateServers", this.#addresses());
     yield* perform("closePorts");
     yield* agent.pause(MOVE_MS);

@@ -74,7 +74,7 @@ export class CommandSession {
 
   /** Prints what `describe` makes of each server's status, whenever that changes, until `isEnd` holds. */
   async watch(
-    isEnd: (view: View) => boolean,
+    isEnd: (view: View) => boolean | Promise<boolean>,
     describe: (status: Status) => string | undefined,
     stillMs = this.stillMs,
   ): Promise<View> {
@@ -88,7 +88,7 @@ export class CommandSession {
         movedMs = performance.now();
         this.host.say(`server ${status.id}  ${text}`);
       }
-      if (isEnd(view)) return view;
+      if (await isEnd(view)) return view;
       if (performance.now() - movedMs > stillMs)
         throw refusal(
           `No progress for ${stillMs / 1000} s. The command is still pending. \`rookery takeover status\` shows which server is missing.`,

@@ -390,3 +390,15 @@ describe("a server that has missed a rollback", () => {
     ]);
   });
 });
+
+// kills mutation: see-uncommanded-return
+it("ends `return` when the servers have returned alone, and the command is still `prepare`", async () => {
+  const play = await played(() => ({ stage: "prepared", order: "back" }), "Rookery");
+  await play.issue({ kind: "prepare", id: "back", servers: IDS, early: [] });
+  const ended = giveBack(await play.session(), {}).catch((error: unknown) => error);
+  await play.hasReported("is prepared", 3);
+  play.sideOf = () => "ZooKeeper";
+  await play.become(() => undefined);
+  await expect.poll(() => play.printed.at(-1), { timeout: 15_000 }).toContain("The ensemble is ZooKeeper's");
+  expect(await ended).toBeUndefined();
+});

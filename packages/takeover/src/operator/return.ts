@@ -37,6 +37,13 @@ async function watchReturn(
   const endpoints = servers.flatMap((one) =>
     first.statuses.has(one) ? [[one, first.statuses.get(one)?.address as string] as const] : [],
   );
+  const isDecided = async ({ command, statuses }: View) => {
+    if (command?.kind !== "prepare") return true;
+    // Prepared servers that are cut off return alone. Their statuses go, and the command stays as it is.
+    const isAnyGone = servers.some((one) => !statuses.has(one));
+    // mutation: see-uncommanded-return
+    return isAnyGone && (await whoServes(session.host, session.addresses)) === "ZooKeeper";
+  };
   const pauseMs = await session.measured(async () => {
     const describe = ({ stage, problem }: Status) =>
       stage === "prepared"
@@ -44,16 +51,14 @@ async function watchReturn(
         : stage === "preparing"
           ? (problem ?? "writes its data for ZooKeeper, and checks it")
           : undefined;
-    const view = await session
-      .watch(({ command }) => command?.kind !== "prepare", describe, Number.POSITIVE_INFINITY)
-      .catch(async (error) => {
-        if (!session.signal.aborted) throw error;
-        // Servers with closed ports must not wait for an operator who has left.
-        const now = await session.control.read();
-        if (now.command?.kind === "prepare")
-          await session.control.issue({ kind: "stay", id, why: "the command was interrupted" }, now);
-        throw error;
-      });
+    const view = await session.watch(isDecided, describe, Number.POSITIVE_INFINITY).catch(async (error) => {
+      if (!session.signal.aborted) throw error;
+      // Servers with closed ports must not wait for an operator who has left.
+      const now = await session.control.read();
+      if (now.command?.kind === "prepare")
+        await session.control.issue({ kind: "stay", id, why: "the command was interrupted" }, now);
+      throw error;
+    });
     refuseStay(view);
     say("All members stop. Start ZooKeeper now wherever Rookery cannot.");
     const endMs =

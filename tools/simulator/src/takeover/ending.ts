@@ -25,6 +25,19 @@ export function* expectOneSideServes(world: World): Script<void> {
   const left = leftOut();
   if (left !== undefined)
     fail(world, "rejoins", `host ${left.id} does not join ${world.members.term ? "Rookery" : "ZooKeeper"}`);
+  else yield* expectTrueStatuses(world);
+}
+
+/** `go` waits until each member reports that it serves. */
+function* expectTrueStatuses(world: World): Script<void> {
+  const isStale = ({ id, member, record }: Host) =>
+    record?.stage === "taken" &&
+    member?.mode !== undefined &&
+    world.members.term?.committed.view.statuses.get(id)?.stage === "member";
+  const suspects = world.hosts.filter(isStale);
+  if (suspects.length > 0) yield STABLE_MS;
+  const stale = suspects.find(isStale);
+  if (stale !== undefined) fail(world, "status", `host ${stale.id} serves, and its status says that it waits`);
 }
 
 function* comesToServe(world: World): Script<boolean> {
@@ -67,7 +80,8 @@ function mayBeLeftOut(host: Host): boolean {
   if (isTaken(host) && disk?.hasPromised !== true) return record?.order === undefined;
   if (isTaken(host)) {
     const { command } = world.zooKeepers.term?.committed.view ?? {};
-    return command?.kind !== "return" || command.id === record?.doneWith;
+    const isOfRollback = command?.kind === "prepare" || command?.kind === "return" || command?.kind === "stay";
+    return !isOfRollback || command.id === record?.doneWith;
   }
   // ZooKeeper's leader admits a server with a higher promise only after its next election.
   return zooKeeper.files.acceptedEpoch > (world.zooKeepers.term?.epoch ?? 0);

@@ -82,6 +82,7 @@ export class SimulatedSession implements Session, Owner {
 
   *publish(status: Status, view: View, timeoutMs?: number): Script<void> {
     if (view.statuses.has(status.id) && isSame(status, this.#published)) return;
+    this.#published = undefined;
     if ((yield* this.write(setStatus(status, this), timeoutMs)) === undefined)
       throw new CoordinationError("NO_NODE", "the control znodes are missing");
     this.#published = status;
