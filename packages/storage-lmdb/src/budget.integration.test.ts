@@ -197,6 +197,21 @@ describe("a compaction", () => {
     expect(differences(disk.engine.state, disk.rows)).toEqual([]);
   });
 
+  // kills mutation: copy-takes-last-space
+  it("uses the last space of a full disk, where nothing else can bring writes back", async () => {
+    await using disk = diskOf(200);
+    await emptied(disk);
+    const { engine } = await disk.open({ lowBytes: 64 * MIB, segmentBytes: MIB / 4 });
+    engine.onCompactionDue = () => {};
+    disk.takenBytes = 200 * MIB;
+    await expect.poll(() => engine.space).not.toBe("ok");
+    // The copy takes 2 MiB.
+    disk.takenBytes += disk.freeBytes - 2.75 * MIB;
+    expect(await engine.compact?.()).toBeUndefined();
+    expect(engine.sizes().stateBytes).toBeLessThan(3 * MIB);
+    expect(differences(engine.state, disk.rows)).toEqual([]);
+  });
+
   it("runs on request, unless its copy does not fit", async () => {
     await using disk = diskOf(200);
     await emptied(disk);

@@ -44,6 +44,11 @@ export const NEW_DIRECTORY_BYTES_MIN = 1024 * 1024;
 const STATE_BYTES_PER_LOG_BYTE = 2;
 /** Each changed row may split a page. Two commits may be waiting, and they should take half of the space at most. */
 const BYTES_PER_CHANGED_ROW = 4 * PAGE_BYTES;
+/**
+ * What a compaction leaves free once new data is refused. Deletes give the file system nothing back, so it may be the only way to take
+ * writes again. A commit that needs the space cancels it.
+ */
+const LAST_BYTES = 128 * 1024;
 /** The least time between two compactions, in intervals of measurement: on a disk without headroom, and on others. */
 const COMPACTION_PAUSE = { short: 2, usual: 60 };
 
@@ -164,8 +169,14 @@ export class DiskSpace implements SpaceBudget {
 
   /** Whether a copy of the state may take `bytes` more. It frees more than it takes, so it may use the reserve. */
   async hasSpaceForCopy(bytes: number): Promise<boolean> {
-    const free = (await this.#freeNow()) - this.#medium.state.claimedBytes;
-    return free - bytes >= BOOKS_BYTES + stepOf(this.#options);
+    const { state, compactor } = this.#medium;
+    const left = (await this.#freeNow()) - state.claimedBytes - bytes;
+    if (left >= BOOKS_BYTES + stepOf(this.#options)) return true;
+    // mutation: copy-takes-last-space
+    if (this.space === "ok" || !compactor.isRunning || state.claimedBytes > 0 || left < LAST_BYTES) return false;
+    // The log must not count on this space until the next measurement.
+    this.freeBytes = left;
+    return true;
   }
 
   /** Whether another member's state of `bytes` would fit if this member's were gone. A wrong yes leaves the member without any state. */
@@ -353,11 +364,13 @@ export class DiskSpace implements SpaceBudget {
     return rejection;
   }
 
-  #hasSpaceToCompact(): Promise<boolean> {
+  async #hasSpaceToCompact(): Promise<boolean> {
     // While new data is taken, the copy must not be what stops it.
     const keptBytes = (this.space === "ok" ? floorOf(this.#options) : BOOKS_BYTES) + 2 * stepOf(this.#options);
-    const lack = () => this.#pages.usedBytes + keptBytes + this.#usage.owedBytes - this.freeBytes;
-    return reclaim(lack, [(bytes) => this.#release(bytes)]);
+    const release = [(bytes: number) => this.#release(bytes)];
+    const lack = (bytes: number) => this.#pages.usedBytes + bytes - this.freeBytes;
+    if (await reclaim(() => lack(keptBytes + this.#usage.owedBytes), release)) return true;
+    return this.space !== "ok" && reclaim(() => lack(LAST_BYTES), release);
   }
 
   // ── Measurements ───────────────────────────────────────────────────────────────────────────────────────────

@@ -7,7 +7,7 @@ import type { StateOptions } from "./state.ts";
 import { StateDraft } from "./state-draft.ts";
 
 /** Limits for one step. Rows that are not in the page cache take their time, so the clock counts, too. */
-const STEP = { rows: 1000, bytes: 512 * 1024, ms: 4 };
+const STEP = { rows: 1000, bytes: 256 * 1024, ms: 4 };
 /** The copy is flushed after so many bytes. One large flush at its end would hold up those of the log. */
 const FLUSH_BYTES = 16 * 1024 * 1024;
 const END = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
