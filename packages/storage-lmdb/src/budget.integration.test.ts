@@ -38,6 +38,20 @@ describe("a full disk", () => {
     await expect.poll(() => disk.engine.space).toBe("ok");
   });
 
+  // kills mutation: smallest-parts
+  it("takes the last creates together with the first deletes, in little more space than they add", async () => {
+    await using disk = await diskOf(200).open({ segmentBytes: MIB / 4, spaceIntervalMs: 0 });
+    const rows = numbered(1000, Buffer.alloc(1350));
+    await disk.write(rows.slice(0, 680));
+    const changes = await disk.append([...rows.slice(680), ...numbered(320, undefined)]);
+    await disk.engine.close();
+    await disk.open({ segmentBytes: MIB / 4, spaceIntervalMs: 0 });
+    await disk.engine.log.trim(disk.engine.state.applied.index);
+    disk.takenBytes = disk.freeBytes - 3.75 * MIB;
+    await disk.commit(changes);
+    expect(differences(disk.engine.state, disk.rows)).toEqual([]);
+  });
+
   // kills mutation: log-owes-space
   it("refuses new data while there is still space to commit what is logged", async () => {
     await using disk = await diskOf(24).open();

@@ -16,12 +16,25 @@ export const WHOLE_ROWS_MAX = 16_384;
 /** Limits for one part: the number of its changes, and the bytes of their values. */
 const PART_ROWS = 4096;
 const PART_BYTES = 1024 * 1024;
-/** The changes of one part on a disk that is nearly full. They copy a few MiB of pages at most. */
-export const SMALL_PART_ROWS = 128;
+
+export interface SmallParts {
+  /** The changes of one part. */
+  readonly rows: number;
+  /** What is set aside for each new leaf. A quarter more is generous for the branches, with keys of up to 500 bytes. */
+  readonly pagesPerLeaf: number;
+}
+
+/**
+ * The parts on a disk that is nearly full, in the order in which they are tried. The first copy a few MiB of pages at most. The second
+ * take eight times the flushes. They leave no slack, so they also allow for leaves that are only a third full.
+ */
+// mutation: smallest-parts
+export const SMALL_PARTS: readonly SmallParts[] = [
+  { rows: 128, pagesPerLeaf: 1.25 },
+  { rows: 16, pagesPerLeaf: 1.6 },
+];
 /** What a note takes besides its changes: a page header, a checksum, and its key in a leaf. */
 const NOTE_OVERHEAD_BYTES = 128;
-/** Generous, for keys of up to 500 bytes. */
-const BRANCHES_PER_LEAF = 1 / 4;
 /** Pages that a part needs besides those of its changes: for the notes, and for LMDB's bookkeeping. */
 const PART_PAGES = 24;
 /** Size of a change's header in a note: the table, the length of the key, and the length of the value plus one. 0 stands for no value. */
@@ -159,14 +172,15 @@ export async function needInSmallParts(
   changes: readonly StateChange[],
   shapes: readonly TreeShape[],
   gapOf: (change: StateChange) => string | undefined,
+  { rows, pagesPerLeaf }: SmallParts,
 ): Promise<Need> {
   const gaps = new Set<string>();
   const oneLeaf = shapes.map(() => ({ depth: 1, branches: 0, leaves: 0 }));
   const growing: StateChange[] = [];
   let copies = 0;
   let together = 0;
-  for (let from = 0; from < changes.length; from += SMALL_PART_ROWS) {
-    const part = changes.slice(from, from + SMALL_PART_ROWS);
+  for (let from = 0; from < changes.length; from += rows) {
+    const part = changes.slice(from, from + rows);
     const need = needOf(part, shapes);
     let noteBytes = NOTE_OVERHEAD_BYTES;
     for (const change of part) {
@@ -182,7 +196,7 @@ export async function needInSmallParts(
   }
   const leaves = shapes.reduce((sum, shape) => sum + shape.leaves, 0);
   const newLeaves = Math.min(gaps.size, leaves) + needOf(growing, oneLeaf).scattered;
-  return { scattered: copies + PART_PAGES + Math.ceil(newLeaves * (1 + BRANCHES_PER_LEAF)), together };
+  return { scattered: copies + PART_PAGES + Math.ceil(newLeaves * pagesPerLeaf), together };
 }
 
 function* partsOf(changes: Iterable<StoredChange>, rows: number): Generator<StoredChange[], void> {

@@ -28,7 +28,7 @@ import {
   SUMS_KEY,
   type Table,
 } from "./environment.ts";
-import { needInParts, needInSmallParts, Parts, SMALL_PART_ROWS, type StoredChange, WHOLE_ROWS_MAX } from "./parts.ts";
+import { needInParts, needInSmallParts, Parts, SMALL_PARTS, type StoredChange, WHOLE_ROWS_MAX } from "./parts.ts";
 import { Prefetcher } from "./prefetcher.ts";
 import { ReadStalls } from "./read-stalls.ts";
 import type { LogOffset } from "./recovery.ts";
@@ -107,6 +107,7 @@ export class LmdbState implements MediumReader {
   #applied: LogPosition;
   /** How the next commit is made. Set from the question whether there is space for it until it is made. */
   #committing: "at once" | "in parts" | "in small parts" | undefined;
+  #smallPartRows = 0;
   /** The step under way that adds checksums to records. It never runs beside a commit, which might change the same records. */
   #summing: Promise<void> | undefined;
   #sums: Sums;
@@ -214,11 +215,14 @@ export class LmdbState implements MediumReader {
       return 0;
     }
     let lack = await this.#claim(needOf(changes, this.shapes));
-    // mutation: commit-in-small-parts
-    if (lack > 0 && changes.length > SMALL_PART_ROWS && knowsParts && this.#snapshots.size === 0) {
-      const need = await needInSmallParts(changes, this.shapes, (change) => this.#gapOf(change));
-      lack = Math.min(lack, await this.#claim(need));
-      this.#committing = "in small parts";
+    for (const parts of SMALL_PARTS) {
+      // mutation: commit-in-small-parts
+      if (lack > 0 && changes.length > parts.rows && knowsParts && this.#snapshots.size === 0) {
+        const need = await needInSmallParts(changes, this.shapes, (change) => this.#gapOf(change), parts);
+        lack = Math.min(lack, await this.#claim(need));
+        this.#committing = "in small parts";
+        this.#smallPartRows = parts.rows;
+      }
     }
     if (lack > 0) this.#committing = undefined;
     return lack;
@@ -515,10 +519,10 @@ export class LmdbState implements MediumReader {
       }
       await committed(this.#root.batch(act));
     };
-    await this.#parts.note(all(), batch, SMALL_PART_ROWS);
+    await this.#parts.note(all(), batch, this.#smallPartRows);
     // After a failure the changes stay in front of the tables, which hold only some of them.
     this.#after = { rows, applied };
-    await this.#parts.make(all(), batch, SMALL_PART_ROWS);
+    await this.#parts.make(all(), batch, this.#smallPartRows);
     this.#after = undefined;
   }
 
