@@ -172,8 +172,7 @@ export class Applying implements StateMachine {
     if (index <= this.prefetchedIndex) return false;
     const { count, wanted } = batchOf(
       (offset) => committedAt(index + offset),
-      ({ kind, payload }) =>
-        kind === ENTRY.transaction ? wantedByTransaction(decodeTransaction(payload), this.parts.base.tree) : [],
+      ({ kind, payload }) => (kind === ENTRY.transaction ? wantedByTransaction(decodeTransaction(payload)) : []),
     );
     this.prefetchedIndex = index + count - 1;
     this.isPrefetching = prefetches(this.parts.base, wanted, { isUrgent: true }, this.onPrefetched);
@@ -202,7 +201,7 @@ export class Applying implements StateMachine {
 
   // ── Entries ────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Applies a committed entry. Throws when the state contradicts the log, because then nothing that follows can be trusted. */
+  /** Applies a committed entry that {@link makeWayFor} has decoded. Throws when the state contradicts the log: nothing that follows can be trusted. */
   apply(entry: Entry): void {
     this.appliedInRun++;
     this.operationsInRun += 1 + (entry.payload.length >>> BYTES_PER_OPERATION_BITS);

@@ -61,7 +61,7 @@ export class Subtrees {
       if (this.fetched > ZNODES_MAX || this.fetchedBytes > DATA_BYTES_MAX || node.numChildren > most) return;
       if (namesToRead(node) > LOOKS_MAX || !this.proposed.mayDelete(node)) return;
       if (node.numChildren > 0) {
-        // Not a listing: that holds a snapshot, and these steps may be abandoned.
+        // Not a listing: that must be released, and these steps may be abandoned.
         yield* tree.fetchingPage(node, { from: "" }, LOOKS_MAX);
         const still = tree.find(path);
         if (still === undefined || still.numChildren > most) return;

@@ -12,14 +12,12 @@ import {
   operationsOf,
   ProtocolError,
 } from "@rookery/protocol/client";
-import { type Prefetch, sessionIdOf, type Transaction, type Tree, type Wanted } from "@rookery/tree";
+import type { Prefetch, Transaction, Wanted } from "@rookery/tree";
 import type { Base } from "./base.ts";
 
 /** How many requests or entries share a prefetch at most. The first waits for the znodes of all, so their number is limited too. */
 export const BATCH_MAX = 64;
 const BATCH_ZNODES = 256;
-/** The ephemerals of a larger session are too many to list in one turn. They are read while they are deleted. */
-const EPHEMERALS_MAX = 20_000;
 
 /** Chooses how many of the first items share a prefetch. That is at least one, if there is any. */
 export function batchOf<Item>(
@@ -71,15 +69,8 @@ export function wantedByRecord(opcode: number, record: Uint8Array): readonly Wan
   }
 }
 
-export function wantedByTransaction(transaction: Transaction, tree: Tree): readonly Wanted[] {
-  const { change } = transaction;
-  if (change.type === "closeSession") {
-    // A close that names no paths deletes all ephemerals of its session.
-    const held = tree.sessions.get(sessionIdOf(transaction))?.ephemerals;
-    const paths =
-      change.paths.length > 0 || held === undefined || held.size > EPHEMERALS_MAX ? change.paths : [...held];
-    return paths.flatMap(withParent);
-  }
+export function wantedByTransaction({ change }: Transaction): readonly Wanted[] {
+  if (change.type === "closeSession") return change.paths.flatMap(withParent);
   return (change.type === "multi" ? change.operations : [change]).flatMap((one) => {
     if (one.type === "create" || one.type === "delete") return withParent(one.path);
     return "path" in one ? [{ path: one.path }] : [];
