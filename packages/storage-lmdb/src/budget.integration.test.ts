@@ -77,6 +77,20 @@ describe("a full disk", () => {
     expect(differences(disk.engine.state, disk.rows)).toEqual([]);
   });
 
+  // kills mutation: active-segment-ends-early
+  it("gets back the space of committed entries in the active segment", async () => {
+    await using disk = await diskOf(60).open({ segmentBytes: 8 * MIB });
+    for (let round = 0; round < 30; round++) await disk.write(numbered(1, Buffer.alloc(200_000, round)));
+    await expect.poll(() => disk.engine.sizes().logBytes).toBe(16 * MIB);
+    disk.takenBytes = disk.freeBytes - 1.25 * MIB;
+    await expect.poll(() => disk.engine.sizes().logBytes).toBeLessThan(14 * MIB);
+    await disk.write(numbered(1000, undefined));
+    await expect.poll(() => disk.engine.log.firstIndex).toBe(31);
+    await expect.poll(() => disk.engine.space).toBe("ok");
+    await disk.engine.close();
+    expect((await disk.open()).engine.log.last.index).toBe(31);
+  });
+
   // kills mutation: segments-shrink
   it("takes new data when a segment of the usual size would use up the reserve", async () => {
     await using disk = await diskOf(18).open({ segmentBytes: 8 * MIB });

@@ -68,6 +68,15 @@ export function segmentFor(usage: Usage, limits: Limits, isEssential: boolean): 
 }
 
 /**
+ * Whether the active segment should end early, so that its `recordBytes` can be trimmed. Otherwise equal disks differ by up to a segment,
+ * and a follower's reserve is gone before its leader refuses new data. Below the floor, another program may take whatever is freed.
+ */
+export function wantsNewSegment(recordBytes: number, usage: Usage, limits: Limits): boolean {
+  // mutation: active-segment-ends-early
+  return headroomOf(usage, limits) < 0 && usage.freeBytes >= floorOf(limits) && recordBytes > smallSegmentOf(limits);
+}
+
+/**
  * Whether the state's file should be replaced by a compact copy. Scattered writes keep up to three copies of each page in use, so on a
  * disk with headroom only more free pages than that are waste.
  */

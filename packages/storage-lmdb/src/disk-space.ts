@@ -24,6 +24,7 @@ import {
   takesNewData,
   type Usage,
   wantsCompaction,
+  wantsNewSegment,
 } from "./budget.ts";
 import { PAGE_BYTES } from "./commit-space.ts";
 import type { Compactor } from "./compactor.ts";
@@ -440,6 +441,7 @@ export class DiskSpace implements SpaceBudget {
       await this.#trimLog();
     }
     if (this.#headroomBytes < 0 && !this.#stopped) readers.enforce(this.#headroomBytes);
+    if (log.hasSpare && wantsNewSegment(log.activeBytes, this.#usage, this.#options)) await log.endActiveSegment();
     // Deletes have freed pages, and only the file system's own share of the reserve is missing.
     const { freeBytes, reusableBytes, owedBytes } = this.#usage;
     const lack = floorOf(this.#options) + owedBytes - freeBytes;

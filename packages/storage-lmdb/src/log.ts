@@ -54,6 +54,12 @@ export interface LogOptions {
   readonly pause?: () => Promise<void>;
 }
 
+/** The zeros at the end of a segment that no record is going to need. */
+interface UnusedSpace {
+  readonly file: { readonly path: string; size: number };
+  readonly bytes: number;
+}
+
 /** Pause between two pieces of a spare segment, in milliseconds. Without the pause, flushes at the same time took ten times as long. */
 const SPARE_PAUSE_MS = 5;
 /** A spare is filled at least so many times as fast as the active segment. */
@@ -174,10 +180,24 @@ export class LogFiles {
    * Gives preallocated space back to the file system: `bytes`, or as much as there is. The spare and the active segment each keep
    * `keptBytes` beyond what is reserved.
    */
-  async release(bytes: number, keptBytes: number): Promise<void> {
+  release(bytes: number, keptBytes: number): Promise<void> {
+    return this.#shorten(this.#unused(keptBytes), bytes);
+  }
+
+  /** Bytes of the records in the active segment. No trim can free them. */
+  get activeBytes(): number {
+    return this.#offset;
+  }
+
+  /** Ends the active segment within a block of its records, so that the log continues in the spare. */
+  endActiveSegment(): Promise<void> {
+    return this.#shorten(this.#unused(0).slice(-1), Number.POSITIVE_INFINITY);
+  }
+
+  async #shorten(candidates: readonly UnusedSpace[], bytes: number): Promise<void> {
     const { files, onSpaceChanged } = this.#options;
     let wanted = Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
-    for (const { file, bytes: unused } of this.#unused(keptBytes)) {
+    for (const { file, bytes: unused } of candidates) {
       const freed = Math.min(wanted, unused);
       if (freed <= 0) continue;
       wanted -= freed;
@@ -196,8 +216,8 @@ export class LogFiles {
     await this.#removals;
   }
 
-  #unused(keptBytes: number): { readonly file: { readonly path: string; size: number }; readonly bytes: number }[] {
-    const unused = (file: { readonly path: string; size: number }, used: number) => {
+  #unused(keptBytes: number): UnusedSpace[] {
+    const unused = (file: UnusedSpace["file"], used: number) => {
       const bytes = Math.max(0, file.size - used - this.promisedBytes - keptBytes);
       return { file, bytes: bytes - (bytes % BLOCK_BYTES) };
     };
