@@ -92,5 +92,9 @@ async function watchReturn(
 }
 
 function refuseStay({ command }: View): void {
-  if (command?.kind === "stay") throw refusal(`The rollback was aborted, and Rookery keeps serving: ${command.why}`);
+  if (command?.kind !== "stay") return;
+  throw refusal(
+    `The rollback was aborted, and Rookery keeps serving: ${command.why}\n` +
+      "A prepared server that is cut off still returns to ZooKeeper by itself. Check all servers with `rookery takeover status`.",
+  );
 }
