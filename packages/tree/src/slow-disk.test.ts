@@ -178,6 +178,34 @@ describe("on a slow disk", () => {
     },
   );
 
+  // kills mutation: expired-count-restarts
+  it("a count gives up its snapshot when disk space is short, and still ends with the right number", async () => {
+    const member = new Member({ tree: { step: 2 } });
+    member.createSession(1n);
+    for (const path of ["/dir", ...PATHS]) member.do({ op: "create", path });
+    await member.commit();
+    await member.restart();
+    const { state } = member.engine;
+    const open = state.snapshot.bind(state);
+    let expire = (): void => expect.fail("no snapshot can expire");
+    state.snapshot = (expiry) => {
+      const snapshot = open();
+      if (expiry === undefined) return snapshot;
+      expire = () => {
+        snapshot.close();
+        expiry.onExpired();
+      };
+      return snapshot;
+    };
+    const steps = member.tree.tallies.counting("/dir");
+    for (const path of ["/dir/a", "/dir/z"]) {
+      steps.next();
+      member.do({ op: "create", path });
+      expire();
+    }
+    expect(endOf(steps).count).toBe(PATHS.length + 2);
+  });
+
   // kills mutation: few-counts-at-once
   it("many long reads at once leave the store's snapshots to backups and followers", async () => {
     const member = new Member({ tree: { step: 2 } });

@@ -86,23 +86,25 @@ export class Tallies {
    */
   *counting(path: string, isUrgent = false): Generator<undefined, Tally> {
     const { walks } = this;
-    // A count that waits takes steps of the newest walk, since that walk's owner may get no turn before this count has ended.
-    // mutation: few-counts-at-once
-    while (!isUrgent && walks.length >= WALKS_MAX && this.get(path) === undefined) {
-      this.advance(walks.at(-1) as Walk);
-      yield;
+    // A walk is repeated if its snapshot expired, or if another count took its last step and later ones displaced the tally.
+    for (;;) {
+      const known = this.get(path);
+      if (known !== undefined) return known;
+      // mutation: few-counts-at-once
+      if (!isUrgent && walks.length >= WALKS_MAX) {
+        // The newest walk's owner may get no turn before this count has ended.
+        this.advance(walks.at(-1) as Walk);
+        yield;
+        continue;
+      }
+      const walk: Walk = { steps: this.walking(path), isOver: false };
+      walks.push(walk);
+      try {
+        while (!this.advance(walk)) yield;
+      } finally {
+        this.end(walk);
+      }
     }
-    const known = this.get(path);
-    if (known !== undefined) return known;
-    const walk: Walk = { steps: this.walking(path), isOver: false };
-    walks.push(walk);
-    try {
-      while (!this.advance(walk)) yield;
-    } finally {
-      this.end(walk);
-    }
-    // If another count took the last step, later ones may have displaced the tally.
-    return this.get(path) ?? (yield* this.counting(path, isUrgent));
   }
 
   /** Takes a step, and returns whether the walk is over. */
@@ -118,14 +120,20 @@ export class Tallies {
     this.walks.splice(this.walks.indexOf(walk), 1);
   }
 
+  /** Keeps no tally if the store takes its snapshot back for lack of disk space. */
   private *walking(path: string): Generator<undefined, void> {
-    const snapshot = this.store.snapshot();
+    let hasExpired = false;
+    const snapshot = this.store.snapshot({ onExpired: () => (hasExpired = true) });
     const tally: Tally = { path, ...this.unstored(path, snapshot) };
     this.underWay.add(tally);
     this.prefixes.add(path);
     let done = false;
     try {
-      yield* countStored(snapshot, path, tally, this.newScanner());
+      for (const step of countStored(snapshot, path, tally, this.newScanner())) {
+        yield step;
+        // mutation: expired-count-restarts
+        if (hasExpired) return;
+      }
       done = true;
     } finally {
       snapshot.close();
