@@ -114,6 +114,21 @@ describe("JuteWriter", () => {
     expect(out.take().toString("hex")).toBe("00000001aaaaaaaaaaaaaaaa");
   });
 
+  it("passes large memory on to one other writer, and only after its own writer has released it", () => {
+    const [first, second, third] = [new JuteWriter(), new JuteWriter(), new JuteWriter()];
+    const large = (out: JuteWriter) => {
+      out.reuse();
+      out.raw(Buffer.alloc(200_000));
+      return out.take().buffer;
+    };
+    const unsent = large(first);
+    const sent = large(second);
+    expect(sent === unsent).toBe(false);
+    second.reuse();
+    expect(large(third) === sent).toBe(true);
+    expect(large(second) === sent).toBe(false);
+  });
+
   it("writes over taken bytes when nobody reads them any more, and not before", () => {
     const out = new JuteWriter();
     out.int(1);

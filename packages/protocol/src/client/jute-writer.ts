@@ -8,6 +8,11 @@
  */
 
 const NOTHING = Buffer.alloc(0);
+/** All writers share one large slab. A new one for each batch of replies caused five full collections a second. */
+let spare: Buffer = NOTHING;
+const SPARE_BYTES_MAX = 256 * 1024;
+/** Becomes the spare when its writer calls `reuse`. */
+let lastDropped: { readonly slab: Buffer; readonly writer: JuteWriter } | undefined;
 const SLAB_BYTES = 8192;
 
 /**
@@ -28,6 +33,8 @@ export class JuteWriter {
   #start = 0;
   #at = 0;
   readonly #slabBytes: number;
+  /** Whether `reuse` followed the last `take`. Only such a writer gets the spare slab, since others may pin it with a few bytes. */
+  #isReusing = false;
 
   /** @param slabBytes - How much memory to allocate at a time. A writer that has never written holds none. */
   constructor(slabBytes: number = SLAB_BYTES) {
@@ -162,7 +169,9 @@ export class JuteWriter {
   /** The pending bytes, without a copy. They belong to the caller, and the writer goes on behind them. */
   take(): Buffer {
     const taken = this.#slab.subarray(this.#start, this.#at);
+    this.#isReusing = false;
     if (this.#slab.length > this.#slabBytes) {
+      if (this.#slab.length <= SPARE_BYTES_MAX) lastDropped = { slab: this.#slab, writer: this };
       // One large reply must not leave its memory behind on an idle connection.
       this.#slab = NOTHING;
       this.#at = 0;
@@ -179,6 +188,10 @@ export class JuteWriter {
     if (this.#at !== this.#start) throw new Error("bytes are pending");
     this.#start = 0;
     this.#at = 0;
+    this.#isReusing = true;
+    if (lastDropped?.writer !== this) return;
+    if (lastDropped.slab.length > spare.length) spare = lastDropped.slab;
+    lastDropped = undefined;
   }
 
   /** Forgets the pending bytes. */
@@ -221,7 +234,9 @@ export class JuteWriter {
 
   #grow(bytes: number): number {
     const pending = this.#at - this.#start;
-    const slab = Buffer.allocUnsafeSlow(Math.max(this.#slabBytes, pending * 2, pending + bytes));
+    const size = Math.max(this.#slabBytes, pending * 2, pending + bytes);
+    const slab = this.#isReusing && size <= spare.length ? spare : Buffer.allocUnsafeSlow(size);
+    if (slab === spare) spare = NOTHING;
     this.#slab.copy(slab, 0, this.#start, this.#at);
     this.#slab = slab;
     this.#start = 0;
