@@ -14,6 +14,8 @@ export interface File {
   write(bytes: Uint8Array, position: number): Promise<void>;
   /** Shortens the file. The new size becomes durable with the next `write`, or never, so nothing may rely on it. */
   shorten(size: number): Promise<void>;
+  /** The number of its hard links. Without this function, removed segments are freed at once, and not in steps. */
+  linkCount?(): Promise<number>;
   close(): Promise<void>;
 }
 
@@ -178,6 +180,10 @@ class RealFile implements File {
     return new Promise((resolve, reject) => {
       fs.ftruncate(this.#fd, size, (error) => (error ? reject(error) : resolve()));
     });
+  }
+
+  async linkCount(): Promise<number> {
+    return (await promisify(fs.fstat)(this.#fd)).nlink;
   }
 
   close(): Promise<void> {

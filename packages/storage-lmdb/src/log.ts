@@ -22,6 +22,7 @@ import {
   segmentPath,
 } from "./recovery.ts";
 import { corrupt, mark, markFor, type Segment, segmentOf, walk, walkSync, writeSegmentHeader } from "./segment.ts";
+import { SegmentRemover } from "./segment-remover.ts";
 import { SIDE_BYTES, SideFiles } from "./side-files.ts";
 
 /** Limits for one flush. A larger entry is flushed alone. */
@@ -50,7 +51,7 @@ export interface LogOptions {
   readonly onSpaceChanged: (bytes: number) => void;
   /** Called when a file could not be written, made or removed. */
   readonly onFailure: (error: Error) => void;
-  /** Waits between two pieces of a spare segment. The default is a real timer. */
+  /** Waits between two pieces of a spare or a removed segment. The default is a real timer. */
   readonly pause?: () => Promise<void>;
 }
 
@@ -106,6 +107,9 @@ export class LogFiles {
   #refused = false;
   /** Removals of files run one after the other. */
   #removals: Promise<void> = Promise.resolve();
+  readonly #remover: SegmentRemover;
+  /** The segment of each read under way. */
+  readonly #reading: Segment[] = [];
 
   constructor(options: LogOptions, recovered: Recovered) {
     this.#options = options;
@@ -117,6 +121,12 @@ export class LogFiles {
     this.#batchNumber = recovered.batch;
     this.#nextNumber = recovered.nextNumber;
     this.#spare = recovered.spare;
+    this.#remover = new SegmentRemover({
+      files: options.files,
+      isUrgent: () => this.short || this.#closed,
+      pause: () => this.#pause(),
+      onFreed: () => options.onSpaceChanged(0),
+    });
   }
 
   /** The position before the oldest entry. */
@@ -286,6 +296,15 @@ export class LogFiles {
     const first = this.#written.index + 1;
     if (from >= first) return this.#ahead.entries.slice(from - first, to - first + 1);
     const segment = this.#segmentOf(from);
+    this.#reading.push(segment);
+    try {
+      return await this.#readSegment(segment, from, to, bytesMax);
+    } finally {
+      this.#reading.splice(this.#reading.indexOf(segment), 1);
+    }
+  }
+
+  async #readSegment(segment: Segment, from: number, to: number, bytesMax: number): Promise<readonly LogEntry[]> {
     const entries: LogEntry[] = [];
     let bytes = 0;
     let file: File;
@@ -358,9 +377,10 @@ export class LogFiles {
     return this.base;
   }
 
-  /** Resolves when all files are removed that are no longer part of the log. */
+  /** Resolves when all files are removed that are no longer part of the log. If space is short, theirs is free by then. */
   async removed(): Promise<void> {
     await this.#removals;
+    if (this.short) await this.#remover.freeing;
     if (this.#failure) throw this.#failure;
   }
 
@@ -418,6 +438,7 @@ export class LogFiles {
     await this.#openingSides;
     await this.#sides?.close();
     await this.#removals;
+    await this.#remover.freeing;
     await this.#active.close();
     return { sequence: this.#activeSegment().header.sequence, last: this.#written, offset: this.#offset };
   }
@@ -607,7 +628,7 @@ export class LogFiles {
         unwritten -= writtenBytes;
         this.#unwrittenBytes -= writtenBytes;
         if (isHurried() || this.#closed || lagBytes() > 0) return undefined;
-        return this.#options.pause?.() ?? new Promise((resolve) => setTimeout(resolve, SPARE_PAUSE_MS));
+        return this.#pause();
       },
     };
     this.#unwrittenBytes += size;
@@ -627,6 +648,10 @@ export class LogFiles {
     return { path, size };
   }
 
+  #pause(): Promise<void> {
+    return this.#options.pause?.() ?? new Promise((resolve) => setTimeout(resolve, SPARE_PAUSE_MS));
+  }
+
   /** Removes the files of segments, after those of earlier calls. */
   #remove(gone: readonly Segment[]): void {
     if (gone.length === 0) return;
@@ -636,10 +661,12 @@ export class LogFiles {
     this.#leavingBytes += bytes;
     this.#removals = this.#removals
       .then(async () => {
-        for (const { path } of gone) await files.remove(path);
+        let freedBytes = 0;
+        for (const segment of gone)
+          freedBytes += await this.#remover.remove(segment.path, segment.size, this.#reading.includes(segment));
         await files.syncFolder(directory);
         this.#leavingBytes -= bytes;
-        onSpaceChanged(bytes);
+        onSpaceChanged(freedBytes);
       })
       .catch((error) => this.#fail(error));
   }
