@@ -118,7 +118,10 @@ export async function startServerOn(
     }
     const peers = own ?? (full.ensemble && (await meshOf(full, full.ensemble, engine, bootId, runtime, logger)));
     const ports = { engine, runtime, logger, bootId, jitterSeed: randomInt(0, 2 ** 32), audit, bounds, limits };
-    member = await Member.open(full, peers === undefined ? ports : { ...ports, peers });
+    // A replay may wait for disk space. No port is open yet, so nothing else would keep the process running.
+    const keepAlive = setInterval(() => {}, 60_000);
+    const opening = Member.open(full, peers === undefined ? ports : { ...ports, peers });
+    member = await opening.finally(() => clearInterval(keepAlive));
     const { base } = member;
     own?.opened(() => base.tree);
     const report = new Report(member, runtime);
