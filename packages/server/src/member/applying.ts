@@ -159,7 +159,7 @@ export class Applying implements StateMachine {
       while (base.tree === tree && !replication.installing && rest.next().done !== true) yield;
     }
     this.isPrefetching = true;
-    base.longWork.start("keep", steps(), this.onPrefetched);
+    base.longWork.start("fetch", steps(), this.onPrefetched);
   }
 
   private readonly onPrefetched = () => {

@@ -7,10 +7,11 @@ import { Scheduler } from "./scheduler.ts";
 import { BUDGET, type Turn } from "./turn.ts";
 
 /**
- * The lane `apply` goes before the others, which take turns. The tasks of `apply` and `keep` are done one after another. Reads begin in
- * the order of a {@link Scheduler}, so a short one overtakes long ones, and a few of them take turns.
+ * The lane `apply` goes before the others, which take turns. All writes wait for `fetch`, so it shares no lane with housekeeping.
+ * Tasks other than reads are done one after another. Reads begin in the order of a {@link Scheduler}, so a short one overtakes long ones,
+ * and a few of them take turns.
  */
-export type Lane = "apply" | "keep" | "read";
+export type Lane = "apply" | "fetch" | "keep" | "read";
 
 interface Task {
   /** The estimated number of steps. */
@@ -43,6 +44,7 @@ export class LongWork {
   private reads = 0;
   private readonly lanes: { readonly [lane in Lane]: Fifo<Task> } = {
     apply: new Fifo(),
+    fetch: new Fifo(),
     keep: new Fifo(),
     read: new Fifo(),
   };
@@ -125,14 +127,17 @@ export class LongWork {
   private readonly onTurn = (): void => {
     this.isDue = false;
     if (this.stopped) return;
-    const { apply, keep, read } = this.lanes;
+    const { apply, fetch, keep, read } = this.lanes;
     if (apply.length > 0) {
       this.slice(apply, SLICE_STEPS);
     } else {
+      // mutation: fetch-lane
+      this.slice(fetch, SLICE_STEPS);
       this.slice(keep, SLICE_STEPS);
       this.sliceRead();
     }
-    if (apply.length + keep.length + read.length > 0 || this.waitingReads.peek() !== undefined) this.schedule();
+    if (apply.length + fetch.length + keep.length + read.length > 0 || this.waitingReads.peek() !== undefined)
+      this.schedule();
   };
 
   private sliceRead(): void {

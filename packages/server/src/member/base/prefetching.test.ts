@@ -68,7 +68,8 @@ interface Cache {
 }
 
 // kills mutation: fetch-before-apply
-it("a follower reads a long transaction's znodes before it holds up other reads", async () => {
+// kills mutation: fetch-lane
+it("a follower reads a long transaction's znodes before it holds up other reads, and beside housekeeping", async () => {
   const cluster = await Cluster.start();
   const sid = cluster.followers[0] as number;
   const client = await cluster.open(cluster.leader, { timeoutMs: 20_000 });
@@ -87,9 +88,13 @@ it("a follower reads a long transaction's znodes before it holds up other reads"
     return get(table, key);
   };
   const before = tree.nodeCount;
+  let stepsLeft = 10_000;
+  const housekeeping = { next: () => ({ done: tree.nodeCount < before || --stepsLeft === 0, value: undefined }) };
+  cluster.member(sid).base.longWork.start("keep", housekeeping, () => {});
   await cluster.ask(client, requests.multi(901, ...paths.map((path) => ({ type: "delete", path }) as const)));
   await cluster.until(() => tree.nodeCount === before - paths.length);
   expect(wasBusy).toEqual(paths.map(() => false));
+  expect(stepsLeft).toBeGreaterThan(0);
 });
 
 const ping = () => request(Xid.ping, OpCode.ping, undefined);
