@@ -95,7 +95,7 @@ export function* answerInTurns(
     const input = new JuteReader(frame);
     const path = input.text();
     if (opcode === OpCode.getAllChildrenNumber) {
-      yield* tree.tallies.counting(path);
+      if ((yield* tree.tallies.counting(path)) === undefined) return { code: ErrorCode.SYSTEMERROR, pieces: [] };
       continue;
     }
     const watch = input.bool();

@@ -178,8 +178,8 @@ describe("on a slow disk", () => {
     },
   );
 
-  // kills mutation: expired-count-restarts
-  it("a count gives up its snapshot when disk space is short, and still ends with the right number", async () => {
+  // kills mutation: expired-count-fails
+  it("a count fails when commits need the disk space of its snapshot, and the next one is right", async () => {
     const member = new Member({ tree: { step: 2 } });
     member.createSession(1n);
     for (const path of ["/dir", ...PATHS]) member.do({ op: "create", path });
@@ -198,12 +198,11 @@ describe("on a slow disk", () => {
       return snapshot;
     };
     const steps = member.tree.tallies.counting("/dir");
-    for (const path of ["/dir/a", "/dir/z"]) {
-      steps.next();
-      member.do({ op: "create", path });
-      expire();
-    }
-    expect(endOf(steps).count).toBe(PATHS.length + 2);
+    steps.next();
+    member.do({ op: "create", path: "/dir/a" });
+    expire();
+    expect(endOf(steps)).toBeUndefined();
+    expect(endOf(member.tree.tallies.counting("/dir"))?.count).toBe(PATHS.length + 1);
   });
 
   // kills mutation: few-counts-at-once

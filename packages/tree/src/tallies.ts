@@ -2,7 +2,7 @@
  * Counts the znodes below a path and the bytes of their data. A first count walks over the store, one piece per step, while the
  * tree goes on. From then on every change is counted, so that the next question costs nothing.
  */
-import type { StateSnapshot, StateStore } from "@rookery/storage";
+import type { Expiry, StateSnapshot, StateStore } from "@rookery/storage";
 import { cutAt, Prefixes } from "./prefixes.ts";
 import type { Scanner } from "./scanner.ts";
 import { childRange, nodeKey, TABLE } from "./schema.ts";
@@ -28,6 +28,8 @@ const WALKS_MAX = 2;
 interface Walk {
   readonly steps: Generator<undefined, void>;
   isOver: boolean;
+  /** The store has taken its snapshot back, for lack of disk space. */
+  hasExpired: boolean;
 }
 
 export class Tallies {
@@ -82,11 +84,12 @@ export class Tallies {
   /**
    * Counts what lies below a path, one piece per step. Within a transaction, the
    * count includes what the transaction has changed so far.
-   * @param isUrgent - It waits for no other count. Only the transaction that is being applied may ask for that.
+   * @param isUrgent - It waits for no other count, and never expires. Only the transaction that is being applied may ask for that.
+   * @returns Undefined if commits needed the disk space that the count held.
    */
-  *counting(path: string, isUrgent = false): Generator<undefined, Tally> {
+  *counting(path: string, isUrgent = false): Generator<undefined, Tally | undefined> {
     const { walks } = this;
-    // A walk is repeated if its snapshot expired, or if another count took its last step and later ones displaced the tally.
+    // A walk is repeated if another count took its last step and later ones displaced the tally.
     for (;;) {
       const known = this.get(path);
       if (known !== undefined) return known;
@@ -97,19 +100,22 @@ export class Tallies {
         yield;
         continue;
       }
-      const walk: Walk = { steps: this.walking(path), isOver: false };
+      const expiry = isUrgent ? undefined : { onExpired: () => (walk.hasExpired = true) };
+      const walk: Walk = { steps: this.walking(path, expiry), isOver: false, hasExpired: false };
       walks.push(walk);
       try {
         while (!this.advance(walk)) yield;
       } finally {
         this.end(walk);
       }
+      // mutation: expired-count-fails
+      if (walk.hasExpired) return undefined;
     }
   }
 
   /** Takes a step, and returns whether the walk is over. */
   private advance(walk: Walk): boolean {
-    if (walk.steps.next().done === true) this.end(walk);
+    if (walk.hasExpired || walk.steps.next().done === true) this.end(walk);
     return walk.isOver;
   }
 
@@ -120,20 +126,14 @@ export class Tallies {
     this.walks.splice(this.walks.indexOf(walk), 1);
   }
 
-  /** Keeps no tally if the store takes its snapshot back for lack of disk space. */
-  private *walking(path: string): Generator<undefined, void> {
-    let hasExpired = false;
-    const snapshot = this.store.snapshot({ onExpired: () => (hasExpired = true) });
+  private *walking(path: string, expiry: Expiry | undefined): Generator<undefined, void> {
+    const snapshot = this.store.snapshot(expiry);
     const tally: Tally = { path, ...this.unstored(path, snapshot) };
     this.underWay.add(tally);
     this.prefixes.add(path);
     let done = false;
     try {
-      for (const step of countStored(snapshot, path, tally, this.newScanner())) {
-        yield step;
-        // mutation: expired-count-restarts
-        if (hasExpired) return;
-      }
+      yield* countStored(snapshot, path, tally, this.newScanner());
       done = true;
     } finally {
       snapshot.close();

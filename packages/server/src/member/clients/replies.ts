@@ -230,6 +230,7 @@ export class Replies {
         client.longRead = undefined;
         client.waiting.shift();
         this.connections.held(client, -frame.length);
+        if (answer.code === ErrorCode.SYSTEMERROR) reportRefusal(this.base, client, "diskReserveBytes");
         if (answer.pieces.length === 0) this.replyBare(client, xid, opcode, answer.code, frame.length);
         else this.replyInPieces(client, xid, opcode, answer);
         this.base.turn.look();
