@@ -77,6 +77,44 @@ describe("a full disk", () => {
     expect(differences(disk.engine.state, disk.rows)).toEqual([]);
   });
 
+  // kills mutation: release-during-commit
+  it("finishes a commit whose space another program takes halfway", async () => {
+    await using disk = await diskOf(100).open({ segmentBytes: 16 * MIB });
+    await disk.write(numbered(12_000, Buffer.alloc(400)));
+    await expect.poll(() => disk.engine.sizes().logBytes).toBe(32 * MIB);
+    disk.takenBytes = disk.freeBytes - 5 * MIB;
+    const { state } = disk.engine;
+    const writing = disk.write(numbered(6000, undefined, 2));
+    while (state.get(0, Buffer.from(keyOf(0))) !== undefined) await new Promise(setImmediate);
+    disk.takenBytes += disk.freeBytes;
+    await writing;
+    expect(differences(state, disk.rows)).toEqual([]);
+  });
+
+  // kills mutation: recover-in-own-zeros
+  it("opens after a crash without a spare segment or a free byte", async () => {
+    await using disk = await diskOf(24).open();
+    await disk.append(numbered(1, Buffer.alloc(300_000)));
+    await expect.poll(() => disk.engine.sizes().logBytes).toBe(4 * MIB);
+    const crashed = diskOf(24);
+    const filter = (path: string) => !/^lock|\.tmp$|02\.log$/.test(basename(path));
+    cpSync(disk.directory, crashed.directory, { recursive: true, filter });
+    const open: Files["open"] = async (path, mode) => {
+      const file = await realFiles.open(path, mode);
+      if (!path.endsWith(".log.tmp")) return file;
+      if (crashed.takenBytes === 0) crashed.takenBytes = crashed.freeBytes;
+      const write = file.write.bind(file);
+      file.write = async (bytes, at) => {
+        await write(bytes, at);
+        if (crashed.freeBytes < 0) throw Object.assign(new Error("no space"), { code: "ENOSPC" });
+      };
+      return file;
+    };
+    await using opened = await crashed.open({ files: { ...realFiles, open } });
+    expect(opened.engine.log.last.chain).toBe(disk.engine.log.last.chain);
+    await opened.append(numbered(1, Buffer.alloc(MIB / 2)));
+  });
+
   // kills mutation: active-segment-ends-early
   it("gets back the space of committed entries in the active segment", async () => {
     await using disk = await diskOf(60).open({ segmentBytes: 8 * MIB });

@@ -67,13 +67,20 @@ export function segmentFor(usage: Usage, limits: Limits, isEssential: boolean): 
   return isEssential && left >= Math.min(small, SMALL_BYTES) ? left : 0;
 }
 
+export interface SegmentFill {
+  readonly recordBytes: number;
+  readonly unusedBytes: number;
+}
+
 /**
- * Whether the active segment should end early, so that its `recordBytes` can be trimmed. Otherwise equal disks differ by up to a segment,
- * and a follower's reserve is gone before its leader refuses new data. Below the floor, another program may take whatever is freed.
+ * Whether the active segment should end early, so that its records can be trimmed. Otherwise equal disks differ by up to a segment, and a
+ * follower's reserve is gone before its leader refuses new data. Its unused part is the last reserve against other programs, so it stays if
+ * it is the larger part, or if they are taking everything.
  */
-export function wantsNewSegment(recordBytes: number, usage: Usage, limits: Limits): boolean {
+export function wantsNewSegment({ recordBytes, unusedBytes }: SegmentFill, usage: Usage, limits: Limits): boolean {
+  if (headroomOf(usage, limits) >= 0 || usage.freeBytes < floorOf(limits)) return false;
   // mutation: active-segment-ends-early
-  return headroomOf(usage, limits) < 0 && usage.freeBytes >= floorOf(limits) && recordBytes > smallSegmentOf(limits);
+  return recordBytes > Math.max(unusedBytes, smallSegmentOf(limits));
 }
 
 /**

@@ -312,6 +312,12 @@ export class DiskSpace implements SpaceBudget {
 
   // ── Taking space back ──────────────────────────────────────────────────────────────────────────────────────
 
+  /** For a commit that is under way. Resolves to whether it has its space now. */
+  reclaimForCommit(lackOf: () => Promise<number>): Promise<boolean> {
+    // mutation: release-during-commit
+    return reclaim(lackOf, [() => this.#expireReaders(), (lack) => this.#release(lack)]);
+  }
+
   /** Has the log's owner trim every entry that the state holds. */
   async #trimLog(): Promise<void> {
     const { log, engine } = this.#medium;
@@ -441,7 +447,7 @@ export class DiskSpace implements SpaceBudget {
       await this.#trimLog();
     }
     if (this.#headroomBytes < 0 && !this.#stopped) readers.enforce(this.#headroomBytes);
-    if (log.hasSpare && wantsNewSegment(log.activeBytes, this.#usage, this.#options)) await log.endActiveSegment();
+    if (log.hasSpare && wantsNewSegment(log.activeFill, this.#usage, this.#options)) await log.endActiveSegment();
     // Deletes have freed pages, and only the file system's own share of the reserve is missing.
     const { freeBytes, reusableBytes, owedBytes } = this.#usage;
     const lack = floorOf(this.#options) + owedBytes - freeBytes;

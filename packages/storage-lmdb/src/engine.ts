@@ -82,7 +82,7 @@ const CHECK_MS = 200;
  * Opens, or creates, the storage of one member, and recovers what the last run left. The time depends on how much must be replayed,
  * and not on the size of tree or log.
  *
- * @throws {@link StorageError} `LOCKED`, `CORRUPT`, `NEWER_FORMAT`, `UNUSABLE` or `FULL`. Nothing was changed then.
+ * @throws {@link StorageError} `LOCKED`, `CORRUPT`, `NEWER_FORMAT`, `UNUSABLE` or `FULL`. No data was changed then.
  */
 export async function openLmdbEngine(given: LmdbOptions | LmdbEngineOptions): Promise<StorageEngine> {
   const began = performance.now();
@@ -219,7 +219,7 @@ async function openLocked(
       copiesOnWrite: (await files.copiesOnWrite?.(directory)) ?? false,
       hasSums: () => (metaFile?.format ?? FORMAT_WITH_SUMS) >= FORMAT_WITH_SUMS,
       onCorruption: (error: StorageError) => medium?.damaged(error),
-      onShortage: () => medium?.readers.expireAll(),
+      onShortage: (lackOf: () => Promise<number>) => medium?.diskSpace.reclaimForCommit(lackOf),
     };
     // Do not give LMDB a corrupt file: it would crash.
     let opened = broken === undefined ? openState({ ...stateOptions, path: statePath }, false) : undefined;

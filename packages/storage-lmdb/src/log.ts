@@ -7,6 +7,7 @@
  */
 import type { LogEntry, LogPosition } from "@rookery/storage";
 import { Ahead } from "./ahead.ts";
+import type { SegmentFill } from "./budget.ts";
 import type { File, Files } from "./files.ts";
 import type { CleanEnd, LogStart } from "./meta.ts";
 import { recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
@@ -123,7 +124,7 @@ export class LogFiles {
     this.#spare = recovered.spare;
     this.#remover = new SegmentRemover({
       files: options.files,
-      isUrgent: () => this.short || this.#closed,
+      isUrgent: () => this.short,
       pause: () => this.#pause(),
       onFreed: () => options.onSpaceChanged(0),
     });
@@ -194,9 +195,8 @@ export class LogFiles {
     return this.#shorten(this.#unused(keptBytes), bytes);
   }
 
-  /** Bytes of the records in the active segment. No trim can free them. */
-  get activeBytes(): number {
-    return this.#offset;
+  get activeFill(): SegmentFill {
+    return { recordBytes: this.#offset, unusedBytes: this.#activeSegment().size - this.#offset };
   }
 
   /** Ends the active segment within a block of its records, so that the log continues in the spare. */
@@ -379,8 +379,7 @@ export class LogFiles {
 
   /** Resolves when all files are removed that are no longer part of the log. If space is short, theirs is free by then. */
   async removed(): Promise<void> {
-    await this.#removals;
-    if (this.short) await this.#remover.freeing;
+    await (this.short ? this.#freed() : this.#removals);
     if (this.#failure) throw this.#failure;
   }
 
@@ -437,8 +436,7 @@ export class LogFiles {
     await this.#preparing;
     await this.#openingSides;
     await this.#sides?.close();
-    await this.#removals;
-    await this.#remover.freeing;
+    await this.#freed();
     await this.#active.close();
     return { sequence: this.#activeSegment().header.sequence, last: this.#written, offset: this.#offset };
   }
@@ -576,7 +574,7 @@ export class LogFiles {
       this.#spare = undefined;
       file = await files.open(next.path, "existing");
     } else {
-      await this.#removals;
+      await this.#freed();
       next = await this.#create(Math.max(nextSegmentBytes(true), SEGMENT_HEADER_BYTES + bytes));
       file = await files.open(next.path, "existing");
     }
@@ -593,7 +591,7 @@ export class LogFiles {
   async #prepare(isEssential: boolean): Promise<void> {
     if (this.#spare || this.#failure) return;
     const { segmentBytes, nextSegmentBytes } = this.#options;
-    if (nextSegmentBytes(isEssential) < segmentBytes) await this.#removals;
+    if (nextSegmentBytes(isEssential) < segmentBytes) await this.#freed();
     const size = nextSegmentBytes(isEssential);
     if (size === 0) return;
     this.#comingBytes = size;
@@ -646,6 +644,12 @@ export class LogFiles {
       this.#unwrittenBytes -= unwritten;
     }
     return { path, size };
+  }
+
+  /** Resolves when the space of all removed segments is free. */
+  async #freed(): Promise<void> {
+    await this.#removals;
+    await this.#remover.finish();
   }
 
   #pause(): Promise<void> {

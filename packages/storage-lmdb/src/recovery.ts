@@ -372,7 +372,11 @@ async function renew(
   const salt = newSalt();
   let bytes = SEGMENT_HEADER_BYTES;
   for (const { payload } of entries) bytes += recordBytes(payload.length);
-  const fresh = await takeDraft(input, found, bytes);
+  const fresh = await takeDraft(input, found, bytes).catch(async (error: Error) => {
+    // mutation: recover-in-own-zeros
+    if (!(error instanceof StorageError) || error.code !== "FULL") throw error;
+    return takeDraft({ ...input, segmentBytes: await releaseZeros(files, owner, cut, bytes) }, found, bytes);
+  });
   const header: SegmentHeader = {
     clusterId: identity.clusterId,
     sid: identity.sid,
@@ -419,6 +423,20 @@ async function renew(
     await fresh.file.close();
     throw error;
   }
+}
+
+/**
+ * Frees a segment's preallocated space, and resolves to the size of a file that fits there.
+ * @param recordBytesMax - Bounds the records behind `from`. Their last bytes may be zeros, too.
+ */
+async function releaseZeros(files: Files, segment: Segment, from: number, recordBytesMax: number): Promise<number> {
+  const { path, size } = segment;
+  const file = await files.open(path, "existing");
+  const end = (await lastByte(file, from, size).finally(() => file.close())) + recordBytesMax;
+  const freedBytes = Math.floor((size - end) / SMALL_BYTES) * SMALL_BYTES;
+  if (freedBytes <= 0) return SMALL_BYTES;
+  await shorten(files, segment, size - freedBytes);
+  return freedBytes;
 }
 
 /** Frees the space behind the last record that counts. Otherwise each restart would cost a whole segment. */
@@ -507,7 +525,7 @@ async function takeDraft(
   throw new StorageError(
     "FULL",
     `no disk space in ${directory} for a segment of ${bytes + SMALL_BYTES} bytes, without which the log cannot be opened. ` +
-      "Nothing was changed. Free some disk space and start again.",
+      "No data was changed. Free some disk space and start again.",
   );
 }
 

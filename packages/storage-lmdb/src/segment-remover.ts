@@ -21,6 +21,7 @@ export class SegmentRemover {
   /** Resolves when the file that is being freed is gone. There is at most one, so removals never fall behind the log. */
   freeing: Promise<void> | undefined;
   readonly #options: RemoverOptions;
+  #isFinishing = false;
 
   constructor(options: RemoverOptions) {
     this.#options = options;
@@ -54,11 +55,18 @@ export class SegmentRemover {
     return 0;
   }
 
+  /** Frees the rest at once. */
+  async finish(): Promise<void> {
+    this.#isFinishing = true;
+    await this.freeing;
+  }
+
   async #truncate(file: File, size: number): Promise<void> {
+    this.#isFinishing = false;
     const { isUrgent, pause } = this.#options;
     // mutation: hard-links-keep-content
     if ((await file.linkCount?.()) !== 0) return;
-    for (let left = size - STEP_BYTES; left > 0 && !isUrgent(); left -= STEP_BYTES) {
+    for (let left = size - STEP_BYTES; left > 0 && !isUrgent() && !this.#isFinishing; left -= STEP_BYTES) {
       await file.shorten(left);
       await pause();
     }

@@ -74,8 +74,8 @@ export interface StateOptions {
   readonly hasSums: () => boolean;
   /** Called when a record is not what was written. The read that found it throws the same error. */
   readonly onCorruption: (error: StorageError) => void;
-  /** Called when a commit that can no longer be refused lacks disk space. Snapshots that may expire should do so. */
-  readonly onShortage?: () => void;
+  /** Called when a commit that can no longer be refused lacks `lackOf()` bytes of disk space. Resolves to whether it has freed them. */
+  readonly onShortage?: (lackOf: () => Promise<number>) => Promise<boolean> | undefined;
 }
 
 /** The pages of the state's file. Open snapshots may still read free ones. */
@@ -511,10 +511,11 @@ export class LmdbState implements MediumReader {
       await new Promise(setImmediate);
     }
     const batch = async (act: () => void, part: readonly StateChange[] = []): Promise<void> => {
-      // A snapshot that was opened since the plan holds the pages that the parts free.
-      for (let looks = 0; (await this.#lackOf(needOf(part, [...this.shapes, shapeOf(this.#control)]))) > 0; looks++) {
+      // Since the plan, another program may have taken the space, or a new snapshot may hold the pages that the parts free.
+      const lackOf = () => this.#lackOf(needOf(part, [...this.shapes, shapeOf(this.#control)]));
+      for (let looks = 0; (await lackOf()) > 0; looks++) {
         if (looks === SPACE_LOOKS) throw new Error("the disk space that it began with is gone");
-        this.#options.onShortage?.();
+        if (await this.#options.onShortage?.(lackOf)) break;
         await new Promise((resolve) => setTimeout(resolve, SPACE_PAUSE_MS));
       }
       await committed(this.#root.batch(act));
