@@ -4,7 +4,7 @@
  *
  * **Invariant**: while the process has no major page faults, only one read in {@link QUIET_MS} is looked at.
  */
-import { readFileSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 
 /** How long reads are not looked at after a look that found no page fault, in milliseconds. */
 const QUIET_MS = 100;
@@ -120,12 +120,20 @@ const SYSTEM: Gauges = {
 };
 
 let lastRunQueueMs = 0;
+/** `readFileSync` would allocate 16 KiB for each sample, and there may be a thousand a second. */
+const schedstat = Buffer.alloc(64);
 
 /** How long this thread has waited for a CPU. Only Linux reports it, in nanoseconds (Documentation/scheduler/sched-stats.rst). */
 function runQueueMs(): number {
   if (process.platform !== "linux") return 0;
   try {
-    lastRunQueueMs = Number(readFileSync("/proc/thread-self/schedstat", "latin1").split(" ")[1]) / 1e6 || 0;
+    const file = openSync("/proc/thread-self/schedstat", "r");
+    try {
+      const text = schedstat.toString("latin1", 0, readSync(file, schedstat));
+      lastRunQueueMs = Number(text.split(" ")[1]) / 1e6 || 0;
+    } finally {
+      closeSync(file);
+    }
   } catch {
     // The kernel lacks the file, or the process has no file descriptor left.
   }

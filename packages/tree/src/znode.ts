@@ -5,6 +5,7 @@
 import type { AclList } from "./acl.ts";
 import { readId, writeId } from "./schema.ts";
 import type { TextMap, TextSet } from "./text-keys.ts";
+import { allocateWire } from "./znode-memory.ts";
 
 /** Layout of Stat, 68 bytes. Source: zookeeper.jute, Stat. */
 export const STAT = {
@@ -188,7 +189,7 @@ export class Znode {
     this.dataHash = undefined;
     const length = data === null || data === undefined ? 0 : data.length;
     if (length !== this.wire.length - STAT.bytes - 4) {
-      const next = Buffer.allocUnsafe(4 + length + STAT.bytes);
+      const next = allocateWire(4 + length + STAT.bytes);
       this.wire.copy(next, 4 + length, this.wire.length - STAT.bytes);
       this.wire = next;
       next.writeInt32BE(length, 4 + length + STAT.dataLength);
@@ -210,7 +211,7 @@ const EMPTY_WIRE = Buffer.alloc(4 + STAT.bytes);
 /** The bytes of a new znode: its data, and a Stat in which everything but dataLength is 0. */
 export function newWire(data: Uint8Array | null | undefined): Buffer {
   const length = data === null || data === undefined ? 0 : data.length;
-  const wire = Buffer.allocUnsafe(4 + length + STAT.bytes);
+  const wire = allocateWire(4 + length + STAT.bytes);
   wire.fill(0, 4 + length);
   wire.writeInt32BE(data === null || data === undefined ? -1 : length, 0);
   if (length > 0) wire.set(data as Uint8Array, 4);
@@ -264,7 +265,7 @@ export function decodeRecord(node: Znode, value: Uint8Array): DecodedRecord {
   if (node.kind === KIND.ttl) node.ttlMs = from.readUInt32BE(18) * 2 ** 32 + from.readUInt32BE(22);
   else if (node.kind === KIND.ephemeral) node.owner = from.readBigInt64BE(18);
   const start = HEADER_BYTES + from.readUInt32BE(32);
-  const wire = Buffer.allocUnsafe(from.length - start);
+  const wire = allocateWire(from.length - start);
   from.copy(wire, 0, start);
   node.wire = wire;
   node.exists = true;

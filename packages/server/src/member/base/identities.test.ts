@@ -14,6 +14,11 @@ describe("identities on their way to the leader", () => {
     expect(reader.decode(encodeIdentities([]))).toEqual([]);
   });
 
+  it("pin no memory beside their own bytes", () => {
+    const bytes = encodeIdentities(IDENTITIES);
+    expect(bytes.buffer.byteLength).toBe(bytes.length);
+  });
+
   it("are the same bytes for the same list, so that a batch holds them once", () => {
     expect(encodeIdentities(IDENTITIES)).toBe(encodeIdentities(IDENTITIES));
     expect(encodeIdentities([...IDENTITIES])).toEqual(encodeIdentities(IDENTITIES));

@@ -28,7 +28,8 @@ export function encodeIdentities(identities: readonly Identity[]): Uint8Array {
       parts.push(length, bytes);
     }
   }
-  const bytes = Buffer.concat(parts);
+  // A copy, since a pooled buffer would pin its whole slab for as long as the connection lasts.
+  const bytes = new Uint8Array(Buffer.concat(parts));
   remembered.set(identities, bytes);
   return bytes;
 }
