@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { Scatter } from "./scatter.ts";
 
-/** The sizes of the commits that 20,000 entries cause. A commit is made at 4,096 znodes at the latest, and not within `entriesMin` entries. */
-function commitsOf(znodeOf: (entry: number) => number, entriesMin = 0): number[] {
+/** The sizes of the commits that 20,000 entries cause. A commit is made at 4,096 znodes at the latest. */
+function commitsOf(znodeOf: (entry: number) => number, perSecond = 1000): number[] {
   const scatter = new Scatter(256);
   const [sizes, changed] = [[] as number[], new Set<number>()];
   for (let entry = 0, entries = 1; entry < 20_000; entry++, entries++) {
     changed.add(znodeOf(entry));
-    if ((scatter.isShownBy(entries, changed.size) && entries >= entriesMin) || changed.size >= 4096) {
+    if (scatter.isCommitDue(entries, changed.size, (1000 * entries) / perSecond) || changed.size >= 4096) {
       sizes.push(changed.size);
       changed.clear();
       scatter.reset();
@@ -41,6 +41,21 @@ describe("changes", () => {
   });
 
   it("wait when a thousand znodes are written again and again", () => {
-    expect(commitsOf(randomOf(1000), 600)).toEqual([]);
+    expect(commitsOf(randomOf(1000), 3000)).toEqual([]);
+  });
+
+  it("are committed 64 znodes at a time while they stay scattered", () => {
+    const sizes = commitsOf(randomOf(1_000_000));
+    expect(sizes.filter((size) => size === 64).length).toBeGreaterThan(0.95 * sizes.length);
+  });
+
+  it("cause at most twenty commits a second", () => {
+    expect(commitsOf(randomOf(1_000_000), 10_000).length).toBeLessThanOrEqual(40);
+  });
+
+  // kills mutation: scatter-resampled
+  it("wait again once they are no longer scattered", () => {
+    const sizes = commitsOf((entry) => (entry < 2000 ? entry : entry % 200));
+    expect(sizes).toHaveLength(64);
   });
 });

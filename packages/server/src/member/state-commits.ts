@@ -15,8 +15,7 @@ import type { Replication } from "./state/replication.ts";
 
 /** How long a change waits for a state commit at most, in milliseconds. */
 const COMMIT_DELAY_MS = 5000;
-/** Scattered changes wait so many milliseconds, and until they are a sixteenth of `dirtyCommit`. */
-const SCATTERED_DELAY_MS = 200;
+/** A sixteenth of `dirtyCommit` shows whether changes are scattered. */
 const SCATTERED_PARTS = 16;
 /** The pause before a commit that found no space, or a question that no leader answered, is tried again, in milliseconds. */
 const RETRY_MS = 1000;
@@ -149,7 +148,7 @@ export class StateCommits {
     if (this.dirtySinceMs < 0) this.dirtySinceMs = this.base.turn.nowMs;
     const waitedMs = this.base.turn.nowMs - this.dirtySinceMs;
     const entries = tree.applied.index - this.base.engine.state.applied.index;
-    const isScattered = this.scatter.isShownBy(entries, tree.dirtyCount);
+    const isScattered = this.scatter.isCommitDue(entries, tree.dirtyCount, waitedMs);
     const due =
       this.stuckCommit === undefined
         ? tree.dirtyCount >= Math.min(bounds.dirtyCommit, this.base.dirtyMax) ||
@@ -157,7 +156,7 @@ export class StateCommits {
           waitedMs >= COMMIT_DELAY_MS ||
           this.base.engine.wantsCommit === true ||
           this.replication.logSpace.isShort ||
-          (isScattered && waitedMs >= SCATTERED_DELAY_MS)
+          isScattered
         : waitedMs >= RETRY_MS;
     if (due) this.commitState();
   }
