@@ -18,6 +18,9 @@ if (serves && !require("node:tty").isatty(1)) process.on("SIGHUP", () => {});
 // While idle V8 shrinks its heap to what is live, and under the next load collects all of it ten times a second: 44 full
 // collections in five seconds instead of 4, and a 99th percentile of writes of 11.7 ms instead of 3.4.
 require("node:v8").setFlagsFromString("--no-memory-reducer");
+// After a burst, V8 may decide to allocate a request's objects in the old generation from then on. Dead as they are, they keep
+// young objects alive: on Node 24, a young collection then takes 6 ms instead of 1, and a full one follows every few seconds.
+require("node:v8").setFlagsFromString("--no-allocation-site-pretenuring");
 void import("./cli.mjs").then(({ main }) => main()).catch(leave);
 
 /** Node opens many modules at the same time, and cannot load them when the process may have few files. */
