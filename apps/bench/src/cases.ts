@@ -71,3 +71,14 @@ export const WORKLOADS: Readonly<Record<string, readonly Case[]>> = {
 export function isPlain({ mode, rate, idle }: Case): boolean {
   return mode === undefined && rate === undefined && idle === undefined;
 }
+
+/** Whether a case sends a kind of request that no earlier one did, so that the server's code for it is cold. */
+export function hasNewRequests(what: Case, earlier: readonly Case[]): boolean {
+  const known = earlier.flatMap(requestsOf);
+  return requestsOf(what).some((kind) => !known.includes(kind));
+}
+
+function requestsOf({ mode, reads }: Case): readonly string[] {
+  if (mode !== undefined) return [mode];
+  return [...(reads > 0 ? ["read"] : []), ...(reads < 100 ? ["write"] : [])];
+}

@@ -4,7 +4,10 @@ import { CASES, type Case, ONE_WRITER } from "./cases.ts";
 import { amount, layOut, median, times } from "./comparison.ts";
 import { FLOOR } from "./floor.ts";
 import { describeMachine, machine } from "./machine.ts";
+import type { Peer } from "./peer.ts";
 import { peerOf } from "./peers.ts";
+import { useTls } from "./secure.ts";
+import type { Percentiles } from "./tally.ts";
 import { type Run, type Side, STEADY_SECONDS_MAX, takeTurns } from "./turns.ts";
 import { type WarmUp, warmUpCell } from "./warm-up.ts";
 
@@ -34,32 +37,37 @@ export const GOALS_FLAGS = {
   steady: seconds("longest warm-up of a side for a case; it ends when throughput is steady", STEADY_SECONDS_MAX, 0),
   generator: text("another generator to use, as for versus", "path"),
   data: text("directory for all servers' data (the system's temporary directory)", "directory"),
+  tls: whether("clients over TLS, as for versus; without the floor, and with goals for latency only"),
   json: whether("print one JSON line instead of a table"),
 };
 
 const TURNS = { warm: 0.5, settle: 0.5, size: 128, keys: 1000 };
-const HEADING = ["", "ops/s", "times more", "goal", "floor", "CPU, µs", "floor", "p99, ms", "warm-up, s"];
+const HEADING = ["", "ops/s", "times more", "goal", "floor", "CPU, µs", "floor", "p99, ms", "p99.9, ms", "warm-up, s"];
 
-type Sides<T> = Readonly<Record<Side | "floor", T>>;
+type Sides<T> = Readonly<Record<Side, T>> & { readonly floor: T | undefined };
 
 interface Measured {
   readonly name: string;
   readonly operations: Sides<number>;
   readonly cpuUs: Sides<number>;
   readonly p99Ms: Sides<number>;
+  /** Not a number if the generator does not report it. */
+  readonly p999Ms: Sides<number>;
   readonly warmUp: Sides<WarmUp>;
   readonly more: number;
 }
 
 export async function goals(words: readonly string[]): Promise<number> {
   const options = readFlags(words, GOALS_FLAGS);
+  if (options.tls) await useTls();
   const [reference, ours] = [await peerOf("zookeeper", "1000m"), await peerOf("rookery", "1000m")];
+  const sides: Record<string, Peer> = options.tls ? { reference, ours } : { reference, ours, floor: FLOOR };
   const rows: Measured[] = [];
   let hasErrors = false;
   for (const servers of options.servers.map(Number)) {
     const wanted = GOALS.filter((goal) => goal.servers === servers);
     const cases = wanted.map(({ what }) => what);
-    const runs = await takeTurns({ ...options, ...TURNS, servers }, cases, { reference, ours, floor: FLOOR });
+    const runs = await takeTurns({ ...options, ...TURNS, servers }, cases, sides);
     rows.push(...wanted.map((goal) => measured(goal, runs)));
     hasErrors ||= runs.some(({ report }) => report.errors > 0);
   }
@@ -73,10 +81,14 @@ export async function goals(words: readonly string[]): Promise<number> {
   return hasErrors ? 1 : 0;
 }
 
-function measured({ servers, what, more }: Goal, all: readonly Run<Side | "floor">[]): Measured {
+function measured({ servers, what, more }: Goal, all: readonly Run<string>[]): Measured {
   const bySide = <T>(read: (runs: readonly Run<string>[]) => T): Sides<T> => {
     const of = (side: Side | "floor") => read(all.filter((run) => run.case === what.name && run.side === side));
-    return { reference: of("reference"), ours: of("ours"), floor: of("floor") };
+    return {
+      reference: of("reference"),
+      ours: of("ours"),
+      floor: all.some((run) => run.side === "floor") ? of("floor") : undefined,
+    };
   };
   const medians = (read: (run: Run<string>) => number) => bySide((runs) => median(runs.map(read)));
   return {
@@ -84,23 +96,31 @@ function measured({ servers, what, more }: Goal, all: readonly Run<Side | "floor
     operations: medians(({ report }) => report.ops_per_s),
     cpuUs: medians(({ cpu }) => cpu.reduce((sum, { user, system }) => sum + user + system, 0)),
     p99Ms: medians(({ report }) => Math.max(report.read_us.p99, report.write_us.p99) / 1000),
+    p999Ms: medians(({ report }) => Math.max(...[report.read_us, report.write_us].map(p999Of)) / 1000),
     warmUp: bySide(([first]) => (first as Run<string>).warmUp),
     more,
   };
 }
 
-function rowOf({ name, operations, cpuUs, p99Ms, warmUp, more }: Measured): readonly string[] {
+function p999Of({ p99, p999 }: Percentiles): number {
+  return p99 === 0 ? 0 : (p999 ?? Number.NaN);
+}
+
+function rowOf({ name, operations, cpuUs, p99Ms, p999Ms, warmUp, more }: Measured): readonly string[] {
   const change = ({ reference, ours }: Sides<number>) => `${amount(reference)} → ${amount(ours)}`;
+  const latency = (ms: Sides<number>) =>
+    Number.isNaN(ms.ours) ? "" : `${change(ms)}${ms.ours < ms.reference ? "" : ", missed"}`;
   const ratio = operations.ours / operations.reference;
   return [
     name,
     change(operations),
     times(ratio),
-    `${more}${ratio < more ? ", missed" : ""}`,
-    times(operations.floor / operations.reference),
+    operations.floor === undefined ? "" : `${more}${ratio < more ? ", missed" : ""}`,
+    operations.floor === undefined ? "" : times(operations.floor / operations.reference),
     change(cpuUs),
-    amount(cpuUs.floor),
-    change(p99Ms),
+    cpuUs.floor === undefined ? "" : amount(cpuUs.floor),
+    latency(p99Ms),
+    latency(p999Ms),
     `${warmUpCell(warmUp.reference)} → ${warmUpCell(warmUp.ours)}`,
   ];
 }

@@ -86,12 +86,11 @@ function table(measured: readonly Measured[]): string {
 
 /** The sides take turns, so that a slow minute of the machine falls on both. The percentiles are over all rounds. */
 async function measure(flood: FloodName, sides: readonly Side[], options: Options): Promise<Measured[]> {
-  const state = flood === options.floods[0] ? "cold" : "warm";
   const results = [];
   for (const { peer, servers } of sides) {
     progress(`${flood}, ${peer.name}, warming up until the flood's throughput is steady`);
     const warmed = await beside(flood, servers, (window) =>
-      warmUp(() => window(WINDOW_SECONDS), state, options.steady),
+      warmUp(() => window(WINDOW_SECONDS), "cold", options.steady),
     );
     results.push({ peer, servers, warmed, floodPerSecond: 0, latencies: COLUMNS.map(() => new Histogram()) });
   }

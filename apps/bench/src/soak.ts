@@ -1,5 +1,5 @@
 /**
- * `soak`: the 99th percentile over an hour, on a large tree that changes. Both servers get the same requests at the same
+ * `soak`: tail latency over an hour, on a large tree that changes. Both servers get the same requests at the same
  * moments, so that whatever else the machine does falls on both.
  */
 
@@ -14,7 +14,7 @@ import {
   setDataRequest,
 } from "@rookery/protocol/client";
 import { readFlags, text, whether, wholeNumber } from "@rookery/testkit/flags";
-import { amount, count, layOut } from "./comparison.ts";
+import { amount, count, layOut, median } from "./comparison.ts";
 import { Connection, settle } from "./connection.ts";
 import { sleep, xorshift } from "./generator.ts";
 import { Lane } from "./lane.ts";
@@ -39,11 +39,13 @@ export const SOAK_FLAGS = {
 const CONNECTIONS = 16;
 const DEPTH = 256;
 const SIZE = 100;
-const WARM_MS = 20_000;
+const WARM_MS = 30_000;
 const ROWS_MAX = 12;
 
 /** Milliseconds, of reads and of writes. */
-type Minute = readonly [readP99: number, writeP99: number, longest: number];
+type Minute = readonly [readP99: number, writeP99: number, longest: number, readP999: number, writeP999: number];
+const COLUMNS = ["read p99", "write p99", "max", "read p99.9", "write p99.9"];
+const PERCENTILES = [0, 1, 3, 4];
 
 interface Side {
   readonly server: Server;
@@ -67,7 +69,7 @@ export async function soak(words: readonly string[]): Promise<number> {
     await Promise.race([sleep(60_000), lost]);
     for (const side of sides) side.minutes.push(takeMinute(side.tally));
     const said = sides.map(({ minutes }) => minutes.at(-1)?.map(amount).join(" / "));
-    progress(`minute ${minute} of ${options.minutes}, reads / writes / longest in ms: ${said.join(" → ")}`);
+    progress(`minute ${minute} of ${options.minutes}, ${COLUMNS.join(" / ")} in ms: ${said.join(" → ")}`);
   }
   const resident = await Promise.all(sides.map(({ server }) => residentAfterRest(server)));
   clearInterval(timer);
@@ -141,24 +143,28 @@ const { getData, setData } = OpCode;
 const STEPS: readonly number[] = [getData, setData, getData, setData, getData, OpCode.delete, OpCode.create, getData];
 
 function takeMinute({ latency: { read, write } }: Tally): Minute {
-  const longest = Math.max(read.percentileUs(1), write.percentileUs(1));
-  const minute: Minute = [read.percentileUs(0.99) / 1000, write.percentileUs(0.99) / 1000, longest / 1000];
+  const both = (share: number) => [read.percentileUs(share) / 1000, write.percentileUs(share) / 1000] as const;
+  const minute: Minute = [...both(0.99), Math.max(...both(1)), ...both(0.999)];
   read.reset();
   write.reset();
   return minute;
 }
 
-/** A row has the worst of its minutes. */
 function table(names: readonly string[], sides: readonly (readonly Minute[])[], resident: readonly Resident[]): string {
   const [theirs = [], ours = []] = sides;
+  const row = (name: string, of: (values: number[]) => number) => [
+    name,
+    ...COLUMNS.map((_, at) => sides.map((minutes) => amount(of(minutes.map((one) => one[at] ?? 0)))).join(" → ")),
+  ];
+  const betterIn = (columns: readonly number[]) =>
+    ours.filter((one, i) => columns.every((at) => (one[at] ?? 0) < (theirs[i]?.[at] ?? 0))).length;
   const span = Math.ceil(ours.length / ROWS_MAX);
-  const rows = [["the worst of minutes", "p99 of reads, ms", "p99 of writes, ms", "longest, ms"]];
+  const rows = [["ms", ...COLUMNS]];
   for (let from = 0; from < ours.length; from += span) {
-    const worst = (column: number) =>
-      sides.map((minutes) => amount(Math.max(...minutes.slice(from, from + span).map((one) => one[column] ?? 0))));
-    rows.push([`${from + 1} to ${Math.min(ours.length, from + span)}`, ...[0, 1, 2].map((i) => worst(i).join(" → "))]);
+    const name = `worst of minutes ${from + 1} to ${Math.min(ours.length, from + span)}`;
+    rows.push(row(name, (values) => Math.max(...values.slice(from, from + span))));
   }
-  const better = ours.filter(([read, write], i) => read < (theirs[i]?.[0] ?? 0) && write < (theirs[i]?.[1] ?? 0));
+  rows.push(row("median minute", median), ["better minutes", ...COLUMNS.map((_, at) => `${betterIn([at])}`)]);
   const memory = resident.map(({ anonymous }) => amount(anonymous)).join(" → ");
-  return `${layOut(rows)}\n${names.join(" → ")}. Rookery had both better percentiles in ${better.length} of ${ours.length} minutes.\nAnonymous memory at the end: ${memory} MiB.\n`;
+  return `${layOut(rows)}\n${names.join(" → ")}. All four of Rookery's percentiles were better in ${betterIn(PERCENTILES)} of ${ours.length} minutes.\nAnonymous memory at the end: ${memory} MiB.\n`;
 }

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { removeDirectory } from "@rookery/testkit/cleanup";
 import { UsageError } from "@rookery/testkit/flags";
 import { outputOf } from "@rookery/testkit/process";
-import { type Case, isPlain } from "./cases.ts";
+import { type Case, hasNewRequests, isPlain } from "./cases.ts";
 import { sleep } from "./generator.ts";
 import type { Peer } from "./peer.ts";
 import { type CpuTime, cpuSeconds, cpuTime, fromCaller, IN_MEMORY, isInMemory, makeDirectory } from "./processes.ts";
@@ -134,7 +134,7 @@ async function runAll<Name extends string>(
     for (const started of sides) {
       progress(`${what.name}, ${started.peer.name}, warming up until its throughput is steady`);
       const measure = async () => (await load(what, started, window)).ops_per_s;
-      const state = what === cases[0] ? "cold" : "warm";
+      const state = hasNewRequests(what, cases.slice(0, cases.indexOf(what))) ? "cold" : "warm";
       warmed.push([started, await warmUp(measure, state, options.steady ?? STEADY_SECONDS_MAX)]);
     }
     for (let round = 1; round <= options.rounds; round++) {

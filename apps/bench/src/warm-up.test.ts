@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { CASES, hasNewRequests } from "./cases.ts";
 import { warmUp, warmUpCell } from "./warm-up.ts";
 
 function server(rateOf: (window: number) => number): () => Promise<number> {
@@ -19,6 +20,11 @@ it("gives a cold server half a minute, and a warm one a few seconds", async () =
   const level = () => server(() => 100);
   expect(await warmUp(level(), "cold", 300)).toEqual({ seconds: 30, isSteady: true });
   expect(await warmUp(level(), "warm", 300)).toEqual({ seconds: 6, isSteady: true });
+});
+
+it("takes a server for cold until it has had each kind of request", () => {
+  const cases = [CASES.reads, CASES.writes, CASES.single, CASES.mixed, { ...CASES.writes, mode: "multi" as const }];
+  expect(cases.map((what, at) => hasNewRequests(what, cases.slice(0, at)))).toEqual([true, true, false, false, true]);
 });
 
 it("ends at its limit, and the table says so", async () => {

@@ -3,7 +3,7 @@ import { median } from "./comparison.ts";
 
 /** The length of one measurement, in seconds. */
 export const WINDOW_SECONDS = 2;
-/** The least number of windows: for a server's first load, and for a later one. */
+/** The least number of windows: for a kind of request that the server has not had yet, and for one that it has. */
 const WINDOWS_MIN = { cold: 15, warm: 3 };
 /** Throughput counts as rising above this factor. */
 const RISING = 1.03;
