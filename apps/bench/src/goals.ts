@@ -73,10 +73,11 @@ export async function goals(words: readonly string[]): Promise<number> {
   }
   process.stdout.write(
     options.json
-      ? `${JSON.stringify({ machine: machine(), goals: rows })}\n`
+      ? `${JSON.stringify({ machine: machine(), tls: options.tls, goals: rows })}\n`
       : `\n${layOut([HEADING, ...rows.map(rowOf)])}\n` +
           `${reference.name} → ${ours.name}: medians of ${options.rounds}. CPU time is for an operation, over all servers.\n` +
-          `The floor has only sockets and flushes. A + marks a warm-up that ended while throughput still rose.\n${describeMachine()}\n`,
+          "Percentiles are the worse of reads and writes.\n" +
+          `${options.tls ? "Clients use TLS." : "The floor has only sockets and flushes."} A + marks a warm-up that ended while throughput still rose.\n${describeMachine()}\n`,
   );
   return hasErrors ? 1 : 0;
 }

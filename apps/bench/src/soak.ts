@@ -143,6 +143,7 @@ const { getData, setData } = OpCode;
 const STEPS: readonly number[] = [getData, setData, getData, setData, getData, OpCode.delete, OpCode.create, getData];
 
 function takeMinute({ latency: { read, write } }: Tally): Minute {
+  if (read.count === 0 || write.count === 0) throw new Error("a server has not answered for a minute");
   const both = (share: number) => [read.percentileUs(share) / 1000, write.percentileUs(share) / 1000] as const;
   const minute: Minute = [...both(0.99), Math.max(...both(1)), ...both(0.999)];
   read.reset();
