@@ -51,7 +51,7 @@ export class AclRegister {
 
   /** The registered list with these bytes, or one that is not registered. A proposal must not take an id, since it may fail. */
   proposed(bytes: Uint8Array): AclList {
-    return bytes.length === 0 ? this.open : (this.known(bytes) ?? new AclList(0, bytes));
+    return bytes.length === 0 ? this.open : (this.known(bytes) ?? new AclList(0, Uint8Array.from(bytes)));
   }
 
   /**

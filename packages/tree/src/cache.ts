@@ -131,7 +131,7 @@ export class ZnodeCache {
     const parent = this.nodes.get(keyOf(above)) ?? this.descend(above);
     if (parent === undefined || !parent.exists) return undefined;
     parent.hot = true;
-    const node = this.load(path, path.slice(slash + 1), parent);
+    const node = this.load(path, path.slice(slash + 1), parent, copyOf);
     if (node !== undefined) this.remember(node);
     return node;
   }
@@ -142,6 +142,12 @@ export class ZnodeCache {
    */
   private descend(path: string): Znode | undefined {
     let parent = this.root;
+    // A copy for each level would be quadratic. So levels share a copy that is at most twice as long as their paths.
+    let shared = "";
+    const share = ({ length }: string) => {
+      if (length > shared.length) shared = copyOf(path.slice(0, 2 * length));
+      return shared.slice(0, length);
+    };
     for (let start = 1; ; ) {
       const slash = path.indexOf("/", start);
       // An empty component. "//name" and "/name" are not the same path.
@@ -149,7 +155,7 @@ export class ZnodeCache {
       const prefix = slash < 0 ? path : path.slice(0, slash);
       let node = this.nodes.get(keyOf(prefix));
       if (node === undefined) {
-        node = this.load(prefix, prefix.slice(start), parent);
+        node = this.load(prefix, prefix.slice(start), parent, share);
         if (node !== undefined) this.remember(node);
       }
       if (node === undefined || !node.exists || slash < 0) return node;
@@ -158,8 +164,11 @@ export class ZnodeCache {
     }
   }
 
-  /** Reads a child from the store, without putting it into the cache. Only for names that the cache does not hold. */
-  private load(path: string, name: string, parent: Znode): Znode | undefined {
+  /**
+   * Reads a child from the store, without putting it into the cache. Only for names that the cache does not hold.
+   * @param copy - For a znode that will be cached. Its path may be a slice of a far longer string, which it would keep alive.
+   */
+  private load(path: string, name: string, parent: Znode, copy?: (path: string) => string): Znode | undefined {
     if (!mayBeStored(name, parent)) return undefined;
     const beganMs = this.clock();
     const value = this.store.get(TABLE.node, nodeKey(parent.id, name).key);
@@ -169,7 +178,8 @@ export class ZnodeCache {
     }
     this.fetchedBytes += FETCH_BYTES + (value?.length ?? 0);
     if (value === undefined) return undefined;
-    const node = new Znode(path, name, parent.id, this.acls.open);
+    const own = copy?.(path) ?? path;
+    const node = new Znode(own, copy === undefined ? name : own.slice(-name.length), parent.id, this.acls.open);
     const { aclId, dueMs } = decodeRecord(node, value);
     node.storedDueMs = dueMs;
     node.acl = this.acls.fetch(aclId);
@@ -225,6 +235,8 @@ export class ZnodeCache {
     if (node.speculation !== undefined && node.speculation.index > this.progress.applied.index) return;
     this.nodes.delete(keyOf(node.path));
     this.uncache(node);
+    // An iterator that stands still keeps every table that its Map has replaced since, with all deleted znodes in them.
+    this.moveHand();
   }
 
   /** That many znodes may be dropped from now on, since a commit has them. */
@@ -247,17 +259,21 @@ export class ZnodeCache {
     else this.sweepSteps = 0;
   }
 
+  /** The next znode, or undefined at the end of a round. */
+  private moveHand(): Znode | undefined {
+    const next = this.hand.next();
+    if (next.done !== true) return next.value;
+    this.hand = this.nodes.values();
+    return undefined;
+  }
+
   private sweep(): void {
     let steps = Math.min(this.sweepSteps, SWEEP_STEPS_MAX);
     this.sweepSteps -= steps;
     for (; steps > 0 && this.bytes > this.bytesMax; steps--) {
-      const next = this.hand.next();
-      if (next.done === true) {
-        this.hand = this.nodes.values();
-        continue;
-      }
+      const node = this.moveHand();
+      if (node === undefined) continue;
       this.sweptInVain++;
-      const node = next.value;
       if (node.hot) {
         node.hot = false;
         continue;
@@ -275,6 +291,12 @@ export class ZnodeCache {
     this.sweptInVain = 0;
     this.sweepSteps = 0;
   }
+}
+
+/** A string with memory of its own. The way through UTF-8 is quicker, but replaces half a surrogate pair. */
+function copyOf(text: string): string {
+  const copy = Buffer.from(text).toString();
+  return copy === text ? copy : structuredClone(text);
 }
 
 /** False if the parent shows that it has no such child. */

@@ -20,10 +20,10 @@ function loaded(data: Buffer): Znode {
   return node;
 }
 
-it.each(Object.entries({ created, resized, loaded }))("a %s znode pins at most 2 KiB, or its own size", (_, make) => {
+it.each(Object.entries({ created, resized, loaded }))("a %s znode pins at most 1 KiB, or its own size", (_, make) => {
   const values = Array.from({ length: 500 }, (_, n) => Buffer.alloc(7 * n, n));
   for (const [n, node] of values.map(make).entries()) {
-    expect(node.wire.buffer.byteLength).toBeLessThanOrEqual(Math.max(2048, node.wire.length));
+    expect(node.wire.buffer.byteLength).toBeLessThanOrEqual(Math.max(1024, node.wire.length));
     expect(node.data()?.equals(values[n] as Buffer)).toBe(true);
   }
 });

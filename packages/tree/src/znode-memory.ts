@@ -4,14 +4,14 @@
  */
 
 /** The most that a small znode pins. One allocation per znode would double the time of a young collection. */
-const SLAB_BYTES = 2048;
+const SLAB_BYTES = 1024;
 
 let slab = new ArrayBuffer(0);
 let used = 0;
 
 /** The contents are undefined. */
 export function allocateWire(bytes: number): Buffer {
-  if (bytes > SLAB_BYTES / 4) return Buffer.allocUnsafeSlow(bytes);
+  if (bytes > SLAB_BYTES / 2) return Buffer.allocUnsafeSlow(bytes);
   if (used + bytes > slab.byteLength) {
     slab = new ArrayBuffer(SLAB_BYTES);
     used = 0;
