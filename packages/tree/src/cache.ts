@@ -45,7 +45,10 @@ export class ZnodeCache {
   private readonly acls: AclRegister;
   private readonly progress: Progress;
   private readonly bytesMax: number;
-  private readonly nodes = new LargeMap<Znode>();
+  private readonly nodes: LargeMap<Znode> = new LargeMap(() => {
+    // The old Map would keep deleted znodes alive, and show the hand znodes whose paths others have by now.
+    this.hand = this.nodes.values();
+  });
   /** Estimated bytes of the znodes, without their ACL lists. */
   private nodeBytes = 0;
   private hand: IterableIterator<Znode> = this.nodes.values();
@@ -280,8 +283,6 @@ export class ZnodeCache {
       }
       if (node.flags !== 0 || node === this.root) continue;
       if (node.speculation !== undefined && node.speculation.index > this.progress.applied.index) continue;
-      // The hand may go over a Map that has been divided since. Another znode may have this one's path by now.
-      if (node.cost === 0) continue;
       this.nodes.delete(keyOf(node.path));
       this.uncache(node);
       this.sweptInVain = 0;

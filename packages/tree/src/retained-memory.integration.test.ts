@@ -49,6 +49,16 @@ it("frees deleted znodes while the cache is below its bound", async () => {
   expect(member.tree.find("/lock-1")).toBeUndefined();
 });
 
+it("frees a deleted znode after the cache's Map has been divided", async () => {
+  const member = memberWithSession();
+  for (let n = 0; n < 17_000; n++) member.do({ op: "create", path: `/${n}` });
+  const deleted = new WeakRef(member.tree.find("/9000") as Znode);
+  for (const path of ["/9000", "/9001"]) member.do({ op: "delete", path });
+  await member.commit();
+  await retainedBytes();
+  expect([deleted.deref(), member.tree.find("/9000")]).toEqual([undefined, undefined]);
+});
+
 it.each([
   ["a lookup below it", (tree: Tree, path: string) => tree.find(path)],
   ["a lookup as a parent", (tree: Tree, path: string) => tree.find(path.slice(0, path.lastIndexOf("/")))],

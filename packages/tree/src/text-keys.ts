@@ -42,6 +42,12 @@ export class LargeMap<V> {
   private parts: readonly LargeMap<V>[] | undefined;
   private sizeOfParts = 0;
   private depth = 0;
+  private readonly onDivide: (() => void) | undefined;
+
+  /** @param onDivide - Called when a Map has been replaced by parts. A loop that is under way keeps all of that Map's values alive. */
+  constructor(onDivide?: () => void) {
+    this.onDivide = onDivide;
+  }
 
   get(key: string): V | undefined {
     return this.parts === undefined ? this.all.get(key) : this.partOf(key).get(key);
@@ -84,12 +90,13 @@ export class LargeMap<V> {
   }
 
   private divide(): void {
-    this.parts = Array.from({ length: PARTS }, () => new LargeMap<V>());
+    this.parts = Array.from({ length: PARTS }, () => new LargeMap<V>(this.onDivide));
     for (const part of this.parts) part.depth = this.depth + 1;
     for (const [key, value] of this.all) this.partOf(key).all.set(key, value);
     this.sizeOfParts = this.all.size;
     // A loop may be going over the old Map.
     this.all = new Map();
+    this.onDivide?.();
   }
 }
 
