@@ -68,6 +68,39 @@ it("a state stays cold until the disk has not been read for five seconds", () =>
   expect(stalls.isCold).toBe(true);
 });
 
+describe("while something keeps reading the disk", () => {
+  function secondsUntilWarm({ usage, stalls }: ReturnType<typeof machine>): number {
+    let seconds = 0;
+    for (; stalls.isCold && seconds < 1000; seconds++) {
+      usage.blocksRead += 8;
+      vi.advanceTimersByTime(1000);
+    }
+    return seconds;
+  }
+
+  // kills mutation: probe-cold-disk
+  it("a disk that was slow for a moment keeps the state cold for ten seconds", () => {
+    const host = machine();
+    for (let round = 0; round < 3; round++) {
+      host.read(3, { ms: 8, faults: 1 });
+      expect(secondsUntilWarm(host)).toBe(10);
+      host.read(200, { ms: 0, faults: 1, pauseMs: 10 });
+      expect(host.stalls.isCold).toBe(false);
+    }
+  });
+
+  it("a disk that stays slow stalls one read at growing intervals", () => {
+    const host = machine();
+    host.read(2, { ms: 8, faults: 1 });
+    const intervals = Array.from({ length: 6 }, () => {
+      host.read(5, { ms: 0 });
+      host.read(1, { ms: 8, faults: 1 });
+      return secondsUntilWarm(host);
+    });
+    expect(intervals).toEqual([10, 20, 40, 80, 80, 80]);
+  });
+});
+
 it("a warm state looks at ten reads a second", () => {
   const { sample, read } = machine();
   sample.mockClear();

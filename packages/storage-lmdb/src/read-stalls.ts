@@ -13,6 +13,11 @@ const STALLS = { count: 3, withinMs: 1000 };
 /** The state is warm again after so many milliseconds in which the process has read nothing from a disk. */
 const COLD_MS = 5000;
 /**
+ * Disk traffic does not show that the disk is still slow, or that it is the state that is read. So reads probe the disk after this many
+ * milliseconds. One stall makes the state cold again, for twice as long.
+ */
+const PROBE_AFTER_MS = { first: 10_000, max: 80_000 };
+/**
  * In milliseconds. A wait is a stall from `least` on if each of its page faults took `fault`, and from `long` on in any case. On a fast
  * disk, faults are cheaper than prefetches.
  */
@@ -63,7 +68,8 @@ export class ReadStalls {
     if (nowMs - beganMs >= STALL_MS.least && this.#hasStalled(nowMs - beganMs)) {
       this.#stalls = beganMs - this.#stallMs <= STALLS.withinMs ? this.#stalls + 1 : 1;
       this.#stallMs = nowMs;
-      if (this.#stalls >= STALLS.count) this.#stayCold();
+      const coldSpells = this.#stalls - STALLS.count;
+      if (coldSpells >= 0) this.#stayCold(Math.min(PROBE_AFTER_MS.max, PROBE_AFTER_MS.first * 2 ** coldSpells));
     } else if (nowMs - this.#faultMs > STALLS.withinMs) {
       this.#pause(QUIET_MS, () => {
         this.isWatching = true;
@@ -93,14 +99,20 @@ export class ReadStalls {
     return usage;
   }
 
-  /** Prefetched reads do not stall, so only the traffic of the disk shows whether prefetching is still needed. */
-  #stayCold(): void {
+  /** Prefetched reads do not stall, so meanwhile only the traffic of the disk shows whether prefetching is needed. */
+  #stayCold(leftMs: number): void {
     const { blocksRead } = this.#baseline;
     this.isCold = true;
     this.#pause(COLD_MS, () => {
-      this.isCold = this.#sample().blocksRead > blocksRead;
-      if (this.isCold) this.#stayCold();
-      else this.isWatching = true;
+      const isRead = this.#sample().blocksRead > blocksRead;
+      // mutation: probe-cold-disk
+      if (isRead && leftMs > COLD_MS) return this.#stayCold(leftMs - COLD_MS);
+      this.isCold = false;
+      this.isWatching = true;
+      if (!isRead) return;
+      // The series of stalls goes on, if the next one comes in time.
+      this.#stallMs = this.#baselineMs;
+      this.#faultMs = this.#baselineMs;
     });
   }
 
