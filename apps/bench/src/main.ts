@@ -46,7 +46,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   memory: { about: "memory and restarts of both with many znodes", flags: MEMORY_FLAGS, run: memory },
   scale: { about: "time and memory of both at the usual size, and at ten times that", flags: SCALE_FLAGS, run: scale },
   noisy: { about: "the 99th percentile of quiet clients beside five kinds of flood", flags: NOISY_FLAGS, run: noisy },
-  soak: { about: "the 99th percentile of both for an hour, on a large tree", flags: SOAK_FLAGS, run: soak },
+  soak: { about: "p99 and p99.9 of both for an hour, on a large tree", flags: SOAK_FLAGS, run: soak },
 };
 
 const FAILED = 1;

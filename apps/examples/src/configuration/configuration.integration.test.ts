@@ -73,8 +73,8 @@ describe("the example configuration", () => {
     await programs.start(ensemble.connectString, "set", "greeting=Good day!").ended;
     await service.said("greeting was");
     const [first, second] = ensemble.servers;
-    await first?.kill();
-    await second?.kill();
+    // At once, or the service could reconnect while there is still a quorum.
+    await Promise.all([first?.kill(), second?.kill()]);
     await service.said("connection lost: reconnecting");
     expect(await (await fetch(url)).text()).toBe("Good day!\n");
     expect(JSON.parse(await (await fetch(`${url}/config`)).text()).state).toBe("stale");
