@@ -46,6 +46,20 @@ describe("long lists", () => {
     expect([steps, namesOf(value.get("/1"))]).toEqual([2, NAMES.slice(1)]);
   });
 
+  it("begin at the same length for children that were just created as after a restart", async () => {
+    const member = new Member();
+    const isLong = () => member.tree.isLongList(member.tree.find("/p") as Znode);
+    const names = Array.from({ length: 16_000 }, (_, n) => `n${n}`).sort();
+    for (const path of ["/p", ...names.map((name) => `/p/${name}`)]) member.do({ op: "create", path });
+    expect(isLong()).toBe(false);
+    member.do({ op: "create", path: "/p/z" });
+    expect(isLong()).toBe(true);
+    expect(namesOf(finish(listing(member, "/p")).value)).toEqual([...names, "z"]);
+    await member.commit();
+    await member.restart();
+    expect(isLong()).toBe(true);
+  });
+
   it("are shared by their readers, also when the one that began leaves", async () => {
     const member = await memberWith(2);
     const alone = finish(listing(member, "/1")).steps;

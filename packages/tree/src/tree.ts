@@ -71,11 +71,12 @@ export interface TreeCommit {
   readonly applied: LogPosition;
 }
 
-const CHILDREN_HELD_MAX = 65_536;
 /** This takes between half a millisecond and three, depending on the work. */
 const STEP = 1000;
 /** How many steps' worth of names are read from the store at once, even for a caller that could wait. */
 const LISTED_AT_ONCE_STEPS = 16;
+/** Held names are encoded for each request, in one turn. A longer list is encoded once, in steps, and its readers share it. */
+const CHILDREN_HELD_MAX = LISTED_AT_ONCE_STEPS * STEP;
 
 export class Tree {
   /** See {@link TreeOptions.step}. */
