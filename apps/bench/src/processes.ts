@@ -14,12 +14,12 @@ const STAT_STIME = 12;
 const TMPFS = 0x0102_1994;
 
 /** A new directory for data, in the one given, which is made if it is not there, or the system's own for such things. */
-export function makeDirectory(parent: string | undefined): string {
+export function makeDirectory(parent: string | undefined, flag = "--data"): string {
   const within = parent === undefined ? tmpdir() : fromCaller(parent);
   try {
     mkdirSync(within, { recursive: true });
   } catch (error) {
-    throw new UsageError(`--data cannot be ${within}: ${(error as Error).message}`);
+    throw new UsageError(`${flag} cannot be ${within}: ${(error as Error).message}`);
   }
   return temporaryDirectory("rookery-bench-", within);
 }

@@ -33,6 +33,7 @@ export const SOAK_FLAGS = {
   rate: wholeNumber("requests a second for each server", 2000, 1, 1_000_000),
   heap: text("ZooKeeper's -Xmx (3g)", "size"),
   data: text("directory for the servers' data (the system's temporary directory)", "directory"),
+  snapshots: text("directory on another disk for ZooKeeper's snapshots, which stall both logs (none)", "directory"),
   json: whether("print one JSON line instead of a table"),
 };
 
@@ -55,7 +56,7 @@ interface Side {
 
 export async function soak(words: readonly string[]): Promise<number> {
   const options = readFlags(words, SOAK_FLAGS);
-  const subjects = [await zookeeper(options.heap ?? "3g"), rookery()];
+  const subjects = [withSnapshotsApart(await zookeeper(options.heap ?? "3g"), options), rookery()];
   const sides: Side[] = [];
   for (const subject of subjects) sides.push(await prepare(subject, options));
   const { promise: lost, reject } = settle<never>();
@@ -82,6 +83,16 @@ export async function soak(words: readonly string[]): Promise<number> {
       : `\n${table(names, minutes, resident)}${count(options.nodes)} znodes, ${count(options.rate)} requests a second, ${errors} errors.\n${describeMachine()}\n`,
   );
   return errors > 0 ? 1 : 0;
+}
+
+/** ZooKeeper writes snapshots to `dataDir`. Its log stays on the disk that Rookery uses. */
+function withSnapshotsApart(
+  subject: Subject,
+  { snapshots, data }: { readonly snapshots: string | undefined; readonly data: string | undefined },
+): Subject {
+  if (snapshots === undefined) return subject;
+  const directories = { dataDir: makeDirectory(snapshots, "--snapshots"), dataLogDir: makeDirectory(data) };
+  return { ...subject, settings: { ...subject.settings, ...directories } };
 }
 
 async function prepare(
