@@ -7,6 +7,9 @@ const { PROPERTY_SEED = "1" } = process.env;
 if (!/^\d{1,9}$/.test(PROPERTY_SEED)) throw new Error(`PROPERTY_SEED must be 1 to 9 digits, not "${PROPERTY_SEED}"`);
 fc.configureGlobal({ seed: Number(PROPERTY_SEED) });
 
+// Tests trust only their own certificates. Loading the machine's would also add 70 ms to each process that they start.
+delete process.env.NODE_EXTRA_CA_CERTS;
+
 /** As the `expect.poll` of vitest.config.ts: only a failure waits so long, and a busy machine takes its time. */
 const WAIT_MS = 30_000;
 

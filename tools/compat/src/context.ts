@@ -18,6 +18,7 @@ export const SUPER_DIGEST = {
 const ENVIRONMENT = {
   NO_COLOR: "1",
   NODE_NO_WARNINGS: "1",
+  NODE_EXTRA_CA_CERTS: undefined,
   ROOKERY_HISTORY: "",
   ...Object.fromEntries(
     Object.keys(process.env).flatMap((name) => (/JVMFLAGS$|^XDG_/.test(name) ? [[name, undefined]] : [])),
