@@ -22,7 +22,22 @@ async function start(options: Partial<ServerOptions>) {
       await made.runtime.settle();
     }
   };
-  return { ...made, client, send, warnings, counts: () => Object.fromEntries(made.member.base.stats.refusals) };
+  const counts = () => Object.fromEntries(made.member.base.stats.refusals);
+  return { ...made, client, send, sendAs: made.send, warnings, counts };
+}
+
+/** A multiRead whose reply has 39 KB, and comes in pieces. */
+function longRead(xid: number): Buffer {
+  return frame(xid, OpCode.multiRead, (out) => {
+    for (const path of [...paths(3000), undefined]) {
+      out.int(path === undefined ? -1 : OpCode.getData);
+      out.bool(path === undefined);
+      out.int(-1);
+      if (path === undefined) return;
+      out.string(path);
+      out.bool(false);
+    }
+  });
 }
 
 describe("watches that are restored after a reconnect", () => {
@@ -89,18 +104,23 @@ describe("a read at a limit", () => {
 
   it("fails with OPERATIONTIMEOUT if its reply is too long", async () => {
     const { client, send, counts } = await start({ longReplyBytesMax: 1000 });
-    const reads = frame(1, OpCode.multiRead, (out) => {
-      for (const path of [...paths(3000), undefined]) {
-        out.int(path === undefined ? -1 : OpCode.getData);
-        out.bool(path === undefined);
-        out.int(-1);
-        if (path === undefined) return;
-        out.string(path);
-        out.bool(false);
-      }
-    });
-    await send(reads);
+    await send(longRead(1));
     expect([codes(client), counts()]).toEqual([[-7], { longReplyBytesMax: 1 }]);
+  });
+
+  it("fails only for the client whose unread replies would take all the memory", async () => {
+    const made = await start({ longReplyBytesMax: 400_000, outputBytesPause: 1000 });
+    const other = await made.connect();
+    other.take();
+    made.client.reads = false;
+    made.engine.hold();
+    await made.send(ask.create(1, "/a"), ...Array.from({ length: 12 }, (_, n) => longRead(n + 2)));
+    made.engine.release();
+    await made.runtime.settle();
+    expect(made.counts().longReplyBytesMax).toBeGreaterThan(0);
+    made.sendAs(other, longRead(1));
+    await made.runtime.settle();
+    expect(codes(other)).toEqual([0]);
   });
 });
 

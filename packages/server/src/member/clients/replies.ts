@@ -246,7 +246,8 @@ export class Replies {
     const { epoch, counter } = tree.applied;
     let bytes = HEADER_BYTES;
     for (const { length } of pieces) bytes += length;
-    if (bytes > FRAME_BYTES_MAX || bytes > this.connections.pieceBytesLeft) {
+    // Reads that waited behind a write are answered without back-pressure. A slow reader must leave as much to others as it holds.
+    if (bytes > FRAME_BYTES_MAX || bytes + client.pieceBytes > this.connections.pieceBytesLeft) {
       reportRefusal(this.base, client, "longReplyBytesMax", { bytes });
       this.refusing.read(client, xid, opcode);
       return;
