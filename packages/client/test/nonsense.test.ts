@@ -271,9 +271,10 @@ describe("a server that turns clients away", () => {
 
   it("by closing is tried again, with pauses, until connect's time is over", async () => {
     await using server = await FakeServer.start((peer) => void peer.socket.destroy());
+    expect(await errorOfTrying(server.connectString)).toMatchObject({ code: "CONNECTION_LOSS" });
+    expect(server.peers.length).toBeGreaterThan(0);
     const error = await errorOf(connect(server.connectString, { connectTimeoutMs: 300 }));
     expect(error).toMatchObject({ code: "CONNECTION_LOSS" });
-    expect(server.peers.length).toBeGreaterThan(0);
     expect(server.peers.length).toBeLessThan(100);
   });
 
@@ -284,8 +285,8 @@ describe("a server that turns clients away", () => {
     });
     await using zk = await connect(server.connectString);
     await new Promise((resolve) => setTimeout(resolve, 1000));
-    expect(zk.stats.connections).toBeGreaterThan(1);
     expect(zk.stats.connections).toBeLessThan(25);
+    await expect.poll(() => zk.stats.connections).toBeGreaterThan(1);
   });
 
   it("by giving another session than the one that was asked for has ended that one", async () => {

@@ -9,6 +9,7 @@ import { connectIn } from "../src/client.ts";
 import { type Environment, realEnvironment } from "../src/environment.ts";
 import { type Client, type ConnectionMessage, connect, isTransient, retry, type WatchEvent } from "../src/index.ts";
 import { errorOf, listening, statesOf, untilState } from "./support.ts";
+import { World } from "./world.ts";
 
 let server: TestServer;
 let zk: Client;
@@ -24,7 +25,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 beforeEach(async () => {
-  zk = await connect(server.connectString, { sessionTimeoutMs: 2000 });
+  zk = await connect(server.connectString, { sessionTimeoutMs: 20_000 });
 });
 
 afterEach(async () => {
@@ -108,22 +109,23 @@ describe("a burst of large writes", () => {
 describe("silence", () => {
   // trust.test.ts has the times, in time of its own.
   it("of the server suspends the session, and ends it without any server's word", async () => {
-    const states = statesOf(zk);
+    await using client = await connect(server.connectString, { sessionTimeoutMs: 2000 });
+    const states = statesOf(client);
     server.pause();
-    await untilState(zk, "expired");
+    await untilState(client, "expired");
     expect(states).toEqual(["suspended", "expired", "connecting"]);
     server.resume();
-    await untilState(zk, "connected");
+    await untilState(client, "connected");
   });
 
   it("of the caller does not end the session", async () => {
-    const { sessionId } = zk;
-    const states = statesOf(zk);
-    // Longer than the session's timeout, without a call.
-    await new Promise((resolve) => setTimeout(resolve, 2500));
-    await zk.sync();
+    const world = new World(2000, 1);
+    const connecting = connectIn(world.environment, "server", { sessionTimeoutMs: 2000 });
+    await world.run(50);
+    const states = statesOf(await connecting);
+    await world.run(20_000);
     expect(states).toEqual([]);
-    expect(zk.sessionId).toBe(sessionId);
+    expect(world.ended.size).toBe(0);
   });
 
   it("of this process, held up for longer than a server may be silent, is not taken for the server's", async () => {

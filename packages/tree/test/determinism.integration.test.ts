@@ -154,8 +154,6 @@ describe("members", () => {
     await fc.assert(fc.asyncProperty(fc.array(draw, { minLength: 1, maxLength: 150, size: "max" }), run), {
       seed: seed === undefined ? 20_261_122 : Number(seed),
       numRuns: runs === undefined ? 200 : Number(runs),
-      interruptAfterTimeLimit: runs === undefined ? 9_000 : 600_000,
-      markInterruptAsFailure: false,
     });
   }, 700_000);
 });

@@ -359,8 +359,6 @@ describe("the tree", () => {
     await fc.assert(property, {
       seed: seed === undefined ? 20_240_607 : Number(seed),
       numRuns: runs === undefined ? 600 : Number(runs),
-      interruptAfterTimeLimit: runs === undefined ? 9_000 : 600_000,
-      markInterruptAsFailure: false,
     });
   }, 700_000);
 });

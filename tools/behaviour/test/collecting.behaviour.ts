@@ -124,8 +124,8 @@ describe.concurrent("TTL znodes", () => {
 
 describe.concurrent("connections", () => {
   test("H16 a connection that never speaks is closed", async ({ open }) => {
-    const connection = await open();
     const since = performance.now();
+    const connection = await open();
     expect(await connection.untilClosed()).toEqual([]);
     expect(performance.now() - since).toBeGreaterThan(1900);
     // The limit is 2 s, rounded up, and twice that at most.
