@@ -6,7 +6,8 @@
 import { removeDirectory } from "@rookery/testkit/cleanup";
 import { readFlags, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
-import { buildOf, git } from "./builds.ts";
+import { git } from "@rookery/testkit/history";
+import { buildOf } from "./builds.ts";
 import { CASES, type Case } from "./cases.ts";
 import { layOut, spread } from "./comparison.ts";
 import { type CountCheck, checkCounts } from "./count-check.ts";

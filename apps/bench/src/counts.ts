@@ -1,6 +1,7 @@
 /** `counts`: what each server does for one write, beside the floor. */
 import { readFlags, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
-import { buildOf, git } from "./builds.ts";
+import { git } from "@rookery/testkit/history";
+import { buildOf } from "./builds.ts";
 import { amount, layOut } from "./comparison.ts";
 import { type Counts, METRICS, type RoleCounts, SYSTEM_CALLS } from "./count-verdict.ts";
 import { COUNTABLE_FLOOR, COUNTING, countable, countWrites } from "./counting.ts";

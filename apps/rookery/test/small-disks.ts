@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ErrorCode, type MultiOperation, OPEN_ACL, OpCode } from "@rookery/protocol/client";
 import { Chance } from "@rookery/testkit/chance";
+import { killAtExit } from "@rookery/testkit/cleanup";
 import { RawClient } from "@rookery/testkit/client";
 import { freePort } from "@rookery/testkit/ports";
 import { succeeds, until } from "@rookery/testkit/process";
@@ -146,6 +147,8 @@ export class SmallDisks {
     const backup = spawn(process.execPath, [ROOKERY_MAIN, "backup", "-", "--data-dir", dataDir], {
       stdio: ["ignore", "pipe", "ignore"],
     });
+    // The kit's launcher would read the output, which must stay unread.
+    if (backup.pid !== undefined) backup.once("exit", killAtExit(backup.pid));
     await once(backup.stdout, "readable");
     return backup;
   }

@@ -9,7 +9,7 @@ import { modeOf, type Program, rookery, type Server } from "@rookery/testkit/ser
 import { type Context, mainOf, SUPER, serverLines } from "./context.ts";
 import { formatOf, newestFormat } from "./data/make.ts";
 import { childrenOf, create } from "./data/tree.ts";
-import { checkoutOf } from "./history.ts";
+import { checkoutOf } from "@rookery/testkit/history";
 import type { Release } from "./releases.ts";
 import type { Check } from "./runner.ts";
 

@@ -1,7 +1,7 @@
 /** The public entry points of the packages: those of a built checkout, and those of a release as its API reports declare them. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { git, resolveCommit } from "../history.ts";
+import { git, resolveCommit } from "@rookery/testkit/history";
 
 /** Import specifier → declaration file. */
 export type Entries = Readonly<Record<string, string>>;

@@ -1,9 +1,8 @@
 /** Kills a mutant with the simulator: bundles the command line around it, and runs seeds and scripts. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { copyFileSync, existsSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { start } from "@rookery/testkit/process";
 import { build } from "tsup";
 import type { Mutation } from "./list.ts";
 import type { Mutant } from "./markers.ts";
@@ -104,22 +103,20 @@ export class Simulations {
 
   /** The simulator's output. The process ends when the caller stops reading. A crash or a hang is an error, and never a verdict. */
   private async *output(program: string, args: readonly string[]): AsyncGenerator<string> {
-    const child = spawn(process.execPath, [program, "--twice", "0", "--lines", "0", ...args], {
-      stdio: ["ignore", "pipe", "inherit"],
-      timeout: this.options.hangMs,
-    });
-    const closed = once(child, "close");
+    const simulator = start([process.execPath, program, "--twice", "0", "--lines", "0", ...args], { input: "" });
+    const { child } = simulator;
+    const hang = setTimeout(() => simulator.signal("SIGKILL"), this.options.hangMs);
     try {
       let isComplete = false;
       for await (const line of createInterface({ input: child.stdout })) {
         isComplete ||= /\d+ seeds, \d+ events|^The plan is in/.test(line);
         yield line;
       }
-      if (!isComplete) throw new Error(`the simulator crashed or hung (${(await closed).join(" ").trim()})`);
+      if (!isComplete) throw simulator.error(`crashed or hung (${(await simulator.ended).status})`);
     } finally {
-      child.kill();
+      clearTimeout(hang);
       child.stdout.resume();
-      await closed;
+      await simulator.kill();
     }
   }
 

@@ -1,12 +1,12 @@
-/** Earlier releases, from the repository's own history. */
+/** Earlier commits, from the repository's own history. */
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { temporaryDirectory } from "@rookery/testkit/cleanup";
-import { outputOf, run } from "@rookery/testkit/process";
-import { REPOSITORY } from "./releases.ts";
+import { temporaryDirectory } from "./cleanup.mjs";
+import { outputOf, run } from "./process.mjs";
+import { REPOSITORY } from "./repository.mjs";
 
 const SLOW = { cwd: REPOSITORY, timeoutMs: 900_000 };
-/** What to install and to run for each kind of build. `apps/bench` shares the builds of the server. */
+/** What to install and to run for each kind of build. */
 const BUILDS = {
   server: {
     cache: "builds",
@@ -15,14 +15,16 @@ const BUILDS = {
   },
   everything: { cache: "releases", filter: [], script: ["run", "build"] },
 };
-let unshallowed: Promise<unknown> | undefined;
+/** @type {Promise<unknown> | undefined} */
+let unshallowed;
 
-export function git(...args: string[]): Promise<string> {
+/** @param {readonly string[]} args */
+export function git(...args) {
   return outputOf(["git", ...args], SLOW);
 }
 
-/** The full id of a commit. A shallow clone that lacks it fetches the history. */
-export async function resolveCommit(commit: string): Promise<string> {
+/** The full id of a commit. A shallow clone that lacks it fetches the history. @param {string} commit */
+export async function resolveCommit(commit) {
   const find = () => run(["git", "rev-parse", "--verify", "--quiet", "--end-of-options", `${commit}^{commit}`], SLOW);
   if ((await find()).status !== 0 && (await git("rev-parse", "--is-shallow-repository")).trim() === "true") {
     unshallowed ??= git("fetch", "--quiet", "--unshallow");
@@ -33,12 +35,16 @@ export async function resolveCommit(commit: string): Promise<string> {
   return stdout.trim();
 }
 
-/** The root of a built checkout of the commit. It is built once, and kept in `.cache`. */
-export async function checkoutOf(commit: string, kind: keyof typeof BUILDS): Promise<string> {
+/**
+ * The root of a built checkout of the commit. It is built once, and kept in `.cache`.
+ * @param {string} commit @param {keyof typeof BUILDS} kind @param {() => void} [onBuild] Called before a build.
+ */
+export async function checkoutOf(commit, kind, onBuild) {
   const { cache, filter, script } = BUILDS[kind];
   const parent = join(REPOSITORY, ".cache", cache);
   const root = join(parent, await resolveCommit(commit));
   if (existsSync(root)) return root;
+  onBuild?.();
   mkdirSync(parent, { recursive: true });
   const partial = temporaryDirectory("partial-", parent);
   const options = { ...SLOW, cwd: partial };
