@@ -8,6 +8,7 @@ if (!/^\d{1,9}$/.test(PROPERTY_SEED)) throw new Error(`PROPERTY_SEED must be 1 t
 fc.configureGlobal({ seed: Number(PROPERTY_SEED) });
 
 // Tests trust only their own certificates. Loading the machine's would also add 70 ms to each process that they start.
+// biome-ignore lint/suspicious/noUndeclaredEnvVars: it is removed, so no result depends on it
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 /** As the `expect.poll` of vitest.config.ts: only a failure waits so long, and a busy machine takes its time. */

@@ -5,8 +5,8 @@
 
 import { removeDirectory } from "@rookery/testkit/cleanup";
 import { readFlags, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
-import { NotRun } from "@rookery/testkit/process";
 import { git } from "@rookery/testkit/history";
+import { NotRun } from "@rookery/testkit/process";
 import { buildOf } from "./builds.ts";
 import { CASES, type Case } from "./cases.ts";
 import { layOut, spread } from "./comparison.ts";

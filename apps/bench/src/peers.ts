@@ -1,7 +1,7 @@
 /** What can stand on either side of a comparison, by one word: a name, an address, or a commit of ours. */
 import { UsageError } from "@rookery/testkit/flags";
-import { type Address, readAddresses } from "./arguments.ts";
 import { git } from "@rookery/testkit/history";
+import { type Address, readAddresses } from "./arguments.ts";
 import { buildOf } from "./builds.ts";
 import { etcd } from "./etcd.ts";
 import { FLOOR } from "./floor.ts";

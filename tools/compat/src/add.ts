@@ -2,10 +2,10 @@
 import { cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
+import { checkoutOf, resolveCommit } from "@rookery/testkit/history";
 import { namesInReports } from "./api/check.ts";
 import { settingsOf } from "./cli/settings.ts";
 import { archiveMakers, newestFormat } from "./data/make.ts";
-import { checkoutOf, resolveCommit } from "@rookery/testkit/history";
 import { listOf, Names } from "./names/names.ts";
 import { PROBES, type Probe } from "./names/probes.ts";
 import { type Release, readReleases } from "./releases.ts";

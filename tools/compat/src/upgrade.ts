@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OpCode } from "@rookery/protocol/client";
 import { RawClient } from "@rookery/testkit/client";
+import { checkoutOf } from "@rookery/testkit/history";
 import { until } from "@rookery/testkit/process";
 import { modeOf, type Program, rookery, type Server } from "@rookery/testkit/server";
 import { type Context, mainOf, SUPER, serverLines } from "./context.ts";
 import { formatOf, newestFormat } from "./data/make.ts";
 import { childrenOf, create } from "./data/tree.ts";
-import { checkoutOf } from "@rookery/testkit/history";
 import type { Release } from "./releases.ts";
 import type { Check } from "./runner.ts";
 
