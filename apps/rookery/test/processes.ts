@@ -15,6 +15,12 @@ import { ELECTION_PORT_AWAY, PEER_PORT_AWAY } from "../src/dev/dev.ts";
 
 const main = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 
+/** An election closes connections, so a busy machine must not cause one. */
+export const ELECTION_TIMEOUT = "--election-timeout=6000";
+
+/** A free admin port, and small log segments: with the default size, each new server first writes 128 MiB of zeros. */
+const DEFAULTS = { ROOKERY_ADMIN_SERVER_PORT: "0", ROOKERY_PRE_ALLOC_SIZE: "4096" };
+
 export interface StartedDev {
   readonly child: ChildProcess;
   readonly clientPort: number;
@@ -100,9 +106,8 @@ export function useRookery(): Rookery {
   }
 }
 
-/** The admin server gets a free port, unless a test names one. */
 function sorted(words: Words): { readonly flags: readonly string[]; readonly env: NodeJS.ProcessEnv } {
-  const env = Object.assign({ ROOKERY_ADMIN_SERVER_PORT: "0" }, ...words.filter((word) => typeof word !== "string"));
+  const env = Object.assign({ ...DEFAULTS }, ...words.filter((word) => typeof word !== "string"));
   return { flags: words.filter((word) => typeof word === "string"), env };
 }
 

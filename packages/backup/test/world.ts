@@ -10,8 +10,8 @@ export interface World extends AsyncDisposable {
 }
 
 export async function startWorld(engine: MemoryEngine = openEngine()): Promise<World> {
-  const server = await startServer(engine, { clientPort: 0, tickTimeMs: 200 });
-  const zk = await connect(`127.0.0.1:${server.address.port}`, { sessionTimeoutMs: 4000 });
+  const server = await startServer(engine, { clientPort: 0, tickTimeMs: 200, maxSessionTimeoutMs: 30_000 });
+  const zk = await connect(`127.0.0.1:${server.address.port}`, { sessionTimeoutMs: 30_000 });
   return {
     engine,
     server,

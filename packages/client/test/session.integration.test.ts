@@ -373,8 +373,8 @@ describe("close", () => {
 describe("an ensemble", () => {
   it("carries the session on when servers are killed, the leader among them", { timeout: 30_000 }, async () => {
     await using ensemble = await startTestEnsemble();
-    await using client = await connect(ensemble.connectString, { sessionTimeoutMs: 5000 });
-    await using other = await connect(ensemble.connectString, { sessionTimeoutMs: 5000 });
+    await using client = await connect(ensemble.connectString, { sessionTimeoutMs: 10_000 });
+    await using other = await connect(ensemble.connectString, { sessionTimeoutMs: 10_000 });
     const { sessionId } = client;
     await client.create("/mine", "", { mode: "ephemeral" });
     const watch = await client.watch("/mine");

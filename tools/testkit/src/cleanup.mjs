@@ -52,9 +52,18 @@ export function temporaryDirectory(prefix, parent = tmpdir()) {
   return directory;
 }
 
-/** Retries, because a process that was just killed may still write. @param {string} directory */
+/**
+ * Retries, because a process that is stopping may still create files. Node's `maxRetries` would not list the directory again.
+ * @param {string} directory
+ */
 export function removeDirectory(directory) {
-  rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
+  for (let retries = 10; ; retries--) {
+    try {
+      return rmSync(directory, { recursive: true, force: true, maxRetries: 2 });
+    } catch (error) {
+      if (retries === 0) throw error;
+    }
+  }
 }
 
 /**

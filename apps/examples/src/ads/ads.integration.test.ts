@@ -10,7 +10,7 @@ import { pathsBelow } from "./paths.ts";
 
 const SLOTS = 9;
 /** Longer than a busy machine takes to elect the next leader. */
-const SESSION_MS = 4000;
+const SESSION_MS = 10_000;
 /** A session's end, an election, and taking the slots up, with a margin for a busy machine. */
 const BOUND_MS = 30_000;
 const TEST_MS = 5 * BOUND_MS;

@@ -7,7 +7,7 @@ import { runNode } from "./node.ts";
 import { encodeReply, encodeRequest, RespConnection, RespReader } from "./resp.ts";
 import { hasRedis, startInProcess, startRedis } from "./store.ts";
 
-const SESSION_MS = 5000;
+const SESSION_MS = 10_000;
 /** For a call to a node. A busy machine is no reason to take a node for dead. */
 const CALL_MS = 20_000;
 const WAIT = { interval: 20 };
@@ -166,8 +166,7 @@ describe.each([
 
 describe("cache nodes that are killed", () => {
   it("go from the ring when their session has ended, and get the same keys when they come back", async () => {
-    const start = () =>
-      programs.start(server.connectString, "node", "z", "--store", "in-process", "--session-timeout-ms", "1000");
+    const start = () => programs.start(server.connectString, "node", "z", "--store", "in-process");
     const z = start();
     await z.said("z: in-process registered");
     await startNode("a");

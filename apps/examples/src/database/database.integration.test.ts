@@ -1,11 +1,12 @@
 import { execFile } from "node:child_process";
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Client, connect } from "@rookery/client";
 import { ServiceDiscovery } from "@rookery/recipes";
 import { startTestEnsemble, type TestEnsemble } from "@rookery/server/testing";
+import { removeDirectory } from "@rookery/testkit/cleanup";
 import { reservePorts } from "@rookery/testkit/ports";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type StartedProgram, usePrograms } from "../support/processes.ts";
@@ -21,7 +22,8 @@ import {
 import { findPostgres } from "./postgres.ts";
 import { askStore, type StoreStatus } from "./store.ts";
 
-const SESSION_MS = 2000;
+/** The tests count epochs, so a busy machine must not cost a primary its session. */
+const SESSION_MS = 10_000;
 const BOUND_MS = 40_000;
 /** psql is ended after so long: PostgreSQL's own time limits would let a write go on without its standby. */
 const SQL_MS = 10_000;
@@ -56,7 +58,7 @@ afterEach(async () => {
   await ensemble.stop();
   for (const name of ["a", "b", "c"]) killPostgres(name);
   // The databases of dead agents need a moment to end.
-  rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
+  removeDirectory(directory);
 });
 
 /** Its first line is the process's id. Its children notice, and end. */

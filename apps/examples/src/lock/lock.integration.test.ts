@@ -25,7 +25,7 @@ describe("the example lock", () => {
   it("refuses what a holder writes that was paused while another one took over", async () => {
     await using server = await startTestServer();
     const book = await openBook(programs);
-    const words = ["--book", book, "--invoices", "1", "--work-ms", "5", "--session-timeout-ms", "2000"];
+    const words = ["--book", book, "--invoices", "1", "--work-ms", "5"];
     const paused = programs.start(server.connectString, "worker", "paused", ...words, "--stall-ms", "3000");
     const [, first] = await paused.said(/has the lock, token (\d+)/);
     await paused.said("pauses for");
@@ -49,7 +49,7 @@ describe("the example lock", () => {
   it("passes the lock on when its holder is killed", async () => {
     await using server = await startTestServer();
     const book = await openBook(programs);
-    const words = ["--book", book, "--invoices", "1", "--session-timeout-ms", "2000"];
+    const words = ["--book", book, "--invoices", "1"];
     const holder = programs.start(server.connectString, "worker", "holder", ...words, "--work-ms", "600000");
     await holder.said("has the lock");
     const next = programs.start(server.connectString, "worker", "next", ...words, "--work-ms", "5");

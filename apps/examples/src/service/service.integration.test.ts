@@ -83,10 +83,9 @@ describe("the example service", () => {
     "does every job though processes and the server are killed, and obeys new settings",
     async () => {
       await using server = await startTestServer();
-      const words = ["--session-timeout-ms", "2000"];
-      const anna = programs.start(server.connectString, "anna", ...words);
+      const anna = programs.start(server.connectString, "anna");
       await anna.said("anna leads");
-      const ben = programs.start(server.connectString, "ben", ...words);
+      const ben = programs.start(server.connectString, "ben");
       await ben.said("completed job");
       await anna.end("SIGKILL");
       await ben.said("ben leads");

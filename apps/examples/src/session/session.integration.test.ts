@@ -52,7 +52,7 @@ describe("the example session", () => {
 
   it("is given up by the servers after its session's time when it is killed", async () => {
     await using server = await startTestServer();
-    const program = programs.start(server.connectString, "--stay", "--session-timeout-ms", "2000");
+    const program = programs.start(server.connectString, "--stay");
     const [, path] = await program.said(/(\/\S+) exists for as long as this session/);
     await using observer = await connect(server.connectString);
     await using watch = await observer.watch(path as string);

@@ -93,7 +93,7 @@ describe("the example transaction", () => {
     await ben.end("SIGKILL");
     await programs.start(server.connectString, "recover").ended;
     expect(balances(programs)).toMatchObject({ ben: 100 });
-    const again = programs.start(server.connectString, "account", "ben", ...FAST);
+    const again = programs.start(server.connectString, "account", "ben");
     await again.said(/which holds 100\. Not decided yet/);
     await again.said("done; holds 130");
     await anna.said("done; holds 70");
@@ -117,7 +117,7 @@ describe("the example transaction", () => {
   it("leaves an account to one process at a time", async () => {
     await using server = await startTestServer();
     const first = await keep(programs, server.connectString, "anna");
-    const second = programs.start(server.connectString, "account", "anna", ...FAST);
+    const second = programs.start(server.connectString, "account", "anna");
     await second.said("waiting for the lock on");
     expect(second.output).not.toContain("keeping");
     expect(await first.end("SIGTERM")).toMatchObject({ code: 0, problems: "" });
@@ -125,11 +125,8 @@ describe("the example transaction", () => {
   }, 120_000);
 });
 
-/** What was killed is given up soon, and what a busy machine holds up is not. */
-const FAST = ["--session-timeout-ms", "2000"];
-
 async function keep(programs: Programs, connectString: string, name: string) {
-  const account = programs.start(connectString, "account", name, ...FAST);
+  const account = programs.start(connectString, "account", name);
   await account.said("keeping");
   return account;
 }

@@ -1,7 +1,15 @@
 /** How an ensemble of processes comes to exist, and what happens to a second one on its addresses. */
 import { setTimeout as after } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { ask, createZnode, freePorts, readZnode, type Started, useRookery } from "../../test/processes.ts";
+import {
+  ask,
+  createZnode,
+  ELECTION_TIMEOUT,
+  freePorts,
+  readZnode,
+  type Started,
+  useRookery,
+} from "../../test/processes.ts";
 
 const { run, start } = useRookery();
 
@@ -11,7 +19,7 @@ describe("an ensemble that grows beyond its lines", { timeout: 300_000 }, () => 
     const admin = `127.0.0.1:${base + 10}`;
     const line = (sid: number) =>
       `--server=${sid}=127.0.0.1:${base + sid}:${base + 3 + sid};127.0.0.1:${base + 6 + sid}`;
-    const shared = ["--auto-join", "--standalone-enabled=false", "--election-timeout=1000", line(1)];
+    const shared = ["--auto-join", "--standalone-enabled=false", ELECTION_TIMEOUT, line(1)];
     const first = (directory: string) => [...shared, "--myid=1", `--data-dir=${directory}`];
 
     const one = await start(...first("older"), "--db-autocreate=false", { ROOKERY_ADMIN_SERVER_PORT: `${base + 10}` });

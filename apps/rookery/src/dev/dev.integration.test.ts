@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, readdirSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
+import { sendSignal } from "@rookery/testkit/cleanup";
 import { describe, expect, it, onTestFailed } from "vitest";
 import { ask, freePorts, useRookery } from "../../test/processes.ts";
 
@@ -47,7 +48,7 @@ describe("rookery dev", { timeout: 120_000 }, () => {
     // The server closes its clients when it stops, and would keep this one for ten minutes.
     const closed = once(client.resume(), "close");
     ensemble.child.kill("SIGKILL");
-    onTestFailed(() => void process.kill(Number(pid), "SIGKILL"));
+    onTestFailed(() => sendSignal(Number(pid), "SIGKILL"));
     await closed;
   });
 

@@ -6,7 +6,15 @@ import { join } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { connect, retry } from "@rookery/client";
 import { describe, expect, it } from "vitest";
-import { ask, createZnode, freePorts, readZnode, type Started, useRookery } from "../../test/processes.ts";
+import {
+  ask,
+  createZnode,
+  ELECTION_TIMEOUT,
+  freePorts,
+  readZnode,
+  type Started,
+  useRookery,
+} from "../../test/processes.ts";
 
 const at = useRookery();
 const { run, start, startDev } = at;
@@ -128,7 +136,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
 
 describe("rookery dev with three servers", { timeout: 300_000 }, () => {
   it("says when there is a leader, who leads when that is killed, and takes a server back", async () => {
-    const ensemble = await startDev("--", "--election-timeout=500");
+    const ensemble = await startDev("--", ELECTION_TIMEOUT);
     const [, leader] = await ensemble.said(/server (\d) leads/);
     const ports = [0, 1, 2].map((more) => `127.0.0.1:${ensemble.clientPort + more}`);
     await ensemble.said(`Ready. Clients connect to ${ports.join(",")}`);
@@ -155,7 +163,7 @@ async function threeOf(): Promise<readonly (readonly string[])[]> {
     `--myid=${sid}`,
     `--data-dir=${sid}`,
     "--client-port-address=127.0.0.1",
-    "--election-timeout=500",
+    ELECTION_TIMEOUT,
   ]);
 }
 

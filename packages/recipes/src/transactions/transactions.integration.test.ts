@@ -33,7 +33,7 @@ afterEach(async () => {
   await Promise.all([one.close(), two.close()]);
 });
 
-function connectClient(sessionTimeoutMs = 3000): Promise<Client> {
+function connectClient(sessionTimeoutMs = 10_000): Promise<Client> {
   return connect(server.connectString, { sessionTimeoutMs });
 }
 
