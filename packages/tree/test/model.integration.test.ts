@@ -131,7 +131,7 @@ class Run {
     const run = (model: Model) => model.run(ask, { session, identities }, zxidOf(proposal), timeMs);
     const expected = run(this.head);
     this.log.push(`${proposal.index} ${shown(ask)} by ${session} ${JSON.stringify(identities)}`);
-    expect(codeOf(proposal), this.trace()).toBe(expected.code);
+    expect(codeOf(proposal)).toBe(expected.code);
     this.line.push({ proposal, expected, apply: run });
   }
 
@@ -209,7 +209,7 @@ class Run {
     const run = (model: Model) => model.closeSession(id, zxidOf(proposal));
     run(this.head);
     const { change } = proposal.transaction;
-    expect(change.type === "closeSession" && [...change.paths].sort(), this.trace()).toEqual(expected.sort());
+    expect(change.type === "closeSession" && [...change.paths].sort()).toEqual(expected.sort());
     this.line.push({ proposal, expected: { code: 0 }, apply: run });
     this.openSession();
   }
@@ -219,14 +219,14 @@ class Run {
     const neverUsedMs = d.small % 3 === 0 ? 0 : 50;
     const pending = this.line.length > 0;
     for (const path of member.tree.collectable(member.timeMs, neverUsedMs, 1 + (d.small % 3))) {
-      expect(this.applied.collectable(path, member.timeMs, neverUsedMs), `${path}\n${this.trace()}`).toBe(true);
+      expect(this.applied.collectable(path, member.timeMs, neverUsedMs), path).toBe(true);
       const proposal = member.proposeCollect(path);
       if (proposal === undefined) {
-        expect(pending, this.trace()).toBe(true);
+        expect(pending).toBe(true);
         continue;
       }
       this.log.push(`${proposal.index} collect ${path}`);
-      expect(this.head.collectable(path, member.timeMs, neverUsedMs), `${path}\n${this.trace()}`).toBe(true);
+      expect(this.head.collectable(path, member.timeMs, neverUsedMs), path).toBe(true);
       const run = (model: Model) => model.remove(path, zxidOf(proposal));
       run(this.head);
       this.line.push({ proposal, expected: { code: 0 }, apply: run });
@@ -239,7 +239,7 @@ class Run {
     this.follower.applyEncoded(next.proposal.transaction);
     next.apply(this.applied);
     const { code, path, slots } = next.expected;
-    expect({ code: outcome.code, path: outcome.path }, this.trace()).toEqual({ code, path });
+    expect({ code: outcome.code, path: outcome.path }).toEqual({ code, path });
     if (slots === undefined) {
       if (path !== undefined) this.look(path);
       return;
@@ -250,7 +250,7 @@ class Run {
       ...(slotPath === undefined ? {} : { path: slotPath }),
       ...(stat === undefined ? {} : { stat: statOf({ wire: stat } as never) }),
     }));
-    expect(got, this.trace()).toEqual(slots);
+    expect(got).toEqual(slots);
   }
 
   private async restart(survives: boolean): Promise<void> {
@@ -272,12 +272,12 @@ class Run {
     const node = tree.find(path);
     const key = path === "" ? "/" : path;
     const expected = this.applied.nodes.get(key);
-    expect(node !== undefined, `${path}\n${this.trace()}`).toBe(expected !== undefined);
+    expect(node !== undefined, path).toBe(expected !== undefined);
     if (node === undefined || expected === undefined) return;
-    expect({ path: key, ...statOf(node) }, this.trace()).toEqual({ path: key, ...this.applied.stat(key) });
-    expect(node.data(), this.trace()).toEqual(expected.data === null ? null : Buffer.from(expected.data));
-    expect(node.acl.entries, this.trace()).toEqual(expected.acl);
-    expect([...tree.childrenOf(node)].sort(), this.trace()).toEqual(this.applied.children(key));
+    expect({ path: key, ...statOf(node) }).toEqual({ path: key, ...this.applied.stat(key) });
+    expect(node.data()).toEqual(expected.data === null ? null : Buffer.from(expected.data));
+    expect(node.acl.entries).toEqual(expected.acl);
+    expect([...tree.childrenOf(node)].sort()).toEqual(this.applied.children(key));
   }
 
   compareAll(): void {
@@ -296,7 +296,7 @@ class Run {
     expect([...tree.sessions.keys()].sort()).toEqual([...this.applied.sessions].sort());
     for (const [id, { ephemerals }] of tree.sessions)
       expect([...ephemerals].sort()).toEqual(this.applied.ephemerals(id).sort());
-    expect(this.member.tree.digest, this.trace()).toBe(this.follower.tree.digest);
+    expect(this.member.tree.digest).toBe(this.follower.tree.digest);
     this.checkMemory();
   }
 
@@ -309,7 +309,7 @@ class Run {
       if (acl !== this.member.tree.openAcl) lists.add(acl);
     }
     for (const { bytes } of lists) sum += bytes.length;
-    expect(this.member.tree.cacheBytes, this.trace()).toBe(sum);
+    expect(this.member.tree.cacheBytes).toBe(sum);
   }
 
   async finish(): Promise<void> {
@@ -318,14 +318,14 @@ class Run {
     await this.member.commit();
     await this.follower.commit();
     this.compareAll();
-    expect(this.member.dump(), this.trace()).toEqual(this.follower.dump());
-    expect(this.member.recounted(), this.trace()).toBe(this.member.tree.digest);
+    expect(this.member.dump()).toEqual(this.follower.dump());
+    expect(this.member.recounted()).toBe(this.member.tree.digest);
     await this.member.restart();
     this.compareAll();
     expect(this.member.tree.applied).toEqual(this.follower.tree.applied);
   }
 
-  private trace(): string {
+  trace(): string {
     return this.log.join("\n");
   }
 }
@@ -350,8 +350,12 @@ describe("the tree", () => {
       fc.constantFrom(0, 2, 65_536),
       async (draws, cacheBytesMax, childrenHeldMax) => {
         const run = new Run(cacheBytesMax, childrenHeldMax);
-        for (const d of draws) await run.step(d);
-        await run.finish();
+        try {
+          for (const d of draws) await run.step(d);
+          await run.finish();
+        } catch (cause) {
+          throw new Error(run.trace(), { cause });
+        }
       },
     );
     const seed = process.env.MODEL_SEED;

@@ -1,19 +1,15 @@
 /** Earlier commits, from the repository's own history. */
-import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryDirectory } from "./cleanup.mjs";
 import { outputOf, run } from "./process.mjs";
 import { REPOSITORY } from "./repository.mjs";
 
 const SLOW = { cwd: REPOSITORY, timeoutMs: 900_000 };
-/** What to install and to run for each kind of build. */
+/** Where each kind of build is kept, and its packages. */
 const BUILDS = {
-  server: {
-    cache: "builds",
-    filter: ["--filter=rookery..."],
-    script: ["exec", "turbo", "run", "build", "--filter=rookery"],
-  },
-  everything: { cache: "releases", filter: [], script: ["run", "build"] },
+  server: { cache: "builds", filter: ["--filter=rookery..."] },
+  everything: { cache: "releases", filter: [] },
 };
 /** @type {Promise<unknown> | undefined} */
 let unshallowed;
@@ -40,7 +36,7 @@ export async function resolveCommit(commit) {
  * @param {string} commit @param {keyof typeof BUILDS} kind @param {() => void} [onBuild] Called before a build.
  */
 export async function checkoutOf(commit, kind, onBuild) {
-  const { cache, filter, script } = BUILDS[kind];
+  const { cache, filter } = BUILDS[kind];
   const parent = join(REPOSITORY, ".cache", cache);
   const root = join(parent, await resolveCommit(commit));
   if (existsSync(root)) return root;
@@ -54,7 +50,16 @@ export async function checkoutOf(commit, kind, onBuild) {
   // In a repository of its own, because turbo would take the files for ignored ones of the outer repository.
   await outputOf(["git", "init", "--quiet"], options);
   await outputOf(["pnpm", "install", "--frozen-lockfile", "--prefer-offline", "--ignore-scripts", ...filter], options);
-  await outputOf(["pnpm", ...script], options);
+  if (kind === "server") skipDeclarations(partial);
+  await outputOf(["pnpm", "--config.verify-deps-before-run=false", ...filter, "run", "build"], options);
   if (!existsSync(root)) renameSync(partial, root);
   return root;
+}
+
+/** The builds of early commits also write declarations, which take most of the time. @param {string} root */
+function skipDeclarations(root) {
+  for (const name of readdirSync(join(root, "packages"))) {
+    const manifest = join(root, "packages", name, "package.json");
+    writeFileSync(manifest, readFileSync(manifest, "utf8").replace(" && tsc -p tsconfig.build.json", ""));
+  }
 }

@@ -1,11 +1,14 @@
 /** Runs every command that reads the directory of a stopped server on the archives, and checks that it changes nothing there. */
+import { createHash } from "node:crypto";
 import { lstatSync, readdirSync, readlinkSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import { join } from "node:path";
 import type { Context } from "../context.ts";
 import type { Release } from "../releases.ts";
 import type { Check } from "../runner.ts";
 import { type Archive, archivesOf, unpack, whySkipped } from "./archive.ts";
+
+const ZEROS = Buffer.alloc(1 << 20);
 
 export function readOnlyChecks(releases: readonly Release[]): Check[] {
   return releases
@@ -43,15 +46,27 @@ async function read(context: Context, archive: Archive): Promise<void> {
   }
 }
 
-/** A line for each path and each one below it, with all that a write could change. Hashing log segments must not block other checks. */
+/** A line for each path and each one below it, with all that a write could change. */
 async function describe(parent: string, names: readonly string[]): Promise<string[]> {
   const lines: string[] = [];
   for (const path of names.map((name) => join(parent, name))) {
     const stat = lstatSync(path);
-    const content = stat.isFile() ? await readFile(path) : Buffer.from(stat.isSymbolicLink() ? readlinkSync(path) : "");
-    const hash = Buffer.from(await crypto.subtle.digest("SHA-256", content)).toString("hex");
-    lines.push([path, stat.mode, stat.ino, stat.size, stat.mtimeMs, stat.ctimeMs, hash].join("\t"));
+    const content = stat.isFile() ? await hashOf(path) : stat.isSymbolicLink() ? readlinkSync(path) : "";
+    lines.push([path, stat.mode, stat.ino, stat.size, stat.mtimeMs, stat.ctimeMs, content].join("\t"));
     if (stat.isDirectory()) lines.push(...(await describe(path, readdirSync(path))));
   }
   return lines;
+}
+
+/** Log segments are mostly zeros, which are much cheaper to compare than to hash. Every other block is hashed with its offset. */
+async function hashOf(path: string): Promise<string> {
+  await using file = await open(path);
+  const hash = createHash("sha256");
+  const buffer = Buffer.allocUnsafe(ZEROS.length);
+  for (let offset = 0; ; ) {
+    const block = buffer.subarray(0, (await file.read(buffer, 0, buffer.length, offset)).bytesRead);
+    if (block.length === 0) return hash.digest("hex");
+    if (!block.equals(ZEROS)) hash.update(`${offset}:`).update(block);
+    offset += block.length;
+  }
 }
