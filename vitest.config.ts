@@ -1,5 +1,5 @@
 /**
- * A test file's name decides how it runs: `NAME[.isolated][.integration].test.ts`. CONTRIBUTING.md says which tests belong where.
+ * A test file's name decides how it runs: `NAME[.isolated][.integration|.soak].test.ts`. CONTRIBUTING.md says which tests belong where.
  * Files share a worker process, which halves their start-up time. An `isolated` file has its own.
  */
 import { availableParallelism } from "node:os";
@@ -12,8 +12,9 @@ const conditions = ["@rookery/source"];
 /** Unit tests keep a core busy. Integration tests mostly wait, and it takes three workers to fill a core. */
 const cores = availableParallelism();
 const TIERS = [
-  { name: "unit", suffix: "", exclude: ["**/*.integration.test.ts"], maxWorkers: cores + 1 },
+  { name: "unit", suffix: "", exclude: ["**/*.{integration,soak}.test.ts"], maxWorkers: cores + 1 },
   { name: "integration", suffix: ".integration", exclude: [], maxWorkers: Math.max(6, cores) },
+  { name: "soak", suffix: ".soak", exclude: [], maxWorkers: cores },
 ];
 
 const projects = TIERS.flatMap(({ name, suffix, exclude, maxWorkers }, groupOrder) =>

@@ -1,4 +1,4 @@
-/** Run by process.integration.test.ts with --expose-gc: does what programs do for years, and prints how much the heap grew, bytes. */
+/** Run by leak.soak.test.ts with --expose-gc: does what programs do for years, and prints how much the heap grew, bytes. */
 import { growth } from "@rookery/stage/heap";
 import { type Client, connect } from "../src/index.ts";
 

@@ -1,24 +1,12 @@
-/** Clients in processes of their own: nothing is left of them, neither memory nor what keeps a process from ending. */
+/** Clients in processes of their own: nothing is left of them that keeps a process from ending. */
 
-import { startTestServer } from "@rookery/server/testing";
 import { compile } from "@rookery/stage/compile";
 import { FakeServer, type Script } from "@rookery/testkit/fake-server";
-import { type Ended, start } from "@rookery/testkit/process";
+import { start } from "@rookery/testkit/process";
 import { checkRealTime } from "@rookery/testkit/real-time";
-import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 
-const programs = new Map<string, string>();
-
-beforeAll(async () => {
-  for (const name of ["exit-program", "leak-program"])
-    programs.set(name, await compile(new URL(`${name}.ts`, import.meta.url)));
-}, 30_000);
-
-function run(name: string, args: readonly string[], flags: readonly string[] = []): Promise<Ended> {
-  const child = start([process.execPath, ...flags, programs.get(name) as string, ...args]);
-  onTestFinished(() => void child.kill());
-  return child.ended;
-}
+const program = await compile(new URL("exit-program.ts", import.meta.url));
 
 const answers: Script = async (peer) => {
   await peer.grant();
@@ -60,29 +48,11 @@ describe("a process ends by itself", () => {
   ])("%s", { timeout: 20_000 }, async (_, what, script) => {
     await using server = await FakeServer.start(script);
     await using other = await FakeServer.start(() => {});
-    const {
-      code,
-      stdout: out,
-      stderr: errors,
-    } = await run("exit-program", [what, server.connectString, other.connectString]);
+    const child = start([process.execPath, program, what, server.connectString, other.connectString]);
+    onTestFinished(() => void child.kill());
+    const { code, stdout: out, stderr: errors } = await child.ended;
     expect([code, errors]).toEqual([0, ""]);
     expect(out).toMatch(/^done\n\d+\n$/);
     checkRealTime("the wait before the exit", Number(out.split("\n")[1]), 700);
-  });
-});
-
-describe("memory", () => {
-  it("is flat over ten thousand watches, calls, clients and failures", { timeout: 900_000 }, async () => {
-    await using server = await startTestServer();
-    const { stdout: out, stderr: errors } = await run(
-      "leak-program",
-      [server.connectString, "127.0.0.1:1"],
-      ["--expose-gc"],
-    );
-    expect(errors).toBe("");
-    const grown = JSON.parse(out) as Record<string, number>;
-    for (const [what, bytes] of Object.entries(grown)) expect(bytes, what).toBeLessThan(600_000);
-    expect(Object.keys(grown)).toEqual(["watches", "calls", "clients", "failures", "waiting"]);
-    expect(server.sessions).toEqual([]);
   });
 });

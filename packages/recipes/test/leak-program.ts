@@ -1,5 +1,5 @@
 /**
- * Run by leak.integration.test.ts with --expose-gc: does what programs do for years. Prints how much the heap grew, bytes; and what is left
+ * Run by leak.soak.test.ts with --expose-gc: does what programs do for years. Prints how much the heap grew, bytes; and what is left
  * with the client still open: listeners, watches and znodes.
  */
 import { connect, isCoordinationError } from "@rookery/client";

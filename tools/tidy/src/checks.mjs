@@ -254,7 +254,7 @@ const SPAWNING =
 export function testTiers(members) {
   return members.flatMap(({ directory, sources }) =>
     [...sources]
-      .filter(([path]) => /(?<!\.integration)\.test\.ts$/.test(path))
+      .filter(([path]) => /(?<!\.integration|\.soak)\.test\.ts$/.test(path))
       .filter(([, text]) => importsOf(text).some(({ from }) => SPAWNING.test(from)))
       .map(([path]) => `${directory}/${path} starts processes: rename it to *.integration.test.ts`),
   );
