@@ -371,7 +371,7 @@ describe("close", () => {
 });
 
 describe("an ensemble", () => {
-  it("carries the session on when servers are killed, the leader among them", { timeout: 30_000 }, async () => {
+  it("carries the session on when servers are killed, the leader among them", async () => {
     await using ensemble = await startTestEnsemble();
     await using client = await connect(ensemble.connectString, { sessionTimeoutMs: 10_000 });
     await using other = await connect(ensemble.connectString, { sessionTimeoutMs: 10_000 });

@@ -223,16 +223,16 @@ describe.concurrent("expiry", () => {
   });
 
   test("pings keep a session alive beyond its timeout", async ({ connect }) => {
-    const pinging = await connect({ timeoutMs: 5000 });
-    for (let beat = 0; beat < 8; beat++) {
+    const pinging = await connect({ timeoutMs: 10_000 });
+    for (let beat = 0; beat < 13; beat++) {
       await new Promise((next) => setTimeout(next, 1000));
       expect((await pinging.call(ping)).err).toBe("OK");
     }
   });
 
   test("other requests keep a session alive as pings do, failed ones too", async ({ connect }) => {
-    const busy = await connect({ timeoutMs: 5000 });
-    for (let beat = 0; beat < 8; beat++) {
+    const busy = await connect({ timeoutMs: 10_000 });
+    for (let beat = 0; beat < 13; beat++) {
       await new Promise((next) => setTimeout(next, 1000));
       expect(await busy.err(getData("/none"))).toBe("NONODE");
     }
@@ -249,10 +249,10 @@ describe.concurrent("expiry", () => {
   });
 
   test("a renewal restarts the session's timer, with the timeout it asks", async ({ connect, root }) => {
-    const first = await connect({ timeoutMs: 4000 });
+    const first = await connect({ timeoutMs: 10_000 });
     await first.ok(create(`${root}/e`, { flags: FLAGS.ephemeral }));
     const second = await connect({ ...first.renewal(), timeoutMs: 20_000 });
-    await new Promise((later) => setTimeout(later, 6000));
+    await new Promise((later) => setTimeout(later, 12_000));
     expect(await second.err(exists(`${root}/e`))).toBe("OK");
   });
 

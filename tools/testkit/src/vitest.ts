@@ -1,13 +1,14 @@
 /** Helpers that work only inside vitest. */
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
+import { removeDirectory } from "./cleanup.mjs";
 
 /** The real path of a new, empty directory. Call it in a test or in `beforeEach`. It is removed after the test's `afterEach` hooks. */
 export function testDirectory(): string {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), "rookery-test-")));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  onTestFinished(() => removeDirectory(directory));
   return directory;
 }
 

@@ -194,7 +194,9 @@ describe("a test that starts processes", () => {
     "through %s must be an integration test",
     (from) => {
       const text = `import { x } from "${from}";`;
-      const sources = { "src/a.ts": text, "src/a.isolated.test.ts": text, "src/a.integration.test.ts": text };
+      const sources = Object.fromEntries(
+        ["", ".isolated.test", ".integration.test", ".soak.test"].map((suffix) => [`src/a${suffix}.ts`, text]),
+      );
       expect(testTiers([member("apps/rookery", sources)])).toEqual([
         "apps/rookery/src/a.isolated.test.ts starts processes: rename it to *.integration.test.ts",
       ]);

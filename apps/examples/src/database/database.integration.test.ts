@@ -295,7 +295,7 @@ describe("a replica that may lack writes", () => {
       const cache = discovery.cache(SERVICE);
       await cache.ready();
       await vi.waitFor(() => expect(cache.instances.map(({ id }) => id)).toEqual(["b"]), WAIT);
-      await expect(awaitPrimary(cache, 2 * SESSION_MS)).rejects.toThrow("there is no primary");
+      await expect(awaitPrimary(cache, 4000)).rejects.toThrow("there is no primary");
       const again = startAgent("a", a.port, "store");
       await again.agent.said(/a: primary of epoch 2/);
       expect(await store.has(a.port, "alone")).toBe(true);

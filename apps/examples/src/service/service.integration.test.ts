@@ -96,9 +96,7 @@ describe("the example service", () => {
       await ben.said("ben has 5 workers now");
       await ben.said("completed job");
       await zk.create("/examples/service/config/everyMs", "60000");
-      await expect
-        .poll(async () => (await zk.getChildren("/examples/service/jobs")).children, { timeout: 20_000 })
-        .toEqual([]);
+      await expect.poll(async () => (await zk.getChildren("/examples/service/jobs")).children).toEqual([]);
       const { output } = await endOf(ben);
       const done = new Set(
         [...`${anna.output}${output}`.matchAll(/completed job (\d+)/g)].map(([, number]) => Number(number)),

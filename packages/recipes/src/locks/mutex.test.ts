@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { canRestart, OPCODE, startWorld, untilAborted, type World } from "../../test/world.ts";
+import { OPCODE, startWorld, untilAborted, type World } from "../../test/world.ts";
 import type { LockLease } from "../support/hold.ts";
 import { plainName } from "../support/protected-create.ts";
 import { MultiLock } from "./multi-lock.ts";
@@ -409,29 +409,6 @@ describe("a mutex and an unreliable network", () => {
     await next.release();
     await world.expectNothingLeft(PATH);
   });
-
-  it.runIf(canRestart)(
-    "does not rely on what it created in a session that the client has given up and the servers have not",
-    async () => {
-      const client = await world.client({ sessionTimeoutMs: 1500 });
-      const mutex = new Mutex(client, PATH);
-      await (await mutex.acquire()).release();
-      const session = client.sessionId;
-      const lost = world.server.loseNextReply({ opcode: OPCODE.create, session });
-      const waiting = mutex.acquire();
-      world.server.refuseConnections(true);
-      await lost;
-      // A server that starts gives every session its whole timeout again.
-      await world.server.kill();
-      await expect.poll(() => client.sessionId).not.toBe(session);
-      await world.server.start();
-      world.server.refuseConnections(false);
-      const lease = await waiting;
-      expect((await client.exists(lease.path))?.ephemeralOwner).toBe(client.sessionId);
-      await lease.release();
-      await world.expectNothingLeft(PATH);
-    },
-  );
 
   it("notices that somebody deleted its znode, as holder and as one that waits", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];

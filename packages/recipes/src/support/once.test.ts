@@ -8,7 +8,7 @@ let client: Client;
 
 beforeEach(async () => {
   server = await startServer();
-  client = await connect(server.connectString, { sessionTimeoutMs: 5000 });
+  client = await connect(server.connectString, { sessionTimeoutMs: 10_000 });
   await client.ensurePath("/list");
 });
 

@@ -58,7 +58,7 @@ async function describe(parent: string, names: readonly string[]): Promise<strin
   return lines;
 }
 
-/** Log segments are mostly zeros, which are much cheaper to compare than to hash. Every other block is hashed with its offset. */
+/** Log segments are mostly zeros, which are much cheaper to compare than to hash. Each non-zero block is hashed with its offset. */
 async function hashOf(path: string): Promise<string> {
   await using file = await open(path);
   const hash = createHash("sha256");

@@ -421,7 +421,7 @@ await check("errors: codes, outcome, limits of calls, retry", async () => {
 });
 
 await check("states, expiry, watches after it, session credentials, detach, close", async () => {
-  const client = await connect(servers, { sessionTimeoutMs: 2000 });
+  const client = await connect(servers, { sessionTimeoutMs: 10_000 });
   const states: SessionState[] = [];
   const onState = (...[state, previous]: SessionEvents["state"]) => {
     states.push(previous, state);
@@ -448,9 +448,9 @@ await check("states, expiry, watches after it, session credentials, detach, clos
   equal(client.detach().id, credentials.id);
   equal(client.state, "closed");
   has(await failure(() => client.get("/")), { code: "CLOSED" });
-  const heir = await connect(servers, { session: credentials, sessionTimeoutMs: 2000 });
+  const heir = await connect(servers, { session: credentials, sessionTimeoutMs: 10_000 });
   equal([heir.sessionId, (await heir.exists("/life"))?.ephemeralOwner], [credentials.id, credentials.id]);
-  ok(heir.sessionTimeoutMs === 2000 && heir.lastZxid > 0n, "sessionTimeoutMs and lastZxid");
+  ok(heir.sessionTimeoutMs === 10_000 && heir.lastZxid > 0n, "sessionTimeoutMs and lastZxid");
   await heir.close({ timeoutMs: 5000 } satisfies CloseOptions);
   equal(await zk.exists("/life"), undefined, "an ephemeral of a closed session");
 });
