@@ -46,6 +46,8 @@ export type Promised = (work: Work) => Promise<void>;
 
 /** Longer than anything takes that goes on at all, ms. */
 const LONG_MS = 30_000;
+/** Producers outrun consumers. Without a limit, the time to drain a queue would grow with the length of the run. */
+const BACKLOG_MAX = 200;
 
 function must(isSo: boolean, what: string): void {
   if (!isSo) throw new Error(`broken promise: ${what}`);
@@ -174,7 +176,7 @@ export const PROMISES: Readonly<Record<string, Promised>> = {
     await Promise.all([latches, selectors]);
     for (const path of ["/latch", "/selector"])
       must(
-        ((await work.clients[0]?.exists(path))?.numChildren ?? 0) === 0,
+        ((await answered(() => work.clients[0]?.exists(path)))?.numChildren ?? 0) === 0,
         `nothing is left of ${path} after its close`,
       );
   },
@@ -273,6 +275,7 @@ export const PROMISES: Readonly<Record<string, Promised>> = {
       }, stop),
     );
     await repeat(work, async (client, at) => {
+      if (put.length - done.size >= BACKLOG_MAX) return;
       const item = `${at}:${put.length}`;
       await open(client).offer(item, within);
       put.push(item);
