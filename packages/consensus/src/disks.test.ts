@@ -315,6 +315,32 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     expect(votes(cluster, lost)).toBe(true);
   });
 
+  // kills mutation: relayed-level-of-old-disk
+  it("serves under a leader that, as a follower, got a late heartbeat about the lost disk", () => {
+    const cluster = byId();
+    const { leader } = cluster;
+    const [lost, successor] = followersOf(cluster) as [number, number];
+    cluster.hold(leader, successor);
+    cluster.advance(500);
+    lose(cluster, lost);
+    cluster.vouch(lost);
+    cluster.sever([leader], [lost]);
+    start(cluster, lost);
+    cluster.advance(100);
+    expect(cluster.core(successor).witnessed.has(lost)).toBe(false);
+    cluster.release(leader, successor);
+    // Only the successor gets this entry onto its disk, so it wins the next election.
+    cluster.setDisk(leader, Number.POSITIVE_INFINITY);
+    cluster.propose(leader, "a");
+    cluster.advance(300);
+    expect(cluster.core(successor).witnessed.has(lost)).toBe(true);
+    cluster.crash(leader);
+    cluster.heal();
+    start(cluster, leader);
+    cluster.advanceUntil(() => cluster.core(lost).role.canServe);
+    expect([cluster.leader, cluster.values(lost)]).toEqual([successor, ["a"]]);
+  });
+
   it("waits for a commit of the others, and not only for their answers", () => {
     const cluster = byId();
     const [lost, slow] = followersOf(cluster) as [number, number];
