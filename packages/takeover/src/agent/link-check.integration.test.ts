@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { createAuthority, issue, pemPair, toPem } from "@rookery/credentials";
@@ -44,7 +46,7 @@ async function hostsWith(securityOf: (sid: number) => Security) {
     IDS.map(async (sid) => {
       const security = securityOf(sid);
       return Object.assign(await StoppedHost.with(WITH_CUTOVER, 1, { sid, members }), {
-        openPeerProbe: () => openPeerProbe({ ...security, sid, members, listenOnAllIps: false }),
+        openPeerProbe: () => openPeerProbe({ timeoutMs: 60_000, ...security, sid, members, listenOnAllIps: false }),
         ask: async (address = "") => `Zxid: 0x1\nMode: ${address === "server-3" ? "leader" : "follower"}\n`,
       });
     }),
@@ -107,6 +109,15 @@ describe("the test connections before a cutover", () => {
     },
   ])("object to $what", async ({ securityOf, says }) => {
     expect((await blockersWith(securityOf, 0)).join("\n")).toContain(says);
+  });
+
+  it("report a silent server as a timeout, and not as a mismatch of settings", async () => {
+    const [, caller] = await hostsWith(() => ({ timeoutMs: 100 }));
+    const silent = createServer((socket) => socket.on("error", () => {}).resume());
+    onTestFinished(() => void silent.close());
+    await once(silent.listen(caller?.settings.members[0]?.peerPort, "127.0.0.1"), "listening");
+    const probe = await caller?.openPeerProbe();
+    expect(await probe?.call(1, false)).toMatchObject({ why: expect.stringMatching(/no answer within 100 ms$/) });
   });
 
   it("hold the quorum port until the others have answered, and free it for ZooKeeper", async () => {

@@ -11,15 +11,19 @@ import type { PeerProbe, Reach } from "../host.ts";
 import { formatHostPort, type HostPort, isEveryAddress } from "../settings.ts";
 import { messageOf } from "../takeover-error.ts";
 
-/** How long one connection may take, and how many may be open. */
-const CONNECTION_MS = 4000;
+const TIMEOUT_MS = 4000;
 const CONNECTIONS_MAX = 64;
 const HELLO_BYTES_MAX = 16_384;
 
 export type PeerProbeOptions = Pick<
   EnsembleOptions,
   "sid" | "members" | "listenOnAllIps" | "secure" | "secureAndPlain" | "tls" | "sasl"
->;
+> & {
+  /** How long one connection may take. The default is 4000. */
+  readonly timeoutMs?: number;
+};
+
+class ProbeTimeout extends Error {}
 
 /** Rejects if a key store, a trust store or a keytab cannot be used. */
 export async function openPeerProbe(options: PeerProbeOptions): Promise<PeerProbe> {
@@ -97,7 +101,8 @@ class Probe implements PeerProbe {
   }
 
   #track(socket: Socket): Socket {
-    const timer = setTimeout(() => socket.destroy(new Error("no answer in time")), CONNECTION_MS);
+    const { timeoutMs = TIMEOUT_MS } = this.#options;
+    const timer = setTimeout(() => socket.destroy(new ProbeTimeout(`no answer within ${timeoutMs} ms`)), timeoutMs);
     this.#sockets.add(socket);
     return socket
       .on("error", () => {})
@@ -151,7 +156,8 @@ class Probe implements PeerProbe {
       if (answer.type === "helloAck") return { outcome: "connected" };
       return { outcome: "refused", why: answer.type === "helloReject" ? answer.reason : `it sends ${answer.type}` };
     } catch (error) {
-      return { outcome: "refused", why: messageOf(error) };
+      // TLS, SASL and the hello see a timeout only as a closed connection.
+      return { outcome: "refused", why: messageOf(plain.errored instanceof ProbeTimeout ? plain.errored : error) };
     } finally {
       plain.destroy();
     }
