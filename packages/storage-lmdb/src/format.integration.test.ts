@@ -63,7 +63,7 @@ async function age(): Promise<void> {
 }
 
 describe("a directory", () => {
-  it("of the first release stays readable for it, until a later format is allowed", { timeout: 60_000 }, async () => {
+  it("of the first release stays readable for it, until a later format is allowed", async () => {
     await age();
     for (const value of ["one", "two"]) {
       const engine = await openHere();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { declarationProblems } from "./declarations.mjs";
 
-it("finds what an older target does not know in declarations", { timeout: 60_000 }, () => {
+it("finds what an older target does not know in declarations", () => {
   const directory = mkdtempSync(join(tmpdir(), "rookery-tidy-"));
   const file = join(directory, "index.d.ts");
   writeFileSync(

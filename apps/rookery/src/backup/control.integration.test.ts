@@ -44,7 +44,7 @@ it("a server whose disk is full gives a backup at once, with all that was acknow
   await reader.close();
 });
 
-describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
+describe("a backup that does not come to its end", () => {
   async function serving(commit = async () => true) {
     const engine = openMemoryEngine({ tables: STATE_TABLES });
     const server = await startServer(engine, { clientPort: 0 });
@@ -88,7 +88,7 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
     ).rejects.toThrow("The server could not complete the transfer: the log is corrupt");
   });
 
-  it("ends when it is told to, also while it waits for the server", { timeout: 15_000 }, async () => {
+  it("ends when it is told to, also while it waits for the server", async () => {
     const stop = new AbortController();
     await serving(() => new Promise(() => stop.abort()));
     const request = {
@@ -101,7 +101,7 @@ describe("a backup that does not come to its end", { timeout: 60_000 }, () => {
     await expect(backup({ ...request, signal: stop.signal })).rejects.toThrow("aborted");
   });
 
-  it("is given up when the server hangs in the middle", { timeout: 15_000 }, async () => {
+  it("is given up when the server hangs in the middle", async () => {
     const { engine, end } = await serving();
     const read = engine.log.read.bind(engine.log);
     const hung = new Promise<void>((resolve) => onTestFinished(() => resolve()));

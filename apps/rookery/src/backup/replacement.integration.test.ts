@@ -7,7 +7,7 @@ import { freePorts, useRookery } from "../../test/processes.ts";
 const at = useRookery();
 const headers = { authorization: "digest operator:any" };
 
-describe("the admin command restore", { timeout: 60_000 }, () => {
+describe("the admin command restore", () => {
   it("takes a standalone server back to a snapshot, and keeps what was there before", async () => {
     const [port, adminPort] = [await freePorts(), await freePorts()];
     const flags = [`--client-port=${port}`, `--admin-server-port=${adminPort}`, "--data-dir=data"];

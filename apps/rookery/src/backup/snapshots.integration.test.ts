@@ -27,7 +27,7 @@ async function withData(): Promise<MemoryEngine> {
 
 const HUGE = 2 ** 42;
 
-describe("the server's own snapshots", { timeout: 60_000 }, () => {
+describe("the server's own snapshots", () => {
   it("are the newest three, and nothing of those that were never finished", async () => {
     for (const name of ["snapshot.1", "snapshot.2", "snapshot.3", "snapshot.4.part"]) await copy(name, 10);
     const { path } = await writeState(directory, await withData());

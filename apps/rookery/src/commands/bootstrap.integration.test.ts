@@ -64,7 +64,7 @@ describe("an ensemble that grows beyond its lines", { timeout: 300_000 }, () => 
   });
 });
 
-it("rookery bootstrap says what an address may be", { timeout: 60_000 }, () => {
+it("rookery bootstrap says what an address may be", () => {
   expect(run("bootstrap", "zk-1/admin")).toMatchObject({ code: 2, problem: expect.stringContaining("host:port") });
 });
 

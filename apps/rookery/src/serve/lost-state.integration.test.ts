@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 
 afterEach(async () => {
-  await Promise.all([...servers.values()].map((server) => server.stop()));
+  await Promise.all([...servers.values()].map((server) => server.halt()));
   servers.clear();
 });
 
@@ -38,8 +38,9 @@ async function start(
     ...options,
   });
   engines.set(sid, engine);
-  const ensemble = { ...ENSEMBLE_DEFAULTS, sid, members };
-  servers.set(sid, await startServer(engine, { ensemble, clientPort: 0, tickTimeMs: 500 }));
+  // An election closes connections, so a busy machine must not cause one.
+  const ensemble = { ...ENSEMBLE_DEFAULTS, sid, members, electionTimeoutMs: 10_000 };
+  servers.set(sid, await startServer(engine, { ensemble, clientPort: 0, tickTimeMs: 2000 }));
 }
 
 /** Changes one bit at each place where the state's file has `text`. */
@@ -81,7 +82,15 @@ async function startThree(): Promise<EnsembleMember[]> {
 
 const address = (sid: number) => `127.0.0.1:${(servers.get(sid) as RunningServer).address.port}`;
 
-it("a server whose state is corrupt takes it from another one, and keeps its log", { timeout: 60_000 }, async () => {
+/** Stops a follower once its state has every write so far. It applies them before it confirms a new session. */
+async function stopCaughtUp(sid: number): Promise<void> {
+  const server = servers.get(sid) as RunningServer;
+  await (await connect(address(sid))).close();
+  await server.commit();
+  await server.stop();
+}
+
+it("a server whose state is corrupt takes it from another one, and keeps its log", async () => {
   const members = await startThree();
   const leader = (engines.get(1) as StorageEngine).meta.acceptedLeader;
   const sid = leader === 3 ? 2 : 3;
@@ -91,10 +100,9 @@ it("a server whose state is corrupt takes it from another one, and keeps its log
   for (let n = 0; n < 40; n++) await client.create(`/n${n}`, Buffer.alloc(10_000, n));
 
   for (const [at, value] of ["7", "8"].entries()) {
-    await (servers.get(sid) as RunningServer).commit();
+    await stopCaughtUp(sid);
     const { last, firstIndex } = (engines.get(sid) as StorageEngine).log;
     expect(firstIndex).toBeGreaterThan(3);
-    await (servers.get(sid) as RunningServer).stop();
     const [state = ""] = (await readdir(join(directory, `${sid}`))).filter((name) => name.startsWith("state"));
     await flip(join(directory, `${sid}`, state, "data.mdb"), `0000000${value}`);
     // The second time, others write meanwhile.
@@ -118,15 +126,14 @@ it("a server whose state is corrupt takes it from another one, and keeps its log
   expect((await readdir(join(directory, `${sid}`))).filter((name) => name.startsWith("state"))).toHaveLength(1);
 });
 
-it("a follower that has discarded its state comes back although the leader is gone", { timeout: 60_000 }, async () => {
+it("a follower that has discarded its state comes back although the leader is gone", async () => {
   const members = await startThree();
   const server = (sid: number) => servers.get(sid) as RunningServer;
   const leader = (engines.get(1) as StorageEngine).meta.acceptedLeader;
   const sid = leader === 3 ? 2 : 3;
   const client = await connect(address(leader));
   for (let n = 0; n < 80; n++) await client.create(`/n${n}`, Buffer.alloc(50_000));
-  await server(sid).commit();
-  await server(sid).stop();
+  await stopCaughtUp(sid);
   for (let n = 0; n < 80; n++) await client.set(`/n${n}`, Buffer.alloc(50_000, 1));
   await client.close();
   // A leader sends what its memory holds, so only a new process needs a snapshot.

@@ -22,7 +22,7 @@ async function* pieces(bytes: Buffer): AsyncGenerator<Buffer, void> {
 
 const TEXT = Buffer.from("a backup ".repeat(30_000));
 
-describe("an encrypted place for backups", { timeout: 60_000 }, () => {
+describe("an encrypted place for backups", () => {
   it("is written with public keys, and read with the secret key of any of them", async () => {
     const [ann, bob] = [await newKey(), await newKey()];
     const server = encryptedStore(localDirectory(directory), { recipients: [ann.recipient, bob.recipient] });

@@ -52,7 +52,7 @@ function withOneBackup() {
 
 // kills mutation: s3-read-back
 // kills mutation: s3-incomplete-response
-describe("a backup with --keep 1 into a bucket that fails", { timeout: 60_000 }, () => {
+describe("a backup with --keep 1 into a bucket that fails", () => {
   it.each(FAULTS)("$name ($lasts)", async (fault) => {
     for (const operation of fault.hits) {
       const { s3, replace } = withOneBackup();

@@ -42,7 +42,7 @@ function error(code: string, message: string): string {
   return `<?xml version="1.0"?><Error><Code>${code}</Code><Message>${message}</Message><StringToSign>the-secret</StringToSign></Error>`;
 }
 
-describe("a bucket of S3", { timeout: 30_000 }, () => {
+describe("a bucket of S3", () => {
   it("says why its server refuses, where the bucket is, and nothing of the credentials", async () => {
     const { store } = await bucket((_asked, answer) => {
       answer.writeHead(403, { "x-amz-bucket-region": "eu-central-1" });
@@ -151,7 +151,7 @@ describe("a bucket of S3", { timeout: 30_000 }, () => {
     await expect(store.list()).rejects.toThrow("returned an incomplete listing");
   });
 
-  it("stops waiting for a silent server when it is told to", { timeout: 5000 }, async () => {
+  it("stops waiting for a silent server when it is told to", async () => {
     const stop = new AbortController();
     const { store } = await bucket(() => stop.abort(new Error("enough")), { signal: stop.signal });
     await expect(store.list()).rejects.toThrow("enough");

@@ -223,7 +223,7 @@ describe("exactly once", () => {
     expect((await followed).map(({ position, value }) => [position, value])).toEqual(
       Array.from({ length: 60 }, (_, at) => [at, at]),
     );
-  }, 60_000);
+  });
 
   it("says that the outcome is unknown where the place was truncated before it could be looked at", async () => {
     const log = open(one);
