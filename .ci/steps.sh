@@ -23,7 +23,7 @@ step() {
 }
 
 # Later steps run the built binary, so this step is always selected, and its failure ends the run.
-# It has a stage to itself, because a build clears the files that a concurrent step would be running. Later builds are cache hits.
+# No other step of its stage may use the workspace, because a build clears the files that such a step would be running. Later builds are cache hits.
 build_stage() {
   stage
   step 1 build 15 'pnpm build'

@@ -7,6 +7,7 @@ export default defineConfig({
     globalSetup: ["src/servers.ts"],
     reporters: ["./src/reporter.ts"],
     fileParallelism: false,
+    isolate: false,
     testTimeout: 120_000,
     hookTimeout: 150_000,
   },

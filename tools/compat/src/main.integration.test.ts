@@ -55,7 +55,18 @@ it("names an archive that the server cannot read, and passes the intact one besi
   expect(status).toBe(1);
 });
 
+it("leaves only the read-only checks and the upgrades from intermediate formats out of --quick", async () => {
+  const list = async (...args: string[]) => (await compat("--list", ...args)).stdout.trim().split("\n");
+  const [all, quick] = await Promise.all([list(), list("--quick")]);
+  const isUpgrade = (name: string) => name.startsWith("upgrade/");
+  expect(quick.filter((name) => !isUpgrade(name))).toEqual(all.filter((name) => !/^(upgrade|read-only)\//.test(name)));
+  expect(quick.filter(isUpgrade).length).toBeGreaterThan(1);
+  expect(quick).toContain("upgrade/5f04ab2");
+  expect(quick).not.toContain("upgrade/ed334a1");
+});
+
 it.for([
+  [["--all", "--quick"], "--all and --quick exclude each other"],
   [["data/nothing"], "no check matches data/nothing"],
   [["--jobs=0"], "--jobs must be from 1 to 99"],
   [["add", "441c09a"], "a release is never rewritten"],

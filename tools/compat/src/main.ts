@@ -23,6 +23,7 @@ A selector is one or more parts of a check's name: data, ed334a1, upgrade/441c09
 
 Options:
   --all           also run the takeover checks, which need java and mvn
+  --quick         skip the read-only checks, and upgrade only from the oldest and the newest format
   --list          print the names of the selected checks, and run none
   --jobs N        run N checks at a time (default: ${JOBS})
   --checkout DIR  the built checkout to test (default: this one)
@@ -36,6 +37,7 @@ async function main(): Promise<number> {
     allowPositionals: true,
     options: {
       all: { type: "boolean" },
+      quick: { type: "boolean" },
       list: { type: "boolean" },
       jobs: { type: "string", default: `${JOBS}` },
       checkout: { type: "string", default: REPOSITORY },
@@ -45,6 +47,7 @@ async function main(): Promise<number> {
   });
   if (values.help) return print(HELP, 0);
   if (!/^[1-9]\d?$/.test(values.jobs)) throw new Error(`--jobs must be from 1 to 99, not ${values.jobs}`);
+  if (values.all && values.quick) throw new Error("--all and --quick exclude each other");
   const [root, parent, jobs] = [resolve(values.checkout), resolve(values.releases), Number(values.jobs)];
   if (positionals[0] === "add") {
     if (positionals.length !== 2) throw new Error("add takes one commit");
@@ -65,12 +68,13 @@ async function main(): Promise<number> {
   ].flatMap((checksOf) => checksOf(releases));
   for (const selector of positionals)
     if (!checks.some((check) => matches(check, selector))) throw new Error(`no check matches ${selector}: see --list`);
-  const selected = checks.filter(
+  const matching = checks.filter(
     (check) => positionals.length === 0 || positionals.some((each) => matches(check, each)),
   );
+  const selected = matching.filter(({ isExhaustive }) => !(values.quick && isExhaustive));
   if (values.list) return print(selected.map(({ name }) => name).join("\n"), 0);
 
-  const skipped: string[] = [];
+  const skipped = selected.length < matching.length ? [`${matching.length - selected.length} by --quick`] : [];
   const runnable = selected.filter(({ name, needsJava, skipped: reason }) => {
     const why = needsJava && !values.all && !positionals.includes(name) ? "needs --all" : reason;
     if (why !== undefined) skipped.push(`${name} (${why})`);

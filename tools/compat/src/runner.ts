@@ -12,6 +12,8 @@ export interface Check {
   readonly releases?: readonly string[];
   /** It runs only with `--all`, or when it is named. */
   readonly needsJava?: boolean;
+  /** `--quick` skips it. */
+  readonly isExhaustive?: boolean;
   /** Why it cannot run here. */
   readonly skipped?: string | undefined;
   /** Reports a break by `context.report`, or by throwing. */

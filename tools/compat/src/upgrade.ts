@@ -24,8 +24,10 @@ const DISKS_FORMAT = 4;
 const REPLACED_FROM_FORMAT = 3;
 
 export function upgradeChecks(releases: readonly Release[]): Check[] {
+  const formats = releases.map(({ format }) => format);
   return releases.map((release) => ({
     name: `upgrade/${release.commit}`,
+    isExhaustive: release.format > Math.min(...formats) && release.format < Math.max(...formats),
     async run(context) {
       const earlier = rookery(mainOf(await checkoutOf(release.commit, "server")));
       const current = rookery(mainOf(context.root));

@@ -11,8 +11,10 @@ need_kdc
 fetch_jars
 fetch_kazoo
 
-fetch_release 3.5.10
-[ $# = 0 ] || fetch_release 3.8.6
+if [[ ! $* =~ ^release-3\.9-[0-9]$ ]]; then
+  fetch_release 3.5.10
+  [ $# = 0 ] || fetch_release 3.8.6
+fi
 if [[ " $* " =~ \ (all|cuts|own-network) ]]; then
   need iptables iptables
   need ip iproute2

@@ -16,6 +16,7 @@ export function readOnlyChecks(releases: readonly Release[]): Check[] {
     .filter(({ kind }) => kind === "folders" || kind === "alone")
     .map((archive) => ({
       name: `read-only/${archive.name}`,
+      isExhaustive: true,
       skipped: whySkipped(archive),
       run: (context) => read(context, archive),
     }));
