@@ -468,7 +468,7 @@ describe("a server with TLS", () => {
     const [hers, his] = [await knock([alice, issuing]), await knock([dave, issuing])];
     files.file(`${count}.crl`, listOf(root) + listOf(issuing, [dave]));
     const again = async () => (await knock([dave, issuing], { session: his.session })).verdict;
-    await expect.poll(again, { timeout: 20_000, interval: 200 }).toContain("been revoked");
+    await expect.poll(again, { interval: 200 }).toContain("been revoked");
     expect((await knock([alice, issuing], { session: hers.session })).verdict).toBe(SERVED);
   });
 
@@ -503,7 +503,7 @@ describe("a server with TLS", () => {
     const chain: Chain = [forge("deep", lower), issuing, lower];
     expect((await knock(chain)).verdict).toContain("no CA");
     files.file(`${count}.pem`, toPem(root.certificate));
-    await expect.poll(async () => (await knock([bob])).verdict, { timeout: 20_000, interval: 200 }).toBe(SERVED);
+    await expect.poll(async () => (await knock([bob])).verdict, { interval: 200 }).toBe(SERVED);
     expect((await knock(chain)).verdict).toBe(SERVED);
   });
 

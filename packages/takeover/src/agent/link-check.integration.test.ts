@@ -7,13 +7,15 @@ import { createAuthority, issue, pemPair, toPem } from "@rookery/credentials";
 import { startTestServer } from "@rookery/server/testing";
 import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { membersOf, StoppedHost, WITH_CUTOVER } from "../../test/stopped-host.ts";
 import { type Answer, blockers, type Status } from "../control-messages.ts";
+import type { Reach } from "../host.ts";
 import { checkPeers } from "../operator/check-peers.ts";
 import { isFenced } from "../zookeeper/fence.ts";
-import { LinkCheck } from "./link-check.ts";
+import { LinkCheck, refusalOfMembers } from "./link-check.ts";
 import { openPeerProbe, type PeerProbeOptions } from "./peer-probe.ts";
+import { checkStart } from "./preflight.ts";
 import { runTakeover } from "./run.ts";
 import { readRecord } from "./stage-file.ts";
 
@@ -111,15 +113,6 @@ describe("the test connections before a cutover", () => {
     expect((await blockersWith(securityOf, 0)).join("\n")).toContain(says);
   });
 
-  it("report a silent server as a timeout, and not as a mismatch of settings", async () => {
-    const [, caller] = await hostsWith(() => ({ timeoutMs: 100 }));
-    const silent = createServer((socket) => socket.on("error", () => {}).resume());
-    onTestFinished(() => void silent.close());
-    await once(silent.listen(caller?.settings.members[0]?.peerPort, "127.0.0.1"), "listening");
-    const probe = await caller?.openPeerProbe();
-    expect(await probe?.call(1, false)).toMatchObject({ why: expect.stringMatching(/no answer within 100 ms$/) });
-  });
-
   it("hold the quorum port until the others have answered, and free it for ZooKeeper", async () => {
     const [first, second] = (await hostsWith(() => ({}))) as Awaited<ReturnType<typeof hostsWith>>;
     const check = new LinkCheck(first as StoppedHost, "q", new Map(), true);
@@ -131,6 +124,67 @@ describe("the test connections before a cutover", () => {
     expect(await caller?.call(1, false)).toEqual({ outcome: "connected" });
     await check.close();
     expect(await caller?.call(1, false)).toMatchObject({ outcome: "absent" });
+  });
+});
+
+describe("a server that listens and is silent", () => {
+  const TIMEOUT = { outcome: "timeout", why: "no answer within 60000 ms" } as const;
+
+  /** A call that has sent its first bytes to such a server. */
+  async function calling(security: Security) {
+    const [, host] = await hostsWith(() => security);
+    const silent = createServer();
+    onTestFinished(() => void silent.close());
+    await once(silent.listen(host?.settings.members[0]?.peerPort, "127.0.0.1"), "listening");
+    const probe = await host?.openPeerProbe();
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const reach = probe?.call(1, false);
+    const [socket] = await once(silent, "connection");
+    socket.on("error", () => {});
+    await once(socket, "data");
+    return { probe, reach };
+  }
+
+  /** A host whose calls end in these ways, and then time out. */
+  async function hostWhoseCallsEnd(...reaches: Reach[]) {
+    const call = async () => reaches.shift() ?? TIMEOUT;
+    const probe = { call, callSelf: call, listen: async () => {}, close: async () => {} };
+    return Object.assign((await hostsWith(() => ({})))[1] as StoppedHost, { openPeerProbe: async () => probe });
+  }
+
+  it.each([
+    { how: "without TLS", security: () => ({}) },
+    { how: "with TLS", security: () => tlsFor("127.0.0.1") },
+    { how: "with SASL", security: () => saslWith("secret") },
+  ])("is reported as a timeout $how", async ({ security }) => {
+    const { reach } = await calling(security());
+    vi.advanceTimersByTime(60_000);
+    expect(await reach).toEqual(TIMEOUT);
+  });
+
+  it("is reported as a timeout when the check ends first", async () => {
+    const { probe, reach } = await calling(tlsFor("127.0.0.1"));
+    await probe?.close();
+    expect(await reach).toEqual({ outcome: "timeout", why: "no answer before the connection test ended" });
+  });
+
+  it("does not hide an earlier refusal", async () => {
+    const host = await hostWhoseCallsEnd({ outcome: "refused", why: "a wrong certificate" });
+    const check = new LinkCheck(host, "q", new Map([[1, { id: 1, address: "", stage: "member" }]]), false, 300);
+    onTestFinished(() => check.close());
+    expect(await check.finished).toEqual({ links: [{ id: 1, problem: "a wrong certificate" }] });
+  });
+
+  it("blocks the takeover, with a message that does not blame the settings", async () => {
+    const host = await hostWhoseCallsEnd();
+    expect(await refusalOfMembers(host, [1])).toContain(TIMEOUT.why);
+    expect(await checkStart(host)).toEqual([{ level: "stop", text: expect.stringContaining("this host's load") }]);
+  });
+
+  it.each([0, Number.NaN, Number.POSITIVE_INFINITY])("cannot be awaited for %d ms", async (timeoutMs) => {
+    const opening = openPeerProbe({ sid: 1, members: [], listenOnAllIps: false, timeoutMs });
+    await expect(opening).rejects.toThrow(`timeoutMs must be from 1 to 600000, not ${timeoutMs}`);
   });
 });
 

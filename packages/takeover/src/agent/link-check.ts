@@ -9,6 +9,7 @@ import type { Host, PeerProbe } from "../host.ts";
 import { idOf, ownId } from "../settings.ts";
 import { messageOf, refusal, TakeoverError } from "../takeover-error.ts";
 import { srvrOf } from "../zookeeper/srvr.ts";
+import { type Failure, moreInformative } from "./reach.ts";
 
 /** The servers see a question at different times, so a call is repeated for this long. The command waits longer for the answers. */
 const CALL_MS = 8000;
@@ -82,18 +83,16 @@ export class LinkCheck {
     const hasVote = isMember(status);
     if (line === undefined || !(hasVote || (stage === "following" && checksLinks === true))) return undefined;
     const { signal } = this.#ending;
-    let [problem, isRefused] = [`ZooKeeper does not serve at ${address}`, false];
+    let failure: Failure = { outcome: "absent", why: `ZooKeeper does not serve at ${address}` };
     for (; !signal.aborted; await sleep(CALL_AGAIN_MS)) {
       const mode = hasVote ? "member" : (await srvrOf(this.#host, address))?.mode;
       if (mode === "leader") return undefined;
       const reach = mode === undefined || signal.aborted ? undefined : await probe.call(line.sid, hasVote);
       if (reach?.outcome === "connected") return { id };
-      // A refusal is more informative than a port that has closed since.
-      if (reach !== undefined && (reach.outcome === "refused" || !isRefused)) problem = reach.why;
-      isRefused ||= reach?.outcome === "refused";
+      if (reach !== undefined) failure = moreInformative(reach, failure);
       if (performance.now() > endMs) break;
     }
-    return { id, problem };
+    return { id, problem: failure.why };
   }
 }
 
@@ -106,7 +105,7 @@ export async function refusalOfMembers(host: Host, sids: readonly number[]): Pro
     const reach = await probe.call(line.sid, true);
     if (reach.outcome === "connected") return;
     const text = `Rookery cannot connect to Rookery on server ${idOf(line)}: ${reach.why}`;
-    throw reach.outcome === "refused" ? refusal(text) : new Error(text);
+    throw reach.outcome === "absent" ? new Error(text) : refusal(text);
   });
   return Promise.any(calls)
     .then(

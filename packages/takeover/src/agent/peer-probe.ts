@@ -10,8 +10,10 @@ import { addressesOf, PeerLogin, peerTls } from "@rookery/server/internal";
 import type { PeerProbe, Reach } from "../host.ts";
 import { formatHostPort, type HostPort, isEveryAddress } from "../settings.ts";
 import { messageOf } from "../takeover-error.ts";
+import { type Failure, moreInformative } from "./reach.ts";
 
 const TIMEOUT_MS = 4000;
+const TIMEOUT_MS_MAX = 600_000;
 const CONNECTIONS_MAX = 64;
 const HELLO_BYTES_MAX = 16_384;
 
@@ -19,7 +21,7 @@ export type PeerProbeOptions = Pick<
   EnsembleOptions,
   "sid" | "members" | "listenOnAllIps" | "secure" | "secureAndPlain" | "tls" | "sasl"
 > & {
-  /** How long one connection may take. The default is 4000. */
+  /** How long one call may take, up to ten minutes. The default is 4000. */
   readonly timeoutMs?: number;
 };
 
@@ -27,6 +29,9 @@ class ProbeTimeout extends Error {}
 
 /** Rejects if a key store, a trust store or a keytab cannot be used. */
 export async function openPeerProbe(options: PeerProbeOptions): Promise<PeerProbe> {
+  const { timeoutMs } = options;
+  if (timeoutMs !== undefined && !(timeoutMs >= 1 && timeoutMs <= TIMEOUT_MS_MAX))
+    throw new RangeError(`timeoutMs must be from 1 to ${TIMEOUT_MS_MAX}, not ${timeoutMs}`);
   const hosts = options.members.flatMap(addressesOf).map(({ host }) => host);
   const sasl = options.sasl && (await PeerLogin.open(options.sasl, hosts));
   return new Probe(options, await peerTls(options, SILENT), sasl);
@@ -36,6 +41,7 @@ class Probe implements PeerProbe {
   readonly #options: PeerProbeOptions;
   readonly #security: Awaited<ReturnType<typeof peerTls>>;
   readonly #sasl: PeerLogin | undefined;
+  readonly #timeoutMs: number;
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
   #isClosed = false;
@@ -44,6 +50,7 @@ class Probe implements PeerProbe {
     this.#options = options;
     this.#security = security;
     this.#sasl = sasl;
+    this.#timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   }
 
   async listen(): Promise<void> {
@@ -57,13 +64,13 @@ class Probe implements PeerProbe {
   }
 
   async call(sid: number, isMember: boolean): Promise<Reach> {
-    const failures: Reach[] = [];
+    const failures: Failure[] = [];
     for (const { host, peerPort: port } of addressesOf(this.#lineOf(sid))) {
       const reach = await this.#call({ host, port }, { sid, host }, isMember);
       if (reach.outcome === "connected") return reach;
       failures.push(reach);
     }
-    return failures.find(({ outcome }) => outcome === "refused") ?? (failures[0] as Reach);
+    return failures.reduce(moreInformative);
   }
 
   async callSelf(): Promise<Reach> {
@@ -77,7 +84,7 @@ class Probe implements PeerProbe {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.#sockets) socket.destroy(new ProbeTimeout("no answer before the connection test ended"));
     this.#security?.close();
     await Promise.all(this.#servers.splice(0).map((server) => new Promise((resolve) => server.close(resolve))));
   }
@@ -90,7 +97,8 @@ class Probe implements PeerProbe {
 
   async #listen(host: string | undefined, port: number): Promise<Server> {
     const server = createServer((socket) => {
-      this.#answer(this.#track(socket)).catch(() => socket.end());
+      // The caller must time out first, or it would take the closed connection for a refusal.
+      this.#answer(this.#track(socket, 2 * this.#timeoutMs)).catch(() => socket.end());
     });
     server.maxConnections = CONNECTIONS_MAX;
     await once(server.listen({ port, ...(host !== undefined && { host }) }), "listening");
@@ -100,8 +108,7 @@ class Probe implements PeerProbe {
     return server;
   }
 
-  #track(socket: Socket): Socket {
-    const { timeoutMs = TIMEOUT_MS } = this.#options;
+  #track(socket: Socket, timeoutMs: number): Socket {
     const timer = setTimeout(() => socket.destroy(new ProbeTimeout(`no answer within ${timeoutMs} ms`)), timeoutMs);
     this.#sockets.add(socket);
     return socket
@@ -142,7 +149,7 @@ class Probe implements PeerProbe {
     dialled: { readonly sid: number; readonly host: string },
     isMember: boolean,
   ): Promise<Reach> {
-    const plain = this.#track(connect(endpoint));
+    const plain = this.#track(connect(endpoint), this.#timeoutMs);
     try {
       await connected(plain);
     } catch (error) {
@@ -157,7 +164,8 @@ class Probe implements PeerProbe {
       return { outcome: "refused", why: answer.type === "helloReject" ? answer.reason : `it sends ${answer.type}` };
     } catch (error) {
       // TLS, SASL and the hello see a timeout only as a closed connection.
-      return { outcome: "refused", why: messageOf(plain.errored instanceof ProbeTimeout ? plain.errored : error) };
+      if (plain.errored instanceof ProbeTimeout) return { outcome: "timeout", why: plain.errored.message };
+      return { outcome: "refused", why: messageOf(error) };
     } finally {
       plain.destroy();
     }

@@ -85,6 +85,8 @@ export async function checkStart(host: Host, onRefusal: (text: string) => Findin
     await host.tryStart?.();
     const probe = await host.openPeerProbe?.();
     const reach = await probe?.callSelf().finally(() => probe.close());
+    if (reach?.outcome === "timeout")
+      return [onRefusal(`Rookery's test connection to itself got ${reach.why}. Check this host's load, and try again`)];
     if (reach?.outcome !== "refused") return [];
     return [onRefusal(`Rookery does not accept its own TLS and SASL settings between servers: ${reach.why}`)];
   } catch (error) {

@@ -399,6 +399,6 @@ it("ends `return` when the servers have returned alone, and the command is still
   await play.hasReported("is prepared", 3);
   play.sideOf = () => "ZooKeeper";
   await play.become(() => undefined);
-  await expect.poll(() => play.printed.at(-1), { timeout: 15_000 }).toContain("The ensemble is ZooKeeper's");
+  await expect.poll(() => play.printed.at(-1)).toContain("The ensemble is ZooKeeper's");
   expect(await ended).toBeUndefined();
 });
