@@ -14,8 +14,26 @@ import { World } from "./world.ts";
 let server: TestServer;
 let zk: Client;
 
-function holdUp(ms: number): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+/** Real sockets, and a clock that only `holdUp` moves. As after a real pause, overdue timers run before the next input. */
+function pausable(): { environment: Environment; holdUp(ms: number): void } {
+  let nowMs = 0;
+  const timers = new Set<{ readonly atMs: number; act(): void }>();
+  const after: Environment["after"] = (ms, act) => {
+    const timer = { atMs: nowMs + ms, act };
+    timers.add(timer);
+    return { stop: () => void timers.delete(timer) };
+  };
+  const runOverdue = () => {
+    for (const timer of [...timers].sort((one, other) => one.atMs - other.atMs))
+      if (timer.atMs <= nowMs && timers.delete(timer)) timer.act();
+  };
+  return {
+    environment: { ...realEnvironment, nowMs: () => nowMs, after },
+    holdUp(ms) {
+      nowMs += ms;
+      setImmediate(runOverdue);
+    },
+  };
 }
 
 beforeAll(async () => {
@@ -129,9 +147,10 @@ describe("silence", () => {
   });
 
   it("of this process, held up for longer than a server may be silent, is not taken for the server's", async () => {
-    // More than two thirds of the session's timeout. The rest is for a machine that holds the process up as well.
-    const [sessionTimeoutMs, heldMs] = [4000, 2800];
-    await using client = await connect(server.connectString, { sessionTimeoutMs });
+    // More than two thirds of the session's timeout.
+    const [sessionTimeoutMs, heldMs] = [20_000, 14_000];
+    const { environment, holdUp } = pausable();
+    await using client = await connectIn(environment, server.connectString, { sessionTimeoutMs });
     const states = statesOf(client);
     const { bytesReceived } = client.stats;
     holdUp(heldMs);

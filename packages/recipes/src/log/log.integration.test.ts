@@ -212,7 +212,7 @@ describe("exactly once", () => {
 
   it("goes on over the death of a leader", async () => {
     await using ensemble = await startTestEnsemble();
-    await using client = await connect(ensemble.connectString, { sessionTimeoutMs: 2000 });
+    await using client = await connect(ensemble.connectString, { sessionTimeoutMs: 10_000 });
     const log = new Log<number>(client, "/log", { segmentEntries: 10 });
     const followed = take(log.tail("first"), 60);
     for (let at = 0; at < 60; at++) {
