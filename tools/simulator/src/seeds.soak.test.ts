@@ -1,4 +1,4 @@
-/** The merge gate runs each of these seeds with `pnpm simulate --fixed`. Here some are also checked for what they cover. */
+/** The merge gate runs each of these seeds with `pnpm simulate`. Here some are also checked for what they cover. */
 import { describe, expect, it } from "vitest";
 import { runMembers } from "./members/world.ts";
 import { planOf } from "./plan.ts";

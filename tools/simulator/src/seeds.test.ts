@@ -1,10 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { membersPlanOf } from "./members/plan.ts";
-import { fixedRanges, parseRanges, seedsIn } from "./seeds.ts";
+import { fixedRanges, parseRanges, quickRanges, seedsIn } from "./seeds.ts";
 
 describe("a list of seeds", () => {
   it("has single seeds and inclusive ranges, in the order given", () => {
     expect([...seedsIn(parseRanges("7,1..3"))]).toEqual([7, 1, 2, 3]);
+  });
+
+  it("keeps single seeds and short ranges whole in a quick run, and the start of longer ranges", () => {
+    expect(quickRanges(parseRanges("7,1..4,11..20,101..200"))).toEqual(parseRanges("7,1..4,11..16,101..120"));
   });
 
   it.each(["", "x", "5..1", "1..", "-1", "1.5", "1,,2"])("rejects %j", (text) => {
@@ -22,8 +26,8 @@ describe("the fixed seeds", () => {
     expect(() => fixedRanges("1", "1 1 why\n2 77\n")).toThrow("seeds.txt:2: expected a tier, seeds and a reason");
   });
 
-  it("cover the features that only higher seeds of tier 2 have", () => {
-    const plans = [...seedsIn(fixedRanges("2"))].map((seed) => membersPlanOf(seed));
+  it("cover the features that only higher seeds of tier 2 have, in a quick run too", () => {
+    const plans = [...seedsIn(quickRanges(fixedRanges("2")))].map((seed) => membersPlanOf(seed));
     const kinds = plans.flatMap(({ faults }) => faults.map(({ kind }) => kind));
     expect(kinds).toEqual(expect.arrayContaining(["reconfigure", "empty", "alone"]));
     expect(plans.map(({ appendsMax }) => appendsMax)).toContain(3);

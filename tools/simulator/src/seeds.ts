@@ -26,6 +26,14 @@ export function fixedRanges(
   });
 }
 
+/** The first fifth of each range, and at least six seeds of it. So every seed that is listed alone stays. */
+export function quickRanges(ranges: readonly Range[]): Range[] {
+  return ranges.map(([first, last]) => {
+    const count = Math.max(6, Math.ceil((last - first + 1) / 5));
+    return [first, Math.min(last, first + count - 1)];
+  });
+}
+
 export function* seedsIn(ranges: readonly Range[]): Generator<number> {
   for (const [first, last] of ranges) for (let seed = first; seed <= last; seed++) yield seed;
 }

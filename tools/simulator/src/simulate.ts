@@ -8,7 +8,7 @@ import { modelCommand } from "./model/command.ts";
 import { type Plan, planOf } from "./plan.ts";
 import { run } from "./run.ts";
 import { parse, print } from "./script.ts";
-import { fixedRanges, parseRanges, seedsFor, seedsIn } from "./seeds.ts";
+import { fixedRanges, parseRanges, quickRanges, seedsFor, seedsIn } from "./seeds.ts";
 import { isSwarm, MEMBERS_SWARMS, MODEL_SWARM, SWARMS } from "./swarms.ts";
 import { reportUnreached } from "./unreached.ts";
 import type { Violation } from "./violation.ts";
@@ -18,6 +18,7 @@ const HELP = `Runs whole ensembles under faults, on a clock, network and disk of
 
   --seeds A..B     these seeds, 1..1000 by default; commas separate several ranges
   --fixed          the tier's seeds in seeds.txt: a broad sample, and every seed that once failed
+  --quick          only the first fifth of each range of seeds, and at least six of it
   --seed N         this one; its transcript is printed when it fails
   --script FILE    a plan from a file, as a failure prints it
   --minutes M      fresh seeds for so long, from --seeds' first on
@@ -51,6 +52,7 @@ const { values } = parseArgs({
   options: {
     seeds: { type: "string", default: "1..1000" },
     fixed: { type: "boolean", default: false },
+    quick: { type: "boolean", default: false },
     seed: { type: "string" },
     script: { type: "string" },
     minutes: { type: "string" },
@@ -118,7 +120,9 @@ function chosenSeeds(): Iterable<number> {
   if (values.seed !== undefined && !/^\d+$/.test(values.seed)) throw new RangeError("--seed takes one whole number");
   const ranges = values.fixed ? fixedRanges(values.tier) : parseRanges(values.seed ?? values.seeds);
   const minutes = Number(values.minutes ?? 0);
-  return minutes > 0 ? seedsFor(minutes, ranges[0]?.[0] ?? 1) : seedsIn(ranges);
+  if (minutes > 0 && values.quick) throw new RangeError("--quick and --minutes both limit the seeds; use only one");
+  if (minutes > 0) return seedsFor(minutes, ranges[0]?.[0] ?? 1);
+  return seedsIn(values.quick ? quickRanges(ranges) : ranges);
 }
 
 /** Loads the members only when they are asked for, since they need the server, its storage and the tree. */
