@@ -7,7 +7,7 @@ describe("a list of seeds", () => {
     expect([...seedsIn(parseRanges("7,1..3"))]).toEqual([7, 1, 2, 3]);
   });
 
-  it("keeps single seeds and short ranges whole in a quick run, and the start of longer ranges", () => {
+  it("keeps single seeds and short ranges intact in a quick run, and the start of longer ranges", () => {
     expect(quickRanges(parseRanges("7,1..4,11..20,101..200"))).toEqual(parseRanges("7,1..4,11..16,101..120"));
   });
 
@@ -24,6 +24,7 @@ describe("the fixed seeds", () => {
 
   it("each need a reason", () => {
     expect(() => fixedRanges("1", "1 1 why\n2 77\n")).toThrow("seeds.txt:2: expected a tier, seeds and a reason");
+    expect(() => fixedRanges("2", "2 5 6 why\n")).toThrow("seeds.txt:1: expected a tier, seeds and a reason");
   });
 
   it("cover the features that only higher seeds of tier 2 have, in a quick run too", () => {

@@ -20,7 +20,7 @@ export function fixedRanges(
 ): Range[] {
   return text.split("\n").flatMap((line, at) => {
     if (/^(#|$)/.test(line)) return [];
-    const [, own, seeds] = /^([123]) +(\S+) +\S/.exec(line) ?? [];
+    const [, own, seeds] = /^([123]) +(\S+) +[^\s\d]/.exec(line) ?? [];
     if (seeds === undefined) throw new RangeError(`seeds.txt:${at + 1}: expected a tier, seeds and a reason`);
     return own === tier ? parseRanges(seeds) : [];
   });

@@ -18,7 +18,7 @@ const HELP = `Runs whole ensembles under faults, on a clock, network and disk of
 
   --seeds A..B     these seeds, 1..1000 by default; commas separate several ranges
   --fixed          the tier's seeds in seeds.txt: a broad sample, and every seed that once failed
-  --quick          only the first fifth of each range of seeds, and at least six of it
+  --quick          only the first fifth of each range, and at least six seeds
   --seed N         this one; its transcript is printed when it fails
   --script FILE    a plan from a file, as a failure prints it
   --minutes M      fresh seeds for so long, from --seeds' first on
@@ -50,7 +50,7 @@ interface Totals {
 
 const { values } = parseArgs({
   options: {
-    seeds: { type: "string", default: "1..1000" },
+    seeds: { type: "string" },
     fixed: { type: "boolean", default: false },
     quick: { type: "boolean", default: false },
     seed: { type: "string" },
@@ -118,7 +118,9 @@ function unreached(directory: string): number {
 
 function chosenSeeds(): Iterable<number> {
   if (values.seed !== undefined && !/^\d+$/.test(values.seed)) throw new RangeError("--seed takes one whole number");
-  const ranges = values.fixed ? fixedRanges(values.tier) : parseRanges(values.seed ?? values.seeds);
+  if (values.fixed && (values.seed ?? values.seeds ?? values.minutes ?? values.script) !== undefined)
+    throw new RangeError("--fixed cannot be combined with --seed, --seeds, --minutes or --script");
+  const ranges = values.fixed ? fixedRanges(values.tier) : parseRanges(values.seed ?? values.seeds ?? "1..1000");
   const minutes = Number(values.minutes ?? 0);
   if (minutes > 0 && values.quick) throw new RangeError("--quick and --minutes both limit the seeds; use only one");
   if (minutes > 0) return seedsFor(minutes, ranges[0]?.[0] ?? 1);
