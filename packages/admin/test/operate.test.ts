@@ -1,4 +1,7 @@
-import { describe, expect, it } from "vitest";
+import { EventEmitter, once } from "node:events";
+import { StorageError } from "@rookery/storage";
+import { describe, expect, it, vi } from "vitest";
+import { Top } from "../src/console/top.ts";
 import { run } from "./running.ts";
 
 const SUPER = "super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
@@ -40,12 +43,11 @@ describe("an operator", () => {
     expect(await command("compact", post({}))).toMatchObject({ error: "this storage engine has no compaction" });
   });
 
-  it("sees which znodes are largest", async () => {
-    const { connect, command, server } = await run();
+  it("sees which znodes are largest, including those just written", async () => {
+    const { connect, command } = await run();
     const client = await connect();
     await client.create("/a/b", "x".repeat(2000), { parents: true });
     await client.create("/c", "x".repeat(3000));
-    await server.commit();
     const { znodes, error } = await command("largest_znodes");
     expect([(znodes as unknown[]).slice(0, 2), error]).toEqual([
       [
@@ -54,6 +56,31 @@ describe("an operator", () => {
       ],
       null,
     ]);
+  });
+
+  it("sees a znode that was just written in the console's top lists", async () => {
+    const { connect, server } = await run();
+    await (await connect()).create("/new/child", "x".repeat(3000), { parents: true });
+    const top = new Top(() => 0);
+    const written = expect.arrayContaining([expect.objectContaining({ bytes: 3000 })]);
+    await expect.poll(() => top.answer(server.admin)).toMatchObject({ largest: written, heaviest: written });
+  });
+
+  it.each(["full", "hung"])("sees the largest stored znodes while the disk is %s", async (fault) => {
+    const { connect, command, server, engine } = await run();
+    const client = await connect();
+    await client.create("/old", "x".repeat(2000));
+    await server.commit();
+    const disk = new EventEmitter();
+    const commit = vi.spyOn(engine.state, "commit").mockImplementation(async () => {
+      if (fault === "hung") await once(disk, "recovered");
+      throw new StorageError("FULL", "the disk is full");
+    });
+    await client.create("/new", "x".repeat(3000));
+    const answer = await command("largest_znodes");
+    commit.mockRestore();
+    disk.emit("recovered");
+    expect(answer).toMatchObject({ znodes: [{ path: "/old", bytes: 2000 }], error: null });
   });
 
   it("ends a session, and its ephemerals go with it; the right password is asked for", async () => {

@@ -9,7 +9,7 @@ import {
   STATE_TABLES,
   startServer,
 } from "@rookery/server";
-import { openMemoryEngine } from "@rookery/storage";
+import { openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { afterEach } from "vitest";
 import { type AdminOptions, type AdminServer, startAdminServer } from "../src/index.ts";
 
@@ -21,6 +21,7 @@ export interface Reply {
 
 export interface Running {
   readonly server: RunningServer;
+  readonly engine: StorageEngine;
   readonly admin: AdminServer;
   connect(): Promise<Client>;
   ask(path: string, asked?: Asked): Promise<Reply>;
@@ -45,13 +46,13 @@ export async function run(
   audit?: AuditLog,
 ): Promise<Running> {
   const admin = await startAdmin(how);
-  const server = await startServer(openMemoryEngine({ tables: STATE_TABLES }), { clientPort: 0, ...options }, SILENT, {
-    audit,
-  });
+  const engine = openMemoryEngine({ tables: STATE_TABLES });
+  const server = await startServer(engine, { clientPort: 0, ...options }, SILENT, { audit });
   open.push(() => server.stop());
   admin.attach(server.admin);
   return {
     server,
+    engine,
     admin,
     async connect() {
       const client = await connect(`127.0.0.1:${server.address.port}`);

@@ -82,6 +82,7 @@ async function largestZnodes({ port }: Asked): Promise<Answer> {
 async function measured(port: AdminPort): Promise<Answer> {
   const atMs = Date.now();
   try {
+    await port.console.commit?.();
     const znodes = await stepsInTurns(port.console.largest(LARGEST_SHOWN));
     return { time: new Date(atMs).toISOString(), znodes: znodes.map(({ path, bytes }) => ({ path, bytes })) };
   } catch {

@@ -83,7 +83,8 @@ export class Top {
 
   private weigh(port: AdminPort): void {
     this.weighing = true;
-    stepsInTurns(port.console.heaviest(SHOWN))
+    Promise.resolve(port.console.commit?.())
+      .then(() => stepsInTurns(port.console.heaviest(SHOWN)))
       .then((found) => {
         this.heaviest = found.map(({ path, znodes, bytes }) => ({ path, znodes, bytes }));
         this.heaviestAt = this.nowMs();

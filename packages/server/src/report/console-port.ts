@@ -98,6 +98,11 @@ export interface ConsolePort {
   permits(path: string, permission: number, identities: Identities): boolean;
   /** The watches of this server's clients. */
   watchers(path: string): Iterable<WatcherFacts>;
+  /**
+   * Commits the applied writes to the stored tree, which `heaviest` and `largest` read. It resolves within four seconds, even if no commit
+   * is possible, as on a full or hung disk or while a snapshot is installed. The stored tree then lacks the newest writes.
+   */
+  commit?(): Promise<void>;
   /** The heaviest subtrees. One walk over the stored tree finds them, with some znodes per step. */
   heaviest(count: number): Generator<undefined, readonly Weight[]>;
   /** The znodes with the most data, whatever is below them. Two walks over the stored tree find them, with some znodes per step. */
@@ -111,6 +116,7 @@ export interface ConsolePort {
 const CHANGES_MAX = 20_000;
 /** How many bytes of data one page of children may bring into memory. The children's records are read whole. */
 const PAGE_BYTES_MAX = 4 << 20;
+const COMMIT_TIMEOUT_MS = 2000;
 
 export function consolePortOf(report: Report): ConsolePort {
   return new MemberView(report);
@@ -118,6 +124,8 @@ export function consolePortOf(report: Report): ConsolePort {
 
 class MemberView implements ConsolePort {
   private readonly report: Report;
+  /** Callers share it until the commit ends, so that they do not pile up behind a hung disk. */
+  private committing: Promise<void> | undefined;
 
   constructor(report: Report) {
     this.report = report;
@@ -249,6 +257,22 @@ class MemberView implements ConsolePort {
       const id = session === undefined ? 0n : BigInt.asUintN(64, session.id);
       yield { session: id, address: `${transport.address}:${transport.port}`, kind, path: at };
     }
+  }
+
+  async commit(): Promise<void> {
+    // A commit that began earlier may lack this caller's writes.
+    await this.committing;
+    this.committing ??= new Promise((resolve) => {
+      const timeout = this.report.runtime.after(COMMIT_TIMEOUT_MS, resolve);
+      const end = (): void => {
+        timeout.stop();
+        this.committing = undefined;
+        resolve();
+      };
+      // It rejects when the disk is full, which the member reports by itself.
+      this.member.commits.commitNow(false).then(end, end);
+    });
+    return this.committing;
   }
 
   heaviest(count: number): Generator<undefined, readonly Weight[]> {

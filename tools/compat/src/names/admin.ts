@@ -15,6 +15,8 @@ export async function adminCommands(context: Context, names: Names, admin: Route
   for (const path of ["/livez", "/readyz", "/livez?verbose", "/readyz?verbose"])
     for (const [line] of (await admin.record("GET", path)).text.matchAll(/.+/g))
       names.add("admin port", `GET ${path} says ${line}`);
+  // A snapshot commits the state, however long that takes. Without a commit, `largest_znodes` would list nothing.
+  await (await admin.fetch("/commands/snapshot", { headers: AS_SUPER })).arrayBuffer();
   for (const [, path = ""] of (await admin.record("GET", "/commands")).text.matchAll(/href="(\/commands\/\w+)"/g))
     if (!/\/(restore|snapshot|shed_connections|end_session|close_connection|monitor)$/.test(path))
       await admin.record("GET", path);
