@@ -64,8 +64,23 @@ describe("the place of a bucket", () => {
     [{}, ".aws/credentials", "[default]\nregion=eu-west-1"],
     [{ AWS_PROFILE: "ops" }, ".aws/config", '[profile "ops"]\nregion=eu-west-1'],
     [{ AWS_CONFIG_FILE: "~/aws.ini" }, "aws.ini", "[default]\nregion=eu-west-1"],
+    [{}, ".aws/config", "[ default ]\r\nregion = eu-west-1 # Ireland\r\n[other]\r\nregion=other"],
+    [{ AWS_PROFILE: "ops" }, ".aws/config", "[profile  ops]\nRegion=eu-west-1"],
+    [{ AWS_PROFILE: "büro" }, ".aws/config", "[profile büro]\nregion=eu-west-1"],
   ])("has its region from %j and %s with %j", async (env, path, text) => {
     expect((await bucketAt("s3://backups", sources(env, { [path]: text }))).region).toBe("eu-west-1");
+  });
+
+  it("is in a profile whose name has a space, as in release 1.1", async () => {
+    const files = {
+      ".aws/config":
+        "[profile night backup]\nservices = own store\naws_access_key_id=old\n[services own store]\ns3 =\n  endpoint_url = http://127.0.0.1:9000\n",
+      ".aws/credentials":
+        "[night backup]\n#aws_session_token=old\naws_access_key_id=n\naws_secret_access_key=s\n[default]\naws_session_token=d\n",
+    };
+    const { endpoint, credentials } = await bucketAt("s3://backups", sources({ AWS_PROFILE: "night backup" }, files));
+    expect(endpoint).toBe("http://127.0.0.1:9000");
+    expect(await credentials()).toEqual({ accessKeyId: "n", secretAccessKey: "s" });
   });
 
   it("takes credentials from the command that a profile names, and never shows what it printed", async () => {

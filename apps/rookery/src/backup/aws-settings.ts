@@ -4,6 +4,7 @@
  */
 import { spawn } from "node:child_process";
 import type { S3Credentials, S3Options } from "@rookery/backup";
+import { type Section, type Sections, withIrregularSections } from "./aws-irregular-sections.ts";
 import { fromProviders, type ProviderRequest } from "./aws-providers.ts";
 import { type Environment, proxyFor } from "./proxy.ts";
 import { fetchThrough } from "./proxy-fetch.ts";
@@ -12,19 +13,20 @@ import { Refusal } from "./refusal.ts";
 /** What the settings are read from. */
 export interface AwsSources {
   readonly env: Environment;
-  /** The sections of the shared files, as the AWS SDK finds and merges them. */
-  readSections(): Promise<Readonly<Record<string, Section>>>;
+  /** The sections of the shared files, merged by profile. */
+  readSections(): Promise<Sections>;
   /** Resolves to what the command prints. */
   run(command: string): Promise<string>;
   /** Asks Amazon's credential providers. */
   provide(request: ProviderRequest): Promise<S3Credentials>;
 }
 
-type Section = Readonly<Record<string, string | undefined>>;
-
 export const AWS_SOURCES: AwsSources = {
   env: process.env,
-  readSections: async () => (await import("@smithy/core/config")).parseKnownFiles({ ignoreCache: true }),
+  async readSections() {
+    const { parseKnownFiles } = await import("@smithy/core/config");
+    return withIrregularSections(await parseKnownFiles({ ignoreCache: true }), process.env);
+  },
   run,
   provide: fromProviders,
 };
