@@ -5,6 +5,7 @@
 
 import { fileURLToPath } from "node:url";
 import { removeDirectory } from "@rookery/testkit/cleanup";
+import { ConnectionLost } from "@rookery/testkit/client";
 import { UsageError } from "@rookery/testkit/flags";
 import { outputOf } from "@rookery/testkit/process";
 import { type Case, hasNewRequests, isPlain } from "../load/cases.ts";
@@ -106,6 +107,12 @@ export async function withSides<Name extends string, Result>(
     for (const [at, [side, peer]] of peers.entries())
       sides.push({ side: side as Name, peer, servers: await peer.launch(directories[at] as string, size) });
     return await use(sides);
+  } catch (error) {
+    // A lost connection says nothing of its cause, and the servers' output is gone after this.
+    if (error instanceof ConnectionLost)
+      for (const { process } of sides.flatMap(({ servers }) => servers))
+        progress(process.error(process.status === undefined ? "is running" : `ended with ${process.status}`).message);
+    throw error;
   } finally {
     await Promise.all(sides.flatMap(({ servers }) => servers).map((server) => server.process.stop()));
     for (const directory of directories) removeDirectory(directory);
