@@ -119,7 +119,8 @@ async function settles(what: string, isSo: () => Promise<boolean> | boolean): Pr
   }
 }
 
-const within = { timeoutMs: LONG_MS };
+/** Timers run on while a process is suspended, so its test adds that time. */
+const within = { timeoutMs: LONG_MS + Number(process.env.RECIPES_SUSPENDED_MS ?? 0) };
 
 /** The checks, by the guarantee that each verifies. */
 export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {

@@ -25,7 +25,9 @@ it.runIf(canRestart)(
     const { server, children } = await worldOfTest();
     const program = await compile(new URL("sleep-program.ts", import.meta.url));
     const words = [server.connectString, SESSION_MS, SEED, END_MS].map(String);
-    const child = start([process.execPath, program, ...words]);
+    const child = start([process.execPath, program, ...words], {
+      env: { RECIPES_SUSPENDED_MS: `${SLEEPS * SESSION_MS}` },
+    });
     onTestFinished(() => void child.kill());
     const line = async () => (await child.waitFor(/(.*)\n/))[1] as string;
     expect(await line()).toBe("busy");
