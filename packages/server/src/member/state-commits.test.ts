@@ -58,6 +58,37 @@ describe("state commits", () => {
     expect(Math.max(...durations)).toBeLessThan(10_000);
   });
 
+  // kills mutation: slow-commits-hold-back
+  // kills mutation: resume-after-take
+  it("hold back a flood that outruns the disk, and no write waits for two of them", async () => {
+    const { cluster, client, engine } = await serverWith(parents);
+    const { runtime } = cluster.member(cluster.leader).base;
+    const commit = engine.state.commit.bind(engine.state);
+    const durations: number[] = [];
+    vi.spyOn(engine.state, "commit").mockImplementation(async (changes, applied) => {
+      const ms = 0.3 * changes.length;
+      durations.push(ms);
+      await new Promise<void>((resolve) => runtime.after(ms, resolve));
+      return commit(changes, applied);
+    });
+    const { tree } = cluster.member(cluster.leader).base;
+    let waitedMsMax = 0;
+    // 25,000 znodes a second, on a disk that takes 3,300.
+    for (let xid = 100; xid < 220; xid++) {
+      const creates = Array.from({ length: 500 }, (_, at) => ({ type: "create", path: `/p0/${xid}-${at}` }) as const);
+      const [sentMs, { index }] = [runtime.monotonicMs(), tree.applied];
+      client.send(requests.multi(xid, ...creates));
+      do await cluster.advance(20);
+      while (tree.applied.index === index && runtime.monotonicMs() - sentMs < 30_000);
+      waitedMsMax = Math.max(waitedMsMax, runtime.monotonicMs() - sentMs);
+    }
+    const later = durations.slice(-3);
+    expect(durations.length).toBeGreaterThan(4);
+    expect(Math.max(...durations)).toBeLessThan(10_000);
+    expect(Math.max(...later)).toBeLessThan(2500);
+    expect(waitedMsMax).toBeLessThan(Math.max(...durations));
+  });
+
   // kills mutation: replay-is-bounded
   it("follow the operations that a restart would replay, however few entries and znodes those are", async () => {
     const { cluster, client, engine } = await serverWith(parents);

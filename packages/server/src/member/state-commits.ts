@@ -22,8 +22,8 @@ const COMMIT_DELAY_MS = 5000;
 const ABSORBING = { znodes: 1024, bytes: 4 << 20, delayMs: 30_000, pauseMs: 1000 };
 /**
  * A commit that outlasts `syncLimit` makes the member unhealthy. So a commit that would take `ms` at the speed of
- * earlier ones does not grow beyond one unit of `znodes` or `bytes`, nor wait longer than usual. Commits below
- * `measuredMin` units show only their fixed cost.
+ * earlier ones does not grow beyond one unit of `znodes` or `bytes`, nor wait longer than usual. If it cannot begin
+ * yet, applying waits. Commits below `measuredMin` units show only their fixed cost.
  */
 const SLOW_COMMIT = { ms: 2000, znodes: 4096, bytes: 8 << 20, measuredMin: 1 / 32 };
 /**
@@ -98,6 +98,7 @@ export class StateCommits {
   /** Another state has replaced this one, and it is in the store already. */
   forget(): void {
     this.isSuspended = false;
+    this.base.isNextCommitFull = false;
     this.dirtySinceMs = -1;
     this.stuckCommit = undefined;
     this.replayMicros = 0;
@@ -178,6 +179,7 @@ export class StateCommits {
 
   commitWhenDue(): void {
     const { tree, bounds } = this.base;
+    if (this.committing !== undefined) this.limitNextCommit();
     if (this.committing !== undefined || tree.busy || !this.mayCommit) return;
     if (tree.applied.index === this.base.engine.state.applied.index) {
       this.dirtySinceMs = -1;
@@ -198,6 +200,7 @@ export class StateCommits {
       this.stuckCommit === undefined
         ? tree.dirtyCount >= Math.min(bounds.dirtyCommit, this.base.dirtyMax) ||
           tree.dirtyBytes >= bounds.dirtyBytesCommit ||
+          this.base.isNextCommitFull ||
           isLongToReplay ||
           waitedMs >= this.delayMs() ||
           this.isSlowCommitDue(waitedMs) ||
@@ -206,6 +209,14 @@ export class StateCommits {
           isScattered
         : waitedMs >= RETRY_MS;
     if (due) this.commitState();
+  }
+
+  /** The commit under way may show that the disk is slower than the last one measured. */
+  private limitNextCommit(): void {
+    const units = this.dirtyUnits();
+    const msPerUnit = Math.max(this.msPerUnit, this.committingMs / Math.max(1, this.takenUnits));
+    // mutation: slow-commits-hold-back
+    if (units >= 1 && units * msPerUnit >= SLOW_COMMIT.ms) this.base.isNextCommitFull = true;
   }
 
   private isSlowCommitDue(waitedMs: number): boolean {
@@ -250,7 +261,10 @@ export class StateCommits {
 
   /** Takes what has changed, at once or over several time slices, and commits it. */
   private take(): Promise<void> {
-    const { tree, longWork } = this.base;
+    const { tree, longWork, runtime, isOverfull } = this.base;
+    // mutation: resume-after-take
+    if (isOverfull) runtime.defer(() => this.replication.resume());
+    this.base.isNextCommitFull = false;
     this.replayMicros = 0;
     this.takenUnits = this.dirtyUnits();
     // When a member stops, its last commit need not leave time to anything else.
@@ -290,7 +304,6 @@ export class StateCommits {
     this.base.stats.metrics.snapshottime.add(this.base.turn.nowMs - begunMs);
     this.base.stats.committedMs = this.base.runtime.wallMs();
     this.base.turn.end();
-    // mutation: resume-after-commit
     this.replication.resume();
     await this.trimLog();
   }

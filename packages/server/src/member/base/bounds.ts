@@ -38,7 +38,7 @@ export interface Bounds {
   readonly decidedMax: number;
   /**
    * How many znodes may have changed since the last state commit. At `dirtyCommit` a commit starts. Above `dirtyMax`
-   * nothing is applied until the commit has ended.
+   * nothing is applied until the next commit begins.
    */
   readonly dirtyCommit: number;
   readonly dirtyMax: number;

@@ -48,6 +48,8 @@ export class MemberContext {
   /** Installing a snapshot replaces the tree, so no part may keep a reference to it. */
   tree: Tree;
   isStopping = false;
+  /** More changes would make the next state commit too long, at the speed of this disk. */
+  isNextCommitFull = false;
   /** Why the member stopped by itself, if it did. */
   failure: Error | undefined = undefined;
   /** Stops the member's parts after a failure. Called once. */
@@ -104,8 +106,9 @@ export class MemberContext {
   /** Whether uncommitted changes exceed their limit, so that applying must wait for a state commit. */
   get isOverfull(): boolean {
     const { tree, bounds } = this;
-    if (tree.dirtyCount <= this.dirtyMax && tree.dirtyBytes <= bounds.dirtyBytesMax) return false;
-    // Only a completed commit frees memory. With nothing to commit there must be no backpressure, since nothing would
+    const isWithinBounds = tree.dirtyCount <= this.dirtyMax && tree.dirtyBytes <= bounds.dirtyBytesMax;
+    if (isWithinBounds && !this.isNextCommitFull) return false;
+    // Only a commit ends this. With nothing to commit there must be no backpressure, since nothing would
     // release it.
     return tree.applied.index !== this.engine.state.applied.index;
   }
