@@ -22,8 +22,8 @@ const COMMIT_DELAY_MS = 5000;
 const ABSORBING = { znodes: 1024, bytes: 4 << 20, delayMs: 30_000, pauseMs: 1000 };
 /**
  * A commit that outlasts `syncLimit` makes the member unhealthy. So a commit that would take `ms` at the speed of
- * earlier ones does not grow beyond one unit of `znodes` or `bytes`, nor wait longer than usual. If it cannot begin
- * yet, applying waits. Commits below `measuredMin` units show only their fixed cost.
+ * earlier ones does not grow beyond one unit of `znodes` or `bytes`, nor wait longer than usual. Commits below
+ * `measuredMin` units show only their fixed cost.
  */
 const SLOW_COMMIT = { ms: 2000, znodes: 4096, bytes: 8 << 20, measuredMin: 1 / 32 };
 /**
@@ -211,12 +211,19 @@ export class StateCommits {
     if (due) this.commitState();
   }
 
-  /** The commit under way may show that the disk is slower than the last one measured. */
+  /**
+   * Holds writes back once the next commit would take half of `syncLimit`. A lower limit would cost throughput, since a
+   * larger commit absorbs more writes to the same pages. A follower that waited would slow nobody, and only fall
+   * behind.
+   */
   private limitNextCommit(): void {
     const units = this.dirtyUnits();
-    const msPerUnit = Math.max(this.msPerUnit, this.committingMs / Math.max(1, this.takenUnits));
+    if (units < 1 || this.replication.core.role.role !== "leading") return;
+    // The commit under way may show a slower disk than the last one did. A small one that takes long shows only a
+    // stall.
+    const msPerUnit = Math.max(this.msPerUnit, this.takenUnits >= 1 ? this.committingMs / this.takenUnits : 0);
     // mutation: slow-commits-hold-back
-    if (units >= 1 && units * msPerUnit >= SLOW_COMMIT.ms) this.base.isNextCommitFull = true;
+    if (units * msPerUnit >= Math.max(SLOW_COMMIT.ms, this.base.syncMs / 2)) this.base.isNextCommitFull = true;
   }
 
   private isSlowCommitDue(waitedMs: number): boolean {

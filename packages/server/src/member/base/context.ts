@@ -45,6 +45,8 @@ export class MemberContext {
   readonly startedMs: number;
   /** The interval of the member's periodic checks, in milliseconds. */
   readonly checkMs: number;
+  /** `syncLimit`, in milliseconds. */
+  readonly syncMs: number;
   /** Installing a snapshot replaces the tree, so no part may keep a reference to it. */
   tree: Tree;
   isStopping = false;
@@ -74,6 +76,7 @@ export class MemberContext {
     );
     this.startedMs = runtime.wallMs();
     this.checkMs = Math.max(5, Math.min(250, options.tickTimeMs / 8));
+    this.syncMs = (options.ensemble?.syncLimit ?? 5) * options.tickTimeMs;
     this.tree = this.openTree();
   }
 

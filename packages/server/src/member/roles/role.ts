@@ -27,9 +27,8 @@ export class Role {
     private readonly base: MemberContext,
     private readonly replication: Replication,
   ) {
-    const { options, checkMs, turn } = base;
+    const { syncMs, checkMs, turn } = base;
     const { electionMs } = replication.timeouts;
-    const syncMs = (options.ensemble?.syncLimit ?? 5) * options.tickTimeMs;
     // When many clients write large values, a healthy disk may need a second to flush them.
     this.health = new Health({ sampleMs: checkMs, flushMs: electionMs, syncMs, recoveryMs: electionMs }, turn.nowMs);
     this.leaderlessSinceMs = turn.nowMs;

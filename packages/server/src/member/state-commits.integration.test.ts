@@ -23,6 +23,30 @@ async function serverWith(paths: readonly string[]) {
   return { cluster, client, engine, write };
 }
 
+/** Sends `multis` of 500 creates below /p0, each after the one before, and at most one in `everyMs`. */
+async function flood(multis: number, msOfCommit: (rows: number) => number, everyMs = 20) {
+  const { cluster, client, engine } = await serverWith(["/p0"]);
+  const { runtime, tree } = cluster.member(cluster.leader).base;
+  const commit = engine.state.commit.bind(engine.state);
+  const durations: number[] = [];
+  vi.spyOn(engine.state, "commit").mockImplementation(async (changes, applied) => {
+    const ms = msOfCommit(changes.length);
+    durations.push(ms);
+    await new Promise<void>((resolve) => runtime.after(ms, resolve));
+    return commit(changes, applied);
+  });
+  let waitedMsMax = 0;
+  for (let xid = 100; xid < 100 + multis; xid++) {
+    const paths = Array.from({ length: 500 }, (_, at) => `/p0/${hashOf(500 * xid + at)}`);
+    const [sentMs, { index }] = [runtime.monotonicMs(), tree.applied];
+    client.send(requests.multi(xid, ...paths.map((path) => ({ type: "create", path }) as const)));
+    do await cluster.advance(everyMs);
+    while (tree.applied.index === index && runtime.monotonicMs() - sentMs < 30_000);
+    waitedMsMax = Math.max(waitedMsMax, runtime.monotonicMs() - sentMs);
+  }
+  return { durations, waitedMsMax };
+}
+
 const hashOf = (number: number) => (Math.imul(number, 0x9e3779b1) >>> 0).toString(36);
 
 describe("state commits", () => {
@@ -61,32 +85,16 @@ describe("state commits", () => {
   // kills mutation: slow-commits-hold-back
   // kills mutation: resume-after-take
   it("hold back a flood that outruns the disk, and no write waits for two of them", async () => {
-    const { cluster, client, engine } = await serverWith(parents);
-    const { runtime } = cluster.member(cluster.leader).base;
-    const commit = engine.state.commit.bind(engine.state);
-    const durations: number[] = [];
-    vi.spyOn(engine.state, "commit").mockImplementation(async (changes, applied) => {
-      const ms = 0.3 * changes.length;
-      durations.push(ms);
-      await new Promise<void>((resolve) => runtime.after(ms, resolve));
-      return commit(changes, applied);
-    });
-    const { tree } = cluster.member(cluster.leader).base;
-    let waitedMsMax = 0;
-    // 25,000 znodes a second, on a disk that takes 3,300.
-    for (let xid = 100; xid < 220; xid++) {
-      const creates = Array.from({ length: 500 }, (_, at) => ({ type: "create", path: `/p0/${xid}-${at}` }) as const);
-      const [sentMs, { index }] = [runtime.monotonicMs(), tree.applied];
-      client.send(requests.multi(xid, ...creates));
-      do await cluster.advance(20);
-      while (tree.applied.index === index && runtime.monotonicMs() - sentMs < 30_000);
-      waitedMsMax = Math.max(waitedMsMax, runtime.monotonicMs() - sentMs);
-    }
-    const later = durations.slice(-3);
-    expect(durations.length).toBeGreaterThan(4);
+    const { durations, waitedMsMax } = await flood(160, (rows) => 0.3 * rows);
+    expect(durations.length).toBeGreaterThan(3);
     expect(Math.max(...durations)).toBeLessThan(10_000);
-    expect(Math.max(...later)).toBeLessThan(2500);
     expect(waitedMsMax).toBeLessThan(Math.max(...durations));
+  });
+
+  it("hold nothing back while a small one stalls", async () => {
+    const { durations, waitedMsMax } = await flood(40, (rows) => (rows < 4096 ? 8000 : 0), 300);
+    expect(durations[0]).toBe(8000);
+    expect(waitedMsMax).toBe(300);
   });
 
   // kills mutation: replay-is-bounded
