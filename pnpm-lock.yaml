@@ -15,9 +15,6 @@ catalogs:
     '@microsoft/api-extractor':
       specifier: 7.60.1
       version: 7.60.1
-    '@smithy/core':
-      specifier: 3.43.3
-      version: 3.43.3
     '@types/node':
       specifier: 20.19.43
       version: 20.19.43
@@ -132,9 +129,6 @@ importers:
       '@changesets/cli':
         specifier: 2.31.1
         version: 2.31.1(@types/node@20.19.43)
-      '@smithy/core':
-        specifier: 3.43.3
-        version: 3.43.3
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -400,9 +394,6 @@ importers:
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
-      '@smithy/core':
-        specifier: 'catalog:'
-        version: 3.43.3
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

@@ -8,8 +8,6 @@ catalog:
   # Bundled into the binary. Releases from January 2027 on need Node 22.
   "@aws-sdk/credential-provider-node": 3.973.2
   "@microsoft/api-extractor": 7.60.1
-  # The version that the credential providers use, so that the bundle has one copy.
-  "@smithy/core": 3.43.3
   "@types/node": 20.19.43
   age-encryption: 0.3.1
   aws4fetch: 1.0.20

@@ -1,25 +1,18 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
-import { afterEach, describe, expect, it, vi } from "vitest";
-import { AWS_SOURCES, type AwsSources, bucketAt } from "./aws-settings.ts";
+import { describe, expect, it } from "vitest";
+import { type AwsSources, bucketAt } from "./aws-settings.ts";
 
-afterEach(() => {
-  vi.unstubAllEnvs();
-});
-
-/** The SDK reads these files from a new home directory. No provider is asked. */
+/** The files are in a new home directory. No provider is asked. */
 function sources(env: Record<string, string>, files: Record<string, string> = {}, printed = ""): AwsSources {
   const home = temporaryDirectory("rookery-home-");
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(home, path)), { recursive: true });
     writeFileSync(join(home, path), text);
   }
-  vi.stubEnv("HOME", home);
-  for (const name of ["AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"]) vi.stubEnv(name, env[name]);
   return {
-    env,
-    readSections: AWS_SOURCES.readSections,
+    env: { HOME: home, ...env },
     run: async () => printed,
     provide: async ({ profile }) => ({ accessKeyId: `provided for ${profile}`, secretAccessKey: "" }),
   };
@@ -66,6 +59,9 @@ describe("the place of a bucket", () => {
     [{ AWS_CONFIG_FILE: "~/aws.ini" }, "aws.ini", "[default]\nregion=eu-west-1"],
     [{}, ".aws/config", "[ default ]\r\nregion = eu-west-1 # Ireland\r\n[other]\r\nregion=other"],
     [{ AWS_PROFILE: "ops" }, ".aws/config", "[profile  ops]\nRegion=eu-west-1"],
+    [{}, ".aws/config", "\ufeff[default]#main\nregion=eu-west-1\n[other]# old\nregion=other"],
+    [{}, ".aws/config", "[default]\nregion=eu-west-1\n[team #2]\nregion=other\n[profile default]\noutput=json"],
+    [{ AWS_PROFILE: "ops", AWS_REGION: "eu-west-1" }, ".aws/config", "[profile ops]"],
     [{ AWS_PROFILE: "büro" }, ".aws/config", "[profile büro]\nregion=eu-west-1"],
   ])("has its region from %j and %s with %j", async (env, path, text) => {
     expect((await bucketAt("s3://backups", sources(env, { [path]: text }))).region).toBe("eu-west-1");
@@ -74,7 +70,7 @@ describe("the place of a bucket", () => {
   it("is in a profile whose name has a space, as in release 1.1", async () => {
     const files = {
       ".aws/config":
-        "[profile night backup]\nservices = own store\naws_access_key_id=old\n[services own store]\ns3 =\n  endpoint_url = http://127.0.0.1:9000\n",
+        "[profile night backup]\nservices = own store\naws_access_key_id=old\n[services own store]\ns3 =\n  style =\n  endpoint_url = http://127.0.0.1:9000\nsso-oidc =\n  endpoint_url = http://other\n",
       ".aws/credentials":
         "[night backup]\n#aws_session_token=old\naws_access_key_id=n\naws_secret_access_key=s\n[default]\naws_session_token=d\n",
     };

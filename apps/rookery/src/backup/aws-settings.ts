@@ -4,7 +4,7 @@
  */
 import { spawn } from "node:child_process";
 import type { S3Credentials, S3Options } from "@rookery/backup";
-import { type Section, type Sections, withIrregularSections } from "./aws-irregular-sections.ts";
+import { profileOf, readSharedFiles, type Section } from "./aws-files.ts";
 import { fromProviders, type ProviderRequest } from "./aws-providers.ts";
 import { type Environment, proxyFor } from "./proxy.ts";
 import { fetchThrough } from "./proxy-fetch.ts";
@@ -13,20 +13,14 @@ import { Refusal } from "./refusal.ts";
 /** What the settings are read from. */
 export interface AwsSources {
   readonly env: Environment;
-  /** The sections of the shared files, merged by profile. */
-  readSections(): Promise<Sections>;
   /** Resolves to what the command prints. */
   run(command: string): Promise<string>;
   /** Asks Amazon's credential providers. */
   provide(request: ProviderRequest): Promise<S3Credentials>;
 }
 
-export const AWS_SOURCES: AwsSources = {
+const AWS_SOURCES: AwsSources = {
   env: process.env,
-  async readSections() {
-    const { parseKnownFiles } = await import("@smithy/core/config");
-    return withIrregularSections(await parseKnownFiles({ ignoreCache: true }), process.env);
-  },
   run,
   provide: fromProviders,
 };
@@ -45,7 +39,7 @@ export async function bucketAt(
     );
   const prefix = key === "" || key.endsWith("/") ? key : `${key}/`;
   const { env } = sources;
-  const settings = await profileIn(sources);
+  const settings = await profileIn(env);
   // Compose files and charts often set a variable to nothing. The SDK takes that for unset.
   const endpoint =
     env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL || settings["s3.endpoint_url"] || settings.endpoint_url;
@@ -120,16 +114,12 @@ function credentialsIn(json: string): S3Credentials {
   };
 }
 
-/** The settings of the profile, from both files. A nested one has a name such as `s3.endpoint_url`. */
-async function profileIn({ env, readSections }: AwsSources): Promise<Section> {
+async function profileIn(env: Environment): Promise<Section> {
   const profile = env.AWS_PROFILE || env.AWS_DEFAULT_PROFILE || "default";
-  const sections = await readSections();
-  const own = sections[profile];
-  if (own === undefined && profile !== "default")
+  const settings = profileOf(profile, await readSharedFiles(env));
+  if (settings === undefined && profile !== "default")
     throw new Refusal(`AWS_PROFILE is ${profile}, and neither ~/.aws/config nor ~/.aws/credentials has that profile.`);
-  // The AWS CLI ignores the case of keys, and the SDK does not.
-  const entries = Object.entries({ ...sections[`services.${own?.services}`], ...own });
-  return { ...Object.fromEntries(entries.map(([key, value]) => [key.toLowerCase(), value])), profile };
+  return { ...settings, profile };
 }
 
 /** Runs a command in a shell, as Amazon's tools do. It inherits standard error. */

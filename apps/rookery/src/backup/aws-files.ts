@@ -1,0 +1,77 @@
+/**
+ * A profile in the shared files of `~/.aws/`. The JavaScript SDK's parser is not used, because it misreads files that
+ * release 1.1 reads: it drops `[night backup]`, and adds the keys below `[other]# old` to the profile above.
+ */
+import { readFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import type { Environment } from "./proxy.ts";
+
+/** Keys are in lower case, and a nested one has a name such as `s3.endpoint_url`. An empty value is undefined. */
+export type Section = Readonly<Record<string, string | undefined>>;
+
+export interface SharedFiles {
+  readonly config: string;
+  readonly credentials: string;
+}
+
+/** A missing file is empty. */
+export async function readSharedFiles(env: Environment): Promise<SharedFiles> {
+  const home = env.HOME || env.USERPROFILE || homedir();
+  const read = (path: string) =>
+    readFile(path.startsWith("~/") ? join(home, path.slice(2)) : path, "utf8").catch((error: NodeJS.ErrnoException) => {
+      if (error.code === "ENOENT" || error.code === "ENOTDIR") return "";
+      throw error;
+    });
+  return {
+    config: await read(env.AWS_CONFIG_FILE || "~/.aws/config"),
+    credentials: await read(env.AWS_SHARED_CREDENTIALS_FILE || "~/.aws/credentials"),
+  };
+}
+
+/** The profile's settings from both files, with those of its services. Undefined if neither file has it. */
+export function profileOf(name: string, files: SharedFiles): Section | undefined {
+  const config = sectionsOf(files.config);
+  const found = [
+    config.get(normalized(`profile ${name}`)),
+    name === "default" ? config.get(name) : undefined,
+    sectionsOf(files.credentials).get(name),
+  ];
+  if (found.every((section) => section === undefined)) return undefined;
+  const own: Section = Object.assign({}, ...found);
+  return { ...config.get(normalized(`services ${own.services}`)), ...own };
+}
+
+function sectionsOf(text: string): ReadonlyMap<string, Section> {
+  const sections = new Map<string, Record<string, string | undefined>>();
+  let section: Record<string, string | undefined> = {};
+  /** A key without a value. The lines that are indented further belong to it. */
+  let parent: { readonly key: string; readonly indent: number } | undefined;
+  for (const line of text.replace(/^\ufeff/, "").split(/\r?\n/)) {
+    if (/^\s*[#;]/.test(line)) continue;
+    const title = /^\s*\[([^\]]+)\]/.exec(line)?.[1];
+    if (title !== undefined) {
+      const name = normalized(title);
+      section = sections.get(name) ?? {};
+      sections.set(name, section);
+      parent = undefined;
+      continue;
+    }
+    const [, { length: indent } = "", written, rest = ""] = /^(\s*)([^=\s]+)\s*=(.*)$/.exec(line) ?? [];
+    if (written === undefined) continue;
+    const key = written.toLowerCase();
+    const value = rest.replace(/\s[#;].*$/, "").trim() || undefined;
+    if (parent !== undefined && indent > parent.indent) section[`${parent.key}.${key}`] = value;
+    else {
+      section[key] = value;
+      parent = value === undefined ? { key, indent } : undefined;
+    }
+  }
+  return sections;
+}
+
+/** A section's title without extra spaces, and without the quotes around a name. */
+function normalized(title: string): string {
+  const spaced = title.trim().replace(/\s+/g, " ");
+  return spaced.replace(/^(profile|services) (["'])(.+)\2$/, "$1 $3");
+}
