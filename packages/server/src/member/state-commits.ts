@@ -27,6 +27,11 @@ const ABSORBING = { znodes: 1024, bytes: 4 << 20, delayMs: 30_000, pauseMs: 1000
  */
 const SLOW_COMMIT = { ms: 2000, znodes: 4096, bytes: 8 << 20, measuredMin: 1 / 32 };
 /**
+ * The share of `syncLimit` that a commit is expected to take when it is full. On a shared disk it can take twice the
+ * estimate. A smaller share costs throughput, since a larger commit absorbs more writes to the same pages.
+ */
+const FULL_COMMIT_SHARE = 0.4;
+/**
  * The estimated CPU time of replaying the log after a crash, in microseconds: for each entry, each operation of a
  * multi, each byte, and each znode that changes. A commit is due at `max`. A crash may lose the commit in flight too,
  * and so replay twice as much.
@@ -211,19 +216,16 @@ export class StateCommits {
     if (due) this.commitState();
   }
 
-  /**
-   * Holds writes back once the next commit would take half of `syncLimit`. A lower limit would cost throughput, since a
-   * larger commit absorbs more writes to the same pages. A follower that waited would slow nobody, and only fall
-   * behind.
-   */
+  /** Holds writes back once the next commit is full. A follower that waited would slow nobody, and only fall behind. */
   private limitNextCommit(): void {
     const units = this.dirtyUnits();
     if (units < 1 || this.replication.core.role.role !== "leading") return;
     // The commit under way may show a slower disk than the last one did. A small one that takes long shows only a
     // stall.
     const msPerUnit = Math.max(this.msPerUnit, this.takenUnits >= 1 ? this.committingMs / this.takenUnits : 0);
+    const msMax = Math.max(SLOW_COMMIT.ms, FULL_COMMIT_SHARE * this.base.syncMs);
     // mutation: slow-commits-hold-back
-    if (units * msPerUnit >= Math.max(SLOW_COMMIT.ms, this.base.syncMs / 2)) this.base.isNextCommitFull = true;
+    if (units * msPerUnit >= msMax) this.base.isNextCommitFull = true;
   }
 
   private isSlowCommitDue(waitedMs: number): boolean {
