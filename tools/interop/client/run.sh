@@ -51,9 +51,9 @@ CFG
   exit 1
 }
 
-# against <file or directory of tests> [argument of vitest]...
+# against <file or directory of tests> [argument of vitest]... The soak tests would take too long.
 against() {
-  (cd "$repo" && ROOKERY_TEST_SERVER=127.0.0.1:$port pnpm exec vitest run "$@")
+  (cd "$repo" && ROOKERY_TEST_SERVER=127.0.0.1:$port pnpm exec vitest run --project '!soak*' "$@")
 }
 
 conformance() {
