@@ -331,6 +331,17 @@ function before(act: () => Promise<unknown>): (client: ControlZnodes["client"]) 
   };
 }
 
+describe("`finish`", () => {
+  it("is refused while a dead server's status still says that it serves", async () => {
+    const play = await played((id, { command }) => {
+      if (command !== undefined) return undefined;
+      return id === 3 ? { stage: "serving", answer: answerOf(3, "0x1") } : { stage: "serving" };
+    }, "Rookery");
+    await expect(play.command((commands) => commands.finish({}))).rejects.toThrow("Server 3 does not serve");
+    expect((await play.control.read()).command).toBeUndefined();
+  });
+});
+
 describe("a second `finish`", () => {
   const finish = (commands: Commands) => commands.finish({});
 

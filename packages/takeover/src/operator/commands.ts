@@ -7,10 +7,18 @@ import { isCoordinationError } from "@rookery/client";
 import { openSession } from "../agent/client-session.ts";
 import { checkRights, findingsOf } from "../agent/preflight.ts";
 import { readRecord } from "../agent/stage-file.ts";
-import { blockers, CONTROL_PATH, isMember, type Status, silenceOf, type View } from "../control-messages.ts";
+import {
+  blockers,
+  CONTROL_PATH,
+  isMember,
+  mostAnswered,
+  type Status,
+  silenceOf,
+  type View,
+} from "../control-messages.ts";
 import type { ControlZnodes } from "../control-znodes.ts";
 import { isUnanswered } from "../core/agent-state.ts";
-import { count, refuseProblems } from "../core/commands.ts";
+import { answersTo, count, refuseProblems } from "../core/commands.ts";
 import { remedyText, SET_CREDENTIALS } from "../core/remedies.ts";
 import type { Host } from "../host.ts";
 import { isStandalone, localAddress, othersAddresses, ownId, serversOf } from "../settings.ts";
@@ -203,7 +211,17 @@ export class Commands {
     const session = this.#session;
     const isGiven = ({ cutover, command }: View) => cutover === undefined || command?.kind === "finish";
     const present = session.present(without);
-    const silentIn = ({ statuses }: View) => present.filter((id) => statuses.get(id)?.stage !== "serving");
+    // A dead server's status stays until its session expires, so only an answer shows that a server is there.
+    const asked = await session
+      .withRetries(() => session.control.ask())
+      .catch(async (error) => {
+        if (!isGiven(await session.readNewest())) throw error;
+      });
+    if (asked === undefined) return;
+    const silentIn = (now: View) => {
+      const answers = answersTo(now, present, mostAnswered(now.statuses, asked));
+      return present.filter((id) => !answers.has(id) || now.statuses.get(id)?.stage !== "serving");
+    };
     // A server publishes its status shortly after it has begun to serve.
     const endMs = performance.now() + ANSWER_MS;
     const settled = await session.watch(
