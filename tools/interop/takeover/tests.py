@@ -202,7 +202,8 @@ def refusals():
         supervise = f"{java} >/dev/null 2>&1 & echo -n $! >{ensemble[2].data}/zookeeper_server.pid; wait"
         ensemble[2].children.append(subprocess.Popen([WORK / "runsv", "-c", supervise]))
         ensemble.served_by("ZooKeeper")
-        ensemble[1].takeover("check", code=1, says=r"(?s)stop with forceSync=no.*stop ZooKeeper runs with .*-Djute.maxbuffer")
+        ensemble[1].takeover("check", code=1,
+                             says=r"(?s)stop with forceSync=no.*stop ZooKeeper runs with -Dzookeeper.forceSync, -Djute.maxbuffer")
         ensemble[2].takeover("check", code=1, says="runsv would start ZooKeeper again.*takeover.stopCommand")
         ensemble[2].takeover("check", ROOKERY_TAKEOVER_STOP_COMMAND="true", says="Rookery can take over")
         (ensemble[3].directory / "zoo.cfg.dynamic.next").touch()

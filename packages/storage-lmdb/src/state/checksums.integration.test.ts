@@ -40,9 +40,8 @@ async function flip(text: string): Promise<void> {
   await writeFile(path, bytes, { flag: "r+" });
 }
 
-/** Removes the checksums, as in a directory from before there were any. */
-async function age(): Promise<void> {
-  const root = open<Buffer, Buffer>({
+function openRaw() {
+  return open<Buffer, Buffer>({
     path: join(directory, "state"),
     noSubdir: false,
     encoding: "binary",
@@ -50,6 +49,19 @@ async function age(): Promise<void> {
     pageSize: 4096,
     maxDbs: 8,
   });
+}
+
+/** Resolves when the open engine has given every record its checksum. */
+async function migrated(): Promise<void> {
+  const root = openRaw();
+  const own = root.openDB<Buffer, Buffer>({ name: "@engine", encoding: "binary", keyEncoding: "binary" });
+  await expect.poll(() => own.get(Buffer.from("sums"))?.toString()).toBe('{"all":true}');
+  await root.close();
+}
+
+/** Removes the checksums, as in a directory from before there were any. */
+async function age(): Promise<void> {
+  const root = openRaw();
   for (const name of tables) {
     const table = root.openDB<Buffer, Buffer>({ name, encoding: "binary", keyEncoding: "binary" });
     for (const { key, value } of [...table.getRange({})]) void table.put(key, value.subarray(0, -4));
@@ -167,6 +179,7 @@ describe("a directory from before there were checksums", { timeout: 120_000 }, (
       expect(contents(snapshot)).toEqual(before);
       snapshot.close();
     }
+    await migrated();
     await engine.close();
     await flip("table");
     await using again = await openHere();
