@@ -272,7 +272,7 @@ export class Member {
       // mutation: resume-on-capacity
       onCapacity: () => turn.run(() => this.role.leading?.resume()),
       onTicked: () => {
-        if (turn.isLeadershipUnconfirmed) turn.run(() => this.replies.resume());
+        if (this.replies.hasDelayed) turn.run(() => this.replies.resume());
       },
       onFlushed: (ms, isAsked) => {
         const { core } = this.replication;

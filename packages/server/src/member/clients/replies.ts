@@ -94,6 +94,11 @@ export class Replies {
     }
   }
 
+  /** Whether a client waits for {@link resume}. */
+  get hasDelayed(): boolean {
+    return this.delayed.size > 0;
+  }
+
   /** Called after each held request that was answered. Returns whether the others must wait for the next pass. */
   private isTurnSpent(): boolean {
     if (--this.untilClockRead > 0) return false;
