@@ -8,6 +8,7 @@ export { encodeEpochStart, GENESIS_ROW, matchPoint, rowOf, zxidAt } from "./epoc
 export { InvariantError } from "./invariants.ts";
 export { DEFAULT_LIMITS, timeoutsOf } from "./limits.ts";
 export {
+  formatOfEpoch,
   type LoggedMembers,
   type LoggedRows,
   loggedMembers,

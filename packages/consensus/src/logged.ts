@@ -18,9 +18,11 @@ export interface LoggedMembers extends Configuration {
 }
 
 /**
- * An epoch start records its voting as the one byte of its configuration's `data`, which earlier versions do not read.
+ * An epoch start records its voting as the first byte of its configuration's `data`, which earlier versions do not
+ * read. From format 5 on, the second byte is the format.
  */
 const VOTINGS: readonly Voting[] = ["byId", "byDisk"];
+const RECORDED_FORMAT_MIN = 5;
 
 /** The stored records from which the members are derived. */
 export interface LoggedRows {
@@ -62,8 +64,14 @@ export function membersOfEpoch({ startIndex: index, epoch, members: payload }: E
 }
 
 /** The members in the form in which an epoch start records them. */
-export function withVoting(members: Configuration, voting: Voting): Configuration {
-  return { ...members, data: Uint8Array.of(VOTINGS.indexOf(voting)) };
+export function withVoting(members: Configuration, voting: Voting, format = 0): Configuration {
+  const data = format < RECORDED_FORMAT_MIN ? [VOTINGS.indexOf(voting)] : [VOTINGS.indexOf(voting), format];
+  return { ...members, data: Uint8Array.from(data) };
+}
+
+/** The format that all members supported when this epoch was opened. Undefined for formats below 5. */
+export function formatOfEpoch(row: EpochRow): number | undefined {
+  return membersOfEpoch(row)?.data?.[1];
 }
 
 function names(configuration: Configuration | undefined, sid: number, nonce: number): boolean {

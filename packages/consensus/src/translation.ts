@@ -35,6 +35,7 @@ export class Translation {
   readonly hasBegun: boolean;
   /** Whether entries may give a vote to a disk, and keep one waiting for a disk. */
   readonly mayNameDisks: boolean;
+  private readonly format: number;
   private readonly named: LoggedMembers | undefined;
   private readonly inForce: readonly Configuration[];
 
@@ -42,6 +43,7 @@ export class Translation {
   constructor(lines: Configuration, rows: LoggedRows & LogBounds, format: number) {
     const named = loggedMembers(rows);
     this.named = named;
+    this.format = format;
     this.mayNameDisks = format >= DISKS_FORMAT;
     // mutation: named-disks
     const disks = this.mayNameDisks ? named?.disks : undefined;
@@ -91,7 +93,7 @@ export class Translation {
     const voting = mayNameDisks || named?.voting === "byDisk" ? "byDisk" : "byId";
     const members = [...inForce.members].sort((a, b) => a.sid - b.sid);
     const disks = name(kept.disks ?? []);
-    return encodeEpochStart(leader, withVoting({ version: inForce.version, members, disks }, voting));
+    return encodeEpochStart(leader, withVoting({ version: inForce.version, members, disks }, voting, this.format));
   }
 }
 

@@ -10,10 +10,12 @@ export const FORMATS = [
   { format: 3, peerProtocol: 2 },
   /** Release 1.0: the vote of a lost disk moves to its replacement. */
   { format: 4, peerProtocol: 3 },
+  /** Release 1.3: the state has sorted runs and larger pages, and the log reuses its segments. */
+  { format: 5, peerProtocol: 4 },
 ] as const;
 
 /** The newest format that this code knows. */
-export const FORMAT = 4;
+export const FORMAT = 5;
 
 /** The newest format that a server knows, by the version of the peer protocol that it has agreed on. */
 export function formatOfPeer(peerProtocol: number): number {

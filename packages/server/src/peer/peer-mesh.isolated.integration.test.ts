@@ -560,7 +560,7 @@ describe("a member that cannot be a peer", () => {
     await two.mesh.start();
     const wire = await Wire.to(two.mesh.port);
     wire.write(hello(1, 2, { protoMin: 0, protoMax: 9 }));
-    expect(await wire.reads("helloAck")).toEqual({ type: "helloAck", proto: 3 });
+    expect(await wire.reads("helloAck")).toEqual({ type: "helloAck", proto: 4 });
     wire.write({ type: "helloAck", proto: 9 });
     await wire.closed();
     expect(two.count(/^up/)).toBe(0);

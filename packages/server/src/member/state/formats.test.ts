@@ -1,3 +1,4 @@
+import { type Entry, encodeEpochStart, withVoting } from "@rookery/consensus";
 import { FORMAT } from "@rookery/protocol/peer";
 import { chainOf, type LogEntry, openMemoryEngine, type StateChange, type StorageEngine } from "@rookery/storage";
 import { applyTransaction, STATE_TABLES, Tree } from "@rookery/tree";
@@ -87,6 +88,11 @@ function ensemble(known: (number | undefined)[], directory = BEFORE) {
     },
   };
   return leader;
+}
+
+function epochStart(index: number, format: number): Entry {
+  const members = withVoting({ version: { epoch: 0, counter: 0 }, members: [] }, "byDisk", format);
+  return { index, epoch: index, payload: encodeEpochStart(1, members) } as Entry;
 }
 
 /** Checks that the window closes after exactly this much more running time. */
@@ -215,10 +221,16 @@ describe("a format that earlier releases do not know", () => {
 
   it("is that of a new ensemble from the beginning", () => {
     const { formats } = ensemble([FORMAT, FORMAT]);
-    const entry = { index: 1, epoch: 1, counter: 0, chain: 0, kind: 2 };
-    formats.onEpochStart({ ...entry, payload: Uint8Array.of(1) });
-    expect(formats.inUse, "founded by an earlier release").toBe(BEFORE);
-    formats.onEpochStart({ ...entry, payload: Uint8Array.of(1, 1) });
+    formats.onEpochStart({ index: 1, payload: encodeEpochStart(1) } as never);
+    formats.onEpochStart(epochStart(5, FORMAT));
+    expect(formats.inUse).toBe(BEFORE);
+    formats.onEpochStart(epochStart(1, FORMAT));
     expect([formats.inUse, formats.due(0)]).toEqual([FORMAT, undefined]);
+  });
+
+  it("has a rollback window in an ensemble that a release with format 4 has bootstrapped", () => {
+    const { formats } = ensemble([FORMAT, FORMAT]);
+    formats.onEpochStart(epochStart(1, 4));
+    expect([formats.inUse, formats.due(0)]).toEqual([4, { type: "format", format: FORMAT, fromMs: 7 * DAY }]);
   });
 });

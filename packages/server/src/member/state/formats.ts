@@ -4,7 +4,7 @@
  * the operator ends it, or it expires. The leader decides, and writes its decision to the log in a form that every
  * release reads.
  */
-import type { Entry } from "@rookery/consensus";
+import { type Entry, formatOfEpoch, rowOf } from "@rookery/consensus";
 import { FORMAT } from "@rookery/protocol/peer";
 import type { FormatChange, Tree } from "@rookery/tree";
 import { DEFAULT_OPTIONS } from "../../options.ts";
@@ -74,7 +74,7 @@ export class Formats {
     this.watch();
     // The first entry of an empty log will allow the format of a newly bootstrapped ensemble, and is written in that
     // format.
-    const own = this.replication.core.last.index === 0 ? FORMAT_OF_FOUNDERS : inUse;
+    const own = this.replication.core.last.index === 0 ? FORMAT : inUse;
     // A disconnected member supported the format when it was allowed. If it returns with an earlier release, its older
     // format applies from then on.
     this.replication.setFormat(Math.min(own, ...this.formatsOfMembers().map((format) => format ?? own)));
@@ -131,11 +131,12 @@ export class Formats {
   }
 
   /**
-   * Called when an epoch start is applied. An ensemble that this release has bootstrapped has no earlier release to
-   * roll back to, so it may use the newest format at once. Earlier releases name no members in the log's first entry.
+   * Called when an epoch start is applied. A new ensemble has no earlier release to roll back to, so it uses the format
+   * of its initial members at once. The log's first entry records that, or shows format 4 by naming them.
    */
-  onEpochStart({ index, payload }: Entry): void {
-    if (index === 1 && payload.length > 1) this.base.tree.setFormat(FORMAT_OF_FOUNDERS, undefined);
+  onEpochStart(entry: Entry): void {
+    if (entry.index !== 1 || entry.payload.length <= 1) return;
+    this.base.tree.setFormat(formatOfEpoch(rowOf(entry)) ?? FORMAT_OF_FOUNDERS, undefined);
   }
 
   /** Called after a format change was applied to the tree. */
@@ -177,5 +178,5 @@ export function forgetLaterRelease({ tree, engine }: Pick<MemberContext, "tree" 
 const NO_INDEX = -1;
 /** The format of the first release that logs the members at a bootstrap. */
 const FORMAT_OF_FOUNDERS = 4;
-/** What the release before this one writes. */
+/** The newest format that needs no record in the tree. */
 const FORMAT_BEFORE = 3;
