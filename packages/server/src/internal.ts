@@ -8,6 +8,7 @@ export { addressesOf, isCallable } from "./ensemble/addresses.ts";
 export { configWriteOf, membersOf, newestOf } from "./ensemble/configuration-data.ts";
 export { membersIn } from "./ensemble/ensemble-text.ts";
 export { type MemberEntry, membership, sidOf } from "./ensemble/members.ts";
+export { SupersededError } from "./identity/messages.ts";
 export { LOG_LEVELS, logLevelOf } from "./log-levels.ts";
 export type { Bounds } from "./member/base/bounds.ts";
 export { IdentityReader } from "./member/base/identities.ts";
@@ -29,7 +30,6 @@ export {
   writeEpochs,
   writeMembers,
 } from "./member/state/boot.ts";
-export { SupersededError } from "./member/state/cluster-identity.ts";
 export { lineageIn, rowOfLineage } from "./member/state/lineage.ts";
 export { fetchState } from "./member/state/lost-state.ts";
 export { isChange, keepsMembers } from "./member/state/membership.ts";

@@ -3,7 +3,7 @@
  * (DESIGN.md of the consensus, §13.5). It knows no sockets, so the simulator runs it too.
  */
 import type { Hello } from "@rookery/protocol/peer";
-import { isSuccessor } from "../ensemble/succession.ts";
+import { isSuccessor } from "../identity/succession.ts";
 import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER, type Rival } from "../member/base/peers.ts";
 import type { Runtime } from "../member/base/ports.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";

@@ -1,6 +1,6 @@
 /**
  * The ensemble's members. At first the `server.N` lines define them. After a reconfig the log does, and the lines only
- * give their addresses (`locations.ts`).
+ * give their addresses (`identity/addresses.ts`).
  */
 import {
   type Configuration,
@@ -14,7 +14,7 @@ import type { Transaction } from "@rookery/tree";
 import { isCallable } from "../../ensemble/addresses.ts";
 import { configWriteOf, membersOf, newestOf, versionText } from "../../ensemble/configuration-data.ts";
 import { FIRST_VERSION, linesOf } from "../../ensemble/ensemble-text.ts";
-import { Locations, type Recency } from "../../ensemble/locations.ts";
+import { Locations, type Recency } from "../../identity/addresses.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { MemberContext } from "../base/context.ts";
 import { readMembers, writeMembers } from "./boot.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { membersIn } from "../ensemble/ensemble-text.ts";
 import type { EnsembleMember } from "../options.ts";
-import { membersIn } from "./ensemble-text.ts";
-import { Locations } from "./locations.ts";
+import { Locations } from "./addresses.ts";
 
 /** The members 1, 2, … on these hosts. */
 function on(...hosts: string[]): readonly EnsembleMember[] {

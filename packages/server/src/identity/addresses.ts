@@ -2,8 +2,9 @@
  * Where the members are. The log decides who is a member, and the server lines decide where (DESIGN.md of the
  * consensus, §13.8). An address in the log is only a hint, for a member that the lines do not name.
  */
+
+import { addressesOf, isCallable, isWildcard, unknownHost } from "../ensemble/addresses.ts";
 import type { EnsembleMember } from "../options.ts";
-import { addressesOf, isCallable, isWildcard, unknownHost } from "./addresses.ts";
 
 /**
  * How a server learns of a configuration.

@@ -1,0 +1,35 @@
+/** Whether an empty server may bootstrap an ensemble, and which one it may join. */
+import type { Rival } from "../member/base/peers.ts";
+import type { State } from "./state.ts";
+import { coversMost } from "./succession.ts";
+import { seatOf, type View } from "./view.ts";
+
+export function mayBootstrap({ isPermitted, witness }: State, { settings, hasListened }: View): boolean {
+  const isAutomatic = settings.autocreate !== false || settings.vouched;
+  // mutation: bootstrap-permit
+  const isWanted = isPermitted || (isAutomatic && hasListened);
+  // mutation: bootstrap-beside-data
+  const isFirst = witness === undefined;
+  // mutation: given-id-never-bootstraps
+  return isWanted && isFirst && settings.clusterId === undefined;
+}
+
+/** Whether an ensemble exists, as far as this server knows. */
+export function exists({ witness }: State, { isNew, own, settings }: View): boolean {
+  return !isNew || (own ?? settings.clusterId ?? witness) !== undefined;
+}
+
+/**
+ * An empty server joins an ensemble that its own lines lead to, or one whose members are at the addresses in these
+ * lines.
+ */
+export function mayJoin(
+  { reached }: State,
+  { settings }: View,
+  { clusterId, members }: Rival,
+  dialled: boolean,
+): boolean {
+  // Earlier releases do not send their members.
+  const isListed = members === undefined || coversMost(members, settings.members.map(seatOf));
+  return dialled || isListed || reached.has(clusterId) || clusterId === settings.clusterId;
+}

@@ -1,0 +1,192 @@
+/**
+ * Cluster identity as a pure state machine: which ensemble this server may join, whether it may bootstrap one, and when
+ * it stops for another (DESIGN.md of the consensus, §13.5). `member/state/cluster-identity.ts` performs the effects.
+ */
+import { WILDCARDS } from "../ensemble/addresses.ts";
+import { NO_CLUSTER, type Older, type Rival } from "../member/base/peers.ts";
+import { exists, mayBootstrap, mayJoin } from "./bootstrap.ts";
+import { lineageOf, type State } from "./state.ts";
+import { isSuccessor, relationTo } from "./succession.ts";
+import { seatOf, type View } from "./view.ts";
+
+export type Event =
+  /** The hello of a server that is not known to belong to another ensemble. */
+  | { readonly type: "hello"; readonly rival: Rival; readonly dialled: boolean }
+  /** The hello of a server of another ensemble. */
+  | { readonly type: "meet"; readonly rival: Rival }
+  /** A connected server names its ensemble. Either end may have joined one since the handshake. */
+  | { readonly type: "hail"; readonly from: number; readonly clusterId: string | undefined }
+  | { readonly type: "linkDown"; readonly sid: number }
+  /** Server `from` reports that it stops for another ensemble. */
+  | { readonly type: "stopNotice"; readonly from: number; readonly other: Older }
+  /** The consensus has changed its persistent record. */
+  | { readonly type: "promises" }
+  /** The operator's one-time permit to bootstrap. It lasts as long as the process. */
+  | { readonly type: "permit" }
+  | { readonly type: "tick" };
+
+/** Why a hello is refused. */
+export type Reason = "notListed" | "foreign" | "successor" | "replaced" | "overlaps" | "overlooked";
+
+/** A hello, a hail or a permit is accepted unless an effect refuses it, or disconnects its sender. */
+export type Effect =
+  | { readonly type: "refuse"; readonly reason: Reason }
+  | { readonly type: "disconnect"; readonly sid: number }
+  | { readonly type: "allowBootstrap"; readonly isAllowed: boolean }
+  /** Join the ensemble of the hail as a newcomer. */
+  | { readonly type: "join" }
+  | { readonly type: "stop"; readonly own: string; readonly other: Older };
+
+/** How many ensembles an empty server remembers. */
+const KNOWN_MAX = 16;
+/**
+ * How long an older ensemble's first call can be confirmed by a second one: in election timeouts, with a minimum in
+ * milliseconds.
+ */
+const CONFIRMED_WITHIN = 5;
+const CONFIRMED_WITHIN_MS = 10_000;
+
+/** Changes the state in place, and returns the effects in the order in which they must be performed. */
+export function step(state: State, view: View, event: Event): readonly Effect[] {
+  switch (event.type) {
+    case "hello":
+      return onHello(state, view, event.rival, event.dialled);
+    case "meet":
+      return onMeet(state, view, withDialledSeat(view, event.rival));
+    case "hail":
+      return onHail(state, view, event.from, event.clusterId);
+    case "linkDown":
+      state.linked.delete(event.sid);
+      state.inviters.delete(event.sid);
+      return [];
+    case "stopNotice":
+      return onStopNotice(state, view, event.from, event.other);
+    case "promises":
+      return disconnectOthers(state, view);
+    case "permit":
+      if (exists(state, view)) return [];
+      state.isPermitted = true;
+      return [allowBootstrap(state, view)];
+    case "tick":
+      return [allowBootstrap(state, view)];
+  }
+}
+
+function onHello(state: State, view: View, rival: Rival, dialled: boolean): readonly Effect[] {
+  const { fromSid, clusterId, members, lineage, awaited } = rival;
+  if (view.own !== undefined || !view.isNew || (clusterId === NO_CLUSTER && members === undefined)) return [];
+  if (dialled && state.reached.size < KNOWN_MAX) state.reached.add(clusterId);
+  // mutation: join-own-ensemble
+  if (!mayJoin(state, view, rival, dialled)) return [refuse("notListed")];
+  if (lineage !== undefined && state.lineages.size < KNOWN_MAX) state.lineages.set(clusterId, lineage);
+  if (awaited?.includes(view.settings.sid) === true) state.inviters.set(fromSid, clusterId);
+  else state.inviters.delete(fromSid);
+  // A cluster id alone may come from the settings of another empty server.
+  return members === undefined ? [] : [noteData(state, view, fromSid)];
+}
+
+/** Two bootstrapped ensembles are not compared by their ages, since a wrong clock would then stop the wrong one. */
+function onMeet(state: State, view: View, rival: Rival): readonly Effect[] {
+  const { own, members, settings, nowMs } = view;
+  if (own === undefined) return [refuse("foreign")];
+  const { fromSid, clusterId } = rival;
+  const side = { clusterId: own, lineage: lineageOf(state, view) };
+  const isInSeat = members.some((member) => member.sid === fromSid && rival.members?.includes(seatOf(member)));
+  if (isSuccessor(side, rival)) {
+    // A caller from another address is not the member with its id, whose data must stay.
+    if (isInSeat || rival.isDialled === true) state.leftovers.set(fromSid, nowMs);
+    if (rival.serving === true) state.servingLeftover = { clusterId, atMs: nowMs };
+    return [refuse("successor")];
+  }
+  // A disk without a log may have joined an ensemble that was replaced before it learned of its lineage.
+  if (isInSeat && (view.last.index === 0 || isSuccessor(rival, side))) state.successors.set(fromSid, nowMs);
+  if (settings.clusterId !== undefined) return [refuse("foreign")];
+  const present = members.filter(({ sid }) => isPresent(state, view, sid));
+  const relation = relationTo(rival, { ...side, seats: members.map(seatOf), presentSeats: present.map(seatOf) });
+  if (relation === "foreign") return [refuse("foreign")];
+  // mutation: leftover-stops
+  if (relation === "replaced")
+    return [...stop(state, own, { fromSid, clusterId, isSuccessor: true }), refuse("replaced")];
+  // mutation: leftovers-stop-nobody
+  if (rival.serving !== true || !confirm(state, view, rival)) return [refuse("overlaps")];
+  return [...stop(state, own, { fromSid, clusterId }), refuse("overlooked")];
+}
+
+function onStopNotice(state: State, view: View, from: number, other: Older): readonly Effect[] {
+  const { own, known, settings } = view;
+  // This server may have been empty when the sender connected, and have joined the other ensemble since.
+  if (own === undefined || other.clusterId === own) return [];
+  // A member of an earlier release may yield to the source of a restored ensemble.
+  const mayYield = other.isSuccessor === true || lineageOf(state, view) === undefined;
+  return known.includes(from) && mayYield && settings.clusterId === undefined ? stop(state, own, other) : [];
+}
+
+function onHail(state: State, view: View, from: number, theirs: string | undefined): readonly Effect[] {
+  if (theirs === undefined) state.linked.delete(from);
+  else state.linked.set(from, theirs);
+  const effects: Effect[] = disconnectOthers(state, view);
+  if (effects.some((effect) => effect.type === "disconnect" && effect.sid === from)) return effects;
+  state.leftovers.delete(from);
+  state.successors.delete(from);
+  if (theirs === undefined) return effects;
+  effects.push(noteData(state, view, from));
+  // mutation: join-restored
+  if (theirs === state.inviters.get(from)) effects.push({ type: "join" });
+  return effects;
+}
+
+function disconnectOthers({ linked }: State, { joined, settings }: View): Effect[] {
+  const ours = joined ?? settings.clusterId;
+  // mutation: disconnect-other-cluster
+  const others = [...linked].filter(([, theirs]) => ours !== undefined && theirs !== ours);
+  return others.map(([sid]) => ({ type: "disconnect", sid }));
+}
+
+/** Whether a member is this server, or connected to it. */
+function isPresent({ linked }: State, { settings, voters, missing }: View, sid: number): boolean {
+  // `missing` does not name a member that the log has removed, even if that change is not applied yet.
+  return sid === settings.sid || linked.has(sid) || (voters.includes(sid) && !missing.includes(sid));
+}
+
+/**
+ * A server with a wildcard in its own line does not know its seat. It is the one at which this server has reached it.
+ */
+function withDialledSeat({ members }: View, rival: Rival): Rival {
+  const line = members.find(({ sid }) => sid === rival.fromSid);
+  if (rival.isDialled !== true || line === undefined) return rival;
+  const wildcards = WILDCARDS.map((host) => seatOf({ ...line, host }));
+  return { ...rival, members: rival.members?.map((seat) => (wildcards.includes(seat) ? seatOf(line) : seat)) };
+}
+
+/**
+ * One call proves no quorum: a server that is cut off goes on serving for an election timeout. So another server of
+ * that ensemble must report the same, or this one again after that time.
+ */
+function confirm(state: State, { electionMs, nowMs }: View, { fromSid, clusterId }: Older): boolean {
+  const first = state.unconfirmed;
+  const ageMs = nowMs - (first?.atMs ?? 0);
+  if (first?.clusterId === clusterId && ageMs <= Math.max(CONFIRMED_WITHIN * electionMs, CONFIRMED_WITHIN_MS))
+    // mutation: one-call-stops-nobody
+    return first.fromSid !== fromSid || ageMs > electionMs;
+  state.unconfirmed = { fromSid, clusterId, atMs: nowMs };
+  return false;
+}
+
+function stop(state: State, own: string, other: Older): readonly Effect[] {
+  if (state.isSuperseded) return [];
+  state.isSuperseded = true;
+  return [{ type: "stop", own, other }];
+}
+
+function noteData(state: State, view: View, sid: number): Effect {
+  state.witness ??= sid;
+  return allowBootstrap(state, view);
+}
+
+function allowBootstrap(state: State, view: View): Effect {
+  return { type: "allowBootstrap", isAllowed: mayBootstrap(state, view) };
+}
+
+function refuse(reason: Reason): Effect {
+  return { type: "refuse", reason };
+}

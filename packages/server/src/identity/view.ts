@@ -1,0 +1,45 @@
+/** What the rules of cluster identity know about this server: one read-only value, which the driver builds. */
+import type { Lineage } from "@rookery/protocol/peer";
+import { checksumOf } from "@rookery/storage/internal";
+import type { EnsembleMember, EnsembleOptions } from "../options.ts";
+
+export interface View {
+  readonly settings: Pick<EnsembleOptions, "sid" | "members" | "clusterId" | "autocreate" | "vouched">;
+  /** The ensemble that the data belongs to. */
+  readonly own: string | undefined;
+  /** The ensemble whose initial members the consensus has recorded. */
+  readonly joined: string | undefined;
+  /** The disk was empty when the process started, and has no vote yet. */
+  readonly isNew: boolean;
+  /** The disk has a vote, or knows the initial members of an ensemble. */
+  readonly hasBegun: boolean;
+  /** This disk is the first of the initial members, as a restored one is. */
+  readonly isFirstDisk: boolean;
+  /** The end of the log. */
+  readonly last: { readonly index: number; readonly epoch: number };
+  /** The record of a restore in the stored state. */
+  readonly lineage: Lineage | undefined;
+  /** The current members. */
+  readonly members: readonly EnsembleMember[];
+  /** The members of the newest reconfig in the log. Undefined without one. */
+  readonly reconfigured: readonly EnsembleMember[] | undefined;
+  /** The members in /zookeeper/config. Empty while that may still be the znode of imported data. */
+  readonly published: readonly EnsembleMember[];
+  /** The members of all configurations that count. */
+  readonly known: readonly number[];
+  /** The voters of the newest configuration. */
+  readonly voters: readonly number[];
+  /** The voters without a connection to this server. */
+  readonly missing: readonly number[];
+  readonly serving: boolean;
+  /** Since its start, the server has listened long enough for a call of an existing ensemble. */
+  readonly hasListened: boolean;
+  readonly electionMs: number;
+  /** The monotonic clock. */
+  readonly nowMs: number;
+}
+
+/** A member's seat: the checksum of its id, host and port, by which ensembles compare their addresses. */
+export function seatOf({ sid, host, peerPort }: Pick<EnsembleMember, "sid" | "host" | "peerPort">): number {
+  return checksumOf(Buffer.from(`${sid} ${host.toLowerCase()} ${peerPort}`, "utf8"));
+}
