@@ -206,7 +206,7 @@ function listenAttempts({ listenAttempts = 3 }: EnsembleOptions): number {
 }
 
 /** Connections to the other servers of the ensemble. */
-async function meshOf(
+export async function meshOf(
   { frameBytesMax, reconfigEnabled, autoJoin }: SettledOptions,
   ensemble: EnsembleOptions,
   engine: StorageEngine,
