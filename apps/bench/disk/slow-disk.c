@@ -1,6 +1,7 @@
 /*
- * A file in memory whose writes each take a fixed time, however many are under way: slow-disk FILE MICROSECONDS.
- * It is mounted over FILE by FUSE, and src/slow-disk.ts makes a block device of it. It ends when the mount is gone.
+ * A file in memory with the latency, IOPS and bandwidth of a network volume: slow-disk FILE LIMITS.
+ * It is mounted over FILE by FUSE, and src/system/slow-disk.ts makes a block device of it. It ends when the mount is gone.
+ * LIMITS is a file that holds `struct limits`. The caller may overwrite it in place at any time.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -18,19 +19,25 @@
 #include <time.h>
 #include <unistd.h>
 
-#define DISK_BYTES (8ull << 30)
+#define DISK_BYTES (32ull << 30)
 #define WRITE_BYTES_MAX (1 << 20)
 /* The kernel has at most this many requests open, and a few that do not count as background. */
 #define BACKGROUND_MAX 256
 #define WAITING_MAX (2 * BACKGROUND_MAX)
 #define SECOND_NS 1000000000ull
+/* A volume that was idle serves a burst: it may make up for this much unused time. */
+#define BURST_NS 10000000ull
 
 static int fuse;
 static char *disk;
 static uint64_t request[(WRITE_BYTES_MAX + 4096) / sizeof(uint64_t)];
-/* A ring of the writes that are not answered yet. All take the same time, so the oldest is due first. */
-static struct write { uint64_t id, due_ns; uint32_t bytes; } waiting[WAITING_MAX];
+/* All 0 for a disk without limits. */
+static const volatile struct limits { double latency_ns, request_ns, byte_ns; } *limits;
+/* A ring of the reads and writes that are not answered yet. They are answered in the order in which they came. */
+static struct transfer { uint64_t id, due_ns, offset; uint32_t bytes, opcode; } waiting[WAITING_MAX];
 static unsigned answered, taken;
+/* When the requests so far have used up their share of the IOPS and of the bandwidth. */
+static uint64_t spent_until_ns;
 
 static uint64_t now_ns(void) {
   struct timespec time;
@@ -44,7 +51,22 @@ static void reply(uint64_t id, int error, void *body, size_t bytes) {
   if (writev(fuse, parts, 2) < 0 && errno != ENOENT) exit(1);
 }
 
-static void take(struct fuse_in_header *header, uint64_t delay_ns) {
+static uint64_t max(uint64_t a, uint64_t b) { return a > b ? a : b; }
+
+static void enqueue(struct fuse_in_header *header, uint64_t offset, uint32_t bytes) {
+  uint64_t now = now_ns();
+  spent_until_ns = max(spent_until_ns, now - BURST_NS) + max(limits->request_ns, bytes * limits->byte_ns);
+  uint64_t due_ns = max(spent_until_ns, now + (uint64_t)limits->latency_ns);
+  waiting[taken++ % WAITING_MAX] = (struct transfer){header->unique, due_ns, offset, bytes, header->opcode};
+}
+
+static void answer(struct transfer *transfer) {
+  struct fuse_write_out written = {.size = transfer->bytes};
+  if (transfer->opcode == FUSE_READ) reply(transfer->id, 0, disk + transfer->offset, transfer->bytes);
+  else reply(transfer->id, 0, &written, sizeof written);
+}
+
+static void take(struct fuse_in_header *header) {
   void *body = header + 1;
   if (header->opcode == FUSE_INIT) {
     struct fuse_init_out out = {
@@ -60,10 +82,10 @@ static void take(struct fuse_in_header *header, uint64_t delay_ns) {
     reply(header->unique, 0, &out, sizeof out);
   } else if (header->opcode == FUSE_READ) {
     struct fuse_read_in *in = body;
-    reply(header->unique, 0, disk + in->offset, in->size);
+    enqueue(header, in->offset, in->size);
   } else if (header->opcode == FUSE_WRITE) {
     struct fuse_write_in *in = body;
-    waiting[taken++ % WAITING_MAX] = (struct write){header->unique, now_ns() + delay_ns, in->size};
+    enqueue(header, in->offset, in->size);
     memcpy(disk + in->offset, in + 1, in->size);
   } else if (header->opcode != FUSE_FORGET && header->opcode != FUSE_BATCH_FORGET && header->opcode != FUSE_INTERRUPT) {
     reply(header->unique, ENOSYS, NULL, 0);
@@ -72,15 +94,16 @@ static void take(struct fuse_in_header *header, uint64_t delay_ns) {
 
 int main(int count, char **words) {
   if (count != 3) return 2;
-  uint64_t delay_ns = strtoull(words[2], NULL, 10) * 1000;
+  limits = mmap(NULL, sizeof *limits, PROT_READ, MAP_SHARED, open(words[2], O_RDONLY), 0);
   disk = mmap(NULL, DISK_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   fuse = open("/dev/fuse", O_RDWR | O_NONBLOCK);
   char options[80];
   snprintf(options, sizeof options, "fd=%d,rootmode=100600,user_id=0,group_id=0", fuse);
-  if (disk == MAP_FAILED || fuse < 0 || mount("slow-disk", words[1], "fuse", 0, options) != 0) {
+  if (limits == MAP_FAILED || disk == MAP_FAILED || fuse < 0 || mount("slow-disk", words[1], "fuse", 0, options) != 0) {
     perror("slow-disk");
     return 1;
   }
+  madvise(disk, DISK_BYTES, MADV_HUGEPAGE);
   /* The caller goes on when this process has ended. The child outlives a Ctrl+C, since the file system is still to be unmounted. */
   if (daemon(0, 0) != 0) return 1;
   /* A disk does not wait for a core. */
@@ -88,12 +111,9 @@ int main(int count, char **words) {
   prctl(PR_SET_TIMERSLACK, 1);
   for (;;) {
     uint64_t now = now_ns();
-    for (; answered != taken && waiting[answered % WAITING_MAX].due_ns <= now; answered++) {
-      struct write *write = &waiting[answered % WAITING_MAX];
-      reply(write->id, 0, &(struct fuse_write_out){.size = write->bytes}, sizeof(struct fuse_write_out));
-    }
+    while (answered != taken && waiting[answered % WAITING_MAX].due_ns <= now) answer(&waiting[answered++ % WAITING_MAX]);
     if (read(fuse, request, sizeof request) > 0) {
-      take((struct fuse_in_header *)request, delay_ns);
+      take((struct fuse_in_header *)request);
     } else if (errno == EAGAIN) {
       uint64_t left = waiting[answered % WAITING_MAX].due_ns - now;
       struct timespec timeout = {left / SECOND_NS, left % SECOND_NS};

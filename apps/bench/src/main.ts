@@ -10,7 +10,6 @@ import { CHECK_FLAGS, check } from "./commands/check.ts";
 import { CLIENTS_FLAGS, clients } from "./commands/clients.ts";
 import { COUNTS_FLAGS, counts } from "./commands/counts.ts";
 import { FAILOVER_FLAGS, failover } from "./commands/failover.ts";
-import { FLUSHES_FLAGS, flushes } from "./commands/flushes.ts";
 import { GOALS_FLAGS, goals } from "./commands/goals.ts";
 import { LOAD_FLAGS, load } from "./commands/load.ts";
 import { LOCKS_FLAGS, locks } from "./commands/locks.ts";
@@ -18,6 +17,7 @@ import { MEMORY_FLAGS, memory } from "./commands/memory.ts";
 import { REPORT_FLAGS, report } from "./commands/report.ts";
 import { SOAK_FLAGS, soak } from "./commands/soak.ts";
 import { VERSUS_FLAGS, versus } from "./commands/versus.ts";
+import { DISK_FLAGS, disk } from "./disk/command.ts";
 import { ALIASES, resolveAlias } from "./fleet/aliases.ts";
 import { FLEET_FLAGS, fleet } from "./fleet/command.ts";
 
@@ -43,7 +43,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     run: fleet,
   },
   goals: { about: "how far Rookery is ahead where it has a goal, beside the floor", flags: GOALS_FLAGS, run: goals },
-  flushes: { about: "unpipelined writes where a flush takes 1 ms, and 0.2 ms", flags: FLUSHES_FLAGS, run: flushes },
+  disk: { about: "a large tree on a disk like a cloud volume", flags: DISK_FLAGS, run: disk },
   locks: { about: "lock handovers and watch latency, beside ZooKeeper and etcd", flags: LOCKS_FLAGS, run: locks },
   report: { about: "the curves of both, as a page that opens from disk", flags: REPORT_FLAGS, run: report },
   failover: { about: "writes while the leader of an ensemble is killed", flags: FAILOVER_FLAGS, run: failover },

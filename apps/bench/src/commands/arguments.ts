@@ -6,6 +6,17 @@ export interface Address {
   readonly port: number;
 }
 
+export const SETTINGS: Flag<Readonly<Record<string, string>>> = {
+  placeholder: "key=value,…",
+  help: "further lines of Rookery's zoo.cfg",
+  fallback: {},
+  read(text) {
+    const pairs = text.split(",").map((pair) => /^([\w.]+)=(.*)$/.exec(pair)?.slice(1));
+    if (pairs.includes(undefined)) throw new UsageError("key=value, or several with commas between them");
+    return Object.fromEntries(pairs as string[][]);
+  },
+};
+
 /** Process ids, with commas between them. */
 export function processIds(help: string): Flag<readonly number[]> {
   return {

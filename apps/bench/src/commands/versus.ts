@@ -10,8 +10,8 @@ import { useTls } from "../peers/secure.ts";
 import { type Figure, figureRows, layOut, timesBetter } from "../report/comparison.ts";
 import { describeMachine, machine } from "../system/machine.ts";
 import { DELAY_FLAG, describeDelay, withPeerDelay } from "../system/peer-delay.ts";
-import type { CpuTime } from "../system/processes.ts";
-import { slowDisk } from "../system/slow-disk.ts";
+import { type CpuTime, makeDirectory } from "../system/processes.ts";
+import { SlowDisk } from "../system/slow-disk.ts";
 
 export const VERSUS_FLAGS = {
   servers: wholeNumber("servers of each kind: 1, or an ensemble of so many", 1, 1, 9),
@@ -34,6 +34,7 @@ export const VERSUS_FLAGS = {
     0,
     100_000,
   ),
+  iops: wholeNumber("reads and writes a second of the disk of --flush; 0: no limit", 0, 0, 1_000_000),
   delay: DELAY_FLAG,
   control: whether("ZooKeeper in Rookery's place as well: what the comparison makes of two that are the same"),
   tls: whether("all over TLS, with certificates of clients; ZooKeeper with Netty and OpenSSL"),
@@ -60,10 +61,16 @@ async function compare(
   cases: readonly Case[],
   subjects: Readonly<Record<Side, Peer>>,
 ): Promise<number> {
-  const data = options.flush > 0 ? slowDisk(options.flush).directory : options.data;
+  const data = options.flush > 0 ? directoryOnSlowDisk(options) : options.data;
   const runs = await takeTurns({ ...options, data }, cases, subjects);
   report(options, subjects, runs);
   return runs.some((run) => run.report.errors > 0) ? 1 : 0;
+}
+
+function directoryOnSlowDisk({ flush, iops }: Options): string {
+  const disk = new SlowDisk(makeDirectory(undefined));
+  disk.limit({ latencyUs: flush, iops, megabytesPerSecond: 0 });
+  return disk.directory;
 }
 
 function readVersusFlags(words: readonly string[]) {

@@ -1,6 +1,8 @@
 /** `fleet`: thousands of clients on ZooKeeper and on Rookery, and whether Rookery serves all that ZooKeeper serves. */
+
 import { writeFileSync } from "node:fs";
-import { type Flag, oneOf, readFlags, someOf, text, UsageError, whether, wholeNumber } from "@rookery/testkit/flags";
+import { type Flag, oneOf, readFlags, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
+import { SETTINGS } from "../commands/arguments.ts";
 import { progress } from "../report/progress.ts";
 import { describeMachine, machine } from "../system/machine.ts";
 import { fromCaller } from "../system/processes.ts";
@@ -17,17 +19,6 @@ const SEEDS: Flag<readonly number[]> = {
   help: "seeds that draw a scenario each",
   fallback: [],
   read: readSeeds,
-};
-
-const SETTINGS: Flag<Readonly<Record<string, string>>> = {
-  placeholder: "key=value,…",
-  help: "further lines of Rookery's zoo.cfg",
-  fallback: {},
-  read(text) {
-    const pairs = text.split(",").map((pair) => /^([\w.]+)=(.*)$/.exec(pair)?.slice(1));
-    if (pairs.includes(undefined)) throw new UsageError("key=value, or several with commas between them");
-    return Object.fromEntries(pairs as string[][]);
-  },
 };
 
 export const FLEET_FLAGS = {

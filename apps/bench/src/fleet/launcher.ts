@@ -8,9 +8,9 @@ import { type Command, NotRun, outputOf, run, succeeds } from "@rookery/testkit/
 import { ROOKERY_MAIN, rookeryCommand } from "@rookery/testkit/server";
 import { zookeeper } from "@rookery/testkit/zookeeper";
 import { curatorJars } from "../load/lock-client.ts";
+import { createCgroup } from "../system/cgroups.ts";
 import { runWithLibrary } from "../system/interop.ts";
 import { fromCaller, makeDirectory } from "../system/processes.ts";
-import { createCgroup } from "./cgroups.ts";
 import type { Job, Result, System } from "./job.ts";
 import { type Scenario, VOTERS } from "./scenario.ts";
 import { range } from "./writer.ts";

@@ -49,6 +49,10 @@ export class Lane {
     connection.onChunkEnd = () => this.send();
   }
 
+  get unanswered(): number {
+    return this.#unanswered;
+  }
+
   /** Sends what is due and has a free slot. The rest waits, and its latency counts from when it was due. */
   send(): void {
     if (this.#stopped) return;

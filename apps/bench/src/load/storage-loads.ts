@@ -5,16 +5,14 @@ import {
   getChildrenPaginatedRequest,
   getChildrenPaginatedResponse,
   JuteWriter,
-  type MultiOperation,
-  multiRequest,
-  OPEN_ACL,
   OpCode,
   requestHeader,
-  setDataRequest,
 } from "@rookery/protocol/client";
 import type { Address } from "../commands/arguments.ts";
-import { Connection, nameOfError, pipeline, type WriteRequest } from "./connection.ts";
+import { create, multi, remove, send, set } from "./bulk.ts";
+import { Connection, nameOfError } from "./connection.ts";
 import { xorshift } from "./generator.ts";
+import { fillTree, scatteredWrites } from "./large-tree.ts";
 import { payload } from "./requests.ts";
 
 export interface StorageLoad {
@@ -29,8 +27,8 @@ export interface StorageLoad {
   prepare(address: Address): Promise<() => Promise<number>>;
 }
 
-const CONNECTIONS = 16;
-const SIBLINGS = 500;
+const LARGE_VALUES = 500;
+const SEQUENTIAL = 2;
 const TABLES = 208;
 const PARTS_KEPT = 100;
 
@@ -46,21 +44,14 @@ export function storageLoads(znodes: number): readonly StorageLoad[] {
 }
 
 function largeTree(znodes: number): StorageLoad {
-  const data = payload(200);
-  const writes = Math.ceil(znodes / 5);
-  const parentOf = (number: number) => `/segments/table_${number}`;
-  const pathOf = (number: number) => `${parentOf(Math.floor(number / SIBLINGS))}/segment__${number}__20260101T0000Z`;
+  const tree = { znodes, size: 200 };
   return {
     name: `random writes on ${znodes.toLocaleString("en")} znodes`,
     goals: { ms: 0.5 },
     async prepare(address) {
-      await send(address, 1, 1, (out) => multi(out, [create("/segments")]));
-      await send(address, Math.ceil(znodes / SIBLINGS), 1, (out, parent) => {
-        const children = Array.from({ length: SIBLINGS }, (_, at) => create(pathOf(parent * SIBLINGS + at), data));
-        multi(out, [create(parentOf(parent)), ...children]);
-      });
-      const random = xorshift();
-      return () => send(address, writes, 32, (out) => set(out, pathOf(Math.floor(random() * znodes)), data));
+      await fillTree(address, tree);
+      const write = scatteredWrites(tree, xorshift());
+      return () => send(address, Math.ceil(znodes / 5), 32, write);
     },
   };
 }
@@ -110,7 +101,7 @@ function inserts(count: number): StorageLoad {
 
 function largeValues(kibibytes: number, writes: number): StorageLoad {
   const data = payload(kibibytes * 1024);
-  const keys = Math.min(SIBLINGS, writes);
+  const keys = Math.min(LARGE_VALUES, writes);
   const pathOf = (key: number) => `/value-${kibibytes}-${key}`;
   return {
     name: `writes of ${kibibytes} KiB`,
@@ -158,37 +149,4 @@ function pageOf(connection: Connection, request: GetChildrenPaginatedRequest): P
         : reject(new Error(`a page of children failed with ${nameOfError(error)}`));
     connection.write(out.take());
   });
-}
-
-/** Sends requests 0 to `count` − 1, dealt out to the connections in turn. Resolves to `count`. */
-async function send(address: Address, count: number, depth: number, write: WriteRequest): Promise<number> {
-  const lane = async (first: number): Promise<void> => {
-    const connection = await new Connection(address).open();
-    const share = { count: Math.ceil((count - first) / CONNECTIONS), depth };
-    const errors = await pipeline(connection, share, (out, at) => write(out, first + at * CONNECTIONS));
-    await connection.close();
-    for (const error of errors.values()) throw new Error(`a request failed with ${nameOfError(error)}`);
-  };
-  await Promise.all(Array.from({ length: Math.min(count, CONNECTIONS) }, (_, first) => lane(first)));
-  return count;
-}
-
-const SEQUENTIAL = 2;
-
-function create(path: string, data = payload(0), flags = 0): MultiOperation {
-  return { type: OpCode.create, request: { path, data, acl: OPEN_ACL, flags } };
-}
-
-function remove(path: string): MultiOperation {
-  return { type: OpCode.delete, request: { path, version: -1 } };
-}
-
-function multi(out: JuteWriter, operations: readonly MultiOperation[]): void {
-  requestHeader.encode(out, { xid: 1, type: OpCode.multi });
-  multiRequest.encode(out, { operations });
-}
-
-function set(out: JuteWriter, path: string, data: Buffer): void {
-  requestHeader.encode(out, { xid: 1, type: OpCode.setData });
-  setDataRequest.encode(out, { path, data, version: -1 });
 }

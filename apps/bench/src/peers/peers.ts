@@ -1,7 +1,10 @@
-/** What can stand on either side of a comparison, by one word: a name, an address, or a commit of ours. */
+/** What can stand on either side of a comparison, by one word: a name, an address, a checkout or a commit. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { UsageError } from "@rookery/testkit/flags";
 import { git } from "@rookery/testkit/history";
 import { type Address, readAddresses } from "../commands/arguments.ts";
+import { fromCaller } from "../system/processes.ts";
 import { buildOf } from "./builds.ts";
 import { etcd } from "./etcd.ts";
 import { FLOOR } from "./floor.ts";
@@ -19,7 +22,7 @@ import {
 } from "./servers.ts";
 
 export const PEERS_HELP =
-  "zookeeper, etcd, floor, rookery, rookery+PACKAGE with another storage engine, host:port,… of servers that run, or a commit of this repository";
+  "zookeeper, etcd, floor, rookery, rookery+PACKAGE with another storage engine, host:port,… of servers that run, the directory of a built checkout, or a commit of this repository";
 
 export async function peerOf(word: string, heap: string): Promise<Peer> {
   if (word === "zookeeper") return started(await zookeeper(heap));
@@ -28,6 +31,8 @@ export async function peerOf(word: string, heap: string): Promise<Peer> {
   if (word === "rookery") return started(rookery());
   if (word.startsWith("rookery+")) return started(rookeryOn(word.slice("rookery+".length)));
   if (word.includes(":")) return running(readAddresses(word));
+  const main = join(fromCaller(word), "apps/rookery/dist/main.js");
+  if (existsSync(main)) return started(rookery(main, `Rookery in ${word}`));
   const commit = await commitOf(git, word).catch(() => {
     throw new UsageError(`there is no ${word}; it can be ${PEERS_HELP}`);
   });

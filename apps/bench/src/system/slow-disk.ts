@@ -1,76 +1,126 @@
 /**
- * A disk whose flushes take a chosen time: ext4 on a loop device, behind which `disk/slow-disk.c` answers each write
- * late. So the system's cache and the file system act as on a network volume. A delay in the calls of a server would
- * hide that two writes to one page wait for each other.
+ * A disk like a cloud's network volume: ext4 on a loop device, behind which `disk/slow-disk.c` answers each request
+ * late. So the page cache, the file system and the device's queue act as they do there. A cgroup's I/O limit would have
+ * neither a latency nor a bounded queue.
  */
 
 import { spawnSync } from "node:child_process";
-import { closeSync, constants, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { atExit } from "@rookery/testkit/cleanup";
-import { NotRun } from "@rookery/testkit/process";
-import { median } from "../report/comparison.ts";
+import { NotRun, type Process, start } from "@rookery/testkit/process";
 import { makeDirectory } from "./processes.ts";
 
-export interface SlowDisk {
+/** 0 is no limit. */
+export interface DiskLimits {
+  readonly latencyUs: number;
+  readonly iops: number;
+  readonly megabytesPerSecond: number;
+}
+
+/** What has reached the device so far. */
+export interface DiskCounters {
+  readonly reads: number;
+  readonly writes: number;
+  readonly readBytes: number;
+  readonly writtenBytes: number;
+}
+
+export const NO_LIMITS: DiskLimits = { latencyUs: 0, iops: 0, megabytesPerSecond: 0 };
+
+/** As on AWS EBS: at most 64 requests in flight, of at most 256 KiB each. */
+const QUEUE = { scheduler: "none", max_sectors_kb: "256", nr_requests: "64" };
+const SECTOR_BYTES = 512;
+
+let programs: string | undefined;
+
+export class SlowDisk {
   readonly directory: string;
-  /** The median of small durable writes, one after the other, as measured. */
-  readonly flushMs: number;
-  remove(): void;
-}
+  /** Unmounts it, and frees its memory. That also happens when this process ends. */
+  readonly remove: () => void;
+  readonly #limitsFile: string;
+  readonly #sysfs: string;
+  #pinning: Process | undefined;
 
-const source = fileURLToPath(new URL("../disk/slow-disk.c", import.meta.url));
-const PROBES = 300;
-const TOLERANCE = 0.03;
-const TRIES_MAX = 8;
+  /** Mounts a new disk without limits on this directory. @throws NotRun where the machine cannot make one. */
+  constructor(directory: string) {
+    const home = makeDirectory(undefined);
+    const file = join(home, "device");
+    this.directory = directory;
+    this.#limitsFile = join(home, "limits");
+    mkdirSync(directory, { recursive: true });
+    for (const empty of [file, this.#limitsFile]) writeFileSync(empty, "");
+    this.limit(NO_LIMITS);
+    must(compiled("slow-disk"), file, this.#limitsFile);
+    let device: string | undefined;
+    try {
+      device = must("losetup", "--find", "--show", "--direct-io=on", file);
+      this.#sysfs = join("/sys/block", basename(device));
+      must("mkfs.ext4", "-q", "-N", "16384", "-E", "nodiscard,assume_storage_prezeroed=1", device);
+      // A write is durable when it is answered, so no flush of a cache follows it.
+      must("mount", "-o", "barrier=0", device, directory);
+    } finally {
+      // Both stay while they are in use. Then they go by themselves, and the program with them.
+      if (device !== undefined) spawnSync("losetup", ["--detach", device]);
+      spawnSync("umount", ["--lazy", file]);
+    }
+    const undo: (() => void)[] = [];
+    this.remove = atExit(() => {
+      void this.#pinning?.kill();
+      this.limit(NO_LIMITS);
+      for (const step of undo) step();
+      spawnSync("umount", ["--lazy", directory]);
+    });
+    // A loop device keeps these settings for its next user.
+    for (const [name, value] of Object.entries(QUEUE)) undo.push(override(join(this.#sysfs, "queue", name), value));
+  }
 
-/** @throws NotRun where the machine cannot make one. */
-export function slowDisk(flushUs: number): SlowDisk {
-  const home = makeDirectory(undefined);
-  must("cc", "-O2", "-o", join(home, "slow-disk"), source);
-  // The way through the kernel takes time, too. Each disk shows how much, until one is right.
-  for (let delayUs = flushUs, tries = 1; ; tries++) {
-    const disk = mountDisk(home, delayUs);
-    const excessUs = Math.round(disk.flushMs * 1000 - flushUs);
-    if (Math.abs(excessUs) <= flushUs * TOLERANCE || tries === TRIES_MAX) return disk;
-    disk.remove();
-    delayUs = Math.max(0, delayUs - excessUs);
+  limit({ latencyUs, iops, megabytesPerSecond }: DiskLimits): void {
+    const nsEach = (perSecond: number) => (perSecond === 0 ? 0 : 1e9 / perSecond);
+    const limits = Float64Array.of(latencyUs * 1000, nsEach(iops), nsEach(megabytesPerSecond * 1e6));
+    writeFileSync(this.#limitsFile, limits, { flag: "r+" });
+  }
+
+  /** Source: Linux, Documentation/block/stat.rst. */
+  counters(): DiskCounters {
+    const fields = readFileSync(join(this.#sysfs, "stat"), "latin1").trim().split(/ +/).map(Number);
+    const [reads = 0, , readSectors = 0, , writes = 0, , writtenSectors = 0] = fields;
+    return { reads, writes, readBytes: readSectors * SECTOR_BYTES, writtenBytes: writtenSectors * SECTOR_BYTES };
+  }
+
+  /** From now on, its files stay in the page cache. */
+  pin(): void {
+    this.#pinning ??= start([compiled("pin-files"), this.directory]);
+  }
+
+  /** Writes its dirty pages back. */
+  sync(): void {
+    must("sync", "--file-system", this.directory);
+  }
+
+  /** Drops its files from the page cache, as a reboot does. No process may have them mapped. */
+  evict(): void {
+    this.sync();
+    const drop = ["dd", "if={}", "iflag=nocache", "count=0", "status=none"];
+    must("find", this.directory, "-type", "f", "-exec", ...drop, ";");
   }
 }
 
-function mountDisk(home: string, delayUs: number): SlowDisk {
-  const [file, directory] = [join(home, "device"), join(home, "mounted")];
-  writeFileSync(file, "");
-  mkdirSync(directory, { recursive: true });
-  const remove = atExit(() => spawnSync("umount", ["--lazy", directory]));
-  must(join(home, "slow-disk"), file, `${delayUs}`);
-  let device: string | undefined;
-  try {
-    device = must("losetup", "--find", "--show", "--direct-io=on", file);
-    must("mkfs.ext4", "-q", "-E", "nodiscard,assume_storage_prezeroed=1", device);
-    // A write is durable when it is answered, so no flush of a cache follows it.
-    must("mount", "-o", "barrier=0", device, directory);
-  } finally {
-    // Both stay while they are in use. Then they go by themselves, and the program with them.
-    if (device !== undefined) spawnSync("losetup", ["--detach", device]);
-    spawnSync("umount", ["--lazy", file]);
-  }
-  return { directory, flushMs: measureFlush(directory), remove };
+/** @returns A function that restores the value. */
+function override(path: string, value: string): () => void {
+  // A file with choices shows the present one in brackets.
+  const before = readFileSync(path, "latin1").replace(/.*\[(.*)\].*/s, "$1");
+  writeFileSync(path, value);
+  return () => writeFileSync(path, before);
 }
 
-function measureFlush(directory: string): number {
-  const path = join(directory, "probe");
-  const file = openSync(path, constants.O_WRONLY | constants.O_CREAT | constants.O_DSYNC);
-  const bytes = Buffer.alloc(256, 1);
-  const times = Array.from({ length: PROBES }, () => {
-    const began = performance.now();
-    writeSync(file, bytes, 0, bytes.length, 0);
-    return performance.now() - began;
-  });
-  closeSync(file);
-  rmSync(path);
-  return median(times);
+function compiled(name: string): string {
+  programs ??= makeDirectory(undefined);
+  const program = join(programs, name);
+  const source = fileURLToPath(new URL(`../disk/${name}.c`, import.meta.url));
+  if (!existsSync(program)) must("cc", "-O2", "-o", program, source);
+  return program;
 }
 
 function must(program: string, ...words: string[]): string {
