@@ -4,6 +4,7 @@
  */
 import { describe } from "vitest";
 import { closingCases } from "./conformance/closing.ts";
+import { durabilityCases } from "./conformance/durability.ts";
 import { faultCases } from "./conformance/faults.ts";
 import { installationCases } from "./conformance/installation.ts";
 import { logCases } from "./conformance/log.ts";
@@ -20,6 +21,7 @@ export function storageEngineSuite(subject: Subject): void {
     openingCases(stand);
     stateCases(stand);
     installationCases(stand);
+    durabilityCases(stand);
     closingCases(stand);
     faultCases(stand);
     overlapCases(stand);

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
-import { entriesAfter } from "./conformance/stand.ts";
+import { everyWrite } from "./conformance/history.ts";
+import { replay } from "./conformance/replay.ts";
+import { entriesAfter, TABLES } from "./conformance/stand.ts";
 import { StorageError } from "./engine.ts";
 import { engineOn } from "./engine-on.ts";
 import { GENESIS, type LogEntry, type LogPosition } from "./log.ts";
@@ -155,4 +157,35 @@ it("asks for what may go when it has no space for an append", async () => {
   await trimmed;
   await append();
   expect([log.firstIndex, log.last.index]).toEqual([2, 2]);
+});
+
+it("hands a medium only the declared fields of each write", async () => {
+  const fields: Record<string, string> = {};
+  class RecordingMedium extends ArrayMedium {
+    override write(write: Write): void {
+      fields[write.type] = Object.keys(write).join();
+      if (write.type === "append") fields.entry = Object.keys(write.entries[0] as LogEntry).join();
+      super.write(write);
+    }
+  }
+  await using engine = engineOn(new RecordingMedium(new Disk(), 3), { tables: TABLES, drawNonce: () => 1 });
+  await replay(engine, everyWrite());
+  expect(fields).toEqual({
+    append: "type,entries,commitHint",
+    entry: "index,epoch,counter,chain,kind,payload",
+    truncate: "type,index",
+    trim: "type,base",
+    commit: "type,changes,applied",
+    meta: "type,meta",
+    stage: "type,rows",
+    replace: "type,position",
+    discard: "type",
+  });
+});
+
+it.each([1, 2, 3])("reports CORRUPT when its medium has lost entry %i of the log", async (lost) => {
+  const disk = new Disk();
+  disk.entries = entriesAfter(GENESIS, 4).filter(({ index }) => index !== lost);
+  await using engine = engineOn(new ArrayMedium(disk, 1), { tables: ["t"], drawNonce: () => 1 });
+  await expect(engine.log.read(1, { entriesMax: 3, bytesMax: 1000 })).rejects.toMatchObject({ code: "CORRUPT" });
 });

@@ -44,7 +44,25 @@ export interface EngineOnOptions {
  * @throws {@link StorageError} `UNUSABLE` when the data belongs to another member.
  */
 export function engineOn(medium: Medium, options: EngineOnOptions): StorageEngine {
-  return new EngineOn(medium, options);
+  return new EngineOn(medium, options, undefined, declaredFieldsOf);
+}
+
+/** A write without the engine's own bookkeeping, so that a medium may serialize it as it is. */
+function declaredFieldsOf(write: Write): Write {
+  switch (write.type) {
+    case "append": {
+      const entries = write.entries.map(({ index, epoch, counter, chain, kind, payload }) => {
+        return { index, epoch, counter, chain, kind, payload };
+      });
+      return { type: "append", entries, commitHint: write.commitHint };
+    }
+    case "truncate":
+      return { type: "truncate", index: write.index };
+    case "replace":
+      return { type: "replace", position: write.position };
+    default:
+      return write;
+  }
 }
 
 /** {@link engineOn} for the engines in this workspace, whose media can do more. */
@@ -68,12 +86,15 @@ export class EngineOn implements StorageEngine {
   #closing: Promise<void> | undefined;
   #closed = false;
 
-  /** @param budget - Classifies the disk space, instead of `medium.freeBytes` and `options.lowBytes`. */
-  constructor(medium: EngineMedium, options: EngineOnOptions, budget?: SpaceBudget) {
+  /**
+   * @param budget - Classifies the disk space, instead of `medium.freeBytes` and `options.lowBytes`.
+   * @param shape - Makes what the medium gets of a write. By default it gets an {@link EngineWrite}.
+   */
+  constructor(medium: EngineMedium, options: EngineOnOptions, budget?: SpaceBudget, shape?: (write: Write) => Write) {
     const { found } = medium;
     this.medium = medium;
     this.#options = options;
-    this.#queues = queuesFor(this);
+    this.#queues = queuesFor(this, shape);
     this.#meta = identify(medium, options);
     this.#budget = budget ?? new FreeSpace(medium, options.lowBytes ?? 64 * 1024 * 1024);
     this.#space = this.#budget.space;
@@ -316,9 +337,9 @@ export class EngineOn implements StorageEngine {
   }
 }
 
-function queuesFor(engine: EngineOn): Readonly<Record<Write["type"], WriteQueue>> {
-  const log = new WriteQueue(engine);
-  const another = (): WriteQueue => (engine.medium.parallel === true ? new WriteQueue(engine) : log);
+function queuesFor(engine: EngineOn, shape?: (write: Write) => Write): Readonly<Record<Write["type"], WriteQueue>> {
+  const log = new WriteQueue(engine, shape);
+  const another = (): WriteQueue => (engine.medium.parallel === true ? new WriteQueue(engine, shape) : log);
   const installation = another();
   return {
     append: log,

@@ -3,7 +3,7 @@
  * is written.
  */
 
-import type { StorageError } from "./engine.ts";
+import { StorageError } from "./engine.ts";
 import type { EngineHost } from "./engine-host.ts";
 import { checkAppend, invariant, Pins } from "./invariant.ts";
 import type { Expiry, LogEntry, LogPosition, Pin, ReadLimit, TransactionLog } from "./log.ts";
@@ -144,6 +144,12 @@ export class LogOn implements TransactionLog {
         // Entries were taken back meanwhile. Those that were found may not be part of the log any more, so read again.
         if (version !== this.#version) return this.read(from, limit);
       }
+      // Without this check, a medium that has lost entries would keep this loop running, or hand out a log with a gap.
+      if (part[0]?.index !== next || part.at(-1)?.index !== next + part.length - 1)
+        throw new StorageError(
+          "CORRUPT",
+          `${this.#engine.medium.name} has lost log entries between ${next} and ${to}.`,
+        );
       if (!take(part)) return found;
     }
   }

@@ -1,7 +1,7 @@
 /**
  * The suite for media: call `mediumSuite({ name, lock, open, module })` in a vitest file. It runs every case of the
  * engines' suite. That includes the cases about held writes, failed writes and full disks, since this suite injects
- * those faults between engine and medium. It also kills a process that writes.
+ * those faults between engine and medium.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -10,7 +10,6 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { storageEngineSuite } from "./conformance.ts";
 import type { StorageEngine } from "./engine.ts";
 import { engineOn } from "./engine-on.ts";
-import { killSuite } from "./kill-suite.ts";
 import type { Medium, Write } from "./medium.ts";
 
 export interface MediumSubject {
@@ -26,14 +25,13 @@ export interface MediumSubject {
   readonly module: URL | undefined;
   /** Options for Node, to import the module. */
   readonly execArgv?: readonly string[];
-  /** Corrupts the stored value `text`. Only a medium whose files do not hold values as they were written needs it. */
+  /** Corrupts `text` wherever it is stored. Only a medium whose files do not hold data as it was written needs it. */
   readonly damage?: (directory: string, text: string) => Promise<void>;
 }
 
 export function mediumSuite({ name, open, lock, module, execArgv = [], damage }: MediumSubject): void {
   const openEngine = async (directory: string): Promise<StorageEngine> =>
     engineOn(await open(directory, ["t"]), { tables: ["t"], drawNonce: () => 1 });
-  if (module !== undefined) killSuite({ name, module, execArgv, open: openEngine });
   describe(`storage medium: ${name}`, () => {
     it("keeps nothing of an installation that a crash cut short", async () => {
       const directory = await mkdtemp(join(tmpdir(), "rookery-medium-"));
@@ -61,6 +59,8 @@ export function mediumSuite({ name, open, lock, module, execArgv = [], damage }:
   storageEngineSuite({
     name,
     supports: { durability: true, lock },
+    module,
+    execArgv,
     ...(damage === undefined ? {} : { damage }),
     async open({ folder: directory, tables, identity }) {
       const medium = new FaultyMedium(await open(directory, tables));
@@ -107,6 +107,7 @@ class FaultyMedium implements Medium {
   look = (): void => {};
   readonly found: Medium["found"];
   readonly name: string;
+  readonly parallel: boolean;
   readonly #medium: Medium;
   #held: Promise<void> = Promise.resolve();
   #release = (): void => {};
@@ -115,6 +116,7 @@ class FaultyMedium implements Medium {
     this.#medium = medium;
     this.found = medium.found;
     this.name = medium.name;
+    this.parallel = medium.parallel === true;
   }
 
   hold(): void {

@@ -82,7 +82,8 @@ export interface Medium extends MediumReader {
   readonly parallel?: boolean;
   /**
    * Carries out a change. The change survives a loss of power once this returns, or once the returned promise resolves.
-   * The engine makes the next call only then. Any error ends the engine.
+   * The engine makes the next call only then. Any error ends the engine. Reads go on while the promise is pending. They
+   * may see a commit or not yet, but must see the old state and log during a `replace`.
    */
   write(write: Write): Promise<void> | void;
   /**

@@ -39,12 +39,15 @@ const NOW = Promise.resolve();
 
 export class WriteQueue {
   readonly #engine: Writer;
+  readonly #shape: (write: Write) => Write;
   readonly #waiting: Job[] = [];
   /** The writes that have begun and are not done, oldest first. */
   readonly #begun: Job[] = [];
   readonly #idle: (() => void)[] = [];
 
-  constructor(engine: Writer) {
+  /** @param shape - Makes what the medium gets of a write. */
+  constructor(engine: Writer, shape = (write: Write): Write => write) {
+    this.#shape = shape;
     this.#engine = engine;
   }
 
@@ -95,7 +98,7 @@ export class WriteQueue {
 
   async #write(job: Job): Promise<void> {
     try {
-      await this.#engine.medium.write(job.write);
+      await this.#engine.medium.write(this.#shape(job.write));
     } catch (error) {
       // mutation: staging-fails-alone
       if (error instanceof StagingError) job.error = error.refusal;

@@ -8,6 +8,14 @@ import { join } from "node:path";
  * @throws Error if there are files and none holds the text, since the case would then pass without testing anything.
  */
 export async function corruptFiles(directory: string, text: string): Promise<boolean> {
+  const { files, places } = await flipInFiles(directory, Buffer.from(text));
+  if (files > 0 && places === 0)
+    throw new Error("no file of this engine holds a value as it was written: pass the suite the option `damage`");
+  return files > 0;
+}
+
+/** Flips a bit wherever a file below the directory holds these bytes. Counts the files, and the places changed. */
+export async function flipInFiles(directory: string, mark: Buffer): Promise<{ files: number; places: number }> {
   let files = 0;
   let places = 0;
   for (const name of await readdir(directory, { recursive: true })) {
@@ -15,12 +23,10 @@ export async function corruptFiles(directory: string, text: string): Promise<boo
     if (!(await stat(path)).isFile()) continue;
     files++;
     const bytes = await readFile(path);
-    if (!bytes.includes(text)) continue;
-    for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1), places++)
+    if (!bytes.includes(mark)) continue;
+    for (let at = bytes.indexOf(mark); at >= 0; at = bytes.indexOf(mark, at + 1), places++)
       bytes.writeUInt8(bytes.readUInt8(at) ^ 4, at);
     await writeFile(path, bytes);
   }
-  if (files > 0 && places === 0)
-    throw new Error("no file of this engine holds a value as it was written: pass the suite the option `damage`");
-  return files > 0;
+  return { files, places };
 }

@@ -43,9 +43,16 @@ export interface Subject {
   };
   open(options: OpenOptions): Promise<StorageEngine>;
   /**
-   * Flips a bit in each place where the medium holds this text in the state of a closed engine. Only for engines whose
-   * state survives a reopen. By default the suite does so in the files of the directory. An engine that compresses or
-   * encrypts values, or keeps them elsewhere, needs this function.
+   * A module that Node can import, and that exports `openEngine` as every engine package does. The suite kills
+   * processes that write with it. Without it, the suite skips those cases.
+   */
+  readonly module?: URL | undefined;
+  /** Options for Node, to import the module. */
+  readonly execArgv?: readonly string[];
+  /**
+   * Flips a bit in each place where a closed engine holds this text: in a value, and if it can, in a key, a log entry
+   * or the meta record. By default the suite does so in the files of the directory. An engine that compresses or
+   * encrypts its data, or keeps it elsewhere, needs this function.
    */
   readonly damage?: (directory: string, text: string) => Promise<void>;
   /** Without this function, the suite skips the cases about failures. */
