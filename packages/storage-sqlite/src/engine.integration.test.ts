@@ -1,23 +1,20 @@
 import { readdir, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mediumSuite } from "@rookery/storage/conformance";
+import { entriesAfter, mediumSuite } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 import { openEngine, openSqliteMedium, readEngine } from "./index.ts";
 import { findSqlite } from "./sqlite.ts";
 
 const here = findSqlite() !== undefined;
-/** Such a Node takes types off by itself, so that it runs this package from its sources. */
-const runsSources = Number(process.versions.node.split(".")[0]) >= 24;
 
 describe.runIf(here)("sqlite", () => {
   mediumSuite({
     name: "sqlite",
     lock: true,
     open: openSqliteMedium,
-    module: runsSources ? new URL("./index.ts", import.meta.url) : undefined,
-    execArgv: ["--conditions=@rookery/source"],
+    module: new URL("../dist/index.js", import.meta.url),
   });
 });
 
@@ -43,6 +40,22 @@ describe.runIf(here)("a directory of SQLite's", () => {
     database.exec("PRAGMA user_version = 1");
     database.close();
     await expect(openEngine(options)).rejects.toMatchObject({ code: "NEWER_FORMAT" });
+  });
+
+  it("keeps a record that an earlier release wrote without a checksum, and refuses a changed epoch", async () => {
+    const options = { folder: testDirectory(), tables: ["t"] };
+    const first = await openEngine(options);
+    await first.log.append(entriesAfter(first.log.last, 3), 0);
+    await first.close();
+    const { DatabaseSync } = findSqlite() as NonNullable<ReturnType<typeof findSqlite>>;
+    const database = new DatabaseSync(join(options.folder, "rookery.sqlite"));
+    const meta = { ...first.meta, acceptedEpoch: 7 };
+    database.prepare("INSERT OR REPLACE INTO record VALUES (?, ?)").run("meta", JSON.stringify(meta));
+    database.exec('UPDATE log SET epoch = 5 WHERE "index" = 2');
+    database.close();
+    await using second = await openEngine(options);
+    expect(second.meta).toEqual(meta);
+    await expect(second.log.read(2, { entriesMax: 1, bytesMax: 1 })).rejects.toMatchObject({ code: "CORRUPT" });
   });
 });
 

@@ -6,6 +6,7 @@ import { statfsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import {
+  chainOf,
   GENESIS,
   type KeyRange,
   type LogEntry,
@@ -18,12 +19,13 @@ import {
   StorageError,
   type Write,
 } from "@rookery/storage";
+import { CommitCount, corruptError, RECORD_TABLES, Records } from "./integrity.ts";
 import { type Database, findSqlite, type Statement } from "./sqlite.ts";
 
 const FILE = "rookery.sqlite";
 const LOCK = "lock.sqlite";
-/** The database, and what was written to it last. */
-export const DATA_FILES = [FILE, `${FILE}-wal`] as const;
+/** The database, what was written to it last, and how much that was. */
+export const DATA_FILES = [FILE, `${FILE}-wal`, FILE + CommitCount.SUFFIX] as const;
 /** Rows that a scan takes at a time; its visitor may read and write between them. */
 const SCAN_ROWS = 256;
 
@@ -41,9 +43,13 @@ export function openSqliteMedium(directory: string, tables: readonly string[]): 
     lock.close();
     throw lockedError(directory, cause);
   }
+  const connect = (): Database => new sqlite.DatabaseSync(path);
+  let database: Database | undefined;
   try {
-    return new SqliteMedium(path, tables, lock, () => new sqlite.DatabaseSync(path));
+    database = connect();
+    return new SqliteMedium(path, tables, lock, database, connect);
   } catch (error) {
+    database?.close();
     lock.close();
     throw error;
   }
@@ -55,7 +61,6 @@ const FORMAT = 0;
 function assertKnown(database: Database, path: string): void {
   const { user_version: format } = database.prepare("PRAGMA user_version").get() as { readonly user_version: number };
   if (format <= FORMAT) return;
-  database.close();
   throw new StorageError(
     "NEWER_FORMAT",
     `${path} has format ${format}, and this program knows formats up to ${FORMAT}. Nothing was changed. Start the newer program that wrote it.`,
@@ -92,14 +97,15 @@ class SqliteMedium implements Medium {
   readonly #database: Database;
   #reader: Reader;
   readonly #insertEntry: Statement;
-  readonly #setRecord: Statement;
+  readonly #records: Records;
+  readonly #acknowledged: CommitCount;
+  #commits: number;
 
-  constructor(path: string, tables: readonly string[], lock: Database, connect: () => Database) {
+  constructor(path: string, tables: readonly string[], lock: Database, database: Database, connect: () => Database) {
     this.name = path;
     this.#tables = tables;
     this.#lock = lock;
     this.#connect = connect;
-    const database = connect();
     this.#database = database;
     assertKnown(database, path);
     // On macOS a plain fsync leaves the data in the disk's cache.
@@ -109,30 +115,33 @@ class SqliteMedium implements Medium {
     database.exec(`
       CREATE TABLE IF NOT EXISTS log (
         "index" INTEGER PRIMARY KEY, epoch INTEGER, counter INTEGER, chain INTEGER, kind INTEGER, payload BLOB, sum INTEGER);
-      CREATE TABLE IF NOT EXISTS record (name TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
+      ${RECORD_TABLES}
     `);
     for (const table of tables.keys()) {
       database.exec(`DROP TABLE IF EXISTS staged${table}`);
       database.exec(tableNamed(`state${table}`));
     }
     this.#insertEntry = database.prepare("INSERT INTO log VALUES (?, ?, ?, ?, ?, ?, ?)");
-    this.#setRecord = database.prepare("INSERT OR REPLACE INTO record VALUES (?, ?)");
+    this.#records = new Records(database, path);
     this.#reader = new Reader(database, path);
-    const base = this.#record<LogPosition>("base") ?? GENESIS;
+    const base = this.#records.get<LogPosition>("base") ?? GENESIS;
     const newest = database.prepare('SELECT max("index") AS last FROM log').get() as { readonly last: number | null };
     const last = newest.last === null ? base : (this.readLog(newest.last, newest.last, 1)[0] as LogEntry);
     this.found = {
-      meta: this.#record<Meta>("meta"),
+      meta: this.#records.get<Meta>("meta"),
       base,
       last: positionOf(last),
-      applied: this.#record<LogPosition>("applied") ?? GENESIS,
+      applied: this.#records.get<LogPosition>("applied") ?? GENESIS,
     };
+    this.#commits = this.#records.get<number>("commits") ?? 0;
+    this.#acknowledged = new CommitCount(path, this.#commits);
   }
 
   write(write: Write): void {
     this.#database.exec("BEGIN IMMEDIATE");
     try {
       this.#carryOut(write);
+      this.#records.set("commits", this.#commits + 1);
       this.#database.exec("COMMIT");
     } catch (error) {
       try {
@@ -142,6 +151,7 @@ class SqliteMedium implements Medium {
       }
       throw error;
     }
+    this.#acknowledged.record(++this.#commits);
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
@@ -160,8 +170,12 @@ class SqliteMedium implements Medium {
       const row = one.get(index) as (LogEntry & { readonly sum: number }) | undefined;
       if (row === undefined) break;
       const { epoch, counter, chain, kind, payload, sum } = row;
-      if (crc32(payload, chain) !== sum) throw damaged(`log entry ${index}`, this.name);
-      entries.push({ index, epoch, counter, chain, kind, payload });
+      // The checksum leaves out epoch, counter and kind. The chain covers them.
+      const entry = { index, epoch, counter, chain, kind, payload };
+      const previous = entries.at(-1)?.chain ?? this.#chainBefore(index);
+      if (crc32(payload, chain) !== sum || chainOf(previous, entry) !== chain)
+        throw corruptError(`log entry ${index}`, this.name);
+      entries.push(entry);
       bytes += payload.length;
     }
     return entries;
@@ -171,7 +185,7 @@ class SqliteMedium implements Medium {
     const database = this.#connect();
     // A read transaction sees what was committed when it first reads.
     database.exec("BEGIN");
-    const applied = recordIn<LogPosition>(database, "applied") ?? GENESIS;
+    const applied = new Records(database, this.name).get<LogPosition>("applied") ?? GENESIS;
     const reader = new Reader(database, this.name);
     return Object.assign(reader, { applied, close: () => database.close() });
   }
@@ -187,6 +201,7 @@ class SqliteMedium implements Medium {
   }
 
   close(): void {
+    this.#acknowledged.close();
     this.#database.close();
     this.#lock.close();
   }
@@ -203,14 +218,14 @@ class SqliteMedium implements Medium {
         return;
       case "trim":
         database.prepare('DELETE FROM log WHERE "index" <= ?').run(write.base.index);
-        this.#setRecord.run("base", JSON.stringify(positionOf(write.base)));
+        this.#records.set("base", positionOf(write.base));
         return;
       case "commit":
         change(database, "state", write.changes);
-        this.#setRecord.run("applied", JSON.stringify(write.applied));
+        this.#records.set("applied", write.applied);
         return;
       case "meta":
-        this.#setRecord.run("meta", JSON.stringify(write.meta));
+        this.#records.set("meta", write.meta);
         return;
       case "stage":
         for (const table of new Set(write.rows.map((row) => row.table))) database.exec(tableNamed(`staged${table}`));
@@ -223,7 +238,7 @@ class SqliteMedium implements Medium {
           database.exec(`ALTER TABLE staged${table} RENAME TO state${table}`);
         }
         database.exec("DELETE FROM log");
-        for (const name of ["base", "applied"]) this.#setRecord.run(name, JSON.stringify(write.position));
+        for (const name of ["base", "applied"]) this.#records.set(name, write.position);
         this.#reader = new Reader(database, this.name);
         return;
       case "discard":
@@ -232,8 +247,9 @@ class SqliteMedium implements Medium {
     }
   }
 
-  #record<T>(name: string): T | undefined {
-    return recordIn<T>(this.#database, name);
+  #chainBefore(index: number): number {
+    const row = this.#database.prepare('SELECT chain FROM log WHERE "index" = ?').get(index - 1);
+    return ((row as LogPosition | undefined) ?? this.#records.get<LogPosition>("base") ?? GENESIS).chain;
   }
 }
 
@@ -288,7 +304,7 @@ class Reader implements MediumReader {
   }
 
   #checked(table: number, row: Row): Row {
-    if (crc32(row.value, crc32(row.key)) !== row.sum) throw damaged(`a row of table ${table}`, this.#name);
+    if (crc32(row.value, crc32(row.key)) !== row.sum) throw corruptError(`a row of table ${table}`, this.#name);
     return row;
   }
 }
@@ -316,15 +332,6 @@ function change(database: Database, tables: "state" | "staged", changes: readonl
   }
 }
 
-function recordIn<T>(database: Database, name: string): T | undefined {
-  const row = database.prepare("SELECT value FROM record WHERE name = ?").get(name) as { value: string } | undefined;
-  return row === undefined ? undefined : (JSON.parse(row.value) as T);
-}
-
 function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
   return { index, epoch, counter, chain };
-}
-
-function damaged(what: string, where: string): StorageError {
-  return new StorageError("CORRUPT", `${what} in ${where} is not what was written: the disk has changed it.`);
 }
