@@ -794,6 +794,13 @@ export class Tree {
     this.cache.shed();
   }
 
+  /** Changes the limits of {@link TreeOptions}. The caches shrink as they are used. */
+  resize(cacheBytesMax: number, replyCacheBytesMax: number): void {
+    this.cache.bytesMax = cacheBytesMax;
+    this.creationOrders.bytesMax = cacheBytesMax * ORDERS_SHARE;
+    this.listings.kept.bytesMax = replyCacheBytesMax;
+  }
+
   // ── Start ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   /**

@@ -57,7 +57,7 @@ export class CreationOrders {
   constructor(
     private readonly tree: OrderedTree,
     private readonly cache: { orderBytes: number },
-    private readonly bytesMax: number,
+    public bytesMax: number,
   ) {}
 
   /** Estimated memory of the kept orders. */

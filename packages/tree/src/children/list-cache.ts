@@ -16,7 +16,7 @@ export class ListCache {
   private readonly entries = new Map<CachedList, number>();
   private newest: CachedList | undefined;
 
-  constructor(private readonly bytesMax: number) {}
+  constructor(public bytesMax: number) {}
 
   /** A list that is larger than the whole cache is evicted at once, and displaces no other. */
   add(list: CachedList, nameBytes: number): void {

@@ -40,7 +40,7 @@ export class Listings {
   /** The lists that were encoded at once, by their parent's id. */
   private readonly encoded = new Map<number, Encoded>();
   /** Has all encoded lists, and the open ones that have no reader. */
-  private readonly kept: ListCache;
+  readonly kept: ListCache;
   /** Other listeners for created and deleted children, by {@link keyOf} the parent's path. */
   private readonly followers = new Map<string, Set<(name: string) => void>>();
 

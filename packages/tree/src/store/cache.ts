@@ -49,7 +49,7 @@ export class ZnodeCache {
   private readonly store: StateStore;
   private readonly acls: AclRegister;
   private readonly progress: Progress;
-  private readonly bytesMax: number;
+  bytesMax: number;
   private readonly nodes: LargeMap<Znode> = new LargeMap(() => {
     // The old Map would keep deleted znodes alive, and show the CLOCK hand stale znodes whose paths were reused.
     this.hand = this.nodes.values();
