@@ -14,10 +14,11 @@ const HEADER_MAX = 4096;
 
 export type Verdict = Permit | "missing" | "too many";
 
-/** The error for a caller whose permissions on the root come only from `world:anyone`. */
+/** The error for a caller whose permissions on the root are ones that any client could have. */
 export const UNVERIFIED =
-  "Not authorized: everyone may change the ACL of /, so it identifies no operator, and this server has authentication or ACLs to " +
-  "protect. Use a super user's credentials, or restrict the ACL of / to the operators. admin.trustOpenRoot=true restores ZooKeeper's rule";
+  "Not authorized: the ACL of / identifies no operator, because everyone may change it or no operator has set it, and this server has " +
+  "authentication or ACLs to protect. Use a super user's credentials, or let a super user set an ACL on / that names the operators. " +
+  "admin.trustOpenRoot=true restores ZooKeeper's rule";
 
 export interface Caller {
   /** The value of `Authorization`. */

@@ -96,6 +96,8 @@ interface SetUp {
   readonly server?: Partial<ServerOptions>;
   readonly admin?: Partial<AdminOptions>;
   readonly root?: readonly Acl[];
+  /** Who sets `root`, in turn. By default, the super user if there is one. */
+  readonly rootBy?: readonly string[];
   /** The ACL of /app and its child. By default only their owner has permissions. */
   readonly app?: readonly Acl[];
   /** Who is admitted. Those for `data` are admitted for `control` too, and those for `control` for `maintenance`. */
@@ -136,6 +138,24 @@ const SET_UPS: Readonly<Record<string, SetUp>> = {
     root: [user("ops:real"), world(15), { perms: 31, scheme: "ip", id: "192.0.2.0/24" }],
     admits: { data: ["super", "operator", "remote address"] },
   },
+  "a root that a stranger has claimed": {
+    server: SUPER,
+    root: [user("nobody:invented"), world(15)],
+    rootBy: ["nobody:invented"],
+    admits: { data: ["super"] },
+  },
+  "a root that a stranger has claimed and then confirmed": {
+    server: { sasl: { users: new Map([["ann", "secret"]]) } },
+    root: [user("nobody:invented"), world(15)],
+    rootBy: ["nobody:invented", "nobody:invented"],
+    admits: {},
+  },
+  "a root that a super user has confirmed and an operator has changed": {
+    server: SUPER,
+    root: [user("ops:real"), world(15)],
+    rootBy: ["ops:real", "super:real", "ops:real"],
+    admits: { data: ["super", "operator"] },
+  },
   "a root that everyone may administer": {
     server: SUPER,
     root: [user("ops:real"), world(16)],
@@ -149,7 +169,7 @@ const SET_UPS: Readonly<Record<string, SetUp>> = {
   "ZooKeeper's rule": { server: SUPER, admin: { trustOpenRoot: true }, admits: { data: ["super", ...ANYBODY] } },
 };
 
-async function start({ server: options, root, app = [user("app:own")] }: Omit<SetUp, "admits">) {
+async function start({ server: options, root, rootBy, app = [user("app:own")] }: Omit<SetUp, "admits">) {
   const engine = openMemoryEngine({ tables: STATE_TABLES });
   const server = await startServer(engine, { clientPort: 0, clientPortAddress: "127.0.0.1", ...options }, SILENT);
   onTestFinished(() => server.stop());
@@ -159,7 +179,13 @@ async function start({ server: options, root, app = [user("app:own")] }: Omit<Se
   await client.create("/app", SECRET);
   await client.create("/app/child", SECRET, { acl: app });
   await client.setAcl("/app", app);
-  if (root !== undefined) await client.setAcl("/", root);
+  for (const credentials of rootBy ?? [options?.superDigest === undefined ? "app:own" : "super:real"]) {
+    if (root === undefined) break;
+    await using author = await connect(`127.0.0.1:${server.address.port}`, {
+      auth: [{ scheme: "digest", credentials }],
+    });
+    await author.setAcl("/", root);
+  }
   return { server, client };
 }
 

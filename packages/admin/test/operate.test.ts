@@ -102,6 +102,7 @@ describe("an operator", () => {
     const { connect, command, ask } = await run({ superDigest: SUPER });
     const client = await connect();
     await client.addAuth("digest", "boss:pw");
+    await client.addAuth("digest", "super:test");
     await client.setAcl("/", [
       { scheme: "auth", id: "", perms: 31 },
       { scheme: "world", id: "anyone", perms: 1 },

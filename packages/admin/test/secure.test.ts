@@ -4,6 +4,7 @@ import { request as plainRequest } from "node:http";
 import { type RequestOptions, request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { digestId } from "@rookery/client";
 import { createAuthority, issue, pemPair, toPem } from "@rookery/credentials";
 import { openSecurePort, type SecurePortOptions, SILENT } from "@rookery/server";
 import { afterAll, describe, expect, it } from "vitest";
@@ -74,10 +75,17 @@ describe("the admin port over TLS", () => {
   it("knows a caller by the certificate, and never by a name in the header", async () => {
     const of = (commonName: string) => pemPair(issue(authority, { commonName, ...validity }));
     const { admin, connect } = await run(
-      { x509SuperUser: "CN=boss", secureClientPort: 0, tls: { keyStore, trustStore } },
+      {
+        x509SuperUser: "CN=boss",
+        superDigest: digestId("super:real"),
+        secureClientPort: 0,
+        tls: { keyStore, trustStore },
+      },
       { secure: await open({ clientAuth: "want" }) },
     );
-    await (await connect()).setAcl("/", [{ scheme: "x509", id: "CN=prometheus", perms: 31 }]);
+    const client = await connect();
+    await client.addAuth("digest", "super:real");
+    await client.setAcl("/", [{ scheme: "x509", id: "CN=prometheus", perms: 31 }]);
     const snapshot = (how: RequestOptions, authorization = "x509") =>
       ask(admin.address.port, "/commands/snapshot", { ...how, headers: { authorization } });
     // This server takes no snapshots, and reports that to authorised callers.

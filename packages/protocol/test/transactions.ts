@@ -31,7 +31,7 @@ const create = fc.record({
 });
 const deletion = fc.record({ path: some(text) });
 const setData = fc.record({ path: some(text), data: some(bytes), version: some(int) });
-const setAcl = fc.record({ path: some(text), acl: some(bytes), aversion: some(int) });
+const setAcl = fc.record({ path: some(text), acl: some(bytes), aversion: some(int), unconfirmed: some(fc.boolean()) });
 const operation = fc.oneof(
   fc.record({ create }),
   fc.record({ delete: deletion }),

@@ -11,6 +11,7 @@ import {
   isIpAclId,
   JuteReader,
   JuteWriter,
+  Permission,
   ProtocolError,
 } from "@rookery/protocol/client";
 
@@ -132,6 +133,16 @@ export function permits(
     }
   }
   return false;
+}
+
+/** Whether any client may replace this ACL. */
+export function isOpenToAll({ entries }: Pick<AclList, "entries">, { skipAcl }: Pick<AuthConfig, "skipAcl">): boolean {
+  const isEveryone = ({ scheme, id }: Acl) => scheme === "world" || (scheme === "ip" && /\/[+-]?0+$/.test(id));
+  return (
+    skipAcl ||
+    entries.length === 0 ||
+    entries.some((entry) => (entry.perms & Permission.ADMIN) !== 0 && isEveryone(entry))
+  );
 }
 
 function matches(identity: Identity, aclId: string, config: AuthConfig, path: string, permission: number): boolean {

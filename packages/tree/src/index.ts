@@ -10,6 +10,7 @@ export {
   addIdentities,
   authenticate,
   type Identity,
+  isOpenToAll,
   permits,
   shownUser,
 } from "./acl.ts";

@@ -31,6 +31,7 @@ import {
   nodeKey,
   TABLE,
   TREE_FORMAT,
+  UNCONFIRMED_ROOT_KEY,
 } from "./store/schema.ts";
 import { type RecordedDigest, StateDigest } from "./store/state-digest.ts";
 import { TextSet } from "./text-keys.ts";
@@ -133,6 +134,8 @@ export class Tree {
   private formatsDirty = false;
   private epochMembersBytes: Uint8Array | undefined;
   private epochMembersDirty = false;
+  private unconfirmedAversion: number | undefined;
+  private unconfirmedDirty = false;
   private readonly digests = new StateDigest();
 
   constructor(store: StateStore, options: TreeOptions) {
@@ -565,8 +568,12 @@ export class Tree {
     return node;
   }
 
-  setAcl(path: string, acl: AclList, aversion: number): Znode {
+  setAcl(path: string, acl: AclList, aversion: number, unconfirmed = false): Znode {
     const node = this.existing(path);
+    if (unconfirmed) {
+      this.unconfirmedAversion = aversion;
+      this.unconfirmedDirty = true;
+    }
     this.touch(node);
     this.acls.use(node.acl, -1);
     this.acls.use(acl, 1);
@@ -574,6 +581,14 @@ export class Tree {
     node.writeInt(STAT.aversion, aversion);
     this.commits.mark(node);
     return node;
+  }
+
+  /**
+   * Whether the root's ACL was last set by a client that was no operator. The ACL applies like any other, but it names
+   * no operators. One that came from ZooKeeper or from an earlier release counts as an operator's.
+   */
+  get isRootUnconfirmed(): boolean {
+    return this.cache.root.aversion === this.unconfirmedAversion;
   }
 
   /** Replaces data without a new version or time, and without an event. Only quota usage does so. */
@@ -768,6 +783,9 @@ export class Tree {
       meta.push({ table: TABLE.meta, key: FORMATS_KEY, value: encodeFormats(this.formatsHeld, applied.index) });
     this.formatsDirty = false;
     if (this.epochMembersDirty) meta.push({ table: TABLE.meta, key: EPOCH_MEMBERS_KEY, value: this.epochMembersBytes });
+    if (this.unconfirmedDirty)
+      meta.push({ table: TABLE.meta, key: UNCONFIRMED_ROOT_KEY, value: Buffer.from(`${this.unconfirmedAversion}`) });
+    this.unconfirmedDirty = false;
     this.consensusDirty = false;
     this.membersDirty = false;
     this.epochMembersDirty = false;
@@ -857,6 +875,8 @@ export class Tree {
     if (formats !== undefined) this.formatsHeld = decodeFormats(formats, this.applied.index);
     const epochMembers = this.store.get(TABLE.meta, EPOCH_MEMBERS_KEY);
     if (epochMembers !== undefined) this.epochMembersBytes = Uint8Array.from(epochMembers);
+    const unconfirmed = this.store.get(TABLE.meta, UNCONFIRMED_ROOT_KEY);
+    if (unconfirmed !== undefined) this.unconfirmedAversion = Number(Buffer.from(unconfirmed).toString());
     const root = this.store.get(TABLE.node, nodeKey(0, "").key);
     if (root === undefined) throw new Error("the state has no root");
     const { aclId } = decodeRecord(this.cache.root, root);

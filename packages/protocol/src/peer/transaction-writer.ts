@@ -147,6 +147,10 @@ interface Change {
 function change(message: Change, firstField: number): void {
   if (message.setAcl != null) {
     const before = written();
+    if (message.setAcl.unconfirmed === true) {
+      bool(true);
+      tag(4, VARINT);
+    }
     versioned(message.setAcl.aversion);
     if (message.setAcl.acl != null && message.setAcl.acl.length > 0) {
       bytes(message.setAcl.acl, 2);

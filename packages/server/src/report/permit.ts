@@ -1,19 +1,20 @@
 /**
  * Authorizes the restricted commands of the admin port. ZooKeeper's rule is that the caller must have permissions on
  * the root. Rookery requires all permissions, and rejects a wrong password of `super`. A root that is open to everyone,
- * as it is by default, identifies no operator: it is enough only where nothing else is protected either.
+ * as it is by default, identifies no operator: it is enough only where nothing else is protected either. Where
+ * authentication is configured, neither does an ACL that any client could have written while the root was open.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import { isIP } from "node:net";
 import { type Acl, digestId, ipMatches, Permission } from "@rookery/protocol/client";
-import { type AclList, authenticate, type Identity, permits } from "@rookery/tree";
+import { type AclList, authenticate, type Identity, isOpenToAll, permits } from "@rookery/tree";
 import type { MemberContext } from "../member/base/context.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";
 
 /**
  * `unknown`: the credentials are invalid. `denied`: the caller lacks a permission on the root. `unverified`: the caller
- * passes ZooKeeper's rule only because the root is open to everyone, and the server has authentication or ACLs that the
- * command would bypass.
+ * passes ZooKeeper's rule only because the root is open to everyone or has an ACL that no operator set, and the server
+ * has authentication or ACLs that the command would bypass.
  */
 export type Permit = "granted" | "unknown" | "denied" | "unverified";
 
@@ -54,12 +55,11 @@ export function permitOf(
   if (identities === undefined) return "unknown";
   if (identities.some((identity) => identity.scheme === "super")) return "granted";
 
-  const root = tree.find("/")?.acl.entries ?? [];
+  const root = tree.find("/")?.acl ?? { entries: [] };
   const hasAll = (entry: Acl) => (entry.perms & Permission.ALL) === Permission.ALL && names(entry, identities);
-  if (!options.skipAcl && !root.some(hasAll)) return "denied";
+  if (!options.skipAcl && !root.entries.some(hasAll)) return "denied";
   // While everyone may change the root's ACL, its other entries prove nothing either.
-  const isOpen = options.skipAcl || root.some((entry) => (entry.perms & Permission.ADMIN) !== 0 && isEveryone(entry));
-  if (!isOpen) return "granted";
+  if (!isOpenToAll(root, options) && !(tree.isRootUnconfirmed && hasAuthentication(base))) return "granted";
 
   // `rookery compact` on the server's own machine needs no password.
   if (scope === "maintenance" && scheme === "ip" && isLoopback(address)) return "granted";
@@ -98,10 +98,6 @@ function names(entry: Acl, identities: readonly Identity[]): boolean {
   const matches = ({ scheme, id }: Identity) =>
     scheme === entry.scheme && (scheme === "ip" ? ipMatches(id, entry.id) : isSame(id, entry.id));
   return entry.scheme === "world" || identities.some(matches);
-}
-
-function isEveryone({ scheme, id }: Acl): boolean {
-  return scheme === "world" || (scheme === "ip" && /\/[+-]?0+$/.test(id));
 }
 
 /** Compares two strings in constant time. */

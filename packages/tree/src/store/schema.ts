@@ -36,6 +36,12 @@ export const EPOCH_MEMBERS_KEY: Uint8Array = Buffer.from("epochMembers");
 /** From which ensembles the state was restored, as JSON. The tree and earlier releases leave it alone. */
 export const LINEAGE_KEY: Uint8Array = Buffer.from("lineage");
 
+/**
+ * The last aversion of the root whose ACL was not set by an operator. Earlier releases leave it alone, and an ACL that
+ * they set has another aversion.
+ */
+export const UNCONFIRMED_ROOT_KEY: Uint8Array = Buffer.from("unconfirmedRoot");
+
 /** The row of a state that may use this format from now on. */
 export function rowOfFormat(format: number): StateChange {
   return { table: TABLE.meta, key: FORMATS_KEY, value: Buffer.from(JSON.stringify({ allowed: format })) };

@@ -150,7 +150,7 @@ function applyChange(tree: Tree, transaction: Transaction, results: OperationRes
       tree.deleteNode(change.path);
       return;
     case "setAcl":
-      tree.setAcl(change.path, tree.aclOf(change.acl), change.aversion);
+      tree.setAcl(change.path, tree.aclOf(change.acl), change.aversion, change.unconfirmed);
       return;
     case "multi":
       for (const operation of change.operations) {
@@ -204,7 +204,7 @@ function applyOperation(tree: Tree, operation: Operation, transaction: Transacti
       return { type: OpCode.setData, code: 0, path: undefined, stat: copyStat(node) };
     }
     case "setAcl": {
-      const node = tree.setAcl(operation.path, tree.aclOf(operation.acl), operation.aversion);
+      const node = tree.setAcl(operation.path, tree.aclOf(operation.acl), operation.aversion, operation.unconfirmed);
       return { type: OpCode.setACL, code: 0, path: undefined, stat: copyStat(node) };
     }
     case "check":

@@ -12,6 +12,7 @@ import {
   requester,
   SUPER,
 } from "../../test/member.ts";
+import { encodeAcl } from "../acl.ts";
 
 const READ_ONLY = [{ perms: 1, scheme: "world", id: "anyone" }];
 const ALICE_ONLY = [{ perms: 31, ...ALICE }];
@@ -730,4 +731,51 @@ it("a multi that is decided in steps begins again when its index is taken by ano
   while (transaction === undefined) transaction = step();
   made.enqueue(transaction);
   expect(made.applyNext().results.map(({ path }) => path)).toEqual(["/a", "/a/b", "/a/b/c"]);
+});
+
+describe("the root's ACL", () => {
+  const claim: Ask = { op: "setAcl", path: "/", acl: ALICE_ONLY };
+  const [alice, superUser] = [requester(1n, ALICE), requester(1n, SUPER)];
+
+  it("is unconfirmed from a client's claim until a super user sets it, also across restarts", async () => {
+    const made = member();
+    made.do(claim, alice);
+    await made.commit();
+    await made.restart();
+    expect(made.tree.isRootUnconfirmed).toBe(true);
+    made.do(claim, alice);
+    await made.rebuild();
+    expect(made.tree.isRootUnconfirmed).toBe(true);
+    made.do(claim, superUser);
+    await made.commit();
+    await made.restart();
+    expect(made.tree.isRootUnconfirmed).toBe(false);
+  });
+
+  it.each([
+    ["a client", alice, true],
+    ["a super user", superUser, false],
+  ])("passes its standing to the next one while that of %s is only proposed", (_, first, isUnconfirmed) => {
+    const made = member();
+    made.propose(claim, first);
+    made.propose(claim, alice);
+    expect(made.applyAll().code).toBe(ErrorCode.OK);
+    expect(made.tree.isRootUnconfirmed).toBe(isUnconfirmed);
+  });
+
+  it("that an earlier release has set names operators, who can pass that on", () => {
+    const made = member();
+    const change = { type: "setAcl", path: "/", acl: encodeAcl(ALICE_ONLY), aversion: 1 } as const;
+    made.enqueue({ sessionHigh: 0, sessionLow: 1, xid: 1, timeMs: 0, change });
+    made.applyAll();
+    expect(made.do(claim, alice).code).toBe(ErrorCode.OK);
+    expect(made.tree.isRootUnconfirmed).toBe(false);
+  });
+
+  it("is unconfirmed again when a client claims a root that a super user has reopened", () => {
+    const made = member();
+    made.do({ op: "setAcl", path: "/", acl: [...ALICE_ONLY, { perms: 16, scheme: "ip", id: "0.0.0.0/0" }] }, superUser);
+    made.do(claim, alice);
+    expect(made.tree.isRootUnconfirmed).toBe(true);
+  });
 });

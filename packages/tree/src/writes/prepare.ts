@@ -22,7 +22,16 @@ import {
   pathProblem,
   sequenceSuffix,
 } from "@rookery/protocol/client";
-import { type AskedAcl, type AuthConfig, encodeAcl, fixAcl, type Identity, OPEN_ACL_BYTES, permits } from "../acl.ts";
+import {
+  type AskedAcl,
+  type AuthConfig,
+  encodeAcl,
+  fixAcl,
+  type Identity,
+  isOpenToAll,
+  OPEN_ACL_BYTES,
+  permits,
+} from "../acl.ts";
 import { Subtrees } from "../keeper/subtrees.ts";
 import { endOf, Pace } from "../steps.ts";
 import { isLongClose } from "../store/fetching.ts";
@@ -99,6 +108,8 @@ export class Preparer {
   private index = 0;
   /** Nothing may be decided until the entry with this index has been applied. */
   private barrier = 0;
+  /** About the root's ACL that was proposed last. No multi can contain a setACL, so this is never taken back. */
+  private isProposedRootUnconfirmed = false;
   /**
    * Sessions whose creation or closing was proposed here, with the index of that proposal.
    * Those that have been applied are forgotten in time.
@@ -427,10 +438,21 @@ export class Preparer {
     if (node === undefined || seen === undefined || !seen.exists) return ErrorCode.NONODE;
     if (!permits(seen.acl, Permission.ADMIN, who.identities, this.config, path)) return ErrorCode.NOAUTH;
     if (version !== -1 && version !== seen.aversion) return ErrorCode.BADVERSION;
+    const unconfirmed = path === "/" && !this.isOperator(who, node);
     const touched = this.touch(node);
     touched.aversion = nextVersion(touched.aversion);
     touched.acl = this.tree.proposedAcl(acl);
-    return { type: "setAcl", path, acl, aversion: touched.aversion };
+    const change = { type: "setAcl", path, acl, aversion: touched.aversion } as const;
+    if (path === "/") this.isProposedRootUnconfirmed = unconfirmed;
+    return unconfirmed ? { ...change, unconfirmed } : change;
+  }
+
+  /** Whether a client that may change the root's ACL has that right from the configuration or from an operator. */
+  private isOperator({ identities }: Requester, root: Znode): boolean {
+    if (identities.some(({ scheme }) => scheme === "super")) return true;
+    const { acl, aversion } = this.seen(root);
+    const isUnconfirmed = aversion === root.aversion ? this.tree.isRootUnconfirmed : this.isProposedRootUnconfirmed;
+    return !isUnconfirmed && !isOpenToAll(acl, this.config);
   }
 
   private check(input: JuteReader, who: Requester): Operation | number {

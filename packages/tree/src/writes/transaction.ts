@@ -42,6 +42,8 @@ export interface SetAclChange {
   readonly path: string;
   readonly acl: Uint8Array;
   readonly aversion: number;
+  /** The ACL is the root's, and its author was no operator. */
+  readonly unconfirmed?: true;
 }
 
 /** In a multi: a version check that succeeded. */
@@ -199,8 +201,9 @@ function operationOf(message: Message.Operation): Operation {
     return { type: "setData", path: path ?? "", data: data ?? null, version: version ?? 0 };
   }
   if (message.setAcl != null) {
-    const { path, acl, aversion } = message.setAcl;
-    return { type: "setAcl", path: path ?? "", acl: acl ?? NO_BYTES, aversion: aversion ?? 0 };
+    const { path, acl, aversion, unconfirmed } = message.setAcl;
+    const change = { type: "setAcl", path: path ?? "", acl: acl ?? NO_BYTES, aversion: aversion ?? 0 } as const;
+    return unconfirmed === true ? { ...change, unconfirmed } : change;
   }
   if (message.failure != null) return { type: "failure", code: message.failure };
   if (message.check === true) return { type: "check" };

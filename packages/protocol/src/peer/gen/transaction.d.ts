@@ -620,6 +620,9 @@ export namespace rookery {
         /** SetAcl aversion. */
         aversion: number;
 
+        /** SetAcl unconfirmed. */
+        unconfirmed: boolean;
+
         /**
          * Creates a new SetAcl instance using the specified properties.
          * @param [properties] Properties to set
@@ -681,6 +684,9 @@ export namespace rookery {
 
             /** SetAcl aversion */
             aversion?: (number|null);
+
+            /** SetAcl unconfirmed */
+            unconfirmed?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

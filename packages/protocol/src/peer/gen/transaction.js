@@ -1125,6 +1125,7 @@ export const rookery = $root.rookery = (() => {
         SetAcl.prototype.path = "";
         SetAcl.prototype.acl = $util.newBuffer([]);
         SetAcl.prototype.aversion = 0;
+        SetAcl.prototype.unconfirmed = false;
 
         SetAcl.create = function(properties) {
             return new SetAcl(properties);
@@ -1143,6 +1144,8 @@ export const rookery = $root.rookery = (() => {
                 writer.uint32(18).bytes(message.acl);
             if (message.aversion != null && $Object.hasOwnProperty.call(message, "aversion") && message.aversion !== 0)
                 writer.uint32(24).sint32(message.aversion);
+            if (message.unconfirmed != null && $Object.hasOwnProperty.call(message, "unconfirmed") && message.unconfirmed !== false)
+                writer.uint32(32).bool(message.unconfirmed);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -1203,6 +1206,15 @@ export const rookery = $root.rookery = (() => {
                             delete message.aversion;
                         continue;
                     }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.unconfirmed = value;
+                        else
+                            delete message.unconfirmed;
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -1242,6 +1254,9 @@ export const rookery = $root.rookery = (() => {
             if (object.aversion != null)
                 if ($Number(object.aversion) !== 0)
                     message.aversion = object.aversion | 0;
+            if (object.unconfirmed != null)
+                if (object.unconfirmed)
+                    message.unconfirmed = $Boolean(object.unconfirmed);
             return message;
         };
 
@@ -1263,6 +1278,7 @@ export const rookery = $root.rookery = (() => {
                         object.acl = $util.newBuffer(object.acl);
                 }
                 object.aversion = 0;
+                object.unconfirmed = false;
             }
             if (message.path != null && $Object.hasOwnProperty.call(message, "path"))
                 object.path = message.path;
@@ -1270,6 +1286,8 @@ export const rookery = $root.rookery = (() => {
                 object.acl = options.bytes === $String ? $util.base64.encode(message.acl, 0, message.acl.length) : options.bytes === $Array ? $Array.prototype.slice.call(message.acl) : message.acl;
             if (message.aversion != null && $Object.hasOwnProperty.call(message, "aversion"))
                 object.aversion = message.aversion;
+            if (message.unconfirmed != null && $Object.hasOwnProperty.call(message, "unconfirmed"))
+                object.unconfirmed = message.unconfirmed;
             return object;
         };
 
