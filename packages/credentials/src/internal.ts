@@ -15,11 +15,12 @@ export { Certificate, comparable, Extension, type Path, Purpose, Usage } from ".
 export { bits, child, der, integer, NULL, octets, oid, readDer, sequence, set, Tag, tagged } from "./der.ts";
 export { GssapiServer, type GssapiService, ReplayCache } from "./kerberos/gssapi.ts";
 export { GssapiCaller } from "./kerberos/gssapi-caller.ts";
+export { Initiator } from "./kerberos/initiator.ts";
 export { parseKerberosName } from "./kerberos/kerberos-name.ts";
 export { Keytab } from "./kerberos/keytab.ts";
+export { realmOfHost } from "./kerberos/krb5-conf.ts";
 export { RC4 } from "./kerberos/rc4.ts";
 export { clientWith, keytabOf, newKey } from "./kerberos/staged.ts";
-export { fromKdc, Tickets } from "./kerberos/tickets.ts";
 export {
   CLIENT_SCOPE,
   DigestMd5Client,
@@ -29,6 +30,8 @@ export {
   PEER_SCOPE,
 } from "./logins/digest-md5.ts";
 export type { SaslExchange, SaslStep } from "./logins/exchange.ts";
+export { REAL_FILES } from "./logins/files.ts";
+export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from "./logins/java-login.ts";
 export { chainOf } from "./stores/chain.ts";
-export { chosenEntries } from "./stores/key-store.ts";
+export { chosenEntries, keyOptions, nextChoiceMs } from "./stores/key-store.ts";
 export { pemOf } from "./stores/pem.ts";

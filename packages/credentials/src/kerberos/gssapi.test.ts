@@ -20,8 +20,7 @@ function newService(type = 18) {
   const key = newKey(type);
   const path = join(directory, `${Math.random()}`);
   writeFileSync(path, keytabOf([{ principal: SERVICE, version: 3, key }]));
-  let monotonicMs = 0;
-  const keytab = new Keytab(path, SERVICE, () => (monotonicMs += 2000));
+  const keytab = new Keytab(path, SERVICE);
   const replays = new ReplayCache();
   const asked: Asked = { client: BOB, service: SERVICE, key, version: 3, nowMs: NOW };
   const login = (mutual = false) => new GssapiServer({ keytab, principal: SERVICE, replays, nowMs: () => NOW, mutual });
@@ -68,6 +67,14 @@ describe("Kerberos authentication", () => {
     },
   );
 
+  it("takes a ticket for an alias that has the server's key", () => {
+    const { asked, login } = newService();
+    const client = clientWith({ ...asked, service: "zookeeper/all@EXAMPLE.COM" });
+    const server = login();
+    server.step(client.token);
+    expect(server.step(client.wish()).user).toBe(BOB);
+  });
+
   it("proves the server to who asks for it", () => {
     const { asked, login } = newService();
     const client = clientWith({ ...asked, mutual: true });
@@ -81,7 +88,11 @@ describe("Kerberos authentication", () => {
   });
 
   it.each([
-    ["a ticket for another service", { service: "zookeeper/h2@EXAMPLE.COM" }, "this server is zookeeper/h1"],
+    [
+      "a ticket for another service",
+      { service: "zookeeper/h2@EXAMPLE.COM", key: newKey(18) },
+      "this server is zookeeper/h1",
+    ],
     [
       "a key that is gone",
       { version: 2, key: newKey(18) },
@@ -149,6 +160,19 @@ describe("a keytab", () => {
     expect(login().step(clientWith(newer).token).token).not.toBeNull();
     writeFileSync(path, "half of a");
     expect(() => login().step(clientWith({ ...asked, version: 9, key: newKey(18) }).token)).toThrow("no key for");
+    expect(login().step(clientWith(asked).token).token).not.toBeNull();
+  });
+
+  it.each([
+    ["removed", (path: string) => writeFileSync(path, keytabOf([{ principal: SERVICE, version: 4, key: newKey(17) }]))],
+    ["emptied out", (path: string) => writeFileSync(path, "")],
+    ["deleted with the file", (path: string) => rmSync(path)],
+  ])("stops accepting a key that was %s, until it is back", (_, withdraw) => {
+    const { path, asked, login } = newService();
+    expect(login().step(clientWith(asked).token).token).not.toBeNull();
+    withdraw(path);
+    expect(() => login().step(clientWith(asked).token)).toThrow("no key for");
+    writeFileSync(path, keytabOf([{ principal: SERVICE, version: 3, key: asked.key }]));
     expect(login().step(clientWith(asked).token).token).not.toBeNull();
   });
 

@@ -7,7 +7,7 @@ import { SaslError, type SaslExchange, type SaslStep } from "../logins/exchange.
 import { Fields, makeDer, makeInteger, numberOf, readDer, timeOf, within } from "./fields.ts";
 import { framed, NO_LAYER, TOKEN, unframed, unwrap, wrap } from "./gss-tokens.ts";
 import { decrypt, type KerberosKey } from "./kerberos-crypto.ts";
-import { keyOf, makeFields, makeSealed, principalOf, sealedOf, USAGE } from "./kerberos-values.ts";
+import { keyOf, makeFields, makeSealed, principalOf, type Sealed, sealedOf, USAGE } from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";
 import { RC4 } from "./rc4.ts";
 
@@ -41,7 +41,7 @@ export class ReplayCache {
 
 export interface GssapiService {
   readonly keytab: Keytab;
-  /** The principal for which clients must ask, as `service/host@REALM`. */
+  /** The owner of the keys, as `service/host@REALM`. */
   readonly principal: string;
   readonly replays: ReplayCache;
   /** By the wall clock. */
@@ -95,11 +95,8 @@ export class GssapiServer implements SaslExchange {
     const request = new Fields(within(readDer(content), 0x6e));
     const options = request.get(2).body;
     const ticket = new Fields(within(request.get(3), 0x61));
-    const asked = principalOf(ticket, 1);
-    const { principal, keytab } = this.service;
-    if (asked !== principal) throw new SaslError(`the ticket is for ${asked}, and this server is ${principal}`);
     const sealed = sealedOf(ticket.get(3));
-    const granted = new Fields(within(readDer(keytab.open(USAGE.ticket, sealed)), 0x63));
+    const granted = new Fields(within(readDer(this.open(sealed, principalOf(ticket, 1))), 0x63));
     const session = keyOf(granted.get(1));
     const proof = new Fields(request.get(4)).get(2).body;
     const authenticator = new Fields(within(readDer(decrypt(session, USAGE.authenticator, proof)), 0x62));
@@ -120,6 +117,22 @@ export class GssapiServer implements SaslExchange {
     this.sequence = theirs === undefined ? 0 : numberOf(theirs) >>> 0;
     this.stage = "layers";
     return { token: this.offer() };
+  }
+
+  /**
+   * Only the key decides whether a ticket is for this server. The service's name in a ticket is not signed, and may be
+   * an alias. Source: RFC 6806, section 6.
+   */
+  private open(sealed: Sealed, asked: string): Buffer {
+    const { principal, keytab } = this.service;
+    try {
+      return keytab.open(USAGE.ticket, sealed);
+    } catch (error) {
+      if (asked === principal) throw error;
+      throw new SaslError(
+        `the ticket is for ${asked.slice(0, 200)}, and this server is ${principal}, with another key`,
+      );
+    }
   }
 
   private validateTicket(granted: Fields, authenticator: Fields): void {

@@ -30,11 +30,12 @@ export interface KdcPorts {
 const Message = { first: 10, service: 12, error: 30 } as const;
 const Proof = { ticket: 1, timestamp: 2, types: 19 } as const;
 const PROOF_NEEDED = 25;
+const REALMS_MAX = 8;
 /** The requested ticket lifetime. The KDC shortens it. */
 const LIFE_MS = 86_400_000;
 const ERRORS: Readonly<Record<number, string>> = {
   6: "the client principal is unknown",
-  7: "the service principal is unknown: check quorum.auth.kerberos.servicePrincipal, and the host in the server line",
+  7: "the service principal is unknown: check its host, and quorum.auth.kerberos.servicePrincipal or zookeeper.server.principal",
   12: "the KDC's policy forbids it",
   14: "the KDC supports none of the keys' encryption types",
   18: "the client principal is locked",
@@ -74,7 +75,18 @@ export async function firstTicket(keytab: Keytab, { ask, nowMs }: KdcPorts): Pro
   return granted(answer, Message.first, kdcRequest, (sealed) => keytab.open(USAGE.firstReply, sealed));
 }
 
-export async function serviceTicket(first: Ticket, service: string, { ask, nowMs }: KdcPorts): Promise<Ticket> {
+/** For a service of another realm, each KDC on the way issues a TGT for the next. Source: RFC 4120, section 1.2. */
+export async function serviceTicket(first: Ticket, service: string, ports: KdcPorts): Promise<Ticket> {
+  let granter = first;
+  for (let hops = 0; hops <= REALMS_MAX; hops++) {
+    const realm = granter.service.slice("krbtgt/".length, granter.service.lastIndexOf("@"));
+    if (realm === realmOf(service)) return nextTicket(granter, service, ports);
+    granter = await nextTicket(granter, `krbtgt/${realmOf(service)}@${realm}`, ports);
+  }
+  throw new SaslError(`more than ${REALMS_MAX} realms lie between ${first.client} and ${service}`);
+}
+
+async function nextTicket(first: Ticket, service: string, { ask, nowMs }: KdcPorts): Promise<Ticket> {
   const { client, session } = first;
   const kdcRequest = kdcRequestFor(client, service, TYPES, nowMs());
   const sum = { type: sumTypeOf(session), bytes: sign(session, USAGE.requestSum, kdcRequest.body) };
@@ -141,6 +153,9 @@ function granted(
   const part = new Fields(readDer(readDer(open(sealedOf(reply.get(6)))).body));
   if (numberOf(part.get(2)) !== nonce) throw new SaslError("the KDC's reply does not match the request");
   const named = principalOf(part, 9);
-  if (named !== service) throw new SaslError(`the KDC issued a ticket for ${named} instead of ${service}`);
-  return { client, service, bytes: reply.get(5).raw, session: keyOf(part.get(0)), endsMs: timeOf(part.get(7)) };
+  // Without a direct trust, the KDC answers with a TGT for a realm on the way.
+  const isOnTheWay = [named, service].every((one) => one.startsWith("krbtgt/") && realmOf(one) === realmOf(service));
+  if (named !== service && !(type === Message.service && isOnTheWay))
+    throw new SaslError(`the KDC issued a ticket for ${named} instead of ${service}`);
+  return { client, service: named, bytes: reply.get(5).raw, session: keyOf(part.get(0)), endsMs: timeOf(part.get(7)) };
 }

@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { lookup, Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { connect } from "node:net";
-import { SaslError } from "../logins/exchange.ts";
+import { KdcUnreachableError, SaslError } from "../logins/exchange.ts";
 import { errorCodeOf } from "./kdc-exchanges.ts";
 import type { Krb5Conf } from "./krb5-conf.ts";
 
@@ -46,7 +46,7 @@ export class KdcNetwork {
         failures.push(`${name}: ${signal.aborted ? "silent" : (code ?? reason)}`);
       }
     }
-    throw new SaslError(`no KDC of ${realm} answers (${failures.join("; ")})`);
+    throw new KdcUnreachableError(`no KDC of ${realm} answers (${failures.join("; ")})`);
   }
 }
 
@@ -64,7 +64,10 @@ async function kdcsOf(conf: Krb5Conf, realm: string): Promise<readonly Kdc[]> {
   const find = (kind: string) => resolver.resolveSrv(`_kerberos._${kind}.${realm}.`);
   const records = await find("tcp")
     .catch(() => find("udp"))
-    .catch(() => []);
+    .catch(({ code }) => {
+      if (code === "ENOTFOUND" || code === "ENODATA") return [];
+      throw new KdcUnreachableError(`krb5.conf names no KDC of ${realm}, and DNS does not answer (${code})`);
+    });
   return records
     .filter(({ name }) => name !== "")
     .sort((a, b) => a.priority - b.priority)

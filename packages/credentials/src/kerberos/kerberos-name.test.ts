@@ -31,7 +31,29 @@ describe("what a principal is called in ACLs", () => {
 
   it.each([
     ["another realm, without a rule for it", "eve@OTHER.ORG", {}],
-    ["a name that no rule makes short", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1@$0]" }],
+    ["a service of another realm", "kafka/h1@OTHER.ORG", {}],
+    ["a name that no rule makes short", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1@$0] DEFAULT" }],
+  ])("keeps its realm for %s", (_, principal, naming) => {
+    expect(kerberosNamer({ ...realm, ...naming, removeHost: true, removeRealm: true })(principal)).toBe(principal);
+  });
+
+  it.each([
+    ["s/.+/x-$0/", "bob", "x-bob"],
+    [String.raw`(\Qb.b\E)s/\Q.\E//`, "b.b", "bb"],
+    [String.raw`(\Qb.b\E)`, "bob", "bob@R"],
+    [String.raw`s/\A\p{Lower}/\$/`, "bob", "$ob"],
+    [String.raw`s/b\z/\1/`, "bob", "bo1"],
+    ["s/(?i)B/x/g", "bob", "xox"],
+    ["s/[a-z&&[^o]]/x/g", "bob", "xox"],
+    ["s/(b)o/$12/", "bob", "b2b"],
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: Java's reference to a named group
+    ["s/(?<first>.)/${first}_/", "bob", "b_ob"],
+    ["(.*+b)", "bob", "bob@R"],
+  ])("follows Java's dialect: %s makes %s into %s", (rule, user, id) => {
+    expect(kerberosNamer({ authToLocal: `RULE:[1:$1]${rule}`, removeRealm: true })(`${user}@R`)).toBe(id);
+  });
+
+  it.each([
     ["three parts", "a/b/c@EXAMPLE.COM", {}],
     ["two realms", "a@b@c", {}],
   ])("is nothing for %s", (_, principal, naming) => {
@@ -41,7 +63,11 @@ describe("what a principal is called in ACLs", () => {
   it.each([
     ["RULE:[1:$1]s/a/b", "invalid rule at"],
     ["RULE:[1:$2]", "may only refer to $0 (the realm) and $1 to $1"],
-    ["DEFAULT RULE:[1:$1](*)", "a regular expression that is invalid in JavaScript"],
+    ["DEFAULT RULE:[1:$1](*)", "cannot be translated: it has a misplaced *"],
+    ["RULE:[1:$1]s/a/$1/", "$1 in its replacement, which refers to no group"],
+    ["RULE:[1:$1]s/(?x)a/b/", "the group or flag (?x"],
+    ["RULE:[1:$1]s/(a)?\\1/b/", "the back reference"],
+    ["RULE:[1:$1](\\G.*)", "the escape \\G"],
     ["default", 'invalid rule at "default"'],
   ])("cannot be decided by the rule %s", (authToLocal, message) => {
     expect(() => kerberosNamer({ authToLocal })).toThrow(message);

@@ -1,5 +1,6 @@
 /** Kerberos principals, and the shorter names that an operator gives them. */
 import { SaslError } from "../logins/exchange.ts";
+import { javaPattern } from "./java-pattern.ts";
 
 /** `service/host@REALM`. A plain user has only a service. */
 export interface KerberosName {
@@ -45,7 +46,10 @@ type Rule = (parts: readonly string[]) => string | undefined;
 
 const RULE = /\s*(?:(DEFAULT)|RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?)/y;
 
-/** Throws a readable `Error`. It says which rule is wrong, and what a rule looks like. */
+/**
+ * Throws a readable `Error`. It says which rule is wrong, and what a rule looks like. A principal that no rule shortens
+ * keeps its full name, with the realm, so it cannot pass for a user of another realm.
+ */
 export function kerberosNamer(naming: KerberosNaming): (principal: string) => string {
   const { authToLocal = "DEFAULT", defaultRealm, removeHost = false, removeRealm = false } = naming;
   const rules = parseRules(authToLocal, defaultRealm);
@@ -54,18 +58,17 @@ export function kerberosNamer(naming: KerberosNaming): (principal: string) => st
     if (name === undefined) throw new SaslError(`malformed Kerberos name ${JSON.stringify(principal.slice(0, 200))}`);
     const { service, host, realm } = name;
     const short = realm === undefined ? service : shortened([realm, service, ...(host === undefined ? [] : [host])]);
+    if (short === undefined) return principal;
     const withHost = removeHost || host === undefined ? short : `${short}/${host}`;
     return removeRealm || realm === undefined ? withHost : `${withHost}@${realm}`;
   };
 
-  function shortened(parts: readonly string[]): string {
+  function shortened(parts: readonly string[]): string | undefined {
     for (const rule of rules) {
       const result = rule(parts);
-      if (result === undefined) continue;
-      if (/[/@]/.test(result)) break;
-      return result;
+      if (result !== undefined) return /[/@]/.test(result) ? undefined : result;
     }
-    throw new SaslError(`no rule of security.auth_to_local matches ${parts.slice(1).join("/")}@${parts[0]}`);
+    return undefined;
   }
 }
 
@@ -89,25 +92,27 @@ function parseRules(text: string, defaultRealm: string | undefined): readonly Ru
     }
     const components = Number(count);
     const beyond = [...format.matchAll(/\$(\d*)/g)].find(([, n = ""]) => n === "" || Number(n) > components);
-    if (beyond !== undefined || /\$(?!\d)/.test(replacement))
+    if (beyond !== undefined)
       throw new Error(`${whole.trim()} may only refer to $0 (the realm) and $1 to $${components}`);
-    const wanted = fits === undefined ? undefined : regexOf(`^(?:${fits})$`, whole);
-    const replaced = pattern === undefined ? undefined : regexOf(pattern, whole, global);
+    const { wanted, replace } = translated(whole, () => ({
+      wanted: fits === undefined ? undefined : javaPattern(fits),
+      replace: pattern === undefined ? undefined : javaPattern(pattern).replacer(replacement, global !== undefined),
+    }));
     rules.push((parts) => {
       if (parts.length - 1 !== components) return undefined;
       const base = format.replace(/\$(\d+)/g, (_, n: string) => parts[Number(n)] as string);
-      if (wanted !== undefined && !wanted.test(base)) return undefined;
-      return replaced === undefined ? base : base.replace(replaced, replacement);
+      if (wanted !== undefined && !wanted.matches(base)) return undefined;
+      return replace === undefined ? base : replace(base);
     });
   }
   return rules;
 }
 
-function regexOf(source: string, rule: string, flags = ""): RegExp {
+function translated<T>(rule: string, translate: () => T): T {
   try {
-    return new RegExp(source, flags);
-  } catch {
-    throw new Error(`${rule.trim()} has a regular expression that is invalid in JavaScript`);
+    return translate();
+  } catch (error) {
+    throw new Error(`${rule.trim()} is invalid in Java, or cannot be translated: it has ${(error as Error).message}`);
   }
 }
 

@@ -56,13 +56,12 @@ function entryOf(bytes: Buffer): KeytabEntry {
   }
 }
 
-const RECHECK_MS = 1000;
 /** How many keys are tried on one ticket. */
 const TRIES_MAX = 4;
 
 /**
- * A keytab on the disk. The file is read again when a ticket needs a new key, so the server need not be restarted for
- * new keys.
+ * A keytab on the disk. Each use checks whether the file has changed, so added keys work and removed keys stop working
+ * without a restart.
  */
 export class Keytab {
   readonly path: string;
@@ -70,16 +69,13 @@ export class Keytab {
   readonly principal: string;
   private entries: readonly KeytabEntry[] = [];
   private changed = "";
-  private checkedMs = Number.NEGATIVE_INFINITY;
-  private readonly monotonicMs: () => number;
 
   /**
    * Throws a readable `Error` when the file cannot be used, or has no key of a known type for the principal.
    * @param wanted - A principal. If it is undefined or has no realm, the first matching entry completes it.
    */
-  constructor(path: string, wanted: string | undefined, monotonicMs: () => number = () => performance.now()) {
+  constructor(path: string, wanted: string | undefined) {
     this.path = path;
-    this.monotonicMs = monotonicMs;
     this.read();
     const fitting = this.entries.find((entry) => wanted === undefined || entry.principal.startsWith(`${wanted}@`));
     const principal = fitting?.principal ?? wanted ?? "anybody";
@@ -104,6 +100,7 @@ export class Keytab {
    * first: `ktutil` and `ktpass` write whatever number they are given, and the one in a ticket is not signed.
    */
   open(usage: number, sealed: Sealed): Buffer {
+    this.readAgain();
     const { type, version, bytes } = sealed;
     const isNamed = (entry: KeytabEntry) => version === undefined || [version, version & 0xff].includes(entry.version);
     const keys = this.keysOf(type).sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)));
@@ -115,7 +112,6 @@ export class Keytab {
         failure ??= error;
       }
     }
-    if (this.readAgain()) return this.open(usage, sealed);
     if (keys.some(isNamed)) throw failure;
     const which = `${this.principal}, encryption type ${type} (${nameOfType(type)}), version ${version ?? "unknown"}`;
     throw new SaslError(`the keytab ${this.path} has no key for ${which}: export it again from the KDC`);
@@ -127,26 +123,25 @@ export class Keytab {
     return keys.reverse().sort((a, b) => b.version - a.version);
   }
 
-  private readAgain(): boolean {
-    const nowMs = this.monotonicMs();
-    if (nowMs - this.checkedMs < RECHECK_MS) return false;
-    this.checkedMs = nowMs;
+  /** A file that is gone, unreadable or empty has no keys. A corrupt one changes nothing, as in Java. */
+  private readAgain(): void {
     try {
-      return this.read();
-    } catch {
-      // The file may be just being written. The known keys stay in use.
-      return false;
+      this.read();
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === undefined) return;
+      this.entries = [];
+      this.changed = "";
     }
   }
 
-  private read(): boolean {
-    const { mtimeMs, size, ino } = statSync(this.path);
-    const changed = `${mtimeMs} ${size} ${ino}`;
-    if (changed === this.changed) return false;
+  private read(): void {
+    const { mtimeMs, ctimeMs, size, ino } = statSync(this.path);
+    const changed = `${mtimeMs} ${ctimeMs} ${size} ${ino}`;
+    if (changed === this.changed) return;
+    this.changed = changed;
+    if (size === 0) this.entries = [];
     if (size > KEYTAB_BYTES_MAX) throw new Error(`is longer than ${KEYTAB_BYTES_MAX} bytes`);
     this.entries = parseKeytab(readFileSync(this.path));
-    this.changed = changed;
-    return true;
   }
 }
 

@@ -1,21 +1,25 @@
-/** Reads krb5.conf with the files that it includes. */
-import { readdir, readFile } from "node:fs/promises";
+/** Reads krb5.conf with the files that it includes, for servers and clients alike. */
 import { join } from "node:path";
 import { SaslError } from "../logins/exchange.ts";
+import type { Files } from "../logins/files.ts";
 
 const FILES_MAX = 256;
 
 /** The values in file order, keyed by section path, such as `realms EXAMPLE.COM kdc`. */
 export type Krb5Conf = ReadonlyMap<string, readonly string[]>;
 
-/** @param paths - Files with colons between, as in KRB5_CONFIG. Those that do not exist are passed over. */
-export async function readKrb5Conf(paths: string): Promise<Krb5Conf> {
+/**
+ * Throws {@link SaslError}.
+ * @param paths - Files with colons between, as in KRB5_CONFIG. Those that do not exist are passed over.
+ */
+export function readKrb5Conf(paths: string, files: Files): Krb5Conf {
   const values = new Map<string, string[]>();
-  let files = 0;
-  const take = async (path: string): Promise<void> => {
-    if (++files > FILES_MAX) throw new SaslError(`${paths} includes itself, or more than ${FILES_MAX} files`);
+  let count = 0;
+  const take = (path: string): void => {
+    if (++count > FILES_MAX) throw new SaslError(`${paths} includes itself, or more than ${FILES_MAX} files`);
     let keyPath: string[] = [];
-    const text = await readFile(path, "utf8").catch(unlessAbsent(path, ""));
+    const { text = "", missing, reason } = files.read(path);
+    if (missing === false) throw new SaslError(`${path} cannot be read: ${reason}`);
     for (const line of text
       .replace(/=\s+\{/g, "= {")
       .split("\n")
@@ -23,32 +27,34 @@ export async function readKrb5Conf(paths: string): Promise<Krb5Conf> {
       const [, directory, included] = /^include(dir)?\s+([^=].*)$/.exec(line) ?? [];
       const [, section] = /^\[(.+?)\]/.exec(line) ?? [];
       const [, key, value = ""] = /^([^#;=\s]+?)\*?\s*=\s*(.*)$/.exec(line) ?? [];
-      if (included !== undefined) for (const one of directory ? await filesIn(included) : [included]) await take(one);
-      else if (section !== undefined) keyPath = [section];
+      if (included !== undefined) for (const one of directory ? filesIn(included, files) : [included]) take(one);
+      else if (section !== undefined) keyPath = [section.trim().toLowerCase()];
       else if (line.startsWith("}")) keyPath.pop();
       else if (key !== undefined && value.startsWith("{")) keyPath.push(key);
       else if (key !== undefined) {
         const name = [...keyPath, key].join(" ");
-        values.set(name, [...(values.get(name) ?? []), value.replace(/\s+[#;].*/, "").replace(/^"(.*)"$/, "$1")]);
+        const bare = value.replace(/\s+[#;].*/, "").replace(/^(["'])(.*)\1$/, "$2");
+        values.set(name, [...(values.get(name) ?? []), bare.trim()]);
       }
     }
   };
-  for (const path of paths.split(":")) await take(path);
+  for (const path of paths.split(":")) take(path);
   return values;
 }
 
+/** The realm that `[domain_realm]` gives a host: by its name, or by the nearest domain. */
+export function realmOfHost(conf: Krb5Conf, host: string): string | undefined {
+  const labels = host.split(".");
+  const domains = labels.map((_, at) => labels.slice(at).join("."));
+  const names = domains.flatMap((domain, at) => (at === 0 ? [domain] : [`.${domain}`, domain]));
+  return names.map((name) => conf.get(`domain_realm ${name}`)?.[0]).find((realm) => realm !== undefined);
+}
+
 /** The copies that editors and package managers leave behind do not count. */
-async function filesIn(directory: string): Promise<readonly string[]> {
-  const names = await readdir(directory).catch(unlessAbsent<string[]>(directory, []));
-  return names
+function filesIn(directory: string, files: Files): readonly string[] {
+  return files
+    .list(directory)
     .filter((name) => /^([\w-]+|[^.].*\.conf)$/.test(name))
     .sort()
     .map((name) => join(directory, name));
-}
-
-function unlessAbsent<T>(path: string, nothing: T): (error: NodeJS.ErrnoException) => T {
-  return ({ code }) => {
-    if (code === "ENOENT") return nothing;
-    throw new SaslError(`${path} cannot be read (${code})`);
-  };
 }

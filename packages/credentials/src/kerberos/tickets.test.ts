@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { SaslError } from "../logins/exchange.ts";
+import { REAL_FILES } from "../logins/files.ts";
 import { Fields, makeDer, makeInteger, readDer } from "./fields.ts";
 import { NO_LAYER, unwrap, wrap } from "./gss-tokens.ts";
 import { GssapiServer, ReplayCache } from "./gssapi.ts";
@@ -132,7 +133,10 @@ describe("the answer of a KDC", () => {
     onTestFinished(() => void [tcp.close(), udp.close()]);
     const network = new KdcNetwork();
     const ask = () => network.ask(new Map([["realms R.TEST kdc", [`127.0.0.1:${port}`]]]), "R.TEST", Buffer.of(1));
-    await expect(ask()).rejects.toThrow(/over TCP: the reply is too long.*over UDP/);
+    await expect(ask()).rejects.toMatchObject({
+      code: "KDC_UNREACHABLE",
+      message: expect.stringMatching(/over TCP: the reply is too long.*over UDP/),
+    });
     await once(udp.bind(port, "127.0.0.1"), "listening");
     expect([await ask(), await ask()]).toEqual([errorOf(6), errorOf(6)]);
     expect(onCall).toHaveBeenCalledTimes(2);
@@ -176,7 +180,7 @@ describe("tickets", () => {
 });
 
 describe("krb5.conf", () => {
-  it("is read with its directories, comments, BOM and CRLF", async () => {
+  it("is read with its directories, comments, BOM and CRLF", () => {
     mkdirSync(join(directory, "d"));
     for (const name of ["a.conf", "a.conf~"]) file(`d/${name}`, "[realms]\nR = {\nkdc = one\n}");
     const lines = [
@@ -191,11 +195,11 @@ describe("krb5.conf", () => {
       "kdc=two:750 # new",
       "}",
     ];
-    const conf = await readKrb5Conf(`${directory}/absent:${file("main.conf", lines.join("\r\n"))}`);
+    const conf = readKrb5Conf(`${directory}/absent:${file("main.conf", lines.join("\r\n"))}`, REAL_FILES);
     expect(conf.get("realms R kdc")).toEqual(["one", "two:750"]);
   });
 
-  it("that includes itself is refused", async () => {
-    await expect(readKrb5Conf(file("loop", `include ${directory}/loop`))).rejects.toThrow("includes itself");
+  it("that includes itself is refused", () => {
+    expect(() => readKrb5Conf(file("loop", `include ${directory}/loop`), REAL_FILES)).toThrow("includes itself");
   });
 });

@@ -1,10 +1,11 @@
 /**
- * Gets and keeps the tickets with which a server authenticates to its peers, in its own realm. A ticket is used as long
+ * Gets and keeps the tickets with which a client or a server authenticates. A ticket is used as long
  * as it is valid, so a KDC may be down meanwhile. krb5.conf, the keytab and the ticket cache are read again for each
  * new ticket.
  */
 import { readFile } from "node:fs/promises";
 import { SaslError } from "../logins/exchange.ts";
+import { REAL_FILES } from "../logins/files.ts";
 import type { Ticket } from "./gssapi-caller.ts";
 import { firstTicket, granterOf, serviceTicket } from "./kdc-exchanges.ts";
 import { KdcNetwork } from "./kdc-network.ts";
@@ -26,9 +27,11 @@ export interface TicketSource {
   readonly ticketCache?: string | undefined;
   /** As in KRB5_CONFIG. */
   readonly krb5Conf: string;
+  /** KDCs that replace those of krb5.conf, by realm. */
+  readonly kdcs?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Gets a new ticket for `service/host`. */
+/** Gets a new ticket for `service/host`. Without a realm, that of the client is meant. */
 export type FetchTicket = (service: string) => Promise<Ticket>;
 
 interface Held {
@@ -86,11 +89,12 @@ export class Tickets {
 export function fromKdc(source: TicketSource, nowMs: () => number): FetchTicket {
   const network = new KdcNetwork();
   return async (service) => {
-    const conf = await readKrb5Conf(source.krb5Conf);
+    const conf = new Map(readKrb5Conf(source.krb5Conf, REAL_FILES));
+    for (const [realm, kdcs] of Object.entries(source.kdcs ?? {})) conf.set(`realms ${realm} kdc`, [kdcs]);
     const ports = { nowMs, ask: (realm: string, message: Buffer) => network.ask(conf, realm, message) };
     const { keytab } = source;
     const first = await (keytab ? firstTicket(keytab, ports) : fromCache(source, conf));
-    return serviceTicket(first, `${service}@${realmOf(first.client)}`, ports);
+    return serviceTicket(first, service.includes("@") ? service : `${service}@${realmOf(first.client)}`, ports);
   };
 }
 

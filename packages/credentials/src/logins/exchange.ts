@@ -5,6 +5,11 @@ export class SaslError extends Error {
   override readonly name = "SaslError";
 }
 
+/** No KDC could be reached. Unlike a refusal, this may be over at the next attempt. */
+export class KdcUnreachableError extends SaslError {
+  readonly code = "KDC_UNREACHABLE";
+}
+
 export interface SaslStep {
   /** The answer; null where the mechanism has none. */
   readonly token: Buffer | null;

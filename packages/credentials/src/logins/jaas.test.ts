@@ -53,6 +53,11 @@ describe("a JAAS file", () => {
     ]);
   });
 
+  it("never makes an empty password of an empty property", () => {
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: the file says so
+    expect(() => readJaas('Server { m required user_a="${unset}"; };', () => "")).toThrow("properties that are empty");
+  });
+
   it.each([
     [
       'Server {\n m required\n user_a="hunter2"\n};',

@@ -2,6 +2,7 @@
  * Reads Java's JAAS files, in which ZooKeeper names its users, passwords and keytabs:
  * `Section { module flag name=value …; … };`. What Java refuses is refused here, too, except numbers without quotes.
  */
+import { sep } from "node:path";
 
 /** One login module of a section. */
 export interface JaasModule {
@@ -65,14 +66,20 @@ export function readJaas(
   };
   const value = (option: string): string => {
     const { line } = next();
-    return word(`the value of ${option}`).replace(/\$\{([^}]*)\}/g, (all, name: string) => {
-      const found = property(name);
+    const given = word(`the value of ${option}`);
+    // Java leaves `${{…}}` as it is.
+    const expanded = given.replace(/\$\{\{.*?(?:\}\}|$)|\$\{([^}]*)\}/gs, (all, name?: string) => {
+      const found = name === undefined ? all : name === "/" ? sep : property(name);
       if (found === undefined) {
         const what = /^user_|password/i.test(option) ? "what $ begins" : all;
         throw new JaasError(line, `${what} refers to a Java property that is not set`);
       }
       return found;
     });
+    // An unset shell variable must not become an empty password.
+    if (expanded === "" && given !== "")
+      throw new JaasError(line, "a value consists of Java properties that are empty");
+    return expanded;
   };
   const entry = (): JaasModule => {
     const module = word("the class of a login module");

@@ -6,12 +6,11 @@ import type { Socket } from "node:net";
 import { SaslError } from "@rookery/credentials";
 import {
   DigestMd5Client,
-  fromKdc,
-  GssapiCaller,
+  type GssapiCaller,
+  Initiator,
   PEER_SCOPE,
   parseKerberosName,
   type SaslExchange,
-  Tickets,
 } from "@rookery/credentials/internal";
 import { GssapiClient } from "@rookery/protocol/client";
 import { encodePeerMessage } from "@rookery/protocol/peer";
@@ -36,6 +35,8 @@ export type PeerCredentials =
       readonly ticketCache?: string;
       /** The file that names the KDCs. The default is KRB5_CONFIG, or else /etc/krb5.conf. */
       readonly krb5Conf?: string;
+      /** KDCs that replace those of that file, by realm, with spaces between them. */
+      readonly kdcs?: Readonly<Record<string, string>>;
     };
 
 export interface PeerSaslOptions {
@@ -221,10 +222,5 @@ export async function kerberosOf(
     return { begin: (service) => GssapiClient.begin(system, service.replace("/", "@"), principal) };
   const keytab = path === undefined ? undefined : openKeytab(path, principal);
   if (keytab !== undefined) watchForRc4(keytab, logger);
-  const source = { principal, keytab, ticketCache, krb5Conf: krb5Conf ?? "/etc/krb5.conf" };
-  const tickets = new Tickets(fromKdc(source, Date.now), Date.now);
-  return {
-    begin: async (service) => new GssapiCaller(await tickets.ticketFor(service), Date.now()),
-    onFailed: (service) => tickets.reportFailure(service),
-  };
+  return new Initiator(credentials, keytab, env);
 }

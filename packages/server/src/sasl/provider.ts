@@ -37,7 +37,7 @@ export interface AuthenticationProvider {
   permits?(identity: string, aclId: string, access: Access): boolean;
 }
 
-const BUILT_IN = ["world", "auth", "digest", "ip", "sasl", "x509", "super", "ensemble"];
+export const BUILT_IN_SCHEMES = ["world", "auth", "digest", "ip", "sasl", "x509", "super", "ensemble"];
 
 /**
  * Says what is wrong with a provider, as the end of a sentence that begins with its name; undefined when nothing is.
@@ -47,7 +47,7 @@ export function validateProvider(value: unknown): string | undefined {
   const { scheme, identify, isValidId, permits } = value as Partial<Record<keyof AuthenticationProvider, unknown>>;
   if (typeof scheme !== "string" || !/^[\w.-]{1,64}$/.test(scheme))
     return "has no scheme: a name of letters, digits, dots, dashes and underscores";
-  if (BUILT_IN.includes(scheme)) return `has the scheme ${scheme}, which is built in`;
+  if (BUILT_IN_SCHEMES.includes(scheme)) return `has the scheme ${scheme}, which is built in`;
   if (typeof identify !== "function") return "has no function identify(credentials, client)";
   for (const [name, optional] of Object.entries({ isValidId, permits }))
     if (optional !== undefined && typeof optional !== "function") return `has a ${name} that is not a function`;

@@ -1,13 +1,24 @@
+import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { connect as connectPlain, type Socket } from "node:net";
 import { type ConnectionOptions, connect } from "node:tls";
-import { type Credential, createAuthority, pemPair, revocationList, toPem } from "@rookery/credentials";
+import {
+  type Credential,
+  createAuthority,
+  issue,
+  pemPair,
+  revocationList,
+  toPem,
+  trustPkcs12,
+} from "@rookery/credentials";
 import { openMemoryEngine } from "@rookery/storage";
 import { RawClient } from "@rookery/testkit/client";
-import { afterAll, describe, expect, it, vi } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { TestCertificates, validity } from "../../test/certificates.ts";
 import { type ServerOptions, SILENT, STATE_TABLES, startServer, type TlsOptions } from "../index.ts";
+import { RUNTIME } from "../runtime.ts";
+import { TlsIdentity } from "./tls-identity.ts";
 
 const certificates = new TestCertificates();
 afterAll(() => certificates[Symbol.dispose]());
@@ -239,6 +250,32 @@ describe("TLS for clients", () => {
     pointTo("bad.pem");
     await server.logs(/stay in use.*link.pem cannot be used/);
     expect(await ask(server.port, client)).toBe("imok");
+  });
+
+  it("stops trusting the last CA when it is removed from the trust store", async () => {
+    const trustStore = `${certificates.directory}/withdrawn.p12`;
+    writeFileSync(trustStore, await trustPkcs12([authority.certificate], "secret"));
+    await using server = await serve({ trustStore, trustStorePassword: "secret", reload: true });
+    expect(await ask(server.port, client)).toBe("imok");
+    writeFileSync(trustStore, await trustPkcs12([], "secret"));
+    await expect.poll(() => ask(server.port, client), { interval: 100 }).toBe("");
+  });
+
+  it("shows the valid one of several certificates, and the next when that expires", async () => {
+    const day = (n: number) => new Date(Date.UTC(2030, 0, n));
+    const pairs = Object.entries({ expired: 1, next: 20, present: 10 }).map(([commonName, from]) =>
+      pemPair(issue(authority, { commonName, from: day(from), to: day(from + 12) })),
+    );
+    const keyStore = `${certificates.directory}/several.pem`;
+    writeFileSync(keyStore, pairs.map(({ key, cert }) => key + cert).join(""));
+    let today = 15;
+    const identity = await TlsIdentity.open("clients", { keyStore }, { ...RUNTIME, wallMs: () => +day(today) }, SILENT);
+    onTestFinished(() => identity.close());
+    const shown = () => new X509Certificate(`${identity.material.context.cert}`).subject;
+    expect(shown()).toBe("CN=present");
+    today = 25;
+    await identity.poll();
+    expect(shown()).toBe("CN=next");
   });
 
   it("does not start with files that it cannot use, and names them", async () => {

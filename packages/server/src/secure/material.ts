@@ -4,19 +4,14 @@
 import { constants, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createSecureContext, type SecureContextOptions, type SecureVersion } from "node:tls";
-import {
-  identityOptions,
-  type KeyStore,
-  opensslCiphers,
-  readKeyStore,
-  StoreError,
-  usableSuites,
-} from "@rookery/credentials";
+import { type KeyStore, opensslCiphers, readKeyStore, StoreError, usableSuites } from "@rookery/credentials";
 import {
   announced,
   Certificate,
   chainOf,
   chosenEntries,
+  keyOptions,
+  nextChoiceMs,
   Revocation,
   type RevocationList,
   readRevocationLists,
@@ -28,6 +23,8 @@ export interface Material {
   readonly context: SecureContextOptions;
   /** This server's own certificate. */
   readonly certificate: X509Certificate;
+  /** When another key of the store may be the better one, by the wall clock. Infinity if never. */
+  readonly nextChoiceMs: number;
   /** How many certificates the trust store has. */
   readonly trusted: number;
   /** The chain that this server presents, for each of its keys. */
@@ -65,9 +62,14 @@ type Read = (path: string) => Promise<Buffer>;
 
 /**
  * Rejects with a {@link StoreError} that names the file or the setting that is wrong.
- * @param preloaded - Files that are taken from here, and not from the disk.
+ * @param preloaded - Files that are taken from here, and not from the disk. It is undefined at the start. Only then is
+ *   a trust store without certificates a mistake: later it withdraws the last one.
  */
-export async function loadMaterial(options: SettledTlsOptions, preloaded?: Material["files"]): Promise<Material> {
+export async function loadMaterial(
+  options: SettledTlsOptions,
+  preloaded?: Material["files"],
+  nowMs = Date.now(),
+): Promise<Material> {
   checkTlsSettings(options);
   const files = new Map(preloaded);
   const read: Read = async (path) => {
@@ -77,23 +79,24 @@ export async function loadMaterial(options: SettledTlsOptions, preloaded?: Mater
   };
   const { keyStore, trustStore } = options;
   const own = await openStore(read, keyStore, options.keyStorePassword, options.keyStorePasswordPath);
-  const [first] = own.entries.flatMap(({ chain }) => chain.slice(0, 1));
+  const chosen = chosenEntries(own, "server", nowMs);
+  const [first] = chosen.flatMap(({ chain }) => chain.slice(0, 1));
   if (first === undefined) throw new StoreError(`${keyStore} has no private key with its certificate`);
   const others =
     trustStore === undefined
       ? []
       : (await openStore(read, trustStore, options.trustStorePassword, options.trustStorePasswordPath)).trusted;
-  if (trustStore !== undefined && others.length === 0)
+  if (trustStore !== undefined && others.length === 0 && preloaded === undefined)
     throw new StoreError(`${trustStore} has no certificate to trust`);
   const lists = await listsOf(read, options);
   const trust = new Trust(certificatesOf(others, trustStore));
   // A certificate that stands alone in the key store is shown with its CAs from the trust store.
   const latestFirst = [...trust.anchors].sort((a, b) => b.toMs - a.toMs).map(({ x509 }) => x509.raw);
-  const entries = chosenEntries(own).map((entry) =>
+  const entries = chosen.map((entry) =>
     entry.chain.length > 1 ? entry : { ...entry, chain: chainOf(entry.chain[0], latestFirst) },
   );
   const context: SecureContextOptions = {
-    ...identityOptions({ ...own, entries }),
+    ...keyOptions(entries),
     // This must not be absent, or Node would load every public CA.
     ca: announced(trust.anchors),
     ...protocolOptions(options.protocols, usableSuites(options.cipherSuites).usable),
@@ -107,6 +110,7 @@ export async function loadMaterial(options: SettledTlsOptions, preloaded?: Mater
   return {
     context,
     certificate: new X509Certificate(first),
+    nextChoiceMs: nextChoiceMs(own, nowMs),
     trusted: others.length,
     chains: entries.map(({ chain }) => certificatesOf(chain, keyStore)),
     trust,

@@ -55,7 +55,8 @@ export class TlsIdentity {
       );
     this.checkExpiry();
     this.timers.push(runtime.every(12 * HOUR_MS, () => this.checkExpiry()));
-    if (options.reload) this.timers.push(runtime.every(POLL_MS, () => void this.poll()));
+    if (options.reload || Number.isFinite(material.nextChoiceMs))
+      this.timers.push(runtime.every(POLL_MS, () => void this.poll()));
   }
 
   /**
@@ -65,7 +66,14 @@ export class TlsIdentity {
   static async open(name: string, options: TlsOptions, runtime: Runtime, logger: Logger): Promise<TlsIdentity> {
     const settled = { ...TLS_DEFAULTS, ...options };
     const version = await versionOf(settled);
-    return new TlsIdentity(name, settled, await loadMaterial(settled), version, runtime, logger);
+    return new TlsIdentity(
+      name,
+      settled,
+      await loadMaterial(settled, undefined, runtime.wallMs()),
+      version,
+      runtime,
+      logger,
+    );
   }
 
   close(): void {
@@ -76,16 +84,20 @@ export class TlsIdentity {
 
   /**
    * Reads the files again if they have changed. Their version is noted before reading begins, so a change during the
-   * reading is noticed the next time.
+   * reading is noticed the next time. In a store with several keys, it also chooses again when one expires.
    */
   async poll(): Promise<void> {
     if (this.isPolling || this.closed) return;
     this.isPolling = true;
     try {
-      const version = await versionOf(this.options);
-      if (version === this.version) return;
+      const version = this.options.reload ? await versionOf(this.options) : this.version;
+      const hasChanged = version !== this.version;
+      const nowMs = this.runtime.wallMs();
+      if (!hasChanged && nowMs < this.material.nextChoiceMs) return;
       this.version = version;
-      const material = await loadMaterial(this.options);
+      // A choice that fails is not repeated each second.
+      if (!hasChanged) this.material = { ...this.material, nextChoiceMs: Number.POSITIVE_INFINITY };
+      const material = await loadMaterial(this.options, hasChanged ? new Map() : this.material.files, nowMs);
       if (this.closed) return;
       this.material = material;
       this.onChange(material);

@@ -182,3 +182,15 @@ describe("a scheme that people bring", () => {
     );
   });
 });
+
+describe("a scheme that clients must use", () => {
+  const authenticationProviders = [{ scheme: "token", identify: () => "ann" }];
+
+  it("must be built in or a provider's, or the server does not start", async () => {
+    await rig({ authenticationProviders, enforceAuthSchemes: ["token", "digest"] });
+    await expect(rig({ authenticationProviders, enforceAuthSchemes: ["Token"] })).rejects.toMatchObject({
+      code: "SASL_SETUP",
+      message: expect.stringContaining("names Token"),
+    });
+  });
+});

@@ -5,8 +5,8 @@ import type { SaslExchange } from "@rookery/credentials/internal";
 import { ErrorCode, JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import { addIdentities, authenticate, type Identity } from "@rookery/tree";
 import { reportProviderFailure } from "../../sasl/acl-schemes.ts";
-import { SaslLogin } from "../../sasl/login.ts";
-import type { AuthenticationProvider } from "../../sasl/provider.ts";
+import { SaslLogin, SaslSetupError } from "../../sasl/login.ts";
+import { type AuthenticationProvider, BUILT_IN_SCHEMES } from "../../sasl/provider.ts";
 import type { MemberContext } from "../base/context.ts";
 import { isShortEnough } from "../base/identities.ts";
 import type { Timer } from "../base/ports.ts";
@@ -38,6 +38,10 @@ export class Authentication {
     const { sasl, authenticationProviders = [] } = base.options;
     this.login = sasl === undefined ? undefined : new SaslLogin(sasl, base.logger);
     this.providers = new Map(authenticationProviders.map((provider) => [provider.scheme, provider]));
+    const known = [...BUILT_IN_SCHEMES, ...this.providers.keys()];
+    const unknown = base.options.enforceAuthSchemes?.find((scheme) => !known.includes(scheme));
+    if (unknown !== undefined)
+      throw new SaslSetupError(`enforce.auth.schemes names ${unknown}, which is none of ${known.join(", ")}`);
   }
 
   /** Whether the connection has authenticated as the operator demands. */

@@ -1,0 +1,27 @@
+/** The files that a JAAS file and krb5.conf lead to. */
+import { readdirSync, readFileSync } from "node:fs";
+
+export interface Files {
+  /** A file's text, or why there is none. */
+  read(path: string): { readonly text: string | undefined; readonly missing?: boolean; readonly reason?: string };
+  /** The names in a directory, without its subdirectories. Empty if it cannot be read. */
+  list(directory: string): readonly string[];
+}
+
+export const REAL_FILES: Files = {
+  read(path) {
+    try {
+      return { text: readFileSync(path, "utf8") };
+    } catch (error) {
+      const { code = "unknown error" } = error as NodeJS.ErrnoException;
+      return { text: undefined, missing: code === "ENOENT", reason: code };
+    }
+  },
+  list(directory) {
+    try {
+      return readdirSync(directory, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [] : [one.name]));
+    } catch {
+      return [];
+    }
+  },
+};
