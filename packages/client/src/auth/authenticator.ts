@@ -2,7 +2,7 @@
 import { GssapiClient, type KerberosPackage } from "@rookery/protocol/client";
 import { answerChallenge, type DigestMd5Credentials } from "./sasl.ts";
 
-/** Kerberos authentication, with the npm package `kerberos`. */
+/** Kerberos authentication, by default with the npm package `kerberos`. */
 export interface KerberosCredentials {
   readonly mechanism: "GSSAPI";
   /**
@@ -14,6 +14,18 @@ export interface KerberosCredentials {
   readonly service?: string | undefined;
   /** The host in the servers' principal. By default each server's name as it was given to `connect`. */
   readonly host?: string | undefined;
+  /**
+   * Replaces the package `kerberos`, and the options above. It begins a GSSAPI exchange with the server of that name.
+   * After an error with the code `KDC_UNREACHABLE` the client tries again; any other error ends the session.
+   */
+  readonly begin?:
+    | ((host: string) => Promise<{
+        /** True once the last token has been made. */
+        readonly isComplete: boolean;
+        /** @param token - The server's token; empty at first. */
+        answer(token: Uint8Array): Uint8Array | Promise<Uint8Array>;
+      }>)
+    | undefined;
 }
 
 export type SaslCredentials = DigestMd5Credentials | KerberosCredentials;
@@ -28,6 +40,13 @@ export interface Authenticator {
   /** Checks the server's last token. Throws with a human-readable reason. */
   verify(token: Uint8Array | null): void;
 }
+
+/** The credentials could not be presented, and nobody has refused them. Another attempt may succeed. */
+export class TransientAuthError extends Error {}
+
+/** What MIT's and Heimdal's libraries report when no KDC answers. They give the package `kerberos` no code. */
+const NO_KDC =
+  /cannot contact any KDC|unable to reach any KDC|cannot (find|resolve .* for) KDC|service is not available|temporarily unavailable/i;
 
 /** @param host - The server's name. */
 export function authenticatorOf(credentials: SaslCredentials, host: string): Authenticator {
@@ -68,10 +87,12 @@ class KerberosAuthenticator implements Authenticator {
   readonly who: string;
   private readonly credentials: KerberosCredentials;
   private readonly service: string;
-  private client: GssapiClient | undefined;
+  private readonly host: string;
+  private client: Pick<Authenticator, "isComplete" | "answer"> | undefined;
 
   constructor(credentials: KerberosCredentials, host: string) {
     this.credentials = credentials;
+    this.host = host;
     this.service = `${credentials.service ?? "zookeeper"}@${credentials.host ?? host}`;
     this.who = credentials.principal ?? "this client's Kerberos ticket";
   }
@@ -81,13 +102,15 @@ class KerberosAuthenticator implements Authenticator {
   }
 
   async answer(token: Uint8Array): Promise<Uint8Array> {
-    const { principal } = this.credentials;
+    const { principal, begin } = this.credentials;
     const { service } = this;
     try {
-      this.client ??= await GssapiClient.begin(await loadKerberos(), service, principal);
+      this.client ??= await (begin?.(this.host) ?? GssapiClient.begin(await loadKerberos(), service, principal));
       return await this.client.answer(token);
     } catch (error) {
-      throw new Error(`cannot authenticate to ${service.replace("@", "/")}: ${(error as Error).message}`);
+      const { code, message } = error as NodeJS.ErrnoException;
+      const text = `cannot authenticate to ${begin === undefined ? service.replace("@", "/") : this.host}: ${message}`;
+      throw code === "KDC_UNREACHABLE" || NO_KDC.test(message) ? new TransientAuthError(text) : new Error(text);
     }
   }
 

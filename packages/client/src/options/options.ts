@@ -149,8 +149,9 @@ function orNull({ must, allows }: Rule): Rule {
 
 function isLogin(sasl: unknown): boolean {
   if (typeof sasl !== "object" || sasl === null) return false;
-  const { mechanism, user, password, ...rest } = sasl as Readonly<Record<string, unknown>>;
+  const { mechanism, user, password, begin, ...rest } = sasl as Readonly<Record<string, unknown>>;
   if (mechanism === undefined) return typeof user === "string" && user !== "" && typeof password === "string";
+  if (begin !== undefined && typeof begin !== "function") return false;
   const names = ["principal", "service", "host"];
   const isKnown = ([name, value]: readonly [string, unknown]) =>
     names.includes(name) && (value === undefined || (typeof value === "string" && value !== ""));

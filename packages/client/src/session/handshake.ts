@@ -7,7 +7,7 @@ import {
   ProtocolError,
   setSASLResponse,
 } from "@rookery/protocol/client";
-import type { Authenticator } from "../auth/authenticator.ts";
+import { type Authenticator, TransientAuthError } from "../auth/authenticator.ts";
 import { isBytes } from "../calls/bytes.ts";
 import { CoordinationError, serverError } from "../errors.ts";
 import type { Connection } from "./connection.ts";
@@ -67,7 +67,11 @@ export class Handshake {
 
   /** Sends the client's response to the server's token. With Kerberos the answer may have to wait for a KDC. */
   private answer(login: Authenticator, token: Uint8Array): void {
-    const fail = (error: unknown) => this.refuse((error as Error).message, ErrorCode.AUTHFAILED);
+    const fail = (error: unknown) => {
+      // The session outlives this attempt, as it outlives a server that cannot be reached.
+      if (error instanceof TransientAuthError) this.connection.end(error);
+      else this.refuse((error as Error).message, ErrorCode.AUTHFAILED);
+    };
     try {
       const answer = login.answer(token);
       if (isBytes(answer)) this.sendToken(answer);
