@@ -6,34 +6,27 @@ import { readFile } from "node:fs/promises";
 import type { ConnectionOptions, SecureVersion } from "node:tls";
 import type { ConnectOptions } from "@rookery/client";
 import { decodeText, jaasFilePath, parseProperties, systemProperties } from "@rookery/config/text";
-import {
-  identityOptions,
-  JaasError,
-  type JaasModule,
-  opensslCiphers,
-  readJaas,
-  readKeyStore,
-  toPem,
-  usableSuites,
-} from "@rookery/credentials";
+import { JaasError, opensslCiphers, readKeyStore, toPem, usableSuites } from "@rookery/credentials";
+import { chosenEntries, JavaLogins, keyOptions, REAL_FILES } from "@rookery/credentials/internal";
 import { Failure } from "./failure.ts";
+import { type KnownPrincipals, kerberosCredentials } from "./kerberos-credentials.ts";
 
-/** The properties by their names without `zookeeper.`. */
+/** The properties by their names, with and without `zookeeper.`. */
 type Properties = ReadonlyMap<string, string>;
 
 const JAAS_FILE = "java.security.auth.login.config";
-const DEFAULT_SERVICE = "zookeeper";
 
 /** @throws Failure that names the file or property. */
 export async function connectOptionsOf(
   path: string | undefined,
   environment: NodeJS.ProcessEnv,
+  known: KnownPrincipals = new Map(),
 ): Promise<ConnectOptions> {
   const properties = await propertiesOf(path, environment);
   const requestBytesMax = Number(properties.get("jute.maxbuffer") ?? 0);
   return {
     ...(properties.get("client.secure") === "true" ? { tls: await tlsOf(properties) } : {}),
-    ...(await loginOf(properties)),
+    ...(await loginOf(properties, environment, known)),
     ...(requestBytesMax > 1024 ? { requestBytesMax } : {}),
   };
 }
@@ -42,7 +35,9 @@ async function propertiesOf(path: string | undefined, environment: NodeJS.Proces
   const flags = ["JVMFLAGS", "CLIENT_JVMFLAGS"].flatMap((name) => systemProperties(environment[name] ?? ""));
   const entries = path === undefined ? [] : parseProperties(decodeText(await read(path)).text).entries;
   const all = [...flags, ...entries.map(({ key, value }) => [key, value] as const)];
-  return new Map(all.map(([key, value]) => [key.replace(/^zookeeper\./, ""), value.trim()]));
+  return new Map(
+    all.flatMap(([key, value]) => [key, key.replace(/^zookeeper\./, "")].map((name) => [name, value.trim()])),
+  );
 }
 
 async function read(path: string): Promise<Buffer> {
@@ -65,7 +60,7 @@ async function tlsOf(properties: Properties): Promise<ConnectionOptions> {
   const ciphers = opensslCiphers(usableSuites(suites.map((each) => each.trim())).usable);
   if ("unknown" in ciphers) throw new Failure(`zookeeper.ssl.ciphersuites: Node's OpenSSL has no ${ciphers.unknown}`);
   return {
-    ...(own === undefined ? {} : identityOptions(own)),
+    ...(own === undefined ? {} : keyOptions(chosenEntries(own, "client"))),
     // Without a trust store, the CAs that Node knows are trusted. Java's client does the same with its own.
     ...(trust === undefined ? {} : { ca: trust.trusted.map(toPem), allowPartialTrustChain: true }),
     ...(versions.length === 0
@@ -93,25 +88,26 @@ async function storeOf(properties: Properties, name: "ssl.keyStore" | "ssl.trust
 }
 
 /** The credentials in the section `Client` of the JAAS file, unless SASL is switched off. */
-async function loginOf(properties: Properties): Promise<Pick<ConnectOptions, "sasl">> {
+async function loginOf(
+  properties: Properties,
+  environment: NodeJS.ProcessEnv,
+  known: KnownPrincipals,
+): Promise<Pick<ConnectOptions, "sasl">> {
   const path = properties.get(JAAS_FILE);
-  if (path === undefined || properties.get("sasl.client") === "false") return {};
+  if (path === undefined || properties.get("sasl.client")?.toLowerCase() === "false") return {};
   const section = properties.get("sasl.clientconfig") ?? "Client";
-  let modules: readonly JaasModule[] | undefined;
+  const java = new JavaLogins(properties, environment, REAL_FILES);
+  const { text } = decodeText(await read(jaasFilePath(path)));
   try {
-    modules = readJaas(decodeText(await read(jaasFilePath(path))).text).get(section);
+    const modules = java.sectionsOf(text).get(section);
+    // A file that is only for servers has no credentials for a client.
+    if (modules === undefined && !properties.has("sasl.clientconfig")) return {};
+    const login = java.loginOf(modules ?? []);
+    if (login === undefined) throw new Error(`no section ${section} has username and password, or a Krb5LoginModule`);
+    return {
+      sasl: "password" in login ? login : await kerberosCredentials(login, java, properties, environment, known),
+    };
   } catch (error) {
-    if (error instanceof JaasError) throw new Failure(`${path}, ${error.message}`);
-    throw error;
+    throw new Failure(`${path}${error instanceof JaasError ? "," : ":"} ${(error as Error).message}`);
   }
-  // A file that is only for servers has no credentials for a client.
-  const [first] = modules ?? [];
-  if (first === undefined) return {};
-  const { module, options } = first;
-  if (module.endsWith("DigestLoginModule"))
-    return { sasl: { user: options.get("username") ?? "", password: options.get("password") ?? "" } };
-  const principal = options.get("principal");
-  const service = properties.get("sasl.client.username") ?? DEFAULT_SERVICE;
-  const kerberos = { mechanism: "GSSAPI", service, ...(principal === undefined ? {} : { principal }) };
-  return { sasl: kerberos as unknown as NonNullable<ConnectOptions["sasl"]> };
 }

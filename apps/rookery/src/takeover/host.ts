@@ -54,9 +54,11 @@ export async function hostOf(
       "REFUSED",
       "A takeover needs the default storage engine. Unset storageEngine, or use `rookery import`.",
     );
-  const client = await connectOptionsOf(values["takeover.clientConfig"], process.env).catch((error: Error) => {
-    throw new TakeoverError("REFUSED", error.message);
-  });
+  const client = await connectOptionsOf(values["takeover.clientConfig"], process.env, ownPrincipal(first)).catch(
+    (error: Error) => {
+      throw new TakeoverError("REFUSED", error.message);
+    },
+  );
   const isSecure = client.tls !== undefined;
   const security = isSecure ? "tls" : client.sasl === undefined ? undefined : "sasl";
   let settings = settingsOf(first, security);
@@ -118,6 +120,13 @@ export async function hostOf(
     },
     startMember: (engine) => startMember(configuration, engine, logger, stopping),
   };
+}
+
+/** This host's server and the test servers are reached by an address, which does not reveal their principal. */
+function ownPrincipal({ values, logins }: ReadSettings): ReadonlyMap<string, string> {
+  const principal = logins.sasl?.kerberos?.principal;
+  const hosts = ["127.0.0.1", values.clientPortAddress, values.secureClientPortAddress];
+  return new Map(hosts.flatMap((host) => (host === undefined || principal === undefined ? [] : [[host, principal]])));
 }
 
 function settingsOf(
