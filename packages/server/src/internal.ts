@@ -4,6 +4,8 @@
  * programs.
  */
 
+export { SaslError } from "@rookery/credentials";
+export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from "@rookery/credentials/internal";
 export { addressesOf, isCallable } from "./ensemble/addresses.ts";
 export { configWriteOf, membersOf, newestOf } from "./ensemble/configuration-data.ts";
 export { membersIn } from "./ensemble/ensemble-text.ts";
