@@ -300,11 +300,11 @@ export class Applier implements StateMachine {
     if (opcode === OpCode.createSession) {
       this.parts.handshakes.admit(client, session as ServerSession, (session as ServerSession).timeoutMs);
       this.parts.base.stats.sessionsOpened++;
-      client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.parts.base.turn.nowMs, latencyMs);
+      client.stats.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.parts.base.turn.nowMs, latencyMs);
       return;
     }
     this.parts.replies.reply(client, entry, proposal, transaction, results);
-    client.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.parts.base.turn.nowMs, latencyMs);
+    client.stats.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.parts.base.turn.nowMs, latencyMs);
     if (opcode === OpCode.closeSession) {
       this.parts.base.stats.sessionsClosed++;
       this.parts.connections.finish(client);

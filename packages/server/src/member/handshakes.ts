@@ -61,8 +61,8 @@ export class Handshakes {
         id: input.long(),
         password: input.buffer(),
       };
-      client.speaksReadOnly = input.remaining >= 1;
-      client.acceptsReadOnly = client.speaksReadOnly && input.bool();
+      client.dialect.speaksReadOnly = input.remaining >= 1;
+      client.dialect.acceptsReadOnly = client.dialect.speaksReadOnly && input.bool();
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.connections.drop(client, "undecodable connect request");
@@ -99,7 +99,7 @@ export class Handshakes {
   private mayServe(client: Client): boolean {
     if (this.role.isReadOnly) {
       // mutation: read-only-clients
-      if (client.acceptsReadOnly) return true;
+      if (client.dialect.acceptsReadOnly) return true;
       this.connections.drop(client, "there is no quorum, and the client wants to write");
       return false;
     }
@@ -315,7 +315,7 @@ export class Handshakes {
     out.int(timeoutMs);
     out.long(id);
     out.buffer(id === 0n ? NO_PASSWORD : sessionPassword(id));
-    if (client.speaksReadOnly) out.bool(this.role.isReadOnly);
+    if (client.dialect.speaksReadOnly) out.bool(this.role.isReadOnly);
     out.endFrame(frame);
     client.wrote();
   }

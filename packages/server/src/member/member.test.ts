@@ -427,11 +427,11 @@ describe("what one client may cost the others", () => {
     send(client, ask.create(1, "/a"));
     const long = ask.get(2, `/${"x".repeat(500_000)}`);
     expect(dispatched({ send }, client, () => long)).toBeLessThan(6);
-    expect(client.client.stalled).toBe(true);
-    expect(client.client.heldBytes).toBeLessThan(3 << 20);
+    expect(client.client.inbox.isStalled).toBe(true);
+    expect(client.client.waiting.heldBytes).toBeLessThan(3 << 20);
     const moved = await connect({ id: client.sessionId, password: client.password });
     expect([moved.take(), client.closed]).toEqual([["opened"], "destroyed"]);
-    expect([client.client.waiting.length, client.client.heldBytes]).toEqual([0, 0]);
+    expect([client.client.waiting.length, client.client.waiting.heldBytes]).toEqual([0, 0]);
     engine.release();
     await runtime.settle();
     send(moved, ask.exists(1, "/a"));

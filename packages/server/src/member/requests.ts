@@ -44,7 +44,7 @@ export class Requests {
     let { opcode } = request;
     const session = client.session as ServerSession;
     let kin = opcode;
-    if (client.dialect !== "zookeeper") {
+    if (client.dialect.protocol !== "zookeeper") {
       opcode = this.keeper.opcodeOf(client, opcode, buffer, start, end, this.role.forwarding?.leader);
       kin = kinOf(opcode);
     }

@@ -45,9 +45,15 @@ export class Writes {
     if (session.local && !this.mayWriteLocally(client, session, xid, opcode, buffer, start, end)) return;
     const { leading, forwarding } = this.role;
     const { nowMs } = this.base.turn;
-    const proposal = proposalOf(client, session, xid, opcode, client.arrivedMs === 0 ? nowMs : client.arrivedMs);
+    const proposal = proposalOf(
+      client,
+      session,
+      xid,
+      opcode,
+      client.inbox.arrivedMs === 0 ? nowMs : client.inbox.arrivedMs,
+    );
     client.waiting.push(proposal);
-    client.writeBytes = end - start;
+    client.waiting.writeBytes = end - start;
     if (isKeeperWrite(opcode)) this.replies.remember(proposal, buffer.subarray(start + 8, end));
     this.throttle?.began(proposal, end - start);
     this.audit?.request(proposal, client, buffer, start, end);

@@ -26,7 +26,7 @@ export class ClientLink implements ConnectionEvents {
   }
 
   get isStalled(): boolean {
-    return this.client.stalled;
+    return this.client.inbox.isStalled;
   }
 
   beginChunk(): void {
@@ -55,11 +55,11 @@ export class ClientLink implements ConnectionEvents {
       },
       isPaced: () => client.isPaced,
       admitted: () => {
-        client.awaitsFrameMemory = false;
+        client.inbox.awaitsFrameMemory = false;
         this.transport.resume();
       },
     } satisfies LargeFrame;
-    client.awaitsFrameMemory = !this.largeFrames.take(frame);
+    client.inbox.awaitsFrameMemory = !this.largeFrames.take(frame);
   }
 
   /**
@@ -88,12 +88,12 @@ export class ClientLink implements ConnectionEvents {
   peerEnded(): void {
     const { client, transport } = this;
     const close = () => {
-      client.onInboxEmpty = undefined;
+      client.inbox.onEmpty = undefined;
       const { connections } = this.member;
       connections.closeSoon(() => (client.outbox.queuedBytes > 0 ? connections.finish(client) : transport.shutdown()));
     };
     if (client.inbox.length === 0) close();
-    else client.onInboxEmpty = close;
+    else client.inbox.onEmpty = close;
   }
 
   drained(): void {

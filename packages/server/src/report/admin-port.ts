@@ -506,15 +506,15 @@ const COUNTER_OF = {
 const NO_PATHS: ReadonlySet<string> = new Set();
 
 function connectionFacts(client: Client): ConnectionFacts {
-  const { transport, session, latencies } = client;
+  const { transport, session } = client;
   return {
     address: transport.address,
     port: transport.port,
     secure: transport.secure === true,
-    interest: (client.stalled ? 0 : 1) + (transport.pendingBytes() > 0 ? 4 : 0),
-    outstanding: client.queued,
-    received: client.received,
-    sent: client.sent,
+    interest: (client.inbox.isStalled ? 0 : 1) + (transport.pendingBytes() > 0 ? 4 : 0),
+    outstanding: client.waiting.length,
+    received: client.stats.received,
+    sent: client.stats.sent,
     openedMs: client.openedMs,
     session:
       session === undefined || client.state !== "open"
@@ -522,14 +522,14 @@ function connectionFacts(client: Client): ConnectionFacts {
         : {
             id: BigInt.asUintN(64, session.id),
             timeoutMs: session.timeoutMs,
-            lastOperation: letters(client.lastOpcode),
-            lastXid: client.lastXid,
-            lastZxid: zxidOf(client.lastZxidHigh, client.lastZxidLow),
-            lastResponseMs: client.lastResponseMs,
-            lastLatencyMs: client.lastLatencyMs,
-            minLatencyMs: client.minLatencyMs,
-            averageLatencyMs: latencies === 0 ? 0 : client.latencySumMs / latencies,
-            maxLatencyMs: client.maxLatencyMs,
+            lastOperation: letters(client.stats.lastOpcode),
+            lastXid: client.stats.lastXid,
+            lastZxid: zxidOf(client.stats.lastZxidHigh, client.stats.lastZxidLow),
+            lastResponseMs: client.stats.lastResponseMs,
+            lastLatencyMs: client.stats.lastLatencyMs,
+            minLatencyMs: client.stats.minLatencyMs,
+            averageLatencyMs: client.stats.averageLatencyMs,
+            maxLatencyMs: client.stats.maxLatencyMs,
           },
   };
 }

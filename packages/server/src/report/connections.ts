@@ -28,28 +28,28 @@ export function addressOf({ address, port }: Transport): string {
 
 /** The fields that every connection has. The closing parenthesis is left to the caller, which may add more. */
 function brief(client: Client, asker: Client): string {
-  const { transport, queued, received, sent } = client;
+  const { transport, waiting, stats } = client;
   // The interest ops, as ZooKeeper reports them: 1 if the client's requests are being read, plus 4 if there are bytes
   // to send.
-  const interest = client === asker ? 0 : (client.stalled ? 0 : 1) + (transport.pendingBytes() > 0 ? 4 : 0);
-  return `${addressOf(transport)}[${interest}](queued=${queued},recved=${received},sent=${sent}`;
+  const interest = client === asker ? 0 : (client.inbox.isStalled ? 0 : 1) + (transport.pendingBytes() > 0 ? 4 : 0);
+  return `${addressOf(transport)}[${interest}](queued=${waiting.length},recved=${stats.received},sent=${stats.sent}`;
 }
 
 function sessionFields(client: Client): string {
-  const { session, latencies } = client;
+  const { session } = client;
   if (session === undefined || client.state !== "open") return "";
   return [
     `,sid=0x${hex64(session.high, session.low)}`,
-    `,lop=${letters(client.lastOpcode)}`,
+    `,lop=${letters(client.stats.lastOpcode)}`,
     `,est=${client.openedMs}`,
     `,to=${session.timeoutMs}`,
-    client.lastXid < 0 ? "" : `,lcxid=0x${client.lastXid.toString(16)}`,
-    `,lzxid=0x${hex64(client.lastZxidHigh, client.lastZxidLow)}`,
-    `,lresp=${Math.floor(client.lastResponseMs)}`,
-    `,llat=${Math.floor(client.lastLatencyMs)}`,
-    `,minlat=${Math.floor(client.minLatencyMs)}`,
-    `,avglat=${latencies === 0 ? 0 : Math.floor(client.latencySumMs / latencies)}`,
-    `,maxlat=${Math.floor(client.maxLatencyMs)}`,
+    client.stats.lastXid < 0 ? "" : `,lcxid=0x${client.stats.lastXid.toString(16)}`,
+    `,lzxid=0x${hex64(client.stats.lastZxidHigh, client.stats.lastZxidLow)}`,
+    `,lresp=${Math.floor(client.stats.lastResponseMs)}`,
+    `,llat=${Math.floor(client.stats.lastLatencyMs)}`,
+    `,minlat=${Math.floor(client.stats.minLatencyMs)}`,
+    `,avglat=${Math.floor(client.stats.averageLatencyMs)}`,
+    `,maxlat=${Math.floor(client.stats.maxLatencyMs)}`,
   ].join("");
 }
 

@@ -39,7 +39,7 @@ export class Report {
 
   /** The four-letter word `crst`. */
   resetConnections(): void {
-    for (const client of this.member.connections.clients) client.resetCounters();
+    for (const client of this.member.connections.clients) client.stats.reset();
   }
 
   /** The difference between wall time and monotonic time, as of now. */

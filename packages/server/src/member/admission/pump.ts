@@ -81,7 +81,7 @@ export class Pump {
   /** Begins the turn in which a socket's frames are received. Woken clients keep half of the budget. */
   begin(client: Client): void {
     const { base, connections } = this.parts;
-    base.turn.begin(client);
+    base.turn.begin(client.inbox);
     const isContended = connections.wakeups.size > 0;
     const leftMs = this.budgetMs(isContended) / (isContended ? 2 : 1) - this.usedMs;
     // A socket that begins gets a whole slice. Its replies would otherwise take two system calls.
@@ -91,7 +91,7 @@ export class Pump {
 
   end(client: Client): void {
     const { turn } = this.parts.base;
-    turn.end(client);
+    turn.end(client.inbox);
     // mutation: one-budget
     this.usedMs += turn.clockMs - turn.nowMs;
     // Only a run shows where an iteration ends.
@@ -105,12 +105,12 @@ export class Pump {
   receive(client: Client, buffer: Buffer, start: number, end: number): boolean {
     const { stats, turn } = this.parts.base;
     if (this.isOver(client)) return false;
-    client.received++;
+    client.stats.received++;
     stats.metrics.packets_received++;
     stats.metrics.bytes_received_count += end - start + 4;
     const { inbox, session } = client;
     if (session !== undefined) session.heardMs = turn.nowMs;
-    const request = this.arriving.set(buffer, start, end, client.arrivedMs || turn.nowMs);
+    const request = this.arriving.set(buffer, start, end, client.inbox.arrivedMs || turn.nowMs);
     const isPing = request.opcode === OpCode.ping && client.state === "open" && !this.hasPinged;
     this.hasPinged ||= isPing;
     // mutation: behind-inbox
@@ -126,7 +126,7 @@ export class Pump {
     if (isPing && this.answersPing(client)) return true;
     inbox.push(request);
     if (inbox.length === 1) {
-      const isQuiet = client.waiting.length === 0 && turn.nowMs - client.lastResponseMs >= QUIET_MS;
+      const isQuiet = client.waiting.length === 0 && turn.nowMs - client.stats.lastResponseMs >= QUIET_MS;
       this.parts.connections.wakeups.wake(client, isQuiet);
     }
     inbox.isPaused = inbox.isFull;
@@ -148,7 +148,9 @@ export class Pump {
 
   /** Whether the connection's further requests are discarded. */
   private isOver(client: Client): boolean {
-    return client.state === "closed" || client.isEnding || client.session?.closing === true || this.parts.base.isEnding;
+    return (
+      client.state === "closed" || client.inbox.isEnding || client.session?.closing === true || this.parts.base.isEnding
+    );
   }
 
   // ── Runs ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -192,11 +194,11 @@ export class Pump {
     const { connections, replies } = this.parts;
     const { inbox } = client;
     connections.send(client);
-    if (client.isParked) replies.answerWaiting(client);
+    if (client.waiting.isParked) replies.answerWaiting(client);
     const hasYielded = this.drain(client);
     // Clients that take turns by single requests get their replies together, at the end of the run.
     if (!hasYielded) connections.flush(client);
-    if (inbox.length === 0) client.onInboxEmpty?.();
+    if (inbox.length === 0) client.inbox.onEmpty?.();
     if (!inbox.isPaused || inbox.isFull || this.isOver(client)) return;
     inbox.isPaused = false;
     // mutation: resume-after-inbox
@@ -283,7 +285,7 @@ export class Pump {
   private dispatch(client: Client, request: Request): void {
     const { parts } = this;
     const { limits } = parts;
-    if (request.isQueued) client.arrivedMs = request.arrivedMs;
+    if (request.isQueued) client.inbox.arrivedMs = request.arrivedMs;
     if (limits.isOn) limits.charge(client, request);
     parts.requests.dispatch(client, request);
     if (limits.isOn) limits.dispatched(client);

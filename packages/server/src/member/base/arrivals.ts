@@ -4,7 +4,7 @@
  * **Invariant**: this costs one clock reading per socket, at the end of its turn.
  */
 
-/** The fields of a client that {@link Arrivals} maintains. */
+/** The fields of an inbox that {@link Arrivals} maintains. */
 export interface ArrivalState {
   /** When the data that is read now could first have been read, in monotonic milliseconds. */
   arrivedMs: number;

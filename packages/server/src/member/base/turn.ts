@@ -91,7 +91,7 @@ export class Turn {
     this.runtime.defer(() => this.run(act));
   }
 
-  /** @param reader - The client whose socket is read in this turn, if any. {@link end} must get it, too. */
+  /** @param reader - The inbox whose socket is read in this turn, if any. {@link end} must get it, too. */
   begin(reader?: ArrivalState): void {
     this.nowMs = this.readClock();
     this.isLeadershipUnconfirmed = this.detectPause(this.nowMs);

@@ -210,7 +210,7 @@ export class ClientLimits {
     if (share === undefined || share.allowances.every(({ limits }) => limits.ephemerals === undefined)) return true;
     const [xid, opcode] = [buffer.readInt32BE(start), buffer.readInt32BE(start + 4)];
     // Only Keeper's decoder knows all that ClickHouse puts into a multi.
-    const meant = opcode === OpCode.multi && client.dialect === "keeper" ? KeeperOpCode.multi : opcode;
+    const meant = opcode === OpCode.multi && client.dialect.isKeeper ? KeeperOpCode.multi : opcode;
     const count = ephemeralsIn(meant, this.input.reset(buffer, start + 8, end));
     if (count === 0) return true;
     if (!share.take("ephemerals", count)) {

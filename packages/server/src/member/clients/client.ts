@@ -1,19 +1,18 @@
 /**
  * One connection as the member sees it: its identities, its session, its waiting requests and its replies. Connection
  * and session refer to each other, so both are in this file.
- *
- * **Invariant**: `waiting` holds every dispatched request that is not yet answered, in the order received. While it is
- * not empty, nothing is answered out of that order.
  */
 import { ErrorCode, type JuteWriter, KeeperState, Permission, Xid } from "@rookery/protocol/client";
-import { Fifo } from "@rookery/protocol/internal";
 import type { AclList, AuthConfig, Identity, KeeperReader, ReadBound, Transaction, TreeSession } from "@rookery/tree";
 import { permits } from "@rookery/tree";
 import type { Transport } from "../base/ports.ts";
 import type { Timed } from "../base/session-clock.ts";
 import type { Stats } from "../base/stats.ts";
+import { ConnectionStats } from "./connection-stats.ts";
+import { Dialect } from "./dialect.ts";
 import type { Inbox } from "./inbox.ts";
 import type { Outbox } from "./outbox.ts";
+import { ReplyQueue } from "./reply-queue.ts";
 
 /** A write in flight. The member that answers the client has one, and so has the leader that proposed the write. */
 export interface Proposal {
@@ -112,17 +111,6 @@ export class ServerSession implements Timed {
   }
 }
 
-/** ClickHouse crashes on a code for which it has no text. Source: ClickHouse, `errorMessage` in IKeeper.cpp. */
-const FOR_CLICKHOUSE: ReadonlyMap<number, number> = new Map([
-  [ErrorCode.THROTTLEDOP, ErrorCode.OPERATIONTIMEOUT],
-  [ErrorCode.QUOTAEXCEEDED, ErrorCode.SYSTEMERROR],
-  [ErrorCode.EPHEMERALONLOCALSESSION, ErrorCode.BADARGUMENTS],
-  [ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH, ErrorCode.AUTHFAILED],
-  [ErrorCode.RECONFIGDISABLED, ErrorCode.UNIMPLEMENTED],
-  [ErrorCode.RECONFIGINPROGRESS, ErrorCode.SYSTEMERROR],
-  [ErrorCode.NEWCONFIGNOQUORUM, ErrorCode.SYSTEMERROR],
-]);
-
 /** What the limits per client need to know of a connection. */
 export interface Metered {
   /** Called before replies and events are sent. */
@@ -146,70 +134,21 @@ export class Client implements KeeperReader {
   identities: readonly Identity[];
   session: ServerSession | undefined = undefined;
   state: ClientState = "new";
-  /** The connect request had the readOnly byte, so the response must have it, too. */
-  speaksReadOnly = false;
-  /** The client accepts a server without a quorum. */
-  acceptsReadOnly = false;
-  /** Whose protocol the client speaks. The first request shows it (`keeper.ts`). */
-  dialect: "unknown" | "zookeeper" | "keeper" = "unknown";
-  /** The client began as ClickHouse does, whether or not it was offered Keeper's protocol. */
-  isClickHouse = false;
-  /** The bits of `KeeperFeature` that it was offered. */
-  keeperFeatures = 0;
+  readonly dialect = new Dialect();
   readonly inbox: Inbox;
+  readonly waiting = new ReplyQueue<Proposal | Held>();
   readonly outbox: Outbox;
   readonly out: JuteWriter;
-  readonly waiting: Fifo<Proposal | Held> = new Fifo();
-  /** The steps of the first of them, while that is a read which is answered over several turns. */
-  longRead: Iterator<undefined, unknown> | undefined = undefined;
-  /** Bytes of the frames in `waiting`. */
-  heldBytes = 0;
-  /** The length of its last write. */
-  writeBytes = 0;
-  /** The memory that is reserved for the replies to reads in `waiting`. */
-  reservedBytes = 0;
+  readonly stats = new ConnectionStats();
   /** It is among the clients that the pump will visit. */
   isReady = false;
-  /** Its requests wait until it has read more of its replies. */
-  awaitsOutput = false;
-  /** The first of `waiting` could be answered, but waits for the client to read, or for memory. */
-  isParked = false;
-  /** Its socket is not read until there is memory for its large frames. */
-  awaitsFrameMemory = false;
-  /** Its last request ends the connection. Later ones are discarded. */
-  isEnding = false;
-  /** Set once the client has closed its side. */
-  onInboxEmpty: (() => void) | undefined = undefined;
   /** An authentication provider has yet to answer. No request of the client may be handled meanwhile. */
   isAuthenticating = false;
   /** Undefined unless there are limits per client. */
   meter: Metered | undefined = undefined;
-  /** `out` has replies that no flush has taken yet. */
-  unflushed = false;
-  /** How many bytes of output may collect within a turn before they are handed on. `Connections` sets it. */
-  unflushedBytesMax = 0;
-
-  /**
-   * When the data that is read now arrived, and its round. `Arrivals` writes both; `arrivedMs` is 0 where nothing
-   * writes it.
-   */
-  arrivedMs = 0;
-  round = 0;
-  received = 0;
-  sent = 0;
-  lastXid = -1;
-  lastZxidHigh = -1;
-  lastZxidLow = -1;
-  lastOpcode = 0;
-  lastResponseMs = 0;
-  lastLatencyMs = 0;
-  minLatencyMs = 0;
-  maxLatencyMs = 0;
-  latencies = 0;
-  latencySumMs = 0;
 
   private readonly config: AuthConfig;
-  private readonly stats: Stats;
+  private readonly totals: Stats;
   private readonly onOutput: (client: Client) => void;
   private readonly onRefused: (client: Client, bound: ReadBound) => void;
 
@@ -220,7 +159,7 @@ export class Client implements KeeperReader {
     openedMs: number,
     acceptedMs: number,
     config: AuthConfig,
-    stats: Stats,
+    totals: Stats,
     onOutput: (client: Client) => void,
     onRefused: (client: Client, bound: ReadBound) => void,
   ) {
@@ -232,24 +171,24 @@ export class Client implements KeeperReader {
     this.acceptedMs = acceptedMs;
     this.identities = [{ scheme: "ip", id: transport.address }, ...(transport.identities ?? [])];
     this.config = config;
-    this.stats = stats;
+    this.totals = totals;
     this.onOutput = onOutput;
     this.onRefused = onRefused;
   }
 
   /** Whether the server holds back one of its requests. */
   get isWaiting(): boolean {
-    return this.inbox.length > 0 || this.isParked || this.awaitsFrameMemory || this.longRead !== undefined;
+    const { inbox, waiting } = this;
+    return inbox.length > 0 || inbox.awaitsFrameMemory || waiting.isParked || waiting.longRead !== undefined;
   }
 
   /** Whether its next request would wait for its rate or for the reading of replies, however idle the server is. */
   get isPaced(): boolean {
-    return this.inbox.isPaced || this.isParked || this.awaitsOutput || this.meter?.isLimited() === true;
+    return this.inbox.isPaced || this.waiting.isParked || this.outbox.awaitsReader || this.meter?.isLimited() === true;
   }
 
-  /** Whether its socket is not read. */
-  get stalled(): boolean {
-    return this.inbox.isPaused || this.awaitsFrameMemory;
+  get keeperFeatures(): number {
+    return this.dialect.keeperFeatures;
   }
 
   get sessionHigh(): number {
@@ -270,14 +209,9 @@ export class Client implements KeeperReader {
     out.int(16);
     out.int(xid);
     out.longParts(zxidHigh, zxidLow);
-    out.int(this.known(code));
-    this.stats.responded(20);
+    out.int(this.dialect.known(code));
+    this.totals.responded(20);
     this.wrote();
-  }
-
-  /** The code itself, or the nearest one that this client knows. */
-  known(code: number): number {
-    return this.isClickHouse ? (FOR_CLICKHOUSE.get(code) ?? code) : code;
   }
 
   mayWatch(count: number, isRestored: boolean): boolean {
@@ -303,44 +237,12 @@ export class Client implements KeeperReader {
    * turn.
    */
   wrote(): void {
-    this.sent++;
-    this.stats.metrics.packets_sent++;
-    if (this.unflushed && this.outbox.unflushedBytes <= this.unflushedBytesMax) return;
-    this.unflushed = true;
+    this.stats.sent++;
+    this.totals.metrics.packets_sent++;
+    const { outbox } = this;
+    if (outbox.isFlushDue && outbox.unflushedBytes <= outbox.unflushedBytesMax) return;
+    outbox.isFlushDue = true;
     this.onOutput(this);
-  }
-
-  /** How many requests are not yet answered. */
-  get queued(): number {
-    return this.waiting.length;
-  }
-
-  answered(opcode: number, xid: number, zxidHigh: number, zxidLow: number, nowMs: number, latencyMs: number): void {
-    this.lastOpcode = opcode;
-    if (xid >= 0) this.lastXid = xid;
-    this.lastZxidHigh = zxidHigh;
-    this.lastZxidLow = zxidLow;
-    this.lastResponseMs = nowMs;
-    this.lastLatencyMs = latencyMs;
-    if (this.latencies === 0 || latencyMs < this.minLatencyMs) this.minLatencyMs = latencyMs;
-    if (latencyMs > this.maxLatencyMs) this.maxLatencyMs = latencyMs;
-    this.latencies++;
-    this.latencySumMs += latencyMs;
-  }
-
-  resetCounters(): void {
-    this.received = 0;
-    this.sent = 0;
-    this.lastXid = -1;
-    this.lastZxidHigh = -1;
-    this.lastZxidLow = -1;
-    this.lastOpcode = 0;
-    this.lastResponseMs = 0;
-    this.lastLatencyMs = 0;
-    this.minLatencyMs = 0;
-    this.maxLatencyMs = 0;
-    this.latencies = 0;
-    this.latencySumMs = 0;
   }
 
   private event(type: number, path: string, high: number, low: number): void {
@@ -353,7 +255,7 @@ export class Client implements KeeperReader {
     out.int(KeeperState.SyncConnected);
     out.string(path);
     out.endFrame(frame);
-    this.stats.notified(out.position - frame);
+    this.totals.notified(out.position - frame);
     this.wrote();
   }
 }

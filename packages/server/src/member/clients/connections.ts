@@ -85,10 +85,10 @@ export class Connections {
     inbox.clear();
     inbox.moveTo(undefined)?.delete(client);
     client.waiting.clear();
-    this.held(client, -client.heldBytes);
+    this.held(client, -client.waiting.heldBytes);
     this.memory.dispatched.delete(client);
-    this.memory.reservedBytes -= client.reservedBytes;
-    client.reservedBytes = 0;
+    this.memory.reservedBytes -= client.waiting.reservedBytes;
+    client.waiting.reservedBytes = 0;
     client.outbox.clear();
     const { session } = client;
     if (session?.client !== client) return;
@@ -172,7 +172,7 @@ export class Connections {
 
   flush(client: Client): void {
     const { outbox } = client;
-    client.unflushed = false;
+    client.outbox.isFlushDue = false;
     if (outbox.unflushedBytes === 0) return;
     if (client.state === "closed") {
       outbox.clear();
@@ -208,7 +208,7 @@ export class Connections {
   }
 
   private sent(client: Client): void {
-    const isRelieved = client.awaitsOutput && !this.isCongested(client);
+    const isRelieved = client.outbox.awaitsReader && !this.isCongested(client);
     // mutation: wake-after-drain
     if (isRelieved || client.outbox.canSend) this.wakeups.wake(client);
   }
@@ -216,8 +216,8 @@ export class Connections {
   private readonly onOutput = (client: Client) => {
     // One transaction can have thousands of events for each of thousands of clients.
     const share = Math.max(LARGE_REPLY_BYTES, (UNFLUSHED_SHARE * this.memory.ownBytesMax) / this.clients.size);
-    client.unflushedBytesMax = Math.min(UNFLUSHED_BYTES_MAX, this.base.options.outputBytesPause, share) | 0;
-    if (client.outbox.unflushedBytes > client.unflushedBytesMax) this.flush(client);
+    client.outbox.unflushedBytesMax = Math.min(UNFLUSHED_BYTES_MAX, this.base.options.outputBytesPause, share) | 0;
+    if (client.outbox.unflushedBytes > client.outbox.unflushedBytesMax) this.flush(client);
     else this.unflushed.push(client);
   };
 
@@ -234,13 +234,13 @@ export class Connections {
   isCongested(client: Client): boolean {
     const { backlogBytes } = client.outbox;
     // mutation: reply-awaits-reader
-    client.awaitsOutput = backlogBytes > this.backlogBytesMin && backlogBytes > this.backlogBytesMax;
-    return client.awaitsOutput;
+    client.outbox.awaitsReader = backlogBytes > this.backlogBytesMin && backlogBytes > this.backlogBytesMax;
+    return client.outbox.awaitsReader;
   }
 
   /** Notes that the waiting frames of a client have so many more bytes. */
   held(client: Client, bytes: number): void {
-    client.heldBytes += bytes;
+    client.waiting.heldBytes += bytes;
     this.heldBytes += bytes;
   }
 
@@ -248,7 +248,7 @@ export class Connections {
   reserve(client: Client, held: Held, isReserved: boolean): void {
     const bytes = isReserved ? held.replyBytes : -held.replyBytes;
     held.isReserved = isReserved;
-    client.reservedBytes += bytes;
+    client.waiting.reservedBytes += bytes;
     this.memory.reservedBytes += bytes;
     if (!isReserved) this.memory.wakeIfRelieved();
   }
@@ -266,7 +266,7 @@ export class Connections {
     for (const client of this.clients) {
       const { session } = client;
       // A client that has closed its side may be dead.
-      if (session === undefined || client.awaitsOutput || client.onInboxEmpty !== undefined) continue;
+      if (session === undefined || client.outbox.awaitsReader || client.inbox.onEmpty !== undefined) continue;
       // mutation: waiting-is-heard
       if (client.isWaiting) session.heardMs = nowMs;
     }

@@ -58,6 +58,15 @@ export class Request {
 export class Inbox {
   /** The socket is not read, because the inbox was full. */
   isPaused = false;
+  /** The socket is not read until there is memory for its large frames. */
+  awaitsFrameMemory = false;
+  /** The last request that was dispatched ends the connection. Later ones are discarded. */
+  isEnding = false;
+  /** Set once the client has closed its side. */
+  onEmpty: (() => void) | undefined = undefined;
+  /** `Arrivals` writes both. `arrivedMs` is 0 where nothing writes it. */
+  arrivedMs = 0;
+  round = 0;
   /** A gate holds the first request back. Otherwise it only waits for its time slice. */
   isBlocked = false;
   /** The znodes of the first requests are being read from the disk. */
@@ -80,6 +89,11 @@ export class Inbox {
 
   get length(): number {
     return this.requests.length;
+  }
+
+  /** Whether the socket is not read. */
+  get isStalled(): boolean {
+    return this.isPaused || this.awaitsFrameMemory;
   }
 
   get isFull(): boolean {

@@ -53,13 +53,14 @@ export class Keeper {
   ): number {
     if (sent === OpCode.ping || kindOf(sent) === "identity") return sent;
     const meant = meantBy(sent, this.input.reset(buffer, start + 8, end));
-    if (client.dialect === "unknown") {
-      client.isClickHouse = meant === KeeperOpCode.features;
-      client.dialect = client.isClickHouse && this.base.options.clickhouseExtensions === true ? "keeper" : "zookeeper";
-      if (client.dialect === "keeper") client.keeperFeatures = this.featuresFor(client, leader);
+    if (client.dialect.protocol === "unknown") {
+      client.dialect.isClickHouse = meant === KeeperOpCode.features;
+      client.dialect.protocol =
+        client.dialect.isClickHouse && this.base.options.clickhouseExtensions === true ? "keeper" : "zookeeper";
+      if (client.dialect.isKeeper) client.dialect.keeperFeatures = this.featuresFor(client, leader);
     }
-    if (client.dialect === "zookeeper" || sent < 0) return kinOf(sent) === sent ? sent : OpCode.error;
-    return isKeeperWrite(meant) && (client.keeperFeatures & WRITES) === 0 ? OpCode.error : meant;
+    if (client.dialect.protocol === "zookeeper" || sent < 0) return kinOf(sent) === sent ? sent : OpCode.error;
+    return isKeeperWrite(meant) && (client.dialect.keeperFeatures & WRITES) === 0 ? OpCode.error : meant;
   }
 
   private featuresFor({ transport }: Client, leader: number | undefined): number {

@@ -32,6 +32,12 @@ export class Outbox implements ReplyParts {
   ownBytes = 0;
   /** When the transport last took queued bytes, or the queue was last empty. */
   progressMs = 0;
+  /** The client's requests wait until it has read more of its replies. */
+  awaitsReader = false;
+  /** `out` has replies, and a flush is scheduled. */
+  isFlushDue = false;
+  /** How many bytes may collect within a turn before they are flushed. `Connections` sets it. */
+  unflushedBytesMax = 0;
   /** What the transport last held. Asking it would cost a tenth of a read. */
   private pendingBytes = 0;
   private flushedBytes = 0;

@@ -72,7 +72,7 @@ export class Refusing {
 
   /** The client has sent a frame above `jute.maxbuffer`. From ClickHouse that may be a multi-read of very many keys. */
   sentTooMuch(client: Client): void {
-    if (client.dialect === "keeper") this.withdraw(client.transport.address);
+    if (client.dialect.isKeeper) this.withdraw(client.transport.address);
   }
 
   offersMultiRead(address: string): boolean {

@@ -196,8 +196,8 @@ export class Replies {
   }
 
   /** When the current request could first have been read. */
-  private arrivalOf({ arrivedMs }: Client): number {
-    return arrivedMs === 0 ? this.base.turn.nowMs : arrivedMs;
+  private arrivalOf({ inbox }: Client): number {
+    return inbox.arrivedMs === 0 ? this.base.turn.nowMs : inbox.arrivedMs;
   }
 
   private answered(
@@ -220,7 +220,7 @@ export class Replies {
       insight.slow({ atMs: nowMs, latencyMs, opcode, path, sessionHigh, sessionLow });
     }
     if (opcode !== OpCode.ping) stats.metrics.readlatency.add(latencyMs);
-    client.answered(opcode, xid, epoch, counter, nowMs, latencyMs);
+    client.stats.answered(opcode, xid, epoch, counter, nowMs, latencyMs);
   }
 
   /** Answers a request over several turns. The client's later requests wait behind it. */
@@ -238,12 +238,12 @@ export class Replies {
         ? answerKeeperInTurns(opcode, record, tree, client, options, sharedBytesMax)
         : answerInTurns(opcode, record, tree, client, options),
     );
-    client.longRead = steps;
+    client.waiting.longRead = steps;
     longWork.read(
       stepsOfRead(opcode, frame, tree),
       steps,
       (answer) => {
-        client.longRead = undefined;
+        client.waiting.longRead = undefined;
         if (answer === undefined) {
           held.ready = true;
         } else {
@@ -341,7 +341,7 @@ export class Replies {
   /** Answers with a header alone, now or behind what is waiting. Then closes the connection if `closes` is set. */
   answerLater(client: Client, xid: number, opcode: number, code: number, zxid: Held["zxid"], closes: boolean): void {
     const held = heldOf(xid, opcode, this.base.turn.nowMs, undefined, code, zxid, closes, true);
-    client.isEnding ||= closes;
+    client.inbox.isEnding ||= closes;
     if (client.waiting.length === 0) this.answerHeld(client, held);
     else client.waiting.push(held);
   }
@@ -358,7 +358,7 @@ export class Replies {
     else if (held.zxid === "zero") client.replyHeader(held.xid, 0, 0, held.code);
     else client.replyHeader(held.xid, -1, -1, held.code);
     const { nowMs } = this.base.turn;
-    client.answered(held.opcode, held.xid, epoch, counter, nowMs, nowMs - held.receivedMs);
+    client.stats.answered(held.opcode, held.xid, epoch, counter, nowMs, nowMs - held.receivedMs);
     if (held.closes) this.connections.finish(client);
   }
 
@@ -372,8 +372,8 @@ export class Replies {
   answerAhead(client: Client, proposal: Proposal): boolean {
     const { waiting } = client;
     for (let next = waiting.peek(); next !== undefined && next !== proposal && !next.isWrite; next = waiting.peek()) {
-      if (client.longRead !== undefined) {
-        this.base.longWork.prioritize("read", client.longRead);
+      if (client.waiting.longRead !== undefined) {
+        this.base.longWork.prioritize("read", client.waiting.longRead);
         return false;
       }
       waiting.shift();
@@ -424,13 +424,13 @@ export class Replies {
     const lacksMemory = mayWait && !isCongested && this.lacksMemory(client, held);
     if (lacksMemory) connections.memory.dispatched.add(client);
     else this.unpark(client);
-    client.isParked = isCongested || lacksMemory;
-    return client.isParked;
+    client.waiting.isParked = isCongested || lacksMemory;
+    return client.waiting.isParked;
   }
 
   private unpark(client: Client): void {
-    if (client.isParked) this.connections.memory.dispatched.delete(client);
-    client.isParked = false;
+    if (client.waiting.isParked) this.connections.memory.dispatched.delete(client);
+    client.waiting.isParked = false;
   }
 
   // ── Writes ─────────────────────────────────────────────────────────────────────────────────────────────────
@@ -541,8 +541,8 @@ function heldOf(
 function writeResults(client: Client, results: readonly OperationResult[]): void {
   const { out } = client;
   for (const { type, code, path, stat } of results) {
-    writeMultiHeader(out, type, false, client.known(code));
-    if (type === -1) out.int(client.known(code));
+    writeMultiHeader(out, type, false, client.dialect.known(code));
+    if (type === -1) out.int(client.dialect.known(code));
     if (path !== undefined) out.string(path);
     if (stat !== undefined) out.raw(stat);
   }

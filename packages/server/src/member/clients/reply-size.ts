@@ -31,7 +31,7 @@ export function replyBytesOf(tree: Tree, client: Client, frame: Buffer): number 
   if (frame.length > REQUEST_BYTES_MAX) return Number.POSITIVE_INFINITY;
   const isList = opcode !== OpCode.multiRead;
   let bytes = REPLY_BYTES_MIN;
-  for (const { path, withChildren } of wantedByRequest(client.dialect === "keeper", frame)) {
+  for (const { path, withChildren } of wantedByRequest(client.dialect.isKeeper, frame)) {
     const node = tree.find(path);
     if (node === undefined) continue;
     bytes += REPLY_BYTES_MIN + (isList || withChildren === true ? NAME_BYTES * node.numChildren : node.dataLength);

@@ -18,9 +18,9 @@ export class ConnectionGate implements Gate {
     if (client.state === "opening" || client.isAuthenticating) return "wait";
     // A write behind a long read could not be applied before the read is answered, and all later writes would wait with
     // it.
-    if (client.longRead !== undefined || client.isParked) return "wait";
+    if (client.waiting.longRead !== undefined || client.waiting.isParked) return "wait";
     const { waitingMax, heldBytesMax } = this.bounds;
-    if (client.waiting.length >= waitingMax || client.heldBytes > heldBytesMax) return "wait";
+    if (client.waiting.length >= waitingMax || client.waiting.heldBytes > heldBytesMax) return "wait";
     return this.connections.isCongested(client) ? "wait" : "pass";
   }
 }

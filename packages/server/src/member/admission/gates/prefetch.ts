@@ -24,7 +24,7 @@ export class PrefetchGate implements Gate {
     // A client that may not read must not keep the disk busy.
     if (client.state !== "open" || !this.authentication.isSatisfied(client)) return "pass";
     // mutation: request-awaits-prefetch
-    if (tree.holds(wantedByRequest(client.dialect === "keeper", request.frame))) return "pass";
+    if (tree.holds(wantedByRequest(client.dialect.isKeeper, request.frame))) return "pass";
     return !request.isQueued || this.prefetch(client) ? "wait" : "pass";
   }
 
@@ -33,7 +33,7 @@ export class PrefetchGate implements Gate {
     const { inbox } = client;
     const { count, wanted } = batchOf(
       (at) => inbox.at(at),
-      ({ frame }) => wantedByRequest(client.dialect === "keeper", frame),
+      ({ frame }) => wantedByRequest(client.dialect.isKeeper, frame),
     );
     for (let at = 0; at < count; at++) (inbox.at(at) as Request).isPrefetched = true;
     inbox.isPrefetching = prefetches(this.base, wanted, { isWanted: () => client.state !== "closed" }, () => {

@@ -50,7 +50,7 @@ export class ReplyMemoryGate implements Gate {
       if (held.isReserved) break;
       if (held.replyBytes < 0) held.replyBytes = held.frame ? replyBytesOf(this.base.tree, client, held.frame) : 0;
       bytes += held.replyBytes;
-      if (bytes + client.reservedBytes + client.outbox.backlogBytes > connections.backlogBytesMax) return false;
+      if (bytes + client.waiting.reservedBytes + client.outbox.backlogBytes > connections.backlogBytesMax) return false;
       if (bytes >= LARGE_REPLY_BYTES && !connections.memory.canReserve(bytes)) return false;
     }
     for (let at = first; at < waiting.length; at++) connections.reserve(client, waiting.at(at) as Held, true);

@@ -42,12 +42,12 @@ export class WriteCapacityGate implements Gate {
    * Whether the client has only a few small requests in flight. Holding it back would limit it to one request per round
    * trip.
    */
-  private isLight({ waiting, writeBytes }: Client): boolean {
+  private isLight({ waiting }: Client): boolean {
     const { options, bounds } = this.base;
     // Thousands of light clients are a flood, too, and no other bound limits their memory.
     if (this.inFlight.undecided >= bounds.undecidedMax || waiting.length >= LIGHT_REQUESTS) return false;
     // mutation: light-clients
-    return waiting.length * LIGHT_SHARES < options.globalOutstandingLimit && writeBytes <= LIGHT_BYTES;
+    return waiting.length * LIGHT_SHARES < options.globalOutstandingLimit && waiting.writeBytes <= LIGHT_BYTES;
   }
 
   /** Whether more requests are in flight than this member allows. */

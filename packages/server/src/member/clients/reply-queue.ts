@@ -1,0 +1,50 @@
+/**
+ * The requests of one connection that were dispatched and are not answered yet, in the order received. Their replies
+ * leave in that order.
+ */
+import { Fifo } from "@rookery/protocol/internal";
+
+export class ReplyQueue<Item> {
+  /** The steps of the first request, while that is a read which is answered over several turns. */
+  longRead: Iterator<undefined, unknown> | undefined = undefined;
+  /** The first request could be answered, but waits for the client to read, or for memory. */
+  isParked = false;
+  /** The bytes of the reads' frames, and the memory that is reserved for their replies. */
+  heldBytes = 0;
+  reservedBytes = 0;
+  /** The length of the connection's last write. */
+  writeBytes = 0;
+  private readonly items = new Fifo<Item>();
+
+  get length(): number {
+    return this.items.length;
+  }
+
+  peek(): Item | undefined {
+    return this.items.peek();
+  }
+
+  at(offset: number): Item | undefined {
+    return this.items.at(offset);
+  }
+
+  push(item: Item): void {
+    this.items.push(item);
+  }
+
+  unshift(item: Item): void {
+    this.items.unshift(item);
+  }
+
+  shift(): Item | undefined {
+    return this.items.shift();
+  }
+
+  clear(): void {
+    this.items.clear();
+  }
+
+  [Symbol.iterator](): IterableIterator<Item> {
+    return this.items[Symbol.iterator]();
+  }
+}
