@@ -14,6 +14,8 @@ export class ClientLink implements ConnectionEvents {
   /** How many frames were delivered. */
   private frames = 0;
   private isClosed = false;
+  /** Continues a long report that waits for its reader. */
+  private onOutputTaken: (() => void) | undefined;
 
   constructor(
     private readonly transport: ClientTransport,
@@ -98,11 +100,13 @@ export class ClientLink implements ConnectionEvents {
 
   drained(): void {
     this.member.connections.drained(this.client);
+    this.onOutputTaken?.();
   }
 
   /** See `Transport.lend`. */
   taken(bytes: number): void {
     this.member.connections.taken(this.client, bytes);
+    this.onOutputTaken?.();
   }
 
   failed(message: string): void {
@@ -111,6 +115,7 @@ export class ClientLink implements ConnectionEvents {
 
   closed(): void {
     this.isClosed = true;
+    this.onOutputTaken?.();
     this.member.connections.closed(this.client);
     this.onClosed();
   }
@@ -119,23 +124,44 @@ export class ClientLink implements ConnectionEvents {
     const { member, transport } = this;
     const answer = this.report(word, () => this.answerWord(word, argument, this.client));
     member.connections.closed(this.client);
-    const end = () => transport.end();
     if (typeof answer === "object") {
-      member.base.longWork.start("read", this.sendReport(word, answer), end, () => !this.isClosed, end);
+      this.sendReport(word, answer);
       return;
     }
     if (answer !== undefined) transport.write(Buffer.from(answer));
-    end();
+    transport.end();
   }
 
-  /** Sends a long report, one chunk per step. */
-  private *sendReport(word: string, chunks: Generator<string, void>): Generator<undefined, void> {
-    for (;;) {
+  /** Sends a long report as fast as it is read. A reader that takes nothing for `sessionlessTimeoutMs` is closed. */
+  private sendReport(word: string, chunks: Generator<string, void>): void {
+    const { transport } = this;
+    const { longWork, runtime, options } = this.member.base;
+    const onStopped = (isComplete: boolean) => {
+      if (isComplete) {
+        transport.end();
+        return;
+      }
+      const timer = runtime.after(options.sessionlessTimeoutMs, () => transport.destroy());
+      this.onOutputTaken = () => {
+        timer.stop();
+        this.onOutputTaken = undefined;
+        if (!this.isClosed) this.sendReport(word, chunks);
+      };
+      if (transport.pendingBytes() === 0) this.onOutputTaken();
+    };
+    const onLost = () => transport.end();
+    longWork.start("read", this.sendChunks(word, chunks), onStopped, () => !this.isClosed, onLost);
+  }
+
+  /** Sends one chunk per step, until the transport holds one. Returns whether the report is complete. */
+  private *sendChunks(word: string, chunks: Generator<string, void>): Generator<undefined, boolean> {
+    while (this.transport.pendingBytes() === 0) {
       const chunk = this.report(word, () => chunks.next().value);
-      if (chunk === undefined) return;
+      if (chunk === undefined) return true;
       this.transport.write(Buffer.from(chunk));
       yield;
     }
+    return false;
   }
 
   /**

@@ -8,6 +8,8 @@ export type Text = string | Generator<string, void>;
 
 /** How many lines are made in one step. A step takes less than a millisecond. */
 const LINES_PER_CHUNK = 1000;
+/** A connection holds one chunk while its reader is slow. */
+const CHUNK_LENGTH_MAX = 32 << 10;
 
 /** Joins lines into chunks. */
 export function* inChunks(lines: Iterable<string>): Generator<string, void> {
@@ -15,7 +17,7 @@ export function* inChunks(lines: Iterable<string>): Generator<string, void> {
   let left = LINES_PER_CHUNK;
   for (const line of lines) {
     chunk += line;
-    if (--left > 0) continue;
+    if (--left > 0 && chunk.length < CHUNK_LENGTH_MAX) continue;
     yield chunk;
     chunk = "";
     left = LINES_PER_CHUNK;
