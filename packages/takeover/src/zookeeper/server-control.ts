@@ -1,20 +1,11 @@
 /** Stops and starts the ZooKeeper server of this host: by the operator's commands, or else by its process. */
-import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
+import { type ChildProcess, type ChildProcessByStdio, type SpawnOptions, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  openSync,
-  readdirSync,
-  readlinkSync,
-  readSync,
-  unlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { closeSync, existsSync, fstatSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Launch, TAKEOVER_DIRECTORY } from "../agent/stage-file.ts";
@@ -24,6 +15,7 @@ import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 import { logDirectory } from "./fence.ts";
 import { withInstalledJava } from "./installation.ts";
 import { withFlags } from "./launch.ts";
+import { withoutOwnFiles } from "./own-files.ts";
 import { describeProcess, isAlive, isOpenInJava, serversOn } from "./processes.ts";
 import { sidecarRunner } from "./sidecar.ts";
 import { processRunner, testLoad } from "./test-load.ts";
@@ -34,7 +26,6 @@ const POLL_MS = 5;
 const OUTPUT_BYTES_MAX = 8192;
 const QUOTED_CHARS_MAX = 300;
 const OUTPUT_WAIT_MS = 500;
-const OWN_FILES = "/proc/self/fd";
 /** `zkServer.sh stop` reads it. */
 const PID_FILE = "zookeeper_server.pid";
 
@@ -175,12 +166,9 @@ type Quoter = (output: string) => string;
 /** Resolves to how the command has failed, with the end of its output. */
 function run(command: string, quote: Quoter): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, {
-      shell: true,
-      stdio: ["ignore", "ignore", "pipe"],
-      timeout: STOP_MS,
-      env: ownVariables(),
-    });
+    const child = withoutOwnFiles(["ignore", "ignore", "pipe"], (stdio) =>
+      spawn(command, { shell: true, stdio, timeout: STOP_MS, env: ownVariables() }),
+    ) as ChildProcessByStdio<null, null, Readable>;
     let [output, isCut] = ["", false];
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       isCut ||= output.length + text.length > OUTPUT_BYTES_MAX;
@@ -277,17 +265,9 @@ type Output = number | "ignore";
 
 /** Starts a program that outlives this process. */
 function detached(program: string, quote: readonly string[], options: SpawnOptions, output: Output, errors: Output) {
-  const nothing = openSync(devNull, "r+");
-  const stdio: Output[] = ["ignore", output, errors];
-  // LMDB lets children inherit its file, whose disk space would then stay in use after its removal.
-  for (const name of existsSync(OWN_FILES) ? readdirSync(OWN_FILES) : [])
-    if (existsSync(join(OWN_FILES, name)) && readlinkSync(join(OWN_FILES, name)).includes(".mdb"))
-      stdio[Number(name)] = nothing;
-  try {
-    return spawn(program, quote, { ...options, detached: true, stdio: Array.from(stdio, (one) => one ?? "ignore") });
-  } finally {
-    closeSync(nothing);
-  }
+  return withoutOwnFiles(["ignore", output, errors], (stdio) =>
+    spawn(program, quote, { ...options, detached: true, stdio }),
+  );
 }
 
 function watch(child: ChildProcess, name: string, onFailure: (why: string) => void): void {
